@@ -43,6 +43,22 @@ TEST_CASE_METHOD(readiness, "wait_ready succeeds on a healthy cluster, and asks 
   CHECK_FALSE(writer.wait_ready({"t"}, 1min));
 }
 
+TEST_CASE_METHOD(readiness, "try_send accepts a record right after wait_ready") {
+  producer writer(producing());
+  REQUIRE_FALSE(writer.wait_ready({"t"}, 1min));
+  CHECK(writer.try_send({.topic = "t"}));
+
+  async::producer other(context, producing());
+  call& ready = new_call();
+  other.async_wait_ready({"t"}, ready.handler());
+  REQUIRE_FALSE(await(ready).code);
+  error failure;
+  CHECK_FALSE(other.try_send({.topic = ""}, failure));
+  CHECK(failure == client_errc::invalid_argument);
+  CHECK(other.try_send({.topic = "t"}, failure));
+  CHECK_FALSE(failure);
+}
+
 TEST_CASE("wait_ready names a missing topic and does not create it") {
   const fake_cluster cluster;
   producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .allow_auto_create_topics = true});

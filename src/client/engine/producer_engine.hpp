@@ -367,6 +367,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::vector<blocked_sender*> blocked_;     // oldest first
   std::uint64_t next_turn_ = 1;
   std::map<operation_id, deferred_call> deferred_;
+  /// The topics and deadline of each await_ready that the core has.
+  std::map<operation_id, std::pair<std::vector<std::string>, steady_time>> readiness_;
   transaction_admission admission_;
 
   // Changed with the lock held.

@@ -87,15 +87,44 @@ operation_id producer_engine::await_ready(std::vector<std::string> topics, stead
   if (admission_.is_closing()) {
     finish_call(id, producer_closed());
   } else {
+    {
+      const std::lock_guard lock(mutex_);
+      readiness_.try_emplace(id, topics, deadline);
+    }
     runtime_->post(event::admin_call_started{id, check_readiness(std::move(topics)).operation, deadline}, stop);
   }
   return id;
 }
 
 void producer_engine::finish_readiness(const completed_call& call) {
-  // Even if the brokers respond, a producer that is closing accepts no records.
-  error result = admin_call<error>::take(call.result);
-  finish_call(call.id, !result && admission_.is_closing() ? producer_closed() : std::move(result));
+  lock_type lock(mutex_);
+  const auto asked = readiness_.extract(call.id);
+  if (error failure = admin_call<error>::take(call.result); failure || !asked) {
+    lock.unlock();
+    return finish_call(call.id, asked ? std::move(failure) : cancelled_by_user());
+  }
+  // try_send needs the topics in the producer's own metadata. Asking for them earlier could have created them.
+  const auto is_known = [this](const std::string& topic) {
+    const topic_route* const route = routes_.current(topic);
+    return route && !route->queues.empty();
+  };
+  const std::vector<std::string>& topics = asked.mapped().first;
+  const steady_time deadline = asked.mapped().second;
+  for (const std::string& topic : topics) {
+    if (!is_known(topic)) want(topic, deadline);
+  }
+  const auto is_due = [this, topics, is_known] {
+    return admission_.is_closing() || std::ranges::all_of(topics, is_known);
+  };
+  const auto then = [this, id = call.id](bool is_ready) {
+    // Even if the brokers respond, a producer that is closing accepts no records.
+    if (admission_.is_closing()) return finish_call(id, producer_closed());
+    finish_call(
+        id, is_ready ? error()
+                     : error(client_errc::timed_out,
+                             "the leaders responded, but the producer's own Metadata request did not find the topics"));
+  };
+  defer(std::move(lock), call.id, {deadline, is_due, then});
 }
 
 operation_id producer_engine::flush(flusher who, steady_time deadline, result_callback done) {
@@ -121,6 +150,7 @@ bool producer_engine::cancel(operation_id id) {
   {
     const std::lock_guard lock(mutex_);
     deferred_.erase(id);
+    readiness_.erase(id);
   }
   const result_callback done = calls_.take(id);
   if (done) done(cancelled_by_user());
