@@ -187,6 +187,7 @@ _IMPURE = r"src/client/(engine|runtime|async|diagnosis|loops|facade)/|src/base/l
 # KAFKA_ASSERT prints and aborts, but never in a user's build.
 _ASSERTION = r"src/base/assertion\.hpp$"
 _CODE_WORDS = (
+    (r"src/|include/", None, r"\b(dynamic_cast|dynamic_pointer_cast|typeid|get_deleter)\b|\.target<", "the libraries compile without RTTI"),
     (r"src/|include/|tests/(?!integration/)", None, r"\b(sleep_for|sleep_until|usleep|nanosleep)\b", "time is an argument; nobody sleeps"),
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
