@@ -88,7 +88,7 @@ class AsioKafka(ConanFile):
     def package_info(self) -> None:
         client = self.cpp_info.components["client"]
         client.set_property("cmake_target_name", "asio_kafka::client")
-        client.set_property("cmake_target_aliases", ["asio_kafka::minimal"])
+        client.set_property("cmake_target_aliases", ["asio_kafka::minimal", "asio_kafka::producer"])
         client.set_property("pkg_config_name", "asio_kafka")
         client.libs = ["asio_kafka"]
         # The build has written what this compiler and system need into the pkg-config file.

@@ -35,7 +35,7 @@ function(kafka_library name output)
   target_compile_features(${name} PUBLIC cxx_std_20)
   target_include_directories(${name} PUBLIC
     "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}/include>" "$<INSTALL_INTERFACE:${CMAKE_INSTALL_INCLUDEDIR}>")
-  if(NOT name STREQUAL "asio_kafka_minimal")  # its headers need no Boost
+  if(NOT name MATCHES "^asio_kafka_(minimal|producer)$")  # their headers need no Boost
     target_link_libraries(${name} PUBLIC $<BUILD_INTERFACE:${KAFKA_BOOST_TARGET}>)  # the installed package adds one if it finds one
   endif()
   target_link_libraries(${name} PUBLIC Threads::Threads ${KAFKA_SYSTEM_LIBRARIES})
@@ -92,9 +92,11 @@ endfunction()
 set(kafka_floors system base io protocol net group client)
 
 # What every record or request passes is compiled for speed. Settings, logins and telemetry are in every program, so they are compiled
-# for size. The rest is compiled to be quick to build. The parts named "more" are not in asio_kafka::minimal.
+# for size. The rest is compiled to be quick to build. The parts named "more" are not in asio_kafka::minimal, and
+# asio_kafka::producer also lacks those named "consumer".
 # The fast objects come first, because the linker keeps the first copy of an inline function or template.
-set(KAFKA_CLIENT_PARTS asio_kafka_fast asio_kafka_more_fast asio_kafka_cold asio_kafka_more_cold asio_kafka_small)
+set(KAFKA_CLIENT_PARTS asio_kafka_fast asio_kafka_consumer_fast asio_kafka_more_fast
+  asio_kafka_cold asio_kafka_consumer_cold asio_kafka_more_cold asio_kafka_small)
 set(KAFKA_CLIENT_PARTS ${KAFKA_CLIENT_PARTS} PARENT_SCOPE)
 foreach(part IN LISTS KAFKA_CLIENT_PARTS)
   add_library(${part} OBJECT EXCLUDE_FROM_ALL)
@@ -116,19 +118,24 @@ if(NOT PROJECT_IS_TOP_LEVEL AND NOT KAFKA_INSTALL)
   set_target_properties(asio_kafka_client PROPERTIES EXCLUDE_FROM_ALL ON)  # built where something links it
 endif()
 
-# The blocking producer and consumer. A second shared library would duplicate what must exist once, such as the error categories.
-# A project that installs this one builds all of it anyway.
-if(BUILD_SHARED_LIBS OR (KAFKA_INSTALL AND NOT PROJECT_IS_TOP_LEVEL))
-  add_library(asio_kafka::minimal ALIAS asio_kafka_client)
-else()
-  set(minimal_objects ${kafka_client_objects})
-  list(FILTER minimal_objects EXCLUDE REGEX _more_)
-  add_library(asio_kafka_minimal STATIC EXCLUDE_FROM_ALL ${minimal_objects})
-  kafka_ensure_source(asio_kafka_minimal)
-  add_library(asio_kafka::minimal ALIAS asio_kafka_minimal)
-  kafka_library(asio_kafka_minimal asio_kafka_minimal)
-  target_link_libraries(asio_kafka_minimal PRIVATE ${KAFKA_LINK_TARGETS})
-endif()
+# kafka_subset(NAME REGEX): asio_kafka::NAME is the client without the parts that match. A second shared library would duplicate what
+# must exist once, such as the error categories. A project that installs this one builds all of it anyway.
+function(kafka_subset name omitted)
+  if(BUILD_SHARED_LIBS OR (KAFKA_INSTALL AND NOT PROJECT_IS_TOP_LEVEL))
+    add_library(asio_kafka::${name} ALIAS asio_kafka_client)
+    return()
+  endif()
+  set(library asio_kafka_${name})
+  set(objects ${kafka_client_objects})
+  list(FILTER objects EXCLUDE REGEX "${omitted}")
+  add_library(${library} STATIC EXCLUDE_FROM_ALL ${objects})
+  kafka_ensure_source(${library})
+  add_library(asio_kafka::${name} ALIAS ${library})
+  kafka_library(${library} ${library})
+  target_link_libraries(${library} PRIVATE ${KAFKA_LINK_TARGETS})
+endfunction()
+kafka_subset(minimal "_more_")
+kafka_subset(producer "_(more|consumer)_")
 
 # The libraries on top of the client: the embedded cluster and the schema registry client.
 set(kafka_additions fake registry)

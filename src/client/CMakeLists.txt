@@ -14,7 +14,9 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/pacer.cpp
   cluster/router.cpp
   cluster/wire.cpp
-  core.cpp)
+  core.cpp
+  engine/client_base.cpp
+  engine/outage_watch.cpp)
 kafka_sources(asio_kafka_fast GROUP producing
   core_producer.cpp
   engine/declared_topics.cpp
@@ -44,7 +46,7 @@ kafka_sources(asio_kafka_fast GROUP producing
   produce/record_budget.cpp
   produce/transaction.cpp
   produce/transaction_answers.cpp)
-kafka_sources(asio_kafka_fast GROUP consumer_machines
+kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   cluster/fetch_size.cpp
   consume/aborted_filter.cpp
   consume/coordinator_finder.cpp
@@ -67,11 +69,10 @@ kafka_sources(asio_kafka_fast GROUP consumer_machines
   consume/topic_history.cpp
   consume/whole_topics.cpp
   core_consumer.cpp)
-kafka_sources(asio_kafka_fast GROUP consuming
+kafka_sources(asio_kafka_consumer_fast GROUP consuming
   consume/consume_metrics.cpp
   consume/processed_ranges.cpp
   consume/skip_filter.cpp
-  engine/client_base.cpp
   engine/consumer_arguments.cpp
   engine/consumer_engine.cpp
   engine/consumer_engine_commits.cpp
@@ -81,13 +82,12 @@ kafka_sources(asio_kafka_fast GROUP consuming
   engine/consumer_reader_calls.cpp
   engine/fetched_queue.cpp
   engine/offering_engine.cpp
-  engine/outage_watch.cpp
   engine/partition_failover.cpp
   engine/partition_progress.cpp
   engine/partition_table.cpp
   engine/poll_waiter.cpp
   engine/unpacking.cpp)
-kafka_sources(asio_kafka_fast GROUP loops
+kafka_sources(asio_kafka_consumer_fast GROUP loops
   consume/key_schedule.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp

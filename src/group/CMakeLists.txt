@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-kafka_sources(asio_kafka_fast GROUP consumer_machines
+kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   consumer_member.cpp
   consumer_member_answers.cpp
   member.cpp

@@ -25,7 +25,7 @@ guest_test(the_exit_waits_for_a_kerberos_login_that_a_global_destructor_starts g
 
 if(NOT KAFKA_STATIC)  # its objects have no machine code yet
   set(objects "")
-  foreach(library IN ITEMS fast more_fast cold more_cold small fake registry rdkafka)
+  foreach(library IN ITEMS fast consumer_fast more_fast cold consumer_cold more_cold small fake registry rdkafka)
     if(TARGET asio_kafka_${library})
       list(APPEND objects $<TARGET_OBJECTS:asio_kafka_${library}>)
     endif()
@@ -38,8 +38,13 @@ endif()
 if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD_TYPE STREQUAL "Release")
   guest_program(only_producer asio_kafka_minimal)
   guest_program(only_consumer asio_kafka_client)
+  add_dependencies(guest_only_producer asio_kafka_producer)  # nothing else builds it
+  guest_test(the_producer_library_has_the_whole_producer_and_none_of_the_applications_asio Python3::Interpreter -B
+    "${CMAKE_CURRENT_SOURCE_DIR}/minimal_library.py" $<TARGET_FILE:asio_kafka_producer> $<TARGET_FILE:asio_kafka_client>
+    producer load_properties)
   guest_test(the_minimal_library_has_the_whole_producer_and_consumer_and_none_of_the_applications_asio Python3::Interpreter -B
-    "${CMAKE_CURRENT_SOURCE_DIR}/minimal_library.py" $<TARGET_FILE:asio_kafka_minimal> $<TARGET_FILE:asio_kafka_client>)
+    "${CMAKE_CURRENT_SOURCE_DIR}/minimal_library.py" $<TARGET_FILE:asio_kafka_minimal> $<TARGET_FILE:asio_kafka_client>
+    producer consumer transactional_processor records load_properties)
   guest_test(a_producer_and_a_consumer_do_not_link_the_machines_of_the_other Python3::Interpreter -B
     "${CMAKE_CURRENT_SOURCE_DIR}/linked_parts.py" $<TARGET_FILE:guest_only_producer> $<TARGET_FILE:guest_only_consumer>)
 endif()

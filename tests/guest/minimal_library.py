@@ -1,6 +1,6 @@
 #!/usr/bin/env python3
 # SPDX-License-Identifier: Apache-2.0
-"""minimal_library.py MINIMAL CLIENT: fails unless the first archive has all of the blocking producer and consumer and everything that
+"""minimal_library.py SUBSET CLIENT NAME...: fails unless the first archive has all of these classes and functions and everything that
 they call, and nothing of the application's Asio."""
 import re
 import subprocess
@@ -13,9 +13,9 @@ def symbols(archive: str, option: str) -> set[str]:
 
 
 def main() -> None:
-    minimal, client = (symbols(archive, "--defined-only") for archive in sys.argv[1:])
-    public = {name for name in client if re.match(r"kafka::(producer|consumer|transactional_processor|records|load_properties)\b", name)}
-    if len(public) < 50:
+    minimal, client = (symbols(archive, "--defined-only") for archive in sys.argv[1:3])
+    public = {name for name in client if re.match(rf"kafka::({'|'.join(sys.argv[3:])})\b", name)}
+    if len(public) < 20:
         sys.exit("the client library lacks the public functions")
     problems = [f"lacks {name}" for name in (symbols(sys.argv[1], "--undefined-only") & client) - minimal]
     exported = set(re.findall(r"(?m) T (.*)", subprocess.check_output(["nm", "--demangle", sys.argv[2]], text=True)))

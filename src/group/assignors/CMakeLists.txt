@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-kafka_sources(asio_kafka_cold GROUP common
+kafka_sources(asio_kafka_consumer_cold GROUP assignors
   group_index.cpp
   make_assignor.cpp
   racks.cpp
