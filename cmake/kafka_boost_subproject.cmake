@@ -13,6 +13,18 @@ function(kafka_built_target name result)
   endif()
 endfunction()
 
+# kafka_builds_boost(RESULT). An installed Boost may lack Boost::asio, so some projects define that target on top of Boost::headers.
+function(kafka_builds_boost result)
+  kafka_built_target(Boost::asio built)
+  if(built AND NOT TARGET Boost::endian)
+    get_target_property(folder Boost::asio SOURCE_DIR)
+    if(NOT folder MATCHES "/libs/asio$" AND NOT EXISTS "${folder}/../endian/include")
+      set(built OFF)
+    endif()
+  endif()
+  set(${result} ${built} PARENT_SCOPE)
+endfunction()
+
 # Sets KAFKA_BOOST_TARGET and KAFKA_BOOST_VERSION.
 function(kafka_use_boost_subproject)
   get_target_property(folder Boost::asio SOURCE_DIR)
@@ -40,7 +52,7 @@ endfunction()
 
 # For the end of the top-level directory, if an installed Boost was chosen.
 function(kafka_warn_of_later_boost)
-  kafka_built_target(Boost::asio is_subproject)
+  kafka_builds_boost(is_subproject)
   if(is_subproject)
     message(WARNING "asio-kafka: compiled with the installed Boost, although the project builds its own: add Boost before asio-kafka")
   endif()

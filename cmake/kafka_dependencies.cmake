@@ -14,10 +14,10 @@ endif()
 set(KAFKA_MISSING_PACKAGES "")  # all are named at once, below
 set(KAFKA_MISSING "")
 include(kafka_boost_subproject)
-kafka_built_target(Boost::asio boost_is_subproject)
+kafka_builds_boost(boost_is_subproject)
 if(NOT boost_is_subproject)
   find_package(Boost 1.81 QUIET)
-  kafka_built_target(Boost::asio boost_is_subproject)  # FetchContent may have answered
+  kafka_builds_boost(boost_is_subproject)  # FetchContent may have answered
 endif()
 if(boost_is_subproject)
   kafka_use_boost_subproject()
