@@ -99,6 +99,12 @@ else()
   endif()
 endif()
 
+set(KAFKA_HIDES_IN_PLUGINS OFF)
+if(KAFKA_HIDE_ARCHIVES AND NOT WIN32)
+  set(KAFKA_HIDES_IN_PLUGINS ON)
+  include(kafka_plugins)
+endif()
+
 # What links a static library of ours drops the code that it does not use, unless it has the property ASIO_KAFKA_KEEP_UNUSED.
 set(drops "$<NOT:$<BOOL:$<TARGET_PROPERTY:ASIO_KAFKA_KEEP_UNUSED>>>")
 if(MSVC OR CMAKE_CXX_SIMULATE_ID STREQUAL "MSVC")

@@ -56,6 +56,9 @@ function(kafka_library name output)
     endif()
   elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections
     target_link_options(${name} INTERFACE "${KAFKA_USERS_DROP_UNUSED}")
+    if(KAFKA_HIDES_IN_PLUGINS)
+      kafka_hide_in_plugins(${name} $<TARGET_FILE_NAME:${name}>)
+    endif()
   endif()
 endfunction()
 

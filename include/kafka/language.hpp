@@ -11,8 +11,9 @@
 #error "asio-kafka needs std::stop_token: with this version of libc++, compile with -fexperimental-library"
 #endif
 
-/// Enclose the declarations that the shared libraries export. On Windows, the libraries are static.
-#if defined(__GNUC__) && !defined(_WIN32)
+/// Enclose the declarations that the shared libraries export. On Windows, the libraries are static. A plugin that
+/// contains the static library defines KAFKA_NO_EXPORTS, so that its own visibility applies.
+#if defined(__GNUC__) && !defined(_WIN32) && !defined(KAFKA_NO_EXPORTS)
 #define KAFKA_BEGIN_EXPORTS _Pragma("GCC visibility push(default)")
 #define KAFKA_END_EXPORTS _Pragma("GCC visibility pop")
 #else
