@@ -2,6 +2,11 @@
 cmake_minimum_required(VERSION 3.25)
 project(asio_kafka VERSION 0.6.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
 
+# Meson's cmake.subproject configures this project on its own, but wants only what an including project gets.
+if(MESON_PS_LOADED)
+  set(PROJECT_IS_TOP_LEVEL OFF)
+endif()
+
 # Newer compilers have warnings that nobody has seen yet. They must not keep users from building.
 set(KAFKA_KNOWN_COMPILER OFF)
 if(PROJECT_IS_TOP_LEVEL AND
