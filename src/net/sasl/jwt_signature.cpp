@@ -16,16 +16,32 @@ namespace kafka::net {
 
 namespace {
 
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L
+bool is_rsa_key(const EVP_PKEY& key) {
+  return EVP_PKEY_is_a(&key, "RSA") == 1;
+}
+
 bool is_p256_key(const EVP_PKEY& key) {
   std::array<char, 32> group{};
   return EVP_PKEY_get_group_name(&key, group.data(), group.size(), nullptr) == 1 &&
          std::string_view(group.data()) == "prime256v1";
 }
+#else
+bool is_rsa_key(const EVP_PKEY& key) {
+  return EVP_PKEY_base_id(&key) == EVP_PKEY_RSA;
+}
+
+bool is_p256_key(const EVP_PKEY& key) {
+  if (EVP_PKEY_base_id(&key) != EVP_PKEY_EC) return false;
+  const auto* const pair = static_cast<const EC_KEY*>(EVP_PKEY_get0(&key));
+  return EC_GROUP_get_curve_name(EC_KEY_get0_group(pair)) == NID_X9_62_prime256v1;
+}
+#endif
 
 /// Empty if the key fits the algorithm.
 std::string_view why_key_does_not_fit(const EVP_PKEY& key, assertion_algorithm algorithm) {
-  const bool is_rsa = EVP_PKEY_is_a(&key, "RSA") == 1;
-  if (is_rsa && EVP_PKEY_get_bits(&key) < 2048) return "RS256 needs an RSA key of at least 2048 bits";  // RFC 7518, 3.3
+  const bool is_rsa = is_rsa_key(key);
+  if (is_rsa && EVP_PKEY_bits(&key) < 2048) return "RS256 needs an RSA key of at least 2048 bits";  // RFC 7518, 3.3
   if (algorithm == assertion_algorithm::rs256 ? is_rsa : is_p256_key(key)) return {};
   if (is_rsa) return "this is an RSA key: set sasl.oauthbearer.assertion.algorithm=RS256";
   if (is_p256_key(key)) return "this is an EC key: set sasl.oauthbearer.assertion.algorithm=ES256";
@@ -34,7 +50,7 @@ std::string_view why_key_does_not_fit(const EVP_PKEY& key, assertion_algorithm a
 
 bool sign_sha256(EVP_PKEY& key, std::string_view content, std::string& out) {
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);
-  auto size = static_cast<std::size_t>(EVP_PKEY_get_size(&key));
+  auto size = static_cast<std::size_t>(EVP_PKEY_size(&key));
   out.resize(size);
   if (!context || EVP_DigestSignInit(context.get(), nullptr, EVP_sha256(), nullptr, &key) != 1 ||
       EVP_DigestSign(context.get(), reinterpret_cast<unsigned char*>(out.data()), &size,
