@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 3.22...3.25)
 project(asio_kafka VERSION 0.6.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
 
 # Meson's cmake.subproject configures this project on its own, but wants only what an including project gets.
@@ -19,7 +19,6 @@ option(KAFKA_BOTH_LIBRARIES "Beside the static libraries, link shared ones from 
 option(KAFKA_STATIC "Link all libraries but glibc into the programs, so that each is one file" OFF)
 option(KAFKA_SELF_CONTAINED "As KAFKA_STATIC, but compiled for speed, and with a librdkafka.so.1 that contains them, too" OFF)
 option(KAFKA_INSTALL "Generate the install rules" ${PROJECT_IS_TOP_LEVEL})
-option(KAFKA_BUILD_EXAMPLES "Build the examples" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_UNITY "Compile the sources of a subject as one: quicker in all, with 1 GB or more for each compiler" ON)
 option(KAFKA_PCH "Precompile the headers that most sources include" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_FUZZ "Link the fuzz targets with libFuzzer (clang)" OFF)
@@ -35,6 +34,7 @@ include(kafka_system)
 include(kafka_static)
 include(kafka_build)
 include(kafka_dependencies)
+include(kafka_versions)
 include(kafka_boost_exports)
 include(kafka_programs)
 

@@ -96,9 +96,12 @@ endif()
 
 # kafka_sources(TARGET GROUP NAME SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are compiled as one,
 # so that the templates that they share are compiled once. Several folders may add to a group. Names in anonymous namespaces must
-# differ within a group.
+# differ within a group. Groups whose names begin with "async" are left out if Boost is too old for the asynchronous clients.
 function(kafka_sources target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" GROUP "")
+  if(arg_GROUP MATCHES "^async" AND NOT KAFKA_HAVE_ASYNC)
+    return()
+  endif()
   target_sources(${target} PRIVATE ${arg_UNPARSED_ARGUMENTS})
   set_source_files_properties(${arg_UNPARSED_ARGUMENTS} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${arg_GROUP})
 endfunction()

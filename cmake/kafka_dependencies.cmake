@@ -17,7 +17,11 @@ include(kafka_boost_subproject)
 include(kafka_host_libraries)
 kafka_builds_boost(boost_is_subproject)
 if(NOT boost_is_subproject)
-  find_package(Boost 1.81 QUIET)
+  # Unless one was chosen, prefer a Boost that the asynchronous clients can use. The second call then finds the same.
+  if(NOT (TARGET Boost::headers OR Boost_DIR OR Boost_INCLUDE_DIR OR Boost_ROOT OR BOOST_ROOT))
+    find_package(Boost 1.81 QUIET)
+  endif()
+  find_package(Boost 1.74 QUIET)
   kafka_builds_boost(boost_is_subproject)  # FetchContent may have answered
 endif()
 if(boost_is_subproject)
@@ -31,9 +35,9 @@ else()
   set(KAFKA_MISSING_PACKAGES libboost-dev)
   cmake_host_system_information(RESULT system QUERY DISTRIB_INFO)
   if(system_VERSION_CODENAME STREQUAL "bookworm")
-    set(KAFKA_MISSING_PACKAGES libboost1.81-dev)  # its libboost-dev is 1.74
+    set(KAFKA_MISSING_PACKAGES libboost1.81-dev)  # its libboost-dev is too old for the asynchronous clients
   endif()
-  set(KAFKA_MISSING "Boost 1.81 or newer")
+  set(KAFKA_MISSING "Boost 1.74 or newer")
 endif()
 find_package(Threads REQUIRED)
 

@@ -194,7 +194,6 @@ if(KAFKA_SELF_CONTAINED)
   target_link_libraries(asio_kafka_own_libraries PRIVATE OpenSSL::Crypto)
 endif()
 
-option(KAFKA_BUILD_RDKAFKA "Build librdkafka.so.1, for programs written for librdkafka" ${PROJECT_IS_TOP_LEVEL})
 if(KAFKA_BUILD_RDKAFKA AND WIN32)
   message(STATUS "asio-kafka: librdkafka off (not available on Windows)")
 elseif(KAFKA_BUILD_RDKAFKA AND NOT KAFKA_SMALL)

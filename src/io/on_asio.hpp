@@ -14,6 +14,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/system/error_code.hpp>
 #include <boost/system/system_error.hpp>
+#include <boost/version.hpp>
 #include <chrono>
 #include <cstring>
 #include <memory>
@@ -25,16 +26,26 @@
 namespace kafka::io::on_asio {
 
 template <class ErrorCode>
+std::error_code to_standard(const ErrorCode& code) {
+  // Older versions convert to a category of their own, which differs from the standard one and is destroyed at exit.
+  if constexpr (BOOST_VERSION < 108100) {
+    if (code.category() == boost::system::system_category()) return {code.value(), std::system_category()};
+  }
+  return code;
+}
+
+template <class ErrorCode>
 status status_of(const ErrorCode& code) {
   namespace asio_error = boost::asio::error;
   if (!code) return {};
-  if (code == asio_error::would_block || code == asio_error::try_again) return {outcome::would_block, code};
-  if (code == asio_error::operation_aborted) return {outcome::cancelled, code};
+  if (code == asio_error::would_block || code == asio_error::try_again)
+    return {outcome::would_block, to_standard(code)};
+  if (code == asio_error::operation_aborted) return {outcome::cancelled, to_standard(code)};
   if (code == asio_error::eof) return {outcome::end_of_stream};
   // The last is how Windows reports a write to a peer that has closed.
   const bool is_reset =
       code == asio_error::connection_reset || code == asio_error::broken_pipe || code == asio_error::connection_aborted;
-  return {is_reset ? outcome::reset : outcome::failed, code};
+  return {is_reset ? outcome::reset : outcome::failed, to_standard(code)};
 }
 
 /// Returns `create()`, and throws std::system_error instead of Boost's exception.
@@ -43,7 +54,7 @@ auto with_standard_errors(const Create& create) {
   try {
     return create();
   } catch (const boost::system::system_error& denied) {
-    throw std::system_error(std::error_code(denied.code()));
+    throw std::system_error(to_standard(denied.code()));
   }
 }
 

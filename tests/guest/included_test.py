@@ -105,9 +105,9 @@ class BoostSubproject(IncludingProject):
         self.assert_library_includes("asio", "endian")
 
     def test_an_old_version_is_rejected(self) -> None:
-        code, output = self.try_configure(self.boost("asio", "endian", version="1.80.0") + INCLUDE)
+        code, output = self.try_configure(self.boost("asio", "endian", version="1.73.0") + INCLUDE)
         self.assertNotEqual(code, 0)
-        self.assertIn("the project builds Boost 1.80.0", output)
+        self.assertIn("the project builds Boost 1.73.0", output)
 
     def test_adding_it_too_late_causes_a_warning(self) -> None:
         self.assertNotIn("add Boost before asio-kafka", self.configure(INCLUDE))
