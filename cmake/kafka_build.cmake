@@ -94,12 +94,40 @@ if(exception_options MATCHES "-fno-exceptions$")
   target_compile_definitions(asio_kafka_internal INTERFACE BOOST_ASIO_NO_EXCEPTIONS)
 endif()
 
+# kafka_add_to_own_unit(TARGET GROUP SOURCE...): for Meson, which would compile CMake's unity files and each of their sources too.
+function(kafka_add_to_own_unit target group)
+  set(unit "${PROJECT_BINARY_DIR}/units/${target}_${group}.cpp")
+  get_property(known GLOBAL PROPERTY "${unit}" SET)
+  if(NOT known)
+    target_sources(${target} PRIVATE "${unit}")
+    set_property(GLOBAL APPEND PROPERTY KAFKA_OWN_UNITS "${unit}")
+  endif()
+  foreach(source IN LISTS ARGN)
+    get_filename_component(source "${source}" ABSOLUTE)
+    set_property(GLOBAL APPEND_STRING PROPERTY "${unit}" "#include \"${source}\"\n")
+  endforeach()
+endfunction()
+
+# Runs when the units are complete, so that unchanged files keep their times.
+function(kafka_write_own_units)
+  get_property(units GLOBAL PROPERTY KAFKA_OWN_UNITS)
+  foreach(unit IN LISTS units)
+    get_property(includes GLOBAL PROPERTY "${unit}")
+    file(CONFIGURE OUTPUT "${unit}" CONTENT "@includes@" @ONLY)
+  endforeach()
+endfunction()
+cmake_language(DEFER CALL kafka_write_own_units)
+
 # kafka_sources(TARGET GROUP NAME SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are compiled as one,
 # so that the templates that they share are compiled once. Several folders may add to a group. Names in anonymous namespaces must
 # differ within a group. Groups whose names begin with "async" are left out if Boost is too old for the asynchronous clients.
 function(kafka_sources target)
   cmake_parse_arguments(PARSE_ARGV 1 arg "" GROUP "")
   if(arg_GROUP MATCHES "^async" AND NOT KAFKA_HAVE_ASYNC)
+    return()
+  endif()
+  if(KAFKA_UNITY AND MESON_PS_LOADED)
+    kafka_add_to_own_unit(${target} ${arg_GROUP} ${arg_UNPARSED_ARGUMENTS})
     return()
   endif()
   target_sources(${target} PRIVATE ${arg_UNPARSED_ARGUMENTS})
