@@ -38,7 +38,11 @@ endif()
 if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD_TYPE STREQUAL "Release")
   guest_program(only_producer asio_kafka_minimal)
   guest_program(only_consumer asio_kafka_client)
-  add_dependencies(guest_only_producer asio_kafka_producer)  # nothing else builds it
+  add_library(guest_hidden_plugin MODULE hidden_plugin.cpp)
+  set_target_properties(guest_hidden_plugin PROPERTIES CXX_VISIBILITY_PRESET hidden)
+  target_link_libraries(guest_hidden_plugin PRIVATE asio_kafka_producer)
+  guest_test(a_plugin_with_hidden_visibility_exports_nothing_of_the_library Python3::Interpreter -B
+    "${CMAKE_CURRENT_SOURCE_DIR}/hidden_plugin.py" $<TARGET_FILE:guest_hidden_plugin>)
   guest_test(the_producer_library_has_the_whole_producer_and_none_of_the_applications_asio Python3::Interpreter -B
     "${CMAKE_CURRENT_SOURCE_DIR}/minimal_library.py" $<TARGET_FILE:asio_kafka_producer> $<TARGET_FILE:asio_kafka_client>
     producer load_properties)
@@ -77,6 +81,6 @@ guest_program(calls_without_exceptions asio_kafka_fake)
 target_compile_options(guest_calls_without_exceptions PRIVATE -fno-exceptions $<$<NOT:$<BOOL:${KAFKA_SANITIZE}>>:-fno-rtti>)
 guest_test(each_call_reports_its_error_in_an_application_without_exceptions guest_calls_without_exceptions)
 
-foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions)
+foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions OwnCodecs Visibility OldVersions Releases)
   guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})
 endforeach()

@@ -109,6 +109,16 @@ class BoostSubproject(IncludingProject):
         self.assertNotEqual(code, 0)
         self.assertIn("the project builds Boost 1.73.0", output)
 
+    def test_a_target_on_top_of_an_installed_boost_is_no_subproject(self) -> None:
+        own = "find_package(Boost REQUIRED)\nadd_library(own INTERFACE)\nadd_library(Boost::asio ALIAS own)\n"
+        self.assertNotRegex(self.configure(own + INCLUDE), "from the including project|add Boost before")
+
+    def test_before_1_81_only_the_blocking_clients_are_built(self) -> None:
+        for version, has_async in (("1.74.0", False), ("1.81.0", True)):
+            output = self.configure(self.boost("asio", "endian", version=version) + INCLUDE)
+            self.assertEqual("the asynchronous clients need Boost 1.81" not in output, has_async)
+            self.assertEqual(any("unity_async" in command for command in self.library_compilations()), has_async)
+
     def test_adding_it_too_late_causes_a_warning(self) -> None:
         self.assertNotIn("add Boost before asio-kafka", self.configure(INCLUDE))
         self.assertIn("add Boost before asio-kafka", self.configure(f"{INCLUDE}\n{self.boost('asio', 'endian')}"))
@@ -187,6 +197,80 @@ class Exceptions(IncludingProject):
                 self.assertRegex(command, "-DBOOST_ASIO_NO_EXCEPTIONS .*-fno-exceptions .*-fexceptions ")
         self.configure(INCLUDE, "-DCMAKE_CXX_FLAGS=-fno-exceptions -fexceptions")
         self.assertNotIn("BOOST_ASIO_NO_EXCEPTIONS", self.library_compilations()[0])
+
+
+class OwnCodecs(IncludingProject):
+    def assert_links_only(self, *names: str) -> None:
+        link = self.commands()[-1]
+        for name in names:
+            self.assertIn(f" lib{name}.a", link)
+        self.assertNotRegex(link, r"/lib(z|lz4|zstd)\.")
+
+    def test_the_usual_names_need_no_installed_package(self) -> None:
+        lines = "".join(f"add_library(own{number} STATIC program.cpp)\nadd_library({name} ALIAS own{number})\n"
+                        for number, name in enumerate(("ZLIB::ZLIB", "LZ4::lz4", "zstd::libzstd")))
+        self.configure(lines + INCLUDE, "-DKAFKA_INSTALL=ON", *(f"-DCMAKE_DISABLE_FIND_PACKAGE_{name}=ON" for name in ("ZLIB", "lz4", "zstd")))
+        self.assert_links_only("own0", "own1", "own2")
+
+    def test_the_names_of_their_own_cmake_files_replace_the_installed_packages(self) -> None:
+        names = ("zlibstatic", "lz4_static", "libzstd_static")
+        lines = "".join(f"add_library({name} STATIC program.cpp)\n" for name in names)
+        self.configure(f"{lines}target_include_directories(zlibstatic PRIVATE zlib_headers)\n{INCLUDE}")
+        self.assert_links_only(*names)
+        self.assertIn("/zlib_headers", self.library_compilations()[0])
+        self.assertIn("-fPIC", self.commands("zlibstatic")[0])
+
+    def test_a_target_that_is_no_library_is_ignored(self) -> None:
+        self.assertNotIn("the project's target", self.configure(f"add_custom_target(zlib)\nadd_executable(zstd program.cpp)\n{INCLUDE}"))
+
+
+class Visibility(IncludingProject):
+    def test_only_hidden_plugins_and_targets_that_ask_hide_the_library(self) -> None:
+        hidden = "CXX_VISIBILITY_PRESET hidden"
+        cases = [("MODULE", hidden, True), ("MODULE", "COMPILE_OPTIONS -fvisibility=hidden", True),
+                 ("MODULE", "CXX_VISIBILITY_PRESET default", False), ("MODULE", f"{hidden} ASIO_KAFKA_HIDDEN OFF", False),
+                 ("SHARED", hidden, False), ("SHARED", f"{hidden} ASIO_KAFKA_HIDDEN ON", True)]
+        self.configure(INCLUDE + "".join(f"""
+            add_library(user{number} {kind} program.cpp)
+            set_target_properties(user{number} PROPERTIES {properties})
+            target_link_libraries(user{number} PRIVATE asio_kafka::client)""" for number, (kind, properties, _) in enumerate(cases)))
+        for number, (kind, properties, hides) in enumerate(cases):
+            for option in ("--exclude-libs=libasio_kafka.a", "-DKAFKA_NO_EXPORTS"):
+                self.assertEqual(option in " ".join(self.commands(f"user{number}")), hides, (kind, properties, option))
+
+
+class OldVersions(IncludingProject):
+    def test_a_tool_names_the_version_that_it_needs(self) -> None:
+        lines = f"set(CMAKE_VERSION 3.22.1)\n{INCLUDE}"
+        self.configure(lines, "-DKAFKA_BUILD_CLI=AUTO")
+        code, output = self.try_configure(lines, "-DKAFKA_BUILD_CLI=ON")
+        self.assertNotEqual(code, 0)
+        self.assertIn("KAFKA_BUILD_CLI needs CMake 3.25 or newer (found 3.22.1)", output)
+
+    def test_boringssl_and_an_old_openssl_are_rejected_unless_tls_is_off(self) -> None:
+        (self.folder / "openssl").mkdir()
+        for header, found in (("opensslv.h", "an older version"), ("base.h", "BoringSSL")):
+            (self.folder / "openssl" / header).write_text("# define OPENSSL_VERSION_NUMBER 0x101000cfL\n")
+            code, output = self.try_configure(INCLUDE, f"-DOPENSSL_INCLUDE_DIR={self.folder}")
+            self.assertNotEqual(code, 0)
+            self.assertRegex(output, f"TLS needs OpenSSL 1.1.1 or newer, but .* has {found}")
+        self.configure(INCLUDE, "-DKAFKA_WITH_TLS=OFF")
+
+
+class Releases(IncludingProject):
+    """The lines that releases have documented. tests/package/program has those for an installed library."""
+
+    def test_each_target_builds_only_its_own_parts(self) -> None:
+        fetch = f'include(FetchContent)\nFetchContent_Declare(asio_kafka SOURCE_DIR "{ROOT}")\nFetchContent_MakeAvailable(asio_kafka)'
+        parts = {"producer": set(), "minimal": {"consumer"}, "client": {"consumer", "more"}, "fake": {"consumer", "more", "fake"},
+                 "registry": {"consumer", "more", "registry"}}
+        for lines in (INCLUDE, fetch):
+            self.configure(lines + "".join(f"""
+                add_executable(with_{name} program.cpp)
+                target_link_libraries(with_{name} PRIVATE asio_kafka::{name})""" for name in parts))
+            for name, expected in parts.items():
+                commands = " ".join(self.commands(f"with_{name}"))
+                self.assertEqual(set(re.findall(r"asio_kafka_(consumer|more|fake|registry)\w*\.dir", commands)), expected)
 
 
 if __name__ == "__main__":
