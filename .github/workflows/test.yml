@@ -31,6 +31,7 @@ jobs:
         options: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' || '[
           "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
+          "--on oldest",
           "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 180
@@ -47,7 +48,7 @@ jobs:
         with:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
-        if: contains(matrix.options, 'newest') || contains(matrix.options, 'windows')
+        if: contains(matrix.options, 'newest') || contains(matrix.options, 'oldest') || contains(matrix.options, 'windows')
         with:
           init-shell: none
       - run: ${{ matrix.options && format('scripts/test {0}', matrix.options) || '.ci/run' }}
