@@ -275,8 +275,8 @@ struct consumer_config {
   std::shared_ptr<kafka::assignor> custom_assignor = {};
   rebalance_listener on_rebalance = {};
   /// Each poll marks the records of earlier polls as processed. Their positions are committed every
-  /// auto_commit_interval, before partitions are revoked, and on close. Off: only commit() and commit_first_position
-  /// commit offsets.
+  /// auto_commit_interval, before partitions are revoked, and on close. Off: polls commit nothing but
+  /// commit_first_position. The loops, such as run(), commit in either case.
   bool auto_commit = true;
   std::chrono::milliseconds auto_commit_interval = std::chrono::seconds(5);
   /// Commits the start position if the group has no committed offset. Otherwise a restart with `latest` would skip the
