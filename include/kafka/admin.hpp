@@ -292,6 +292,11 @@ class admin {
   metadata_quorum describe_quorum();
   metadata_quorum describe_quorum(error& failure);
 
+  /// The brokers that are registered, but down or not ready, sorted by id (KIP-1073). describe_cluster omits them.
+  /// Fails with unsupported_version before Kafka 4.0.
+  std::vector<node> list_fenced_brokers();
+  std::vector<node> list_fenced_brokers(error& failure);
+
   /// Elects leaders. Reports election_not_needed for a partition that has the right leader already. Without partitions
   /// it looks at all of them, and returns those that needed an election.
   std::vector<partition_result> elect_leaders(election kind, const std::vector<topic_partition>& partitions = {});

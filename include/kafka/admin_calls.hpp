@@ -91,6 +91,7 @@ struct admin_calls {
   static admin_call<std::vector<feature_result>> update_features(std::vector<feature_update> updates,
                                                                  bool validate_only);
   static admin_call<metadata_quorum> describe_quorum();
+  static admin_call<std::vector<node>> list_fenced_brokers();
   static admin_call<std::vector<partition_result>> elect_leaders(election kind,
                                                                  std::vector<topic_partition> partitions);
   static admin_call<std::vector<partition_result>> alter_reassignments(std::vector<replica_placement> placements);

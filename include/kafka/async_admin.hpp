@@ -260,6 +260,10 @@ class admin {
   auto async_describe_quorum(Token&& token = {}) {
     return call(client::admin_calls::describe_quorum, std::forward<Token>(token));
   }
+  template <class Token = boost::asio::use_awaitable_t<>>
+  auto async_list_fenced_brokers(Token&& token = {}) {
+    return call(client::admin_calls::list_fenced_brokers, std::forward<Token>(token));
+  }
   template <completion_token<std::vector<partition_result>> Token = boost::asio::use_awaitable_t<>>
   auto async_elect_leaders(election kind, Token&& token = {}) {
     return async_elect_leaders(kind, std::vector<topic_partition>(), std::forward<Token>(token));

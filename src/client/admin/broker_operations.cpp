@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What single brokers and the cluster as a whole say of themselves: describe_log_dirs, describe_features,
-// update_features, describe_quorum, and raw requests.
+// update_features, describe_quorum, list_fenced_brokers, and raw requests.
 #include <algorithm>
 #include <map>
 
@@ -187,6 +187,33 @@ class quorum_description : public item_operation {
   metadata_quorum reported_;
 };
 
+class fenced_brokers_listing : public item_operation {
+ public:
+  fenced_brokers_listing() : item_operation(target::any_broker, 1) {}
+
+  bool has_items() const override { return false; }
+  std::vector<node> result(const error&) { return std::move(fenced_); }
+
+ private:
+  question ask(const items&) override {
+    return {remote(protocol::describe_cluster_request{.include_fenced_brokers = true})};
+  }
+
+  void on_answer(reply& answer, const items& asked) override {
+    const auto* response = response_to<protocol::describe_cluster_request>(answer.response);
+    const std::string context = "DescribeCluster to " + answer.broker;
+    if (!response || refuse_all(asked, response->error_code, response->error_message, context)) return;
+    for (const auto& one : response->brokers) {
+      if (!one.is_fenced) continue;
+      fenced_.insert(std::ranges::upper_bound(fenced_, one.broker_id, {}, &node::id),
+                     {one.broker_id, one.host, one.port, one.rack});
+    }
+    complete(0);
+  }
+
+  std::vector<node> fenced_;
+};
+
 /// Hands bytes through. The version is fixed, because the bytes are.
 class raw_call final : public remote_call {
  public:
@@ -265,6 +292,9 @@ admin_call<std::vector<feature_result>> admin_calls::update_features(std::vector
 admin_call<metadata_quorum> admin_calls::describe_quorum() {
   return prepare<quorum_description>();
 }
+admin_call<std::vector<node>> admin_calls::list_fenced_brokers() {
+  return prepare<fenced_brokers_listing>();
+}
 admin_call<std::vector<std::byte>> admin_calls::request(raw_request what) {
   return prepare<raw_exchange>(std::move(what));
 }
@@ -297,6 +327,12 @@ kafka::metadata_quorum kafka::admin::describe_quorum() {
 }
 kafka::metadata_quorum kafka::admin::describe_quorum(error& failure) {
   return run(client::admin_calls::describe_quorum(), &failure);
+}
+std::vector<kafka::node> kafka::admin::list_fenced_brokers() {
+  return run(client::admin_calls::list_fenced_brokers());
+}
+std::vector<kafka::node> kafka::admin::list_fenced_brokers(error& failure) {
+  return run(client::admin_calls::list_fenced_brokers(), &failure);
 }
 std::vector<std::byte> kafka::admin::request(const raw_request& what) {
   return run(client::admin_calls::request(what));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // DescribeCluster, 0 to 2. 1 adds the endpoint type (KIP-919): 1 for brokers, 2 for controllers. A broker's listener
-// refuses type 2. Version 2 adds fenced brokers, of which this cluster has none.
+// refuses type 2. Version 2 adds fenced brokers, which here are the stopped nodes.
 //
 // DescribeQuorum, 0 to 2 (KIP-595). Every node is a controller, too.
 //
@@ -66,7 +66,8 @@ void handle_describe_cluster(call& one) {
   response.cluster_id = state.cluster_id();
   response.controller_id = state.controller();
   for (const auto& node : state.nodes()) {
-    if (node.serves()) response.brokers.push_back({node.id, node.host, node.port, node.rack, false, {}});
+    if (node.serves() || request.include_fenced_brokers)
+      response.brokers.push_back({node.id, node.host, node.port, node.rack, !node.serves(), {}});
   }
   constexpr std::int32_t cluster_operations = 0x1FA0;  // all operations, as without an authorizer
   if (request.include_cluster_authorized_operations) response.cluster_authorized_operations = cluster_operations;
