@@ -51,7 +51,7 @@ function(kafka_library name output)
     target_link_options(${name} PRIVATE ${KAFKA_DROP_UNUSED} ${KAFKA_HIDE_ARCHIVES})
     if(NOT APPLE AND output MATCHES "^asio_kafka")  # librdkafka.so.1 has its own list
       kafka_hide_boost(${name})
-      # Unloading a plugin may destroy a client whose name lookup is still running.
+      # Replacing a plugin then does not abandon the state that the library keeps for the process.
       target_link_options(${name} PRIVATE LINKER:-z,nodelete)
     endif()
   elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections

@@ -11,7 +11,6 @@
 
 #include "base/time.hpp"
 #include "system/addresses.hpp"
-#include "system/module.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::net {
@@ -30,12 +29,6 @@ resolution ask_system(const std::string& host, int family) {
   return {std::move(found.addresses), std::move(found.problem), found.is_temporary};
 }
 
-/// A lookup cannot be cancelled. Nobody waits for it, unless its code is about to be unloaded.
-void abandon_lookup(system::thread& asking) {
-  if (system::is_module_unloading()) return asking.join();
-  asking.detach();
-}
-
 }  // namespace
 
 resolution resolve_in_time(std::function<resolution()> whole, const std::function<resolution()>& ipv4,
@@ -46,7 +39,7 @@ resolution resolve_in_time(std::function<resolution()> whole, const std::functio
   if (found.wait_for(patience) == std::future_status::ready) return found.get();
   resolution quick = ipv4();
   if (quick.addresses.empty()) return found.get();
-  abandon_lookup(asking);
+  asking.detach();
   return quick;
 }
 
@@ -134,7 +127,7 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
     lock.unlock();
     if (!asking.joinable()) return;
     if (has_result) return asking.join();
-    abandon_lookup(asking);
+    asking.detach();  // a lookup cannot be cancelled
   }
 };
 

@@ -11,6 +11,7 @@
 #include "rdkafka/consume/consumer_role.hpp"
 #include "rdkafka/system/cancellation.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "system/module.hpp"
 #include "system/thread.hpp"
 
 using namespace kafka::rdkafka;
@@ -26,6 +27,7 @@ const char* rd_kafka_get_debug_contexts(void) {
 }
 
 rd_kafka_t* rd_kafka_new(rd_kafka_type_t type, rd_kafka_conf_t* conf, char* text, size_t text_size) {
+  kafka::system::keep_module_loaded();
   try {
     const rd_kafka_conf_t standard;
     auto made = std::make_unique<client_instance>(type, conf ? *conf : standard);

@@ -17,6 +17,7 @@
 #include "registry/bounded_cache.hpp"
 #include "registry/lookup.hpp"
 #include "registry/transport.hpp"
+#include "system/module.hpp"
 
 namespace kafka::registry {
 
@@ -86,6 +87,7 @@ class engine : public std::enable_shared_from_this<engine> {
 
   mutable std::mutex mutex_;  // guards what follows
   bounded_cache<scoped_id, known_id> ids_;
+  system::module_hold hold_;
 };
 
 }  // namespace kafka::registry

@@ -19,29 +19,12 @@
 
 namespace kafka::system {
 
-namespace {
-
-bool& is_library_thread() noexcept {
-  static constinit thread_local bool is_set = false;
-  return is_set;
-}
-
-/// A detached thread must not return into unloaded code. A thread of the library may not wait for the loader, so it
-/// leaves that to the application's thread that joins it.
-void protect_detached_threads(bool has_detached) noexcept {
-  static constinit std::atomic<bool> is_needed{false};
-  if (has_detached) is_needed = true;
-  if (is_needed && !is_library_thread()) keep_module_loaded();
-}
-
-}  // namespace
-
 #ifdef _WIN32
 
 void thread::start(std::unique_ptr<task> work) {
+  keep_module_loaded();
   struct entry {
     static unsigned __stdcall run(void* argument) {
-      is_library_thread() = true;
       std::unique_ptr<task>(static_cast<task*>(argument))->run();
       return 0;
     }
@@ -62,25 +45,32 @@ bool thread::is_current() const noexcept {
 }
 
 void thread::join() {
-  if (is_current()) return detach();
-  ::WaitForSingleObject(std::bit_cast<HANDLE>(handle_), INFINITE);
-  ::CloseHandle(std::bit_cast<HANDLE>(std::exchange(handle_, 0)));
-  protect_detached_threads(false);
+  if (!is_current()) ::WaitForSingleObject(std::bit_cast<HANDLE>(handle_), INFINITE);
+  detach();
 }
 
 void thread::detach() noexcept {
-  if (is_current()) keep_module_loaded();  // nobody joins it
   ::CloseHandle(std::bit_cast<HANDLE>(std::exchange(handle_, 0)));
-  protect_detached_threads(true);
 }
 
 #else
 
+/// Deleted by the join, or by the thread itself if it was detached before its end.
+struct thread::life {
+  module_hold hold;
+  std::atomic<bool> is_detached_or_over{false};
+};
+
 void thread::start(std::unique_ptr<task> work) {
+  auto shared = std::make_unique<life>();
+  work->shared = shared.get();
   // Not noexcept: a callback may call pthread_exit, which unwinds the stack.
   const auto run = [](void* argument) -> void* {
-    is_library_thread() = true;
+    life* const own = static_cast<task*>(argument)->shared;
     std::unique_ptr<task>(static_cast<task*>(argument))->run();
+    if (!own->is_detached_or_over.exchange(true)) return nullptr;
+    keep_module_for_this_thread();
+    delete own;
     return nullptr;
   };
   pthread_attr_t attributes;
@@ -102,6 +92,7 @@ void thread::start(std::unique_ptr<task> work) {
 
   if (failure != 0) throw std::system_error(failure, std::generic_category());
   std::ignore = work.release();
+  life_ = shared.release();
   handle_ = std::bit_cast<std::uintptr_t>(started);
 }
 
@@ -113,13 +104,13 @@ void thread::join() {
   if (is_current()) return detach();
   ::pthread_join(std::bit_cast<pthread_t>(handle_), nullptr);
   handle_ = 0;
-  protect_detached_threads(false);
+  delete std::exchange(life_, nullptr);
 }
 
 void thread::detach() noexcept {
-  if (is_current()) keep_module_loaded();  // nobody joins it
+  if (life_->is_detached_or_over.exchange(true) && !is_current()) return join();
+  life_ = nullptr;
   ::pthread_detach(std::bit_cast<pthread_t>(std::exchange(handle_, 0)));
-  protect_detached_threads(true);
 }
 
 #endif

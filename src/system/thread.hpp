@@ -9,10 +9,11 @@
 
 namespace kafka::system {
 
-/// A thread of the library. It differs from std::thread in three ways:
+/// A thread of the library. It differs from std::thread in four ways:
 /// - It never receives signals. They belong to the application, which may have blocked them on all threads it knows.
 /// - Its stack has at least `stack_bytes_min`, because it runs the application's callbacks. musl's default is 128 KiB.
 /// - Destroying it, or assigning to it, joins it.
+/// - A plugin that contains the library stays loaded until the thread has ended.
 class thread {
  public:
   static constexpr std::size_t stack_bytes_min = std::size_t{1} << 20U;
@@ -23,9 +24,11 @@ class thread {
   explicit thread(Function function) {
     start(std::make_unique<task_of<Function>>(std::move(function)));
   }
-  thread(thread&& other) noexcept : handle_(std::exchange(other.handle_, 0)) {}
+  thread(thread&& other) noexcept
+      : handle_(std::exchange(other.handle_, 0)), life_(std::exchange(other.life_, nullptr)) {}
   thread& operator=(thread other) noexcept {
     std::swap(handle_, other.handle_);
+    std::swap(life_, other.life_);
     return *this;
   }
   ~thread() {
@@ -35,13 +38,14 @@ class thread {
   [[nodiscard]] bool joinable() const noexcept { return handle_ != 0; }
   /// Whether this is the calling thread.
   [[nodiscard]] bool is_current() const noexcept;
-  /// Needs a joinable thread. A thread that joins itself is detached instead.
+  /// Both need a joinable thread. A thread that joins itself is detached instead.
   void join();
-  /// Needs a joinable thread. From then on, a plugin that contains the library is never unloaded.
   void detach() noexcept;
 
  private:
+  struct life;
   struct task {
+    life* shared = nullptr;
     virtual ~task() = default;
     virtual void run() = 0;
   };
@@ -55,6 +59,7 @@ class thread {
   void start(std::unique_ptr<task> work);
 
   std::uintptr_t handle_ = 0;
+  life* life_ = nullptr;
 };
 
 }  // namespace kafka::system

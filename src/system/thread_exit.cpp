@@ -12,8 +12,6 @@ extern "C" int __cxa_thread_atexit(void (*function)(void*), void* argument, void
 #include <cxxabi.h>
 #endif
 
-#include "system/module.hpp"
-
 namespace kafka::system {
 
 #if defined(_MSC_VER)
@@ -48,7 +46,6 @@ void at_thread_exit(void (*function)(void*), void* argument) {
 #elif defined(__FreeBSD__)
   __cxa_thread_atexit(function, argument, &anchor);
 #elif defined(_WIN32)
-  keep_module_loaded();
   abi::__cxa_thread_atexit(function, argument, nullptr);  // MinGW's runtime accepts no address of ours
 #else
   abi::__cxa_thread_atexit(function, argument, &anchor);

@@ -2,7 +2,7 @@
 // plugin_host PLUGIN static_library|shared_library: unloads a plugin while its client's name lookup is in progress, and
 // then lets the lookup end.
 // plugin_host PLUGIN idle: unloads it after the lookup.
-// plugin_host PLUGIN global: the unloading itself destroys the client, during the lookup.
+// plugin_host PLUGIN global: unloads it while its global client exists.
 #include <dlfcn.h>
 #include <netdb.h>
 
@@ -18,8 +18,6 @@
 namespace {
 
 constexpr std::chrono::minutes patience{1};
-/// Only an unloading that waits for the lookup lets it time out.
-constexpr std::chrono::seconds lookup_timeout{2};
 
 std::mutex mutex;
 std::condition_variable changed;
@@ -61,8 +59,7 @@ int fail(std::string_view why) {
 /// Replaces the system's function, so no query is sent.
 extern "C" int getaddrinfo(const char*, const char*, const addrinfo*, addrinfo**) {
   set(has_lookup);
-  std::unique_lock lock(mutex);
-  changed.wait_for(lock, lookup_timeout, [] { return may_respond; });
+  wait_for(may_respond);
   return EAI_AGAIN;
 }
 
@@ -82,8 +79,9 @@ int main(int argc, char** argv) {
   if (how != "global") call(plugin, "stop_plugin");
   if (dlclose(plugin) != 0) return fail(dlerror());
 
-  const bool is_loaded = dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) != nullptr;
+  const bool is_loaded = how != "global" && dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) != nullptr;
   set(may_respond);
+  if (how == "global") return 0;  // the exit destroys the client, unless the unloading has
   if (!other_threads_end()) return fail("the threads of the lookup did not end");
   if (is_loaded && how == "shared_library") return fail("the plugin was not unloaded");
 }

@@ -14,6 +14,7 @@
 #include "client/runtime/completion_order.hpp"
 #include "client/runtime/traffic_meter.hpp"
 #include "io/executor.hpp"
+#include "system/module.hpp"
 
 namespace kafka::net {
 struct connection_options;
@@ -107,6 +108,9 @@ class runtime {
 
   /// For the asynchronous operations of the client, which may outlive it.
   const std::shared_ptr<completion_order> completions = std::make_shared<completion_order>();
+
+ private:
+  system::module_hold hold_;  // an asynchronous client starts its first thread later, on its executor
 };
 
 /// A runtime with its own IO thread. Releasing the last reference ends the thread: it is joined, or detached if that
