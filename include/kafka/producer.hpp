@@ -131,7 +131,10 @@ class producer {
 
   /// The same without a callback.
   void send(const message& record, detached_t);
-  void send(const message& record, detached_t, error& failure) { send(record, nullptr, failure); }
+  template <class = void>  // so that in send(record, {}, failure), the braces are a callback
+  void send(const message& record, detached_t, error& failure) {
+    send(record, nullptr, failure);
+  }
   /// The same for many records; faster than one call per record. Throws kafka::error at the first record that is not
   /// accepted; the records before it were accepted.
   void send(std::span<const message> records);
@@ -161,7 +164,7 @@ class producer {
   std::size_t try_send(std::span<const message> records, error& failure);
 
   /// The calls for a single message also take a retained record. It goes to its `topic`, with its key, value, headers
-  /// and timestamp. The partitioner chooses the partition.
+  /// and timestamp. Without a target_partition, the partitioner chooses.
   template <std::same_as<kafka::record> Record, class... Rest>
   auto send(const Record& kept, Rest&&... rest) {
     return send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);

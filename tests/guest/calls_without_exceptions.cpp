@@ -49,6 +49,7 @@ void check_producer(const kafka::fake_cluster& cluster) {
     const expectation expect(fails);
     expect("send(records)", [&](error& why) { producer.send(some, why); });
     expect("send(record, detached)", [&](error& why) { producer.send(some[0], kafka::detached, why); });
+    expect("send(record, {})", [&](error& why) { producer.send({.topic = "copy"}, {}, why); });
     expect("try_send(records)", [&](error& why) { return producer.try_send(some, why) == 2; });
     expect("try_send(record)", [&](error& why) { return producer.try_send(some[0], why); });
     (void)producer.close();
