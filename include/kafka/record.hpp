@@ -114,7 +114,7 @@ class header_range {
 /// received one. Producers can send it, and consumers can commit it.
 struct record {
   std::string topic = {};
-  /// Where it was read. Producers ignore this: the partitioner chooses.
+  /// Where it was read. Producers ignore this, and use target_partition.
   std::int32_t partition = 0;
   std::int64_t offset = 0;
   timestamp_ms timestamp = -1;
@@ -124,6 +124,9 @@ struct record {
   std::vector<std::pair<std::string, std::optional<std::string>>> headers = {};
   /// The topic and offset that retain() copied the record from. Not compared.
   std::pair<std::string, std::int64_t> source = {{}, -1};
+  /// For sending, as message::partition and message::opaque. Not compared.
+  std::optional<std::int32_t> target_partition = {};
+  std::uint64_t opaque = 0;
 
   /// The topic that a commit of this record goes to: that of its source, even if `topic` was changed to forward it.
   [[nodiscard]] const std::string& topic_to_commit() const noexcept {

@@ -131,13 +131,17 @@ TEST_CASE_METHOD(six_records, "each call that sends a message sends a retained r
 }
 
 TEST_CASE_METHOD(async_scene, "each call that sends several messages sends records that were built from temporaries") {
-  cluster.create_topic("copy");
+  cluster.create_topic("copy", 8);
   const auto text = [](std::int64_t number) { return std::string(40, 'v') + std::to_string(number % 3); };
   const auto three = [&] {
     std::vector<record> out;
     out.reserve(3);
     for (int number = 0; number < 3; ++number)
-      out.push_back({.topic = "copy", .timestamp = 7, .value = text(number), .headers = {{"h", text(number)}}});
+      out.push_back({.topic = "copy",
+                     .timestamp = 7,
+                     .value = text(number),
+                     .headers = {{"h", text(number)}},
+                     .target_partition = 0});
     return out;
   };
   producer writer(producing());

@@ -31,7 +31,13 @@ std::vector<header> headers_in(const client::record_chunk& chunk) {
 message message_for(const record& kept, std::vector<header>& headers) {
   for (const auto& [key, value] : kept.headers) headers.push_back({key, value});
   const auto own = std::span<const header>(headers).last(kept.headers.size());
-  return {.topic = kept.topic, .key = kept.key, .value = kept.value, .headers = own, .timestamp = kept.timestamp};
+  return {.topic = kept.topic,
+          .key = kept.key,
+          .value = kept.value,
+          .headers = own,
+          .timestamp = kept.timestamp,
+          .partition = kept.target_partition,
+          .opaque = kept.opaque};
 }
 
 }  // namespace
