@@ -110,9 +110,7 @@ void producer_engine::finish_readiness(const completed_call& call) {
   };
   const std::vector<std::string>& topics = asked.mapped().first;
   const steady_time deadline = asked.mapped().second;
-  for (const std::string& topic : topics) {
-    if (!is_known(topic)) want(topic, deadline);
-  }
+  for (const std::string& topic : topics) want(topic, is_known(topic) ? std::chrono::steady_clock::now() : deadline);
   const auto is_due = [this, topics, is_known] {
     return admission_.is_closing() || std::ranges::all_of(topics, is_known);
   };
