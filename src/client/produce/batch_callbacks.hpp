@@ -13,7 +13,7 @@ namespace kafka::client {
 
 /// The delivery callbacks of a batch, each with the index and timestamp of its record.
 ///
-/// Small records compress to a few bytes, so during an outage their callbacks take far more memory than the batches.
+/// The callback of a small record takes more memory than the record, and does not count against buffer.memory.
 /// Consecutive records with one timestamp therefore share an entry, and the callbacks are in blocks: a vector that
 /// doubles would leave up to half of its memory unused, and holes as large in the heap.
 class batch_callbacks {
@@ -30,6 +30,7 @@ class batch_callbacks {
       last_run_ = {timestamp, index, index};
     }
     last_block_.push_back(std::move(done));
+    done = nullptr;  // libc++ leaves a copy
     ++last_run_.end;
     ++size_;
   }
