@@ -84,10 +84,10 @@ class engine : public std::enable_shared_from_this<engine> {
   /// By path.
   bounded_cache<std::string, std::string> responses_;
   bool is_closed_ = false;
+  system::module_hold hold_;
 
   mutable std::mutex mutex_;  // guards what follows
   bounded_cache<scoped_id, known_id> ids_;
-  system::module_hold hold_;
 };
 
 }  // namespace kafka::registry

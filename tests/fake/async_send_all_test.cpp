@@ -158,5 +158,17 @@ TEST_CASE_METHOD(sends_of_several, "async_send in a coroutine does not allocate 
   CHECK(sending.results.back().delivery().offset == 19'999);
 }
 
+TEST_CASE_METHOD(async_scene, "a pending async_send of one small record takes less than 350 bytes") {
+  constexpr std::size_t count = 20'000;
+  async::producer writer(context, producing());
+  call& ready = new_call();
+  writer.async_wait_ready({"t"}, ready.handler());
+  REQUIRE_FALSE(await(ready).code);
+  const support::heap_watch heap;
+  for (std::size_t index = 0; index < count; ++index)
+    writer.async_send({.topic = "t", .value = "12345678"}, [](boost::system::error_code, delivery) {});
+  CHECK(heap.peak() / count < 350);
+}
+
 }  // namespace
 }  // namespace kafka

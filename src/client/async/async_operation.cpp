@@ -4,6 +4,7 @@
 #include <boost/asio/execution/context.hpp>
 #include <boost/asio/execution_context.hpp>
 #include <boost/asio/query.hpp>
+#include <map>
 #include <mutex>
 
 #include "base/assertion.hpp"
@@ -33,6 +34,21 @@ class operation_service final : public boost::asio::execution_context::service {
     return removed;
   }
 
+  std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
+      const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
+      const boost::asio::any_completion_executor& of_handler) {
+    const bool is_at_home = of_handler == boost::asio::any_completion_executor(executor);
+    const std::lock_guard lock(mutex_);
+    if (!homes_.contains(order.get())) std::erase_if(homes_, [](const auto& one) { return one.second.expired(); });
+    std::weak_ptr<operation_home>& known = homes_[order.get()];
+    auto home = known.lock();
+    if (!home) known = home = std::make_shared<operation_home>(operation_home{executor, order, {}});
+    auto work = is_at_home ? home->work.lock() : nullptr;
+    if (!work) work = std::make_shared<const handler_work>(of_handler);
+    if (is_at_home) home->work = work;
+    return {std::move(home), std::move(work)};
+  }
+
  private:
   [[nodiscard]] std::list<std::shared_ptr<open_operation>> all() {
     const std::lock_guard lock(mutex_);
@@ -50,12 +66,20 @@ class operation_service final : public boost::asio::execution_context::service {
 
   std::mutex mutex_;
   std::list<std::shared_ptr<open_operation>> open_;
+  std::map<const completion_order*, std::weak_ptr<operation_home>> homes_;
 };
 
 void open_operation::open(const std::shared_ptr<open_operation>& operation,
                           const boost::asio::any_io_executor& executor) {
   boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context))
       .add(operation);
+}
+
+std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> open_operation::share(
+    const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
+    const boost::asio::any_completion_executor& of_handler) {
+  return boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context))
+      .share(executor, order, of_handler);
 }
 
 std::shared_ptr<open_operation> open_operation::claim() {

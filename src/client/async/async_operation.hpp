@@ -30,6 +30,18 @@ namespace kafka::client {
 
 class operation_service;
 
+/// Keeps the context of a handler's executor running.
+using handler_work = boost::asio::executor_work_guard<boost::asio::any_completion_executor>;
+
+/// What the pending operations of one client share. Type-erased executors are large, and a full buffer of small records
+/// means very many operations.
+struct operation_home {
+  boost::asio::any_io_executor executor;
+  std::shared_ptr<completion_order> order;
+  /// For the handlers that run on `executor`. Guarded by the operation_service.
+  std::weak_ptr<const handler_work> work;
+};
+
 /// An operation whose handler has not been posted yet. A handler may own the client that it waits for, as a coroutine
 /// does. So the client's execution context owns these operations, as it owns those of sockets, and destroys their
 /// handlers when it is destroyed.
@@ -45,6 +57,10 @@ class open_operation {
   ~open_operation() = default;
 
   static void open(const std::shared_ptr<open_operation>& operation, const boost::asio::any_io_executor& executor);
+  /// Returns the client's home, and work for a handler on `of_handler`.
+  [[nodiscard]] static std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
+      const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
+      const boost::asio::any_completion_executor& of_handler);
   /// Returns this operation to the one caller who may take its handler, and null to all others.
   [[nodiscard]] std::shared_ptr<open_operation> claim();
 
@@ -69,16 +85,16 @@ class async_operation final : public open_operation {
   /// `failure` may be null.
   template <class Engine>
   [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
-    auto made = std::make_shared<async_operation>(std::move(done), failure, executor_of(client.running()),
-                                                  client.running().completions);
-    open_operation::open(made, made->client_executor_);
+    const boost::asio::any_io_executor& executor = executor_of(client.running());
+    auto [home, work] =
+        share(executor, client.running().completions, boost::asio::get_associated_executor(done, executor));
+    auto made = std::make_shared<async_operation>(std::move(done), failure, std::move(home), std::move(work));
+    open_operation::open(made, executor);
     return made;
   }
-  async_operation(handler done, error* failure, boost::asio::any_io_executor executor,
-                  std::shared_ptr<completion_order> order)
-      : client_executor_(std::move(executor)),
-        order_(std::move(order)),
-        waiter_(std::in_place, std::move(done), failure, client_executor_) {}
+  async_operation(handler done, error* failure, std::shared_ptr<const operation_home> home,
+                  std::shared_ptr<const handler_work> work)
+      : home_(std::move(home)), waiter_(waiter{std::move(work), std::move(done), failure, nullptr}) {}
 
   [[nodiscard]] bool may_be_cancelled() const {
     return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
@@ -88,7 +104,7 @@ class async_operation final : public open_operation {
   void on_cancel_with_type(std::function<void(boost::asio::cancellation_type)> cancel) {
     auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
     if (!slot.is_connected()) return;
-    slot.assign([cancel = std::move(cancel), order = order_](boost::asio::cancellation_type type) {
+    slot.assign([cancel = std::move(cancel), order = home_->order](boost::asio::cancellation_type type) {
       if (type == boost::asio::cancellation_type::none) return;
       const completion_order::reservation place(*order);
       cancel(type);
@@ -103,7 +119,9 @@ class async_operation final : public open_operation {
   }
   /// Likewise before. `take_back` is asked directly before the handler gets a result without an error. If it returns
   /// true, the handler gets operation_aborted instead.
-  void on_result(std::function<bool(Result&...)> take_back) { waiter_->take_back = std::move(take_back); }
+  void on_result(std::function<bool(Result&...)> take_back) {
+    waiter_->take_back = std::make_unique<std::function<bool(Result & ...)>>(std::move(take_back));
+  }
 
   /// False if the operation was over already; the result is then dropped. Any thread.
   bool complete(error why, Result... result) {
@@ -111,24 +129,19 @@ class async_operation final : public open_operation {
     if (!self) return false;
     // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
     // the same, the dispatch runs at once.
-    number_ = order_->take_number();
-    boost::asio::post(client_executor_, completion(self, std::move(why), std::move(result)...));
+    number_ = home_->order->take_number();
+    boost::asio::post(home_->executor, completion(self, std::move(why), std::move(result)...));
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
 
  private:
   struct waiter {
-    waiter(handler to, error* whole, const boost::asio::any_io_executor& fallback)
-        : work(boost::asio::any_completion_executor(boost::asio::get_associated_executor(to, fallback))),
-          done(std::move(to)),
-          failure(whole) {}
-
     void deliver(error why, Result... result) {
       work.reset();
       // Not earlier: a slot belongs to the handler's executor, where the user signals it.
       boost::asio::get_associated_cancellation_slot(done).clear();
-      if (!why && take_back && take_back(result...)) {
+      if (!why && take_back && (*take_back)(result...)) {
         why = cancelled_by_user();
         ((result = Result{}), ...);
       }
@@ -142,10 +155,10 @@ class async_operation final : public open_operation {
       std::move(done)(code, std::move(result)...);
     }
 
-    boost::asio::executor_work_guard<boost::asio::any_completion_executor> work;
+    std::shared_ptr<const handler_work> work;
     handler done;
     error* failure;
-    std::function<bool(Result&...)> take_back;
+    std::unique_ptr<std::function<bool(Result&...)>> take_back;
   };
 
   /// Runs on the client's executor. It owns the waiter, but leaves it in the operation, because moving it is expensive.
@@ -162,15 +175,15 @@ class async_operation final : public open_operation {
     std::tuple<Result...> result;
 
     void operator()() {
-      if (!of->order_->is_next(of->number_)) return early_completion::hold(std::move(*this));
+      if (!of->home_->order->is_next(of->number_)) return early_completion::hold(std::move(*this));
       // Also if the dispatch throws, as it does when it runs other handlers of a strand.
       struct passing {
         std::shared_ptr<async_operation> of;
-        ~passing() { of->order_->pass(of->number_); }
+        ~passing() { of->home_->order->pass(of->number_); }
       } const passed{std::move(of)};  // the handler may outlive the client's executor
-      const auto executor = passed.of->waiter_->work.get_executor();
+      const auto executor = passed.of->waiter_->work->get_executor();
       boost::asio::dispatch(executor, [to = passed.of->take_waiter(), failure = std::move(why), all = std::move(result),
-                                       order = passed.of->order_, number = passed.of->number_]() mutable {
+                                       order = passed.of->home_->order, number = passed.of->number_]() mutable {
         order->pass(number);
         std::apply([&](Result&... values) { to.deliver(std::move(failure), std::move(values)...); }, all);
       });
@@ -180,13 +193,13 @@ class async_operation final : public open_operation {
   /// A completion that has overtaken an earlier one on another thread. The context owns it again while it waits.
   class early_completion final : public open_operation {
    public:
-    explicit early_completion(completion&& early) : work_(early.of->client_executor_), held_(std::move(early)) {}
+    explicit early_completion(completion&& early) : work_(early.of->home_->executor), held_(std::move(early)) {}
 
     static void hold(completion&& early) {
       const std::shared_ptr<async_operation> of = early.of;
       const auto made = std::make_shared<early_completion>(std::move(early));
-      open_operation::open(made, of->client_executor_);
-      of->order_->when_next(of->number_, [weak = std::weak_ptr(made)] {
+      open_operation::open(made, of->home_->executor);
+      of->home_->order->when_next(of->number_, [weak = std::weak_ptr(made)] {
         const auto due = weak.lock();
         if (!due || !due->claim()) return;
         boost::asio::post(due->work_.get_executor(), std::move(*due->held_));
@@ -211,8 +224,7 @@ class async_operation final : public open_operation {
   }
   void drop_handler() override { (void)take_waiter(); }
 
-  boost::asio::any_io_executor client_executor_;
-  std::shared_ptr<completion_order> order_;
+  std::shared_ptr<const operation_home> home_;
   std::uint64_t number_ = 0;
   std::optional<waiter> waiter_;
 };
