@@ -8,6 +8,7 @@
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
 #include "client/config/route_settings.hpp"
+#include "group/assignors/assignor_kind.hpp"
 #include "protocol/compression/compression.hpp"
 
 namespace kafka::client {
@@ -79,7 +80,8 @@ error check_group(const consumer_config& config) {
                    " must be less than session.timeout.ms, or the session would expire between heartbeats");
   const std::vector<std::string> names = assignor_names(config);
   for (const std::string& name : names) {
-    if (!make_assignor(name)) return invalid("partition.assignment.strategy: unknown assignor \"" + name + "\"");
+    if (group::assignor_kind_of(name) == group::assignor_kind::unknown)
+      return invalid("partition.assignment.strategy: unknown assignor \"" + name + "\"");
   }
   if (names.empty() && !config.custom_assignor)
     return invalid("partition.assignment.strategy: must list at least one assignor");
