@@ -25,7 +25,7 @@ _LAW = (
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
-    (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system"), system=())),
+    (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system", "version"), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
     (r"src/client/(async/|facade/async)", dict(ours=("base", "io", "protocol", "group", "client"), boost=("asio", "system"), system=())),
