@@ -296,8 +296,8 @@ struct consumer_config {
   /// response counts in full until polls have returned its last record. What polls returned does not count, but while
   /// the application keeps any of it, the whole response stays in memory; see record_view::retain.
   std::size_t prefetch_bytes_max = 64U << 20U;
-  /// The most records that one poll returns. The application must process them within max_poll_interval. A much larger
-  /// value saves only a few nanoseconds per record.
+  /// The most records that one poll returns. The application must process them within max_poll_interval. A few thousand
+  /// are fastest: the views of more no longer fit in the processor's cache.
   std::size_t poll_records_max = 500;
   /// The largest size of one compressed batch after decompression, in bytes.
   std::size_t decompressed_batch_bytes_max = 128U << 20U;

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "protocol/records/record_chunk.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka {
 
@@ -139,6 +140,11 @@ void client::record_chunk::decode(protocol::record_cursor& walk, std::size_t wan
   common.timestamp_type_ = timestamp_type;
   protocol::record_cursor at = walk;  // a local one stays in registers
   for (const record_view* const end = out + wanted; out != end; ++out) {
+    // The views of a very large poll do not fit in the cache. Each spans two of its lines.
+    if (constexpr std::ptrdiff_t ahead = 20; end - out > ahead) {
+      system::prefetch_for_writing(out + ahead);
+      system::prefetch_for_writing(reinterpret_cast<const char*>(out + ahead) + 64);
+    }
     record_view& view = *std::construct_at(out, common);
     if (at.next_checked(view.offset_, view.timestamp_, view.key_, view.value_)) [[likely]]
       continue;
