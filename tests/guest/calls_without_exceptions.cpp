@@ -37,9 +37,9 @@ class expectation {
 };
 
 std::stop_token stopped_unless(bool runs) {
-  std::stop_source source;
-  if (!runs) source.request_stop();
-  return source.get_token();
+  static std::stop_source stopped;  // g++ 12 warns of a local one
+  stopped.request_stop();
+  return runs ? std::stop_token() : stopped.get_token();
 }
 
 void check_producer(const kafka::fake_cluster& cluster) {
