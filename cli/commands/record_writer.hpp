@@ -57,6 +57,7 @@ class record_writer {
   bool json_;
   bool csv_;
   bool visible_;
+  bool for_spreadsheet_;
   const record_filter& filter_;
   record_format format_;
   output& out_;

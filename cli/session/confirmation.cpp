@@ -5,6 +5,7 @@
 
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
+#include "cli/text/escapes.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -13,7 +14,7 @@ namespace kafka::cli {
 void confirm(const std::string& question, const std::string& consequence, const interrupts& interrupted,
              const std::string& remedy) {
   if (!is_terminal(input_descriptor) || !is_terminal(error_descriptor)) throw usage_error(consequence + ": " + remedy);
-  std::fprintf(stderr, "%s [y/N] ", question.c_str());
+  std::fprintf(stderr, "%s [y/N] ", visible(question).c_str());
   std::fflush(stderr);
   descriptor_source input(input_descriptor, interrupted.stop(), "standard input");
   line_reader answers(input);
