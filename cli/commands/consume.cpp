@@ -283,6 +283,9 @@ class reading {
     }
     limits_.report_cut_short();
     if (const error verdict = watch_.verdict()) throw error(verdict);
+    if (!finished() && !work_.interrupted)
+      report_unread(from_, unfinished(),
+                    timer_.is_over(std::chrono::steady_clock::now()) ? options_.duration : std::nullopt);
     from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
     return shown_;
   }
@@ -317,10 +320,14 @@ class reading {
     return !timer_.is_over(now) && !(timer_.is_idle(now) && has_read_all());
   }
 
+  [[nodiscard]] std::vector<topic_partition> unfinished() const {
+    return limits_.bounded() ? limits_.unfinished() : from_.assigned();
+  }
+
   bool has_read_all() {
-    const std::vector<topic_partition> open = limits_.bounded() ? limits_.unfinished() : from_.assigned();
+    const std::vector<topic_partition> open = unfinished();
     const auto is_at_end = [this](const topic_partition& where) { return from_.is_at_end(where); };
-    if (!std::ranges::all_of(open, is_at_end) || !from_.metrics().stalls.empty()) return false;
+    if (!std::ranges::all_of(open, is_at_end) || !stalls_of_brokers(from_).empty()) return false;
     if (finished() || work_.interrupted.waiting_ended()) return true;
     // The lookup may take long, and the reader of the output may be waiting.
     work_.out.flush();

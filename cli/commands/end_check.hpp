@@ -3,16 +3,58 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <optional>
 #include <stop_token>
 #include <utility>
 #include <vector>
 
 #include <kafka/consumer.hpp>
 
+#include "cli/commands/consume_plan.hpp"
 #include "cli/commands/reading_timer.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/text/notice.hpp"
+#include "cli/text/table.hpp"
 
 namespace kafka::cli {
+
+/// Whether `reader` has read all that it may, and only an open transaction keeps it from the rest of the partition.
+inline bool waits_for_transaction(const consumer& reader, const topic_partition& where) {
+  // In this order, records that arrive in between do not look like a transaction.
+  const auto end = reader.end_offset_of(where);
+  return reader.is_at_end(where) && reader.position_of(where) < end;
+}
+
+/// The stalls other than those of open transactions, which may stay open for a long time.
+inline std::vector<stall> stalls_of_brokers(const consumer& reader) {
+  std::vector<stall> stalls = reader.metrics().stalls;
+  std::erase_if(stalls, [&reader](const stall& one) {
+    return one.last_error == client_errc::timed_out && waits_for_transaction(reader, one.partition);
+  });
+  return stalls;
+}
+
+/// Says which of these partitions were not read to their end when a time limit ended the command, other than for lack
+/// of time. `duration` is set if that was the limit.
+inline void report_unread(const consumer& reader, const std::vector<topic_partition>& partitions,
+                          std::optional<std::chrono::milliseconds> duration) {
+  std::map<topic_partition, error> stalled, failed;
+  for (const stall& one : stalls_of_brokers(reader)) stalled.emplace(one.partition, one.last_error);
+  std::vector<topic_partition> blocked;
+  for (const topic_partition& where : partitions) {
+    // A stall is noticed only after a second or two. A broker may hold the first fetch of an idle partition.
+    if (stalled.contains(where)) {
+      failed.insert(stalled.extract(where));
+    } else if (!reader.end_offset_of(where) && (!reader.position_of(where) || duration >= answer_patience)) {
+      failed.emplace(where, error(client_errc::timed_out, "no leader has responded within --duration"));
+    } else if (waits_for_transaction(reader, where)) {
+      blocked.push_back(where);
+    }
+  }
+  if (duration && !failed.empty()) print_warning("consume", describe_failed(failed).message());
+  if (!blocked.empty()) notice("kafka-cli: consume: stopped before an open transaction in " + text_of(blocked));
+}
 
 /// Asks the leaders whether `reader` is at the end of these partitions, before --idle-timeout ends a command.
 /// consumer::is_at_end knows only the last fetch response, so a broker that is slow or has just stopped looks like one

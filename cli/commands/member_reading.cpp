@@ -2,7 +2,6 @@
 #include "cli/commands/member_reading.hpp"
 
 #include <algorithm>
-#include <cstdio>
 #include <exception>
 #include <utility>
 
@@ -122,17 +121,28 @@ bool member_reading::finished() const {
          idled_ || (options_.duration && timer_.is_over(clock::now()));
 }
 
+std::vector<topic_partition> member_reading::unfinished() const {
+  return by_hand_ && by_hand_->limits.bounded() ? by_hand_->limits.unfinished() : from_.assigned();
+}
+
+void member_reading::report_time_limit() const {
+  if (idled_) return report_unread(from_, unfinished(), std::nullopt);
+  if (drained_ || !timer_.is_over(clock::now())) return;
+  if (!by_hand_ && assignments_ == 0)
+    print_warning("consume", "group " + *options_.group + " assigned no partitions within --duration");
+  report_unread(from_, unfinished(), options_.duration);
+}
+
 bool member_reading::is_idle() {
   if (!timer_.is_idle(clock::now()) || misses_topic()) return false;
-  const bool is_bounded = by_hand_ && by_hand_->limits.bounded();
-  std::vector<topic_partition> open = is_bounded ? by_hand_->limits.unfinished() : from_.assigned();
+  std::vector<topic_partition> open = unfinished();
   if (open.empty()) return gets_nothing();
   std::erase_if(open, [this](const topic_partition& where) {
     const auto position = from_.position_of(where);
     return position && member_ends_.passed(where, *position);
   });
   const auto is_at_end = [this](const topic_partition& where) { return from_.is_at_end(where); };
-  if (!std::ranges::all_of(open, is_at_end) || !from_.metrics().stalls.empty()) return false;
+  if (!std::ranges::all_of(open, is_at_end) || !stalls_of_brokers(from_).empty()) return false;
   bool is_confirmed = false;
   error failure;
   waiting_ = true;
@@ -180,8 +190,7 @@ bool member_reading::settle(position_move move) {
   }
   const std::int64_t reset_to = move.to;
   if (resumes_at_oldest_ && oldest) move.to = *oldest;
-  erase_progress();
-  std::fprintf(stderr, "kafka-cli: consume: warning: %s\n", describe(move, oldest).c_str());
+  print_warning("consume", describe(move, oldest));
   return move.to == reset_to || move_back(move.to);
 }
 
@@ -386,6 +395,7 @@ void member_reading::read() {
   flush();
   if (by_hand_) by_hand_->limits.report_cut_short();
   if (const error verdict = watch_.verdict()) throw error(verdict);
+  report_time_limit();
   if (const error failure = try_to_store()) throw error(failure);
   store_positions();
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))

@@ -59,6 +59,9 @@ class member_reading {
   consumer_config listening(consumer_config config);
   broker_watch::subject watched();
   [[nodiscard]] bool finished() const;
+  [[nodiscard]] std::vector<topic_partition> unfinished() const;
+  /// If a time limit has ended the command, says what could not be read.
+  void report_time_limit() const;
   /// Whether this is a member that leaves at the ends of its partitions.
   [[nodiscard]] bool drains() const noexcept { return options_.stop_at_end && !by_hand_; }
   /// Looks up the ends of new partitions.

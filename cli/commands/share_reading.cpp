@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // `consume --share-group`: a record gets its decision only after it was written to the output.
 #include <algorithm>
+#include <map>
 
 #include <kafka/share_consumer.hpp>
 
+#include "cli/commands/consume_plan.hpp"
 #include "cli/commands/reading_timer.hpp"
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/broker_watch.hpp"
@@ -37,19 +39,36 @@ position first_position(const std::string& reset) {
   return ago ? position::since(std::max<timestamp_ms>(0, wall_clock_now() - ago->count())) : position::oldest();
 }
 
+std::vector<offset_result> share_ends(admin_session& admin, const std::vector<topic_partition>& partitions,
+                                      bool read_committed) {
+  std::vector<assignment> queries;
+  queries.reserve(partitions.size());
+  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, position::newest()});
+  return admin->list_offsets(queries, read_committed);
+}
+
 bool has_finished_all(admin_session& admin, const std::string& group, const std::vector<topic_partition>& partitions,
-                      position first) {
+                      position first, bool read_committed) {
+  // The lag includes the offsets behind an open transaction. In this order, their number is never overestimated.
+  std::vector<offset_result> high, stable;
+  if (read_committed) high = share_ends(admin, partitions, false);
   const share_group_offsets stored = admin->list_share_group_offsets({group}).at(0);
   if (stored.failure) throw error(stored.failure);
+  if (read_committed) stable = share_ends(admin, partitions, true);
+  const auto blocked_in = [&](std::size_t at) {
+    const bool is_known = read_committed && !high.at(at).failure && !stable.at(at).failure;
+    return is_known ? std::max<std::int64_t>(0, high[at].offset - stable[at].offset) : 0;
+  };
   std::vector<assignment> unread;
-  for (const topic_partition& where : partitions) {
+  for (std::size_t at = 0; at < partitions.size(); ++at) {
+    const topic_partition& where = partitions[at];
     const auto found = std::ranges::find(stored.offsets, where, &share_offset::partition);
-    if (found == stored.offsets.end() || found->failure || found->lag > 0) return false;
-    if (found->lag == 0) continue;
+    if (found == stored.offsets.end() || found->failure || found->lag > blocked_in(at)) return false;
+    if (found->lag >= 0) continue;
     unread.push_back({where.topic, where.partition, first});
     unread.push_back({where.topic, where.partition, position::newest()});
   }
-  const std::vector<offset_result> ends = admin->list_offsets(unread);
+  const std::vector<offset_result> ends = admin->list_offsets(unread, read_committed);
   for (std::size_t at = 0; at + 1 < ends.size(); at += 2) {
     if (ends[at].failure || ends[at + 1].failure) return false;
     if (ends[at].offset >= 0 && ends[at].offset < ends[at + 1].offset) return false;
@@ -64,6 +83,21 @@ void get_over_problem(const error& problem, const consume_options& options, admi
   notice("kafka-cli: consume: warning: continuing after an error: " + problem.message());
   if (options.cluster.timeout_given && breaks_connections(problem))
     (void)admin->describe_cluster();  // throws after --timeout
+}
+
+/// A share consumer does not say which partitions it cannot read, so this asks the cluster, briefly.
+void report_leaderless(const consume_options& options) {
+  admin_config config = make_admin_config(options.cluster);
+  config.api_timeout = std::min<std::chrono::milliseconds>(config.api_timeout, std::chrono::seconds(5));
+  admin client(std::move(config));
+  error unknown;
+  std::map<topic_partition, error> failed;
+  for (const topic_description& topic : client.describe_topics(options.topics, unknown)) {
+    for (const partition_description& each : topic.partitions) {
+      if (each.leader < 0) failed.emplace(topic_partition{topic.name, each.partition}, each.failure);
+    }
+  }
+  if (!failed.empty()) print_warning("consume", describe_failed(failed).message());
 }
 
 /// Returns how many records were printed.
@@ -84,7 +118,9 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
   share_consumer from(config);
   admin_session admin(options.cluster, work.interrupted);
   const bool is_new = admin->describe_groups({config.group_id}).at(0).failure == broker_errc::group_id_not_found;
-  const std::string reset = setting_in(settings_of_group(admin, config.group_id), share_reset_key);
+  const auto settings = settings_of_group(admin, config.group_id);
+  const std::string reset = setting_in(settings, share_reset_key);
+  const bool read_committed = setting_in(settings, "share.isolation.level") == "read_committed";
   if (is_new && reset == "latest")
     notice(
         "kafka-cli: consume: this new share group receives only records written from now on; use groups "
@@ -115,10 +151,13 @@ void consume_for_share_group(const consume_options& options, record_writer& writ
     if (!found.empty() || work.interrupted) continue;
     check_reader();
     if (responded_at && timer.is_idle(*responded_at)) break;
-    if (options.stop_at_end && has_finished_all(admin, config.group_id, partitions, first_position(reset))) break;
+    if (options.stop_at_end &&
+        has_finished_all(admin, config.group_id, partitions, first_position(reset), read_committed))
+      break;
   }
   if (const error failure = from.close(work.interrupted ? work.interrupted.closing_time() : options.cluster.timeout))
     throw error(failure);
+  if (timer.is_over(clock::now()) && !work.interrupted) report_leaderless(options);
 }
 
 }  // namespace kafka::cli

@@ -23,6 +23,11 @@ void notice(std::string_view line) {
   write_message(visible(line) + '\n');
 }
 
+void print_warning(std::string_view command, std::string_view line) {
+  erase_progress();
+  write_message("kafka-cli: " + std::string(command) + ": warning: " + visible(line) + '\n');
+}
+
 void silence_notices() noexcept {
   silence() = true;
 }

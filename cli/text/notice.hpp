@@ -10,6 +10,9 @@ namespace kafka::cli {
 /// and what says that a result is incomplete, do not go through here.
 void notice(std::string_view line);
 
+/// Like notice, but also with --quiet: for a result that is incomplete or may do harm.
+void print_warning(std::string_view command, std::string_view line);
+
 /// Ends notices and progress for the whole process. Call it before the command runs.
 void silence_notices() noexcept;
 [[nodiscard]] bool notices_are_silent() noexcept;
