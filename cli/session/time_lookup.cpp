@@ -33,6 +33,8 @@ struct open_times {
   std::int64_t end = 0;
   /// The offset of the first record.
   std::int64_t first = -1;
+  /// Whether a record without a timestamp fails the search, instead of counting as earlier.
+  bool needs_timestamps = false;
 };
 using open_partitions = std::map<topic_partition, open_times>;
 
@@ -40,6 +42,13 @@ void resolve_with(const record_view& record, open_partitions& open) {
   const auto found = open.find({std::string(record.topic()), record.partition()});
   if (found == open.end() || record.offset() >= found->second.end) return;
   auto& results = found->second.results;
+  if (record.timestamp() < 0 && found->second.needs_timestamps) {
+    for (const auto& [time, result] : std::exchange(results, {})) {
+      result->failure = {client_errc::invalid_argument,
+                         "the record at offset " + std::to_string(record.offset()) + " of " + to_string(found->first) +
+                             " has no timestamp, so its age is not known; pass an offset instead of a time"};
+    }
+  }
   const auto is_reached = [&record](const auto& each) { return record.timestamp() >= each.first; };
   for (const auto& each : results) {
     if (!is_reached(each)) continue;
@@ -88,7 +97,7 @@ std::string names_of(const open_partitions& open) {
   return to_string(open.begin()->first) + (open.size() > 1 ? " and " + std::to_string(open.size() - 1) + " more" : "");
 }
 
-/// The partitions that have a record as late as a time that was not found. Does not change the results.
+/// The partitions that have, or may have, a record as late as a time that was not found. Does not change the results.
 std::set<topic_partition> with_later_record(open_partitions open, time_check check, const cluster_options& cluster,
                                             interrupts& interrupted) {
   if (open.empty()) return {};
@@ -104,8 +113,9 @@ std::set<topic_partition> with_later_record(open_partitions open, time_check che
   try {
     read_for_times(std::move(open), cluster, interrupted);
   } catch (const error& why) {
-    // Nothing suggests that these results are wrong, and a lookup does not need the permission to read.
     if (interrupted) throw;
+    if (check == time_check::for_deletion) throw why.with_context(action);
+    // Nothing suggests that these results are wrong, and a lookup does not need the permission to read.
     if (check == time_check::all_records) {
       if (why != broker_errc::topic_authorization_failed) throw why.with_context(action);
       notice(std::string("not checking that all records are earlier: ") + why.what());
@@ -113,7 +123,7 @@ std::set<topic_partition> with_later_record(open_partitions open, time_check che
   }
   std::set<topic_partition> later;
   for (const auto& [where, result] : found) {
-    if (result.offset >= 0) later.insert(where);
+    if (result.offset >= 0 || result.failure) later.insert(where);
   }
   return later;
 }
@@ -135,8 +145,9 @@ std::map<topic_partition, timestamp_ms> largest_timestamps(admin_session& admin,
     const topic_partition where{found.topic, found.partition};
     const std::int64_t first = open.at(where).first;
     const bool is_local = !local.at(index).failure && local[index].offset >= 0 && local[index].offset <= first;
-    if (is_local && !found.failure && found.timestamp >= 0 && found.offset != first)
-      out.emplace(where, found.timestamp);
+    // A broker that knows the second query returns no timestamp for it.
+    const bool is_understood = found.offset != first || local[index].timestamp < 0;
+    if (is_local && !found.failure && found.timestamp >= 0 && is_understood) out.emplace(where, found.timestamp);
   }
   return out;
 }
@@ -156,12 +167,54 @@ void look_up_again(admin_session& admin, const open_partitions& open) {
   for (std::size_t index = 0; index < targets.size(); ++index) *targets[index] = results.at(index);
 }
 
+void search_by_reading(open_partitions hidden, const cluster_options& cluster, interrupts& interrupted) {
+  const std::string names = names_of(hidden);
+  const bool is_shortened = hidden.begin()->second.begin > 0;
+  notice("reading " + names + " to find the time, because " +
+         (is_shortened ? "deleted records keep brokers from looking it up" : "brokers have not found it"));
+  try {
+    read_for_times(std::move(hidden), cluster, interrupted);
+  } catch (const error& why) {
+    throw why.with_context("searching " + names + " for a time" + (is_shortened ? " after records were deleted" : ""));
+  }
+}
+
+/// Brokers pass over records without timestamps. This fails the results that have only such records before them.
+void check_skipped_records(admin_session& admin, const cluster_options& cluster, interrupts& interrupted,
+                           const std::vector<assignment>& queries, std::vector<offset_result>& results) {
+  open_partitions skipped;
+  std::vector<topic_partition> partitions;
+  for (std::size_t index = 0; index < queries.size(); ++index) {
+    const assignment& query = queries[index];
+    offset_result& result = results.at(index);
+    if (query.from.what() != position::kind::timestamp || result.failure || result.offset <= 0) continue;
+    partitions.push_back({query.topic, query.partition});
+    skipped[partitions.back()] = {
+        .results = {{query.from.value(), &result}}, .end = result.offset, .needs_timestamps = true};
+  }
+  for (const auto& [where, log] : look_up_bounds(admin, partitions, 0, {}, false)) {
+    open_times& times = skipped.at(where);
+    times.begin = log.bounds.oldest;
+    if (log.bounds.failure) times.results.front().second->failure = log.bounds.failure;
+    // Compaction leaves such a gap too, and only reading tells them apart.
+    if (log.bounds.failure || log.since_begin != times.end || times.begin >= times.end) skipped.erase(where);
+  }
+  if (skipped.empty()) return;
+  try {
+    read_for_times(skipped, cluster, interrupted);
+  } catch (const error& why) {
+    throw why.with_context("reading " + names_of(skipped) + " to check that the oldest records have timestamps");
+  }
+}
+
 }  // namespace
 
 std::vector<offset_result> list_checked_offsets(admin_session& admin, const cluster_options& cluster,
                                                 interrupts& interrupted, const std::vector<assignment>& queries,
                                                 time_check check) {
   std::vector<offset_result> results = admin->list_offsets(queries);
+  const bool deletes = check == time_check::for_deletion;
+  if (deletes) check_skipped_records(admin, cluster, interrupted, queries, results);
   open_partitions open;
   std::vector<topic_partition> partitions;
   for (std::size_t index = 0; index < queries.size(); ++index) {
@@ -174,16 +227,20 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
   }
 
   // Time 0 finds a record in any log that is not empty, unless deleted segments are in the way.
-  open_partitions hidden, shortened;
+  open_partitions hidden, shortened, whole;
   for (const auto& [where, log] : look_up_bounds(admin, partitions, 0, {}, false)) {
     open_times& times = open.at(where);
     times.begin = log.bounds.oldest;
     times.end = log.bounds.newest;
     times.first = log.since_begin;
+    times.needs_timestamps = deletes;
     if (log.bounds.failure) {
       for (const auto& [time, result] : times.results) result->failure = log.bounds.failure;
     } else if (log.bounds.oldest > 0 && log.bounds.oldest < log.bounds.newest) {
       (log.since_begin < 0 ? hidden : shortened).emplace(where, std::move(times));
+    } else if (deletes && log.bounds.oldest < log.bounds.newest) {
+      // A segment without timestamps can end a broker's search, too.
+      (log.since_begin < 0 ? hidden : whole).emplace(where, std::move(times));
     }
   }
   // In this order, a record that has just arrived does not look like one that the broker misses.
@@ -198,21 +255,15 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
     auto entry = shortened.extract(where);
     if (!entry || std::ranges::min(entry.mapped().results | std::views::keys) > time) continue;
     // The late record may be a deleted one. Without the permission to read, only a deletion has to fail.
-    (check == time_check::all_records ? hidden : suspected).insert(std::move(entry));
+    (deletes ? hidden : suspected).insert(std::move(entry));
   }
   for (const topic_partition& where : with_later_record(suspected, time_check::all_records, cluster, interrupted))
     hidden.insert(suspected.extract(where));
   for (const topic_partition& where : with_later_record(shortened, check, cluster, interrupted))
     hidden.insert(shortened.extract(where));
-  if (hidden.empty()) return results;
-
-  const std::string names = names_of(hidden);
-  notice("reading " + names + " to find the time, because deleted records keep brokers from looking it up");
-  try {
-    read_for_times(std::move(hidden), cluster, interrupted);
-  } catch (const error& why) {
-    throw why.with_context("searching " + names + " for a time after records were deleted");
-  }
+  for (const topic_partition& where : with_later_record(whole, time_check::last_records, cluster, interrupted))
+    hidden.insert(whole.extract(where));
+  if (!hidden.empty()) search_by_reading(std::move(hidden), cluster, interrupted);
   return results;
 }
 

@@ -9,8 +9,9 @@
 namespace kafka::cli {
 
 /// What is read to check a result if the broker does not report the largest timestamp: before Kafka 3.0, and with
-/// tiered storage.
-enum class time_check : std::uint8_t { last_records, all_records };
+/// tiered storage. `for_deletion` reads all records, and gives no result that remains in doubt, because the partition
+/// cannot be read or has records without timestamps.
+enum class time_check : std::uint8_t { last_records, all_records, for_deletion };
 
 /// Like admin::list_offsets, but checks each result that says that no record is as late as the requested time.
 ///

@@ -195,6 +195,17 @@ class Transactions(ReadTest):
 
 
 class OldFormats(ReadTest):
+    def test_records_without_timestamps_are_not_deleted_by_time(self):
+        topic = self.create("timeless", "message.format.version=0.9.0")
+        self.run_cli("produce", topic, "--idempotence", "off", stdin=b"x\n" * 3000)
+        delete = ("records", "delete", topic, "--before", "-1h", "--yes")
+        self.run_cli(*delete, code=1)
+        self.run_cli("configs", "unset", topic, "message.format.version")
+        self.wait_until(lambda: "has no timestamp" in self.run_cli(*delete, code=1)[1], "the new format")
+        self.run_cli("produce", topic, "-v", "y")
+        self.assertIn("has no timestamp", self.run_cli(*delete, code=1)[1])
+        self.assertEqual(len(self.cli_records(topic)), 3001)
+
     def test_record_formats_0_and_1(self):
         for release in ("0.9.0", "0.10.0"):
             for codec in ("none", "gzip", "snappy", "lz4"):

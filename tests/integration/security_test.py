@@ -130,7 +130,6 @@ class Security(ClusterTest):
         self.wait_until(lambda: b"AUTHORIZATION_FAILED" in self.run_with(frank, "consume", "purged", "-e")[2], "the login and the rule")
         code, out, complaints = self.run_with(frank, "records", "delete", "purged", "--before", "@4000000000", "--yes")
         self.assertEqual((code, out.split()), (0, [b"purged", b"0", b"2"]), complaints)
-        self.assertRegex(complaints, b"not checking that all records are earlier.*AUTHORIZATION_FAILED")
 
         # A deleted record with a later timestamp could hide another.
         lines = b"".join(b'{"value":"x","timestamp":%d}\n' % (time.time() * 1000 + ahead) for ahead in (1_800_000, 0, 0))

@@ -61,7 +61,7 @@ std::vector<records_before> ends_of(const records_delete_options& options, admin
     queries.reserve(partitions.size());
     for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, sought});
     std::vector<offset_result> offsets =
-        list_checked_offsets(admin, options.cluster, interrupted, queries, time_check::all_records);
+        list_checked_offsets(admin, options.cluster, interrupted, queries, time_check::for_deletion);
     for (const offset_result& each : offsets) {
       if (each.failure) failed.emplace(topic_partition{each.topic, each.partition}, each.failure);
     }
@@ -78,21 +78,44 @@ std::vector<records_before> ends_of(const records_delete_options& options, admin
   return out;
 }
 
-/// What deleting them would result in, as the leaders would answer.
-std::vector<deleted_records> foresee(const std::vector<records_before>& wanted, admin_session& admin) {
+struct deletion_preview {
+  /// As the leaders would respond.
+  std::vector<deleted_records> outcomes = {};
+  /// In offsets, of which transaction markers and compacted records have some.
+  std::int64_t deleted = 0;
+  std::int64_t stored = 0;
+};
+
+/// Moves the partitions whose loss cannot be counted from `wanted` to `failed`.
+deletion_preview foresee(std::vector<records_before>& wanted, admin_session& admin,
+                         std::map<topic_partition, error>& failed) {
   std::set<topic_partition> partitions;
   for (const records_before& one : wanted) partitions.insert(one.partition);
   const std::map<topic_partition, offset_bounds> logs = look_up_bounds(admin, partitions);
-  std::vector<deleted_records> out;
+  deletion_preview out;
   for (const auto& [where, offset] : wanted) {
     const offset_bounds& log = logs.at(where);
-    deleted_records& one = out.emplace_back(deleted_records{where, std::max(offset, log.oldest), log.failure});
-    if (!log.failure && offset > log.newest) {
-      one.failure = {broker_errc::offset_out_of_range,
-                     to_string(where) + " ends before offset " + std::to_string(log.newest)};
+    if (log.failure) {
+      failed.emplace(where, log.failure);
+    } else if (offset > log.newest) {
+      failed.emplace(where, error(broker_errc::offset_out_of_range,
+                                  to_string(where) + " ends before offset " + std::to_string(log.newest)));
+    } else {
+      out.outcomes.push_back({where, std::max(offset, log.oldest), {}});
+      out.deleted += out.outcomes.back().oldest - log.oldest;
+      out.stored += log.newest - log.oldest;
     }
   }
+  std::erase_if(wanted, [&](const records_before& one) { return failed.contains(one.partition); });
   return out;
+}
+
+/// `the oldest records of 2 partition(s) of topic orders (40 of 731)`
+std::string text_of_deletion(const records_delete_options& options, const deletion_preview& preview) {
+  const bool all = (!options.offset && !options.time) || (preview.deleted > 0 && preview.deleted == preview.stored);
+  return (all ? "all records of " : "the oldest records of ") + std::to_string(preview.outcomes.size()) +
+         " partition(s) of topic " + options.topic.topic + " (" + std::to_string(preview.deleted) + " of " +
+         std::to_string(preview.stored) + ")";
 }
 
 /// Why brokers delete no records of the topic. They themselves do not name the setting.
@@ -128,18 +151,19 @@ void show(std::vector<deleted_records> outcomes, const std::map<topic_partition,
 void delete_records(const records_delete_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   std::map<topic_partition, error> failed;
-  const std::vector<records_before> wanted = ends_of(options, admin, work.interrupted, failed);
+  std::vector<records_before> wanted = ends_of(options, admin, work.interrupted, failed);
+  const deletion_preview preview = foresee(wanted, admin, failed);
   if (wanted.empty()) return show({}, failed, work);
+  const std::string what = text_of_deletion(options, preview);
   if (options.dry_run) {
     check_policy(options.topic.topic, admin);
-    const std::vector<deleted_records> outcomes = foresee(wanted, admin);
+    notice(what + " would be deleted");
     notice("dry run: these would be the new earliest offsets");
-    return show(outcomes, failed, work);
+    return show(preview.outcomes, failed, work);
   }
-  const bool all = !options.offset && !options.time;
-  const std::string what = (all ? "all records of " : "the oldest records of ") + std::to_string(wanted.size()) +
-                           " partition(s) of topic " + options.topic.topic;
-  if (!options.yes) {
+  if (options.yes) {
+    notice("deleting " + what);
+  } else {
     confirm("Delete " + what + "?", what + " would be deleted", work.interrupted,
             "pass --yes to confirm, or --dry-run to preview");
   }
