@@ -53,9 +53,12 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/admin/cluster.cpp
   commands/admin/cluster_features.cpp
   commands/admin/configs.cpp
+  commands/admin/down_brokers.cpp
   commands/admin/quotas.cpp
   commands/admin/reassign.cpp
   commands/admin/records_delete.cpp
+  commands/admin/replica_balance.cpp
+  commands/admin/replica_moves.cpp
   commands/admin/replication_throttle.cpp
   commands/admin/setting.cpp
   commands/admin/transactions.cpp

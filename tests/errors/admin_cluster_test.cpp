@@ -35,6 +35,7 @@ TEST_CASE("admin calls handle every error code in responses about brokers") {
   // Older versions have no room for an error of the whole request.
   try_call(api_key::describe_log_dirs, {3, 5}, [](int) { return ask::describe_log_dirs({}); });
   try_call(api_key::describe_quorum, {0, 2}, [](int) { return ask::describe_quorum(); });
+  try_call(api_key::describe_cluster, {2, 2}, [](int) { return ask::list_fenced_brokers(); });
   try_call(api_key::update_features, {0, 2}, the_same_feature, {broker_errc::unknown_topic_or_partition});
 }
 TEST_CASE("admin calls handle every error code in responses about replicas") {

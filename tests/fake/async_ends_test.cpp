@@ -141,6 +141,7 @@ std::vector<operation> admin_operations() {
       KAFKA_ADMIN_ROW(async_describe_features),
       KAFKA_ADMIN_ROW(async_update_features, {feature_update{"share.version", 1}}),
       KAFKA_ADMIN_ROW(async_describe_quorum),
+      KAFKA_ADMIN_ROW(async_list_fenced_brokers),
       KAFKA_ADMIN_ROW(async_elect_leaders, election::preferred),
       KAFKA_ADMIN_ROW(async_alter_reassignments, {replica_placement{t0}}),
       KAFKA_ADMIN_ROW(async_list_reassignments),

@@ -56,13 +56,13 @@ endforeach()
 
 if(integration_newest IN_LIST integration_versions)
   # They bring three nodes of their own: two such clusters at a time, from the beginning, or they would be what all wait for.
-  disturb(integration/${integration_newest}/Nodes nodes kafka-${integration_newest}-chaos ${integration_newest} LeaderKilled NodesStopped Forgotten Reassigned)
+  disturb(integration/${integration_newest}/Nodes nodes kafka-${integration_newest}-chaos ${integration_newest} LeaderKilled NodesStopped Forgotten Reassigned Balanced)
   disturb(integration/${integration_newest}/RollingRestart disturbed_groups kafka-${integration_newest}-rolling ${integration_newest} RollingRestart)
   disturb(integration/${integration_newest}/Following following kafka-${integration_newest}-racks ${integration_newest} Following NearMembers)
   set_tests_properties(integration/${integration_newest}/Nodes integration/${integration_newest}/VerifiableProducer PROPERTIES COST 300 RESOURCE_LOCK nodes_a)
   set_tests_properties(integration/${integration_newest}/RollingRestart integration/${integration_newest}/Following integration/${integration_newest}/Faults
     PROPERTIES COST 300 RESOURCE_LOCK nodes_b)
-  set_tests_properties(integration/${integration_newest}/RollingRestart PROPERTIES TIMEOUT 900)
+  set_tests_properties(integration/${integration_newest}/RollingRestart integration/${integration_newest}/Nodes PROPERTIES TIMEOUT 900)
   disturb(integration/${integration_newest}/Failover failover kafka-${integration_newest}-failover ${integration_newest} Failover)
   set_tests_properties(integration/${integration_newest}/Failover PROPERTIES COST 200)
   disturb(integration/${integration_newest}/Kerberos kerberos kafka-${integration_newest}-kerberos ${integration_newest} Kerberos)

@@ -6,8 +6,10 @@ import json
 import os
 import signal
 import subprocess
+import tempfile
 import time
 import unittest
+from collections import Counter
 
 from chaos import END, ChaosTest, Transactions
 from support import main
@@ -243,6 +245,89 @@ class Reassigned(NodesTest):
         for partition, records in log.items():
             read = [(line["offset"], line["value"]) for line in self.reader.lines if line["partition"] == partition]
             self.assert_same(read[:-1], [(record.offset, record.value.decode()) for record in records], "read in order")
+
+
+class Balanced(NodesTest):
+    """An operator's work with kafka-cli alone."""
+
+    def admin(self, *arguments, **more):
+        return self.run_cli(*arguments, "--timeout", "60", **more)
+
+    def await_down(self, ids):
+        def is_seen_by(address):
+            out = self.admin("cluster", "describe", "--json", brokers=address, code=None)[0]
+            down = json.loads(out or "{}").get("down_brokers")
+            return down is not None and [each["id"] for each in down] == ids
+
+        running = [address for node, address in enumerate(self.brokers.split(","), 1) if node not in ids]
+        self.wait_until(lambda: all(map(is_seen_by, running)), f"brokers {ids} down")
+
+    def await_replicas(self, topic, wanted):
+        """Until each broker has the metadata, since the next command may ask any."""
+        def is_seen_by(address):
+            out = self.admin("topics", "describe", topic, "--json", brokers=address, code=None)[0]
+            return out and [each["replicas"] for each in json.loads(out)["partitions"]] == wanted
+
+        self.wait_until(lambda: all(map(is_seen_by, self.brokers.split(","))), f"{topic} on {wanted}")
+
+    def move(self, topic, before, plan, *options):
+        """Returns the new replicas."""
+        changes = {each["partition"]: each["replicas"] for each in json.loads(plan)["partitions"]}
+        after = [changes.get(number, each) for number, each in enumerate(before)]
+        self.admin("reassign", "start", "-", "--yes", *options, stdin=plan)
+        self.admin("reassign", "status", "--watch", "--interval", "200ms")
+        self.await_replicas(topic, after)
+        return after
+
+    def test_a_broker_is_added_filled_drained_and_filled_again_by_a_rollback(self):
+        self.await_down([])
+        topic = self.create("balanced", partitions=6)
+        self.admin("produce", topic, "-K", ":", stdin=b"".join(b"%d:x\n" % number for number in range(600)))
+        first = [each["replicas"] for each in self.wait_until(lambda: self.partitions_of(topic), "the topic")]
+        self.await_replicas(topic, first)
+        two = self.move(topic, first, self.admin("reassign", "plan", topic, "--to", "1,2", "--replication-factor", "2")[0])
+        self.cluster.act("kill", 3)
+        try:
+            self.await_down([3])
+        finally:
+            self.cluster.act("restart", 3)
+        self.await_down([])
+
+        plan, told = self.admin("reassign", "plan", topic)
+        self.assertIn("to copy: 4 replica(s)", told)
+        even = self.move(topic, two, plan)
+        self.assertEqual(Counter(node for each in even for node in each), {1: 4, 2: 4, 3: 4})
+        self.assertEqual(Counter(each[0] for each in even), {1: 2, 2: 2, 3: 2})
+        with tempfile.TemporaryDirectory() as folder:
+            back = os.path.join(folder, "back.json")
+            drained = self.move(topic, even, self.admin("reassign", "plan", topic, "--to", "1,2")[0], "--save-rollback", back)
+            self.assertEqual(Counter(node for each in drained for node in each), {1: 6, 2: 6})
+            with open(back, "rb") as file:
+                self.assertEqual(self.move(topic, drained, file.read()), even)
+        self.assertEqual(self.admin("consume", topic, "-e")[0], b"x\n" * 600)
+
+    def test_a_throttled_move_adds_no_replica_for_good_and_its_cancellation_removes_the_throttle(self):
+        def plan_for(*replicas):
+            return json.dumps({"partitions": [{"topic": topic, "partition": 0, "replicas": replicas}]}).encode()
+
+        def throttles():
+            return self.admin("configs", "get", topic, "broker:1", "broker:3")[0].count(b"replication.throttled")
+
+        self.await_down([])
+        topic = self.create("throttled")
+        self.move(topic, [[]], plan_for(1, 2))
+        # A throttled follower still gets 1 MB about every ten seconds.
+        self.admin("produce", topic, "-z", "none", stdin=(b"x" * 99_999 + b"\n") * 400)
+        self.admin("reassign", "start", "-", "--yes", "--throttle", "1", stdin=plan_for(1, 3))
+        self.await_replicas(topic, [[1, 3, 2]])
+        self.wait_until(lambda: throttles() == 6, "the throttle")
+        self.wait_until(lambda: not self.admin("topics", "describe", topic, "--under-replicated")[0], "the old replicas in sync")
+        plan = json.loads(self.admin("reassign", "plan", topic, "--to", "2,3")[0])
+        self.assertEqual(sorted(plan["partitions"][0]["replicas"]), [2, 3])
+        self.assertIn("0 partition(s) would be", self.admin("topics", "alter", topic, "--replication-factor", "2", "--dry-run")[1])
+        self.assertIn("removed the throttle", self.admin("reassign", "cancel", "--yes")[1])
+        self.await_replicas(topic, [[1, 2]])
+        self.wait_until(lambda: throttles() == 0, "no throttle")
 
 
 if __name__ == "__main__":

@@ -2,6 +2,7 @@
 // cluster describe, quorum, disks, elect-leaders.
 #include <algorithm>
 
+#include "cli/commands/admin/down_brokers.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
@@ -35,39 +36,56 @@ error find_controller(admin_session& admin, cluster_description& of) {
   return failure;
 }
 
-void append_json_cluster(std::string& out, const cluster_description& cluster, const error& no_controller) {
+void append_json_brokers(std::string& out, std::string_view name, const std::vector<node>& brokers) {
+  append_json_name(out, name);
+  out += '[';
+  for (const node& each : brokers) {
+    out += &each == &brokers.front() ? "{" : ",{";
+    append_json_number(out, "id", each.id);
+    if (!each.host.empty() || each.port != 0) {
+      append_json_text(out, "host", each.host);
+      append_json_number(out, "port", each.port);
+      append_json_text(out, "rack", each.rack);
+    }
+    out += '}';
+  }
+  out += ']';
+}
+
+/// `down` is null if those brokers are not known.
+void append_json_cluster(std::string& out, const cluster_description& cluster, const error& no_controller,
+                         const std::vector<node>* down) {
   out += '{';
   append_json_text(out, "cluster_id", cluster.cluster_id);
   append_json_number(out, "controller", known(cluster.controller));
   if (no_controller) append_json_text(out, "controller_failure", no_controller.message());
-  append_json_name(out, "brokers");
-  out += '[';
-  bool is_first = true;
-  for (const node& each : cluster.brokers) {
-    out += is_first ? "{" : ",{";
-    is_first = false;
-    append_json_number(out, "id", each.id);
-    append_json_text(out, "host", each.host);
-    append_json_number(out, "port", each.port);
-    append_json_text(out, "rack", each.rack);
-    out += '}';
-  }
-  out += "]}\n";
+  append_json_brokers(out, "brokers", cluster.brokers);
+  down ? append_json_brokers(out, "down_brokers", *down) : append_json_number(out, "down_brokers", std::nullopt);
+  out += "}\n";
 }
 
 void describe_cluster(const cluster_show_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
   cluster_description cluster = admin->describe_cluster();
   const error no_controller = find_controller(admin, cluster);
+  error unknown;
+  const std::vector<node> down = find_down_brokers(admin, cluster.brokers, unknown);
   const bool may_not_ask = no_controller == broker_errc::cluster_authorization_failed;
   std::string& out = work.out.text;
   if (options.json) {
-    append_json_cluster(out, cluster, no_controller);
+    append_json_cluster(out, cluster, no_controller, unknown ? nullptr : &down);
   } else {
     notice("cluster " + cluster.cluster_id + ", controller " +
            (may_not_ask     ? "unknown: this user is not authorized to describe the cluster"
             : no_controller ? "unknown"
                             : std::to_string(cluster.controller)));
+    if (unknown) notice("it is not known whether a broker is down: " + unknown.message());
+    for (const node& each : down) {
+      notice(
+          "broker " + std::to_string(each.id) +
+          (each.host.empty() ? " has replicas" : " is registered at " + each.host + ":" + std::to_string(each.port)) +
+          ", but is down");
+    }
     append_heading(out, {"broker", "address", "rack"});
     for (const node& each : cluster.brokers)
       append_row(out, {std::to_string(each.id), each.host + ":" + std::to_string(each.port), each.rack.value_or("")});
@@ -206,7 +224,10 @@ void declare_cluster(command_set& program) {
     show.flag("--json", options->json, "JSON");
     show.runs(work, options);
   };
-  declare("cluster describe", "List the brokers. Columns: ID, address, rack.", describe_cluster);
+  declare("cluster describe",
+          "List the brokers. Columns: ID, address, rack. Brokers that are down are named in a notice, or in the JSON "
+          "field \"down_brokers\".",
+          describe_cluster);
   declare("cluster quorum",
           "List the controllers and observers of the metadata quorum. Columns: node, role, log end offset, lag, "
           "time last caught up.",

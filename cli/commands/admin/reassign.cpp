@@ -4,7 +4,9 @@
 #include <map>
 #include <set>
 
+#include "cli/commands/admin/down_brokers.hpp"
 #include "cli/commands/admin/reassignment_plan.hpp"
+#include "cli/commands/admin/replica_moves.hpp"
 #include "cli/commands/admin/replication_throttle.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
@@ -12,6 +14,7 @@
 #include "cli/session/failures.hpp"
 #include "cli/session/live_view.hpp"
 #include "cli/session/topic_choice.hpp"
+#include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
@@ -28,12 +31,6 @@ struct reassign_plan_options {
   bool all = false;
 };
 
-std::vector<topic_description> described(admin_session& admin, const std::vector<std::string>& names) {
-  std::vector<topic_description> topics = admin->describe_topics(names);
-  throw_failure(topics);
-  return topics;
-}
-
 std::vector<node> chosen_brokers(const std::vector<node>& known, const std::vector<std::string>& wanted) {
   if (wanted.empty()) return known;
   std::vector<node> out;
@@ -46,16 +43,31 @@ std::vector<node> chosen_brokers(const std::vector<node>& known, const std::vect
   return out;
 }
 
+/// Without --to, nobody has asked to drain a broker, and it may only be restarting.
+void warn_of_drained(const std::vector<topic_description>& topics, const std::vector<node>& running) {
+  std::set<std::int32_t> down;
+  for (const topic_description& topic : topics) {
+    for (const partition_description& each : topic.partitions) down.insert(each.replicas.begin(), each.replicas.end());
+  }
+  for (const node& each : running) down.erase(each.id);
+  for (const std::int32_t id : down)
+    print_warning("reassign plan", "broker " + std::to_string(id) + " is down, so the plan moves its replicas away");
+}
+
 void make_plan(const reassign_plan_options& options, context& work) {
   if (options.topics.empty() != options.all) throw usage_error("reassign plan requires either topics or --all");
   admin_session admin(options.cluster, work.interrupted);
-  const auto topics = described(admin, options.all ? admin->list_topics(true) : options.topics);
+  const auto topics =
+      describe_after_moves(admin, "reassign plan", options.all ? admin->list_topics(true) : options.topics);
+  throw_failure(topics);
   const auto brokers = chosen_brokers(admin->describe_cluster().brokers, options.brokers);
   const auto plan = plan_reassignment(topics, brokers, static_cast<std::size_t>(options.replication_factor));
   const auto changes = changes_of(plan, topics);
   if (changes.empty()) throw error(client_errc::invalid_argument, "no replicas need to move");
   work.out.text += plan_text(changes);
   notice(std::to_string(changes.size()) + " of " + std::to_string(plan.size()) + " partitions would change");
+  report_copies(admin, changes, replicas_before(changes, topics, {}));
+  if (options.brokers.empty()) warn_of_drained(topics, brokers);
 }
 
 /// `2 partition(s), orders:0,2`
@@ -71,6 +83,7 @@ struct reassign_start_options {
   cluster_options cluster = {};
   std::string file = {};
   std::optional<std::int64_t> throttle = {};
+  std::optional<std::string> rollback_file = {};
   bool yes = false;
 };
 
@@ -86,13 +99,45 @@ std::string whole_text(const std::string& file, const interrupts& interrupted) {
   return text;
 }
 
+replicas_by_partition look_up_replicas(admin_session& admin, const std::vector<replica_placement>& plan) {
+  error unknown;
+  const moves_by_partition moves = running_moves(admin, unknown);
+  std::set<std::string> names;
+  std::vector<replica_placement> replaced;
+  for (const replica_placement& each : plan) {
+    names.insert(each.partition.topic);
+    if (moves.contains(each.partition)) replaced.push_back(each);
+  }
+  if (!replaced.empty()) notice("this replaces the running reassignment of " + described_moves(replaced));
+  return replicas_before(plan, admin->describe_topics({names.begin(), names.end()}), moves);
+}
+
+/// Never replaces a file: after a repeated command, it would no longer have the original replicas.
+void save_rollback(const std::string& file, const std::vector<replica_placement>& plan,
+                   const replicas_by_partition& before) {
+  std::vector<replica_placement> back;
+  back.reserve(plan.size());
+  for (const replica_placement& each : plan) {
+    const auto found = before.find(each.partition);
+    if (found == before.end())
+      throw error(client_errc::invalid_argument,
+                  "--save-rollback: the replicas of " + to_string(each.partition) + " are not known");
+    back.push_back({each.partition, found->second});
+  }
+  create_private_file(file, plan_text(back));
+  notice("to roll back, use kafka-cli reassign start " + file);
+}
+
 void start_moves(const reassign_start_options& options, context& work) {
   const std::vector<replica_placement> plan = parse_plan(whole_text(options.file, work.interrupted));
   run_on_named_cluster(options.cluster, work, [&](context& with) {
+    admin_session admin(options.cluster, with.interrupted);
+    const replicas_by_partition before = look_up_replicas(admin, plan);
+    report_copies(admin, plan, before);
     const std::string what = described_moves(plan);
     if (!options.yes) confirm("Move " + what + "?", "this would move " + what, with.interrupted);
-    admin_session admin(options.cluster, with.interrupted);
-    if (options.throttle) limit_replication(admin, plan, *options.throttle);
+    if (options.rollback_file) save_rollback(*options.rollback_file, plan, before);
+    if (options.throttle) limit_replication(admin, plan, before, *options.throttle);
     failures wrong;
     std::size_t started = 0;
     for (const partition_result& one : admin->alter_reassignments(plan)) {
@@ -113,35 +158,13 @@ struct reassign_status_options {
   bool json = false;
 };
 
-/// The size of each replica, by partition and broker, and the brokers whose sizes are known.
-struct replica_sizes {
-  std::map<std::pair<topic_partition, std::int32_t>, std::int64_t> bytes = {};
-  std::set<std::int32_t> brokers = {};
-
-  [[nodiscard]] std::optional<std::int64_t> of(const topic_partition& where, std::int32_t broker) const {
-    if (!brokers.contains(broker)) return std::nullopt;
-    const auto found = bytes.find({where, broker});
-    return found == bytes.end() ? 0 : found->second;
-  }
-};
-
-replica_sizes look_up_sizes(admin_session& admin) {
-  replica_sizes out;
-  for (const log_directory& each : admin->describe_log_dirs()) {
-    if (each.failure) continue;
-    out.brokers.insert(each.broker);
-    for (const stored_replica& replica : each.replicas) out.bytes[{replica.partition, each.broker}] = replica.bytes;
-  }
-  return out;
-}
-
 /// Returns whether anything is still moving.
 bool show_moves(admin_session& admin, const reassign_status_options& options, context& work) {
   const std::vector<reassignment> moves = admin->list_reassignments();
   std::string& out = work.out.text;
   if (!options.json && !moves.empty())
     append_heading(out, {"topic", "partition", "adding", "removing", "copied_bytes", "bytes"});
-  const replica_sizes sizes = moves.empty() ? replica_sizes{} : look_up_sizes(admin);
+  const replica_sizes sizes = moves.empty() ? replica_sizes{} : sizes_of_replicas(admin->describe_log_dirs());
   for (const reassignment& each : moves) {
     std::optional<std::int64_t> copied = 0;
     std::optional<std::int64_t> whole;
@@ -176,6 +199,22 @@ std::string names_of(const std::vector<config_resource>& resources) {
   return text;
 }
 
+/// A broker keeps its dynamic settings while it is down, and nobody else reports them.
+void warn_of_unreached(admin_session& admin, const char* command, const std::string& remedy) {
+  error unknown;
+  for (const node& each : find_down_brokers(admin, admin->describe_cluster().brokers, unknown)) {
+    print_warning(command, "broker " + std::to_string(each.id) +
+                               " is down and keeps any throttle that it has; use kafka-cli " + remedy +
+                               " when it is back");
+  }
+}
+
+void throw_failed(const throttle_changes& done, context& work) {
+  failures wrong;
+  for (const error& each : done.failed) wrong.add(each);
+  wrong.end(work.out);
+}
+
 struct reassign_throttle_options {
   cluster_options cluster = {};
   std::int64_t rate = 0;
@@ -183,11 +222,13 @@ struct reassign_throttle_options {
 
 void change_throttle(const reassign_throttle_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
-  const std::vector<config_resource> changed = change_replication_limit(admin, options.rate);
-  if (changed.empty())
+  const throttle_changes done = change_replication_limit(admin, options.rate);
+  if (done.changed.empty() && done.failed.empty())
     throw error(client_errc::invalid_argument,
                 "no broker is throttled; use reassign start --throttle to set a throttle");
-  notice("changed the throttle of " + names_of(changed));
+  if (!done.changed.empty()) notice("changed the throttle of " + names_of(done.changed));
+  warn_of_unreached(admin, "reassign throttle", "reassign throttle");
+  throw_failed(done, work);
 }
 
 struct reassign_unthrottle_options {
@@ -196,8 +237,32 @@ struct reassign_unthrottle_options {
 
 void remove_throttle(const reassign_unthrottle_options& options, context& work) {
   admin_session admin(options.cluster, work.interrupted);
-  const std::vector<config_resource> changed = unlimit_replication(admin);
-  notice(changed.empty() ? "no throttles are set" : "removed the throttle from " + names_of(changed));
+  const throttle_changes done = unlimit_replication(admin);
+  if (!done.changed.empty()) {
+    notice("removed the throttle from " + names_of(done.changed));
+    error unknown;
+    if (const std::size_t moving = admin->list_reassignments({}, unknown).size())
+      print_warning("reassign unthrottle",
+                    std::to_string(moving) + " partition(s) are still being reassigned, now at full speed");
+  } else if (done.failed.empty()) {
+    notice("no throttles are set");
+  }
+  warn_of_unreached(admin, "reassign unthrottle", "reassign unthrottle");
+  throw_failed(done, work);
+}
+
+/// A throttle that stays would slow these replicas down whenever they have to catch up. Returns what has failed.
+std::vector<error> unthrottle_cancelled(admin_session& admin, const std::vector<replica_placement>& cancelled) {
+  throttle_changes done = unlimit_partitions(admin, cancelled);
+  if (done.changed.empty()) return done.failed;
+  if (!admin->list_reassignments().empty()) {
+    notice("removed their throttle; the other reassignments keep theirs");
+    return done.failed;
+  }
+  done = unlimit_replication(admin);
+  if (done.failed.empty()) notice("removed the throttle");
+  warn_of_unreached(admin, "reassign cancel", "reassign unthrottle");
+  return done.failed;
 }
 
 struct reassign_cancel_options {
@@ -226,7 +291,11 @@ void cancel_moves(const reassign_cancel_options& options, context& work) {
     if (one.failure == broker_errc::no_reassignment_in_progress) continue;
     if (wrong.passes(one.failure)) stopped.push_back({one.partition, std::nullopt});
   }
-  if (!stopped.empty()) notice("cancelled the reassignment of " + described_moves(stopped));
+  if (!stopped.empty()) {
+    notice("cancelled the reassignment of " + described_moves(stopped));
+    // A user may be allowed to cancel, but not to change settings.
+    for (const error& each : unthrottle_cancelled(admin, stopped)) print_warning("reassign cancel", each.message());
+  }
   wrong.end(work.out);
 }
 
@@ -235,6 +304,7 @@ constexpr const char* reassign_examples =
     "  kafka-cli reassign plan orders --to 1,2,3 > plan.json  only writes a plan\n"
     "  kafka-cli reassign plan --all --replication-factor 3 > plan.json\n"
     "  kafka-cli reassign start plan.json --throttle 50000000 --yes\n"
+    "  kafka-cli reassign start plan.json --save-rollback back.json --yes\n"
     "  kafka-cli reassign status --watch\n"
     "  kafka-cli reassign throttle 90000000  speed up a running reassignment\n"
     "  kafka-cli reassign unthrottle  when it has finished\n"
@@ -246,7 +316,8 @@ void declare_reassign(command_set& program) {
   program.add_family("reassign", "Move partitions between brokers and change replication factors", reassign_examples);
   const shared_options<reassign_plan_options> planned;
   const command plan = program.add(
-      "reassign plan", "Print a plan that spreads replicas evenly with as few moves as possible", reassign_examples);
+      "reassign plan", "Print a plan that spreads replicas and leaders evenly with as few moves as possible",
+      reassign_examples);
   plan.add("TOPIC,-t,--topic", planned->topics, "Topic names");
   plan.flag("--all", planned->all, "Include all topics");
   plan.add("--to", planned->brokers, "Brokers to place the replicas on, such as 1,2,4 (default: all)").split_at(',');
@@ -260,6 +331,8 @@ void declare_reassign(command_set& program) {
       .add("--throttle", started->throttle,
            "Limit the reassignment traffic of each broker to this many bytes per second")
       .whole_from(1);
+  start.add("--save-rollback", started->rollback_file,
+            "First write a plan that restores the current replicas to this file, which must not exist");
   start.flag("--yes", started->yes, "Do not ask for confirmation");
   start.runs(start_moves, started);
 
@@ -284,7 +357,8 @@ void declare_reassign(command_set& program) {
 
   const shared_options<reassign_cancel_options> cancelled;
   const command cancel = program.add(
-      "reassign cancel", "Cancel reassignments. The partitions keep their original replicas.", reassign_examples);
+      "reassign cancel", "Cancel reassignments and remove their throttle. The partitions keep their original replicas.",
+      reassign_examples);
   cancel.add("TOPIC,-t,--topic", cancelled->topics,
              "Topics, optionally with partitions, such as orders:0,2 (default: all)");
   cancel.flag("--yes", cancelled->yes, "Do not ask for confirmation");

@@ -4,10 +4,11 @@
 #include <algorithm>
 #include <limits>
 #include <map>
-#include <set>
+#include <utility>
 
 #include <boost/json.hpp>
 
+#include "cli/commands/admin/replica_balance.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"
@@ -15,55 +16,83 @@
 namespace kafka::cli {
 namespace {
 
-/// How many replicas and preferred leaders each broker has in the plan so far.
-class replica_loads {
+/// Numbers brokers and racks for choose_brokers. A broker without a rack is a rack of its own.
+class broker_numbers {
  public:
-  replica_loads(const std::vector<node>& brokers, std::size_t replicas) {
-    for (const node& each : brokers) loads_[each.id].rack = each.rack.value_or("");
-    fair_share_ = (replicas + brokers.size() - 1) / brokers.size();
-  }
-
-  [[nodiscard]] bool may_keep(std::int32_t broker) const {
-    const auto found = loads_.find(broker);
-    return found != loads_.end() && found->second.replicas < fair_share_;
-  }
-  void add(std::int32_t broker) { ++loads_[broker].replicas; }
-
-  /// The broker with the fewest replicas, of those in racks that the partition does not use yet.
-  [[nodiscard]] std::int32_t best_for(const std::vector<std::int32_t>& chosen) const {
-    std::set<std::string> racks;
-    for (const std::int32_t each : chosen) racks.insert(loads_.at(each).rack);
-    std::int32_t best = -1;
-    std::pair<bool, std::size_t> best_cost{true, std::numeric_limits<std::size_t>::max()};
-    for (const auto& [id, load] : loads_) {
-      if (std::find(chosen.begin(), chosen.end(), id) != chosen.end()) continue;
-      const std::pair cost{!load.rack.empty() && racks.contains(load.rack), load.replicas};
-      if (cost < best_cost) {
-        best = id;
-        best_cost = cost;
-      }
+  explicit broker_numbers(std::vector<node> brokers) {
+    // Metadata lists them in any order, and the plan must not depend on that.
+    std::ranges::sort(brokers, {}, &node::id);
+    std::map<std::string, std::size_t> named;
+    for (const node& each : brokers) {
+      const std::size_t number = number_of(each.id);
+      if (each.rack && !each.rack->empty()) racks_[number] = named.try_emplace(*each.rack, number).first->second;
     }
-    return best;
+    usable_ = ids_.size();
   }
 
-  /// Puts the replica in front whose broker leads the fewest partitions. With equal numbers the first one stays.
-  void choose_leader(std::vector<std::int32_t>& replicas) {
-    const auto leader = std::min_element(replicas.begin(), replicas.end(), [&](std::int32_t left, std::int32_t right) {
-      return loads_[left].leaders < loads_[right].leaders;
-    });
-    ++loads_[*leader].leaders;
-    std::rotate(replicas.begin(), leader, leader + 1);
+  /// An unknown broker gets the next number.
+  std::size_t number_of(std::int32_t id) {
+    const auto [found, is_new] = numbers_.try_emplace(id, ids_.size());
+    if (is_new) {
+      ids_.push_back(id);
+      racks_.push_back(found->second);
+    }
+    return found->second;
+  }
+  [[nodiscard]] bool has(std::int32_t id) const { return numbers_.contains(id); }
+  [[nodiscard]] const std::vector<std::size_t>& racks() const { return racks_; }
+  /// How many brokers may get new replicas. Throws usage_error if the topic needs more.
+  [[nodiscard]] std::size_t usable_for(const std::string& topic, std::size_t needed) const {
+    if (needed <= usable_) return usable_;
+    throw usage_error("topic " + topic + " needs " + std::to_string(needed) + " brokers, but the plan can use only " +
+                      std::to_string(usable_));
+  }
+
+  /// Replaces the replicas by the chosen ones. Those that stay come first, in their old order.
+  void apply(const std::vector<std::size_t>& chosen, std::vector<std::int32_t>& replicas) const {
+    std::erase_if(replicas,
+                  [&](std::int32_t id) { return !has(id) || std::ranges::count(chosen, numbers_.at(id)) == 0; });
+    for (const std::size_t number : chosen) {
+      if (std::ranges::count(replicas, ids_[number]) == 0) replicas.push_back(ids_[number]);
+    }
+  }
+  void put_first(std::size_t number, std::vector<std::int32_t>& replicas) const {
+    const auto found = std::ranges::find(replicas, ids_[number]);
+    std::rotate(replicas.begin(), found, found + 1);
   }
 
  private:
-  struct broker_load {
-    std::string rack;
-    std::size_t replicas = 0;
-    std::size_t leaders = 0;
-  };
-  std::map<std::int32_t, broker_load> loads_;
-  std::size_t fair_share_ = 0;
+  std::map<std::int32_t, std::size_t> numbers_;
+  std::vector<std::int32_t> ids_;
+  std::vector<std::size_t> racks_;
+  std::size_t usable_ = 0;
 };
+
+broker_choice choice_of_leader(std::size_t topic, const std::vector<std::size_t>& replicas,
+                               const std::vector<std::int32_t>& before, broker_numbers& numbers) {
+  broker_choice out{topic, std::min<std::size_t>(1, replicas.size())};
+  const bool may_stay = !before.empty() && numbers.has(before.front());
+  for (const std::size_t each : replicas)
+    (may_stay && each == numbers.number_of(before.front()) ? out.current : out.others).push_back(each);
+  return out;
+}
+
+/// Says which replicas must stay, and which may, for `choice.count` replicas.
+void keep_replicas(const partition_description& partition, broker_numbers& numbers, broker_choice& choice) {
+  std::vector<std::size_t> in_sync, behind;
+  for (const std::int32_t id : partition.replicas) {
+    const bool is_good =
+        choice.count >= partition.replicas.size() || std::ranges::count(partition.in_sync_replicas, id) > 0;
+    (is_good ? in_sync : behind).push_back(numbers.number_of(id));
+  }
+  if (in_sync.size() <= choice.count) {
+    choice.fixed = std::move(in_sync);
+    choice.current = std::move(behind);
+  } else {
+    choice.fixed.push_back(in_sync.front());
+    choice.current.assign(in_sync.begin() + 1, in_sync.end());
+  }
+}
 
 usage_error no_plan(const std::string& why) {
   return usage_error("the plan is not in the format of kafka-reassign-partitions.sh: " + why);
@@ -97,44 +126,56 @@ replica_placement placement_of(const boost::json::value& value) {
 
 std::vector<replica_placement> plan_reassignment(const std::vector<topic_description>& topics,
                                                  const std::vector<node>& brokers, std::size_t replication_factor) {
-  std::size_t total = 0;
-  for (const topic_description& topic : topics) {
-    for (const partition_description& each : topic.partitions) {
-      const std::size_t wanted = replication_factor != 0 ? replication_factor : each.replicas.size();
-      if (wanted > brokers.size()) {
-        throw usage_error("topic " + topic.name + " needs " + std::to_string(wanted) +
-                          " brokers, but the plan can use only " + std::to_string(brokers.size()));
-      }
-      total += wanted;
-    }
-  }
+  broker_numbers numbers(brokers);
   std::vector<replica_placement> plan;
-  if (total == 0) return plan;
-  replica_loads loads(brokers, total);
-  // What may stay, stays, before anything else takes its place.
-  for (const topic_description& topic : topics) {
-    for (const partition_description& each : topic.partitions) {
-      const std::size_t wanted = replication_factor != 0 ? replication_factor : each.replicas.size();
-      std::vector<std::int32_t> kept;
-      for (const std::int32_t replica : each.replicas) {
-        if (kept.size() == wanted || !loads.may_keep(replica)) continue;
-        kept.push_back(replica);
-        loads.add(replica);
+  std::vector<broker_choice> choices;
+  for (std::size_t topic = 0; topic < topics.size(); ++topic) {
+    for (const partition_description& each : topics[topic].partitions) {
+      broker_choice choice{topic, replication_factor != 0 ? replication_factor : each.replicas.size()};
+      choice.any_below = numbers.usable_for(topics[topic].name, choice.count);
+      for (const std::int32_t id : each.replicas) {
+        if (numbers.has(id)) choice.current.push_back(numbers.number_of(id));
       }
-      plan.push_back({{topic.name, each.partition}, std::move(kept)});
+      choices.push_back(std::move(choice));
+      plan.push_back({{topics[topic].name, each.partition}, each.replicas});
     }
   }
-  auto next = plan.begin();
-  for (const topic_description& topic : topics) {
-    for (const partition_description& each : topic.partitions) {
-      const std::size_t wanted = replication_factor != 0 ? replication_factor : each.replicas.size();
-      std::vector<std::int32_t>& replicas = *(next++)->replicas;
-      while (replicas.size() < wanted) {
-        replicas.push_back(loads.best_for(replicas));
-        loads.add(replicas.back());
-      }
-      loads.choose_leader(replicas);
+  const auto replicas = choose_brokers(choices, numbers.racks());
+  for (std::size_t at = 0; at < plan.size(); ++at)
+    choices[at] = choice_of_leader(choices[at].topic, replicas[at], *plan[at].replicas, numbers);
+  const auto leaders = choose_brokers(choices, numbers.racks());
+  for (std::size_t at = 0; at < plan.size(); ++at) {
+    numbers.apply(replicas[at], *plan[at].replicas);
+    for (const std::size_t leader : leaders[at]) numbers.put_first(leader, *plan[at].replicas);
+  }
+  return plan;
+}
+
+std::vector<replica_placement> plan_replication_factor(const std::vector<topic_description>& topics,
+                                                       const std::vector<node>& brokers,
+                                                       std::size_t replication_factor) {
+  // Fixed replicas leave each broker at another load, and the exact totals of thousands of topics would take minutes.
+  constexpr std::size_t topics_at_once = 100;
+  broker_numbers numbers(brokers);
+  std::vector<replica_placement> plan;
+  std::vector<broker_choice> choices;
+  std::vector<std::int32_t> loads;
+  for (std::size_t topic = 0; topic < topics.size(); ++topic) {
+    for (const partition_description& each : topics[topic].partitions) {
+      broker_choice choice{topic, replication_factor};
+      if (choice.count > each.replicas.size()) choice.any_below = numbers.usable_for(topics[topic].name, choice.count);
+      keep_replicas(each, numbers, choice);
+      choices.push_back(std::move(choice));
+      plan.push_back({{topics[topic].name, each.partition}, each.replicas});
     }
+    if ((topic + 1) % topics_at_once != 0 && topic + 1 < topics.size()) continue;
+    loads.resize(numbers.racks().size());
+    std::size_t at = plan.size() - choices.size();
+    for (const std::vector<std::size_t>& chosen : choose_brokers(choices, numbers.racks(), loads)) {
+      numbers.apply(chosen, *plan[at++].replicas);
+      for (const std::size_t number : chosen) ++loads[number];
+    }
+    choices.clear();
   }
   return plan;
 }

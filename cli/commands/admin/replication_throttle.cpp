@@ -2,8 +2,13 @@
 #include "cli/commands/admin/replication_throttle.hpp"
 
 #include <algorithm>
+#include <array>
+#include <functional>
 #include <map>
 #include <set>
+#include <sstream>
+
+#include "cli/session/failures.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -12,15 +17,57 @@ constexpr const char* rate_keys[] = {"leader.replication.throttled.rate", "follo
 constexpr const char* replica_keys[] = {"leader.replication.throttled.replicas",
                                         "follower.replication.throttled.replicas"};
 
-/// Returns what was changed.
-std::vector<config_resource> apply_all(admin_session& admin, const std::vector<config_alteration>& alterations) {
-  std::vector<config_resource> changed;
-  if (alterations.empty()) return changed;
-  for (const config_result& each : admin->alter_configs(alterations)) {
-    if (each.failure) throw error(each.failure);
-    changed.push_back(each.resource);
+bool is_throttle(const config_resource& resource, const config_entry& entry) {
+  const bool of_broker = resource.type == config_resource::kind::broker;
+  const auto& keys = of_broker ? rate_keys : replica_keys;
+  return std::find(std::begin(keys), std::end(keys), entry.name) != std::end(keys) &&
+         entry.source == (of_broker ? config_source::dynamic_broker : config_source::topic);
+}
+
+using throttle_edit = std::function<std::optional<config_change>(const config_resource&, const config_entry&)>;
+
+/// Calls `edit` for each throttle setting that these resources have, and applies the results.
+throttle_changes edit_throttles(admin_session& admin, const std::vector<config_resource>& resources,
+                                const throttle_edit& edit) {
+  throttle_changes out;
+  const auto passes = [&out](const auto& result) {
+    // A topic may have been deleted meanwhile.
+    if (result.failure && result.failure != broker_errc::unknown_topic_or_partition)
+      out.failed.push_back(result.failure.with_context(to_string(result.resource) + " may keep its throttle"));
+    return !result.failure;
+  };
+  std::vector<config_alteration> alterations;
+  for (const config_description& description : admin->describe_configs(resources)) {
+    if (!passes(description)) continue;
+    config_alteration one{description.resource, {}};
+    for (const config_entry& entry : description.entries) {
+      if (!is_throttle(one.resource, entry)) continue;
+      if (const auto change = edit(one.resource, entry)) one.changes.push_back(*change);
+    }
+    if (!one.changes.empty()) alterations.push_back(std::move(one));
   }
-  return changed;
+  if (alterations.empty()) return out;
+  for (const config_result& each : admin->alter_configs(alterations)) {
+    if (passes(each)) out.changed.push_back(each.resource);
+  }
+  return out;
+}
+
+/// The change that takes these partitions out of a list such as `0:1,0:2,1:3`, if it has any of them.
+std::optional<config_change> without_partitions(const config_entry& list, const std::set<std::string>& partitions) {
+  std::string removed;
+  bool has_others = false;
+  std::istringstream items(list.value.value_or(""));
+  for (std::string item; std::getline(items >> std::ws, item, ',');) {
+    if (partitions.contains(item.substr(0, item.find(':')))) {
+      removed += (removed.empty() ? "" : ",") + item;
+    } else {
+      has_others = true;
+    }
+  }
+  if (removed.empty()) return std::nullopt;
+  if (has_others) return config_change{list.name, removed, config_change::operation::subtract};
+  return config_change{list.name, {}, config_change::operation::unset};
 }
 
 std::vector<config_resource> broker_resources(admin_session& admin) {
@@ -33,18 +80,15 @@ std::vector<config_resource> broker_resources(admin_session& admin) {
 }  // namespace
 
 void limit_replication(admin_session& admin, const std::vector<replica_placement>& moves,
-                       std::int64_t bytes_per_second) {
-  std::set<std::string> names;
-  for (const replica_placement& each : moves) names.insert(each.partition.topic);
-  // Old replicas send, and new ones take.
-  std::map<topic_partition, std::vector<std::int32_t>> before;
-  for (const topic_description& topic : admin->describe_topics({names.begin(), names.end()})) {
-    for (const partition_description& each : topic.partitions) before[{topic.name, each.partition}] = each.replicas;
-  }
+                       const replicas_by_partition& before, std::int64_t bytes_per_second) {
   std::set<std::int32_t> brokers;
   std::map<std::string, std::array<std::string, 2>> replicas;
   for (const replica_placement& each : moves) {
-    const std::vector<std::int32_t>& old = before[each.partition];
+    const auto found = before.find(each.partition);
+    // The cluster will reject its move.
+    if (found == before.end()) continue;
+    // Old replicas send, and new ones take.
+    const std::vector<std::int32_t>& old = found->second;
     const auto add = [&](std::size_t side, std::int32_t broker) {
       brokers.insert(broker);
       std::string& list = replicas[each.partition.topic].at(side);
@@ -56,9 +100,11 @@ void limit_replication(admin_session& admin, const std::vector<replica_placement
     }
   }
   std::vector<config_alteration> alterations;
-  for (const std::int32_t broker : brokers) {
+  // A broker that is down cannot be configured, and its replicas must still be able to move.
+  for (const node& broker : admin->describe_cluster().brokers) {
+    if (!brokers.contains(broker.id)) continue;
     config_alteration& one = alterations.emplace_back();
-    one.resource = {config_resource::kind::broker, std::to_string(broker)};
+    one.resource = {config_resource::kind::broker, std::to_string(broker.id)};
     for (const char* key : rate_keys) one.changes.push_back({key, std::to_string(bytes_per_second)});
   }
   for (const auto& [topic, lists] : replicas) {
@@ -69,43 +115,33 @@ void limit_replication(admin_session& admin, const std::vector<replica_placement
         one.changes.push_back({replica_keys[side], lists.at(side), config_change::operation::append});
     }
   }
-  apply_all(admin, alterations);
+  throw_failure(admin->alter_configs(alterations));
 }
 
-std::vector<config_resource> change_replication_limit(admin_session& admin, std::int64_t bytes_per_second) {
-  std::vector<config_alteration> alterations;
-  for (const config_description& description : admin->describe_configs(broker_resources(admin))) {
-    if (description.failure) throw error(description.failure);
-    config_alteration one{description.resource, {}};
-    for (const config_entry& entry : description.entries) {
-      const bool is_limit = std::find(std::begin(rate_keys), std::end(rate_keys), entry.name) != std::end(rate_keys);
-      if (is_limit && entry.source == config_source::dynamic_broker)
-        one.changes.push_back({entry.name, std::to_string(bytes_per_second)});
-    }
-    if (!one.changes.empty()) alterations.push_back(std::move(one));
-  }
-  return apply_all(admin, alterations);
+throttle_changes change_replication_limit(admin_session& admin, std::int64_t bytes_per_second) {
+  return edit_throttles(admin, broker_resources(admin), [&](const config_resource&, const config_entry& entry) {
+    return config_change{entry.name, std::to_string(bytes_per_second)};
+  });
 }
 
-std::vector<config_resource> unlimit_replication(admin_session& admin) {
+throttle_changes unlimit_replication(admin_session& admin) {
   std::vector<config_resource> resources = broker_resources(admin);
   for (const std::string& name : admin->list_topics(true)) resources.push_back({config_resource::kind::topic, name});
-  std::vector<config_alteration> alterations;
-  for (const config_description& description : admin->describe_configs(resources)) {
-    // A topic may have been deleted meanwhile.
-    if (description.failure == broker_errc::unknown_topic_or_partition) continue;
-    if (description.failure) throw error(description.failure);
-    const bool of_broker = description.resource.type == config_resource::kind::broker;
-    const auto& keys = of_broker ? rate_keys : replica_keys;
-    config_alteration one{description.resource, {}};
-    for (const config_entry& entry : description.entries) {
-      const bool is_limit = std::find(std::begin(keys), std::end(keys), entry.name) != std::end(keys);
-      const bool is_set = entry.source == (of_broker ? config_source::dynamic_broker : config_source::topic);
-      if (is_limit && is_set) one.changes.push_back({entry.name, {}, config_change::operation::unset});
-    }
-    if (!one.changes.empty()) alterations.push_back(std::move(one));
-  }
-  return apply_all(admin, alterations);
+  return edit_throttles(admin, resources, [](const config_resource&, const config_entry& entry) {
+    return config_change{entry.name, {}, config_change::operation::unset};
+  });
+}
+
+throttle_changes unlimit_partitions(admin_session& admin, const std::vector<replica_placement>& moves) {
+  std::map<std::string, std::set<std::string>> partitions;
+  for (const replica_placement& each : moves)
+    partitions[each.partition.topic].insert(std::to_string(each.partition.partition));
+  std::vector<config_resource> topics;
+  topics.reserve(partitions.size());
+  for (const auto& [name, numbers] : partitions) topics.push_back({config_resource::kind::topic, name});
+  return edit_throttles(admin, topics, [&](const config_resource& topic, const config_entry& entry) {
+    return without_partitions(entry, partitions[topic.name]);
+  });
 }
 
 }  // namespace kafka::cli

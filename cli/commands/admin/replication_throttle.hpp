@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "cli/commands/admin/replica_moves.hpp"
 #include "cli/session/admin_session.hpp"
 
 namespace kafka::cli {
@@ -12,12 +13,21 @@ namespace kafka::cli {
 /// Limits how many bytes a second each broker sends and takes for these moves (KIP-73). Keeps a limit that brokers have
 /// already for other moves, but for its value. Throws kafka::error.
 void limit_replication(admin_session& admin, const std::vector<replica_placement>& moves,
-                       std::int64_t bytes_per_second);
+                       const replicas_by_partition& before, std::int64_t bytes_per_second);
 
-/// Changes the limit of all brokers that have one, and returns these. Throws kafka::error.
-std::vector<config_resource> change_replication_limit(admin_session& admin, std::int64_t bytes_per_second);
+struct throttle_changes {
+  std::vector<config_resource> changed = {};
+  /// One error for each broker or topic that could not be read or changed. The others are changed regardless.
+  std::vector<error> failed = {};
+};
 
-/// Removes all such limits, and returns the brokers and topics that had one. Throws kafka::error.
-std::vector<config_resource> unlimit_replication(admin_session& admin);
+/// Changes the limit of all running brokers that have one. Throws kafka::error.
+throttle_changes change_replication_limit(admin_session& admin, std::int64_t bytes_per_second);
+
+/// Removes all such limits from the running brokers and from the topics. Throws kafka::error.
+throttle_changes unlimit_replication(admin_session& admin);
+
+/// Takes these partitions out of the throttled replicas of their topics. Throws kafka::error.
+throttle_changes unlimit_partitions(admin_session& admin, const std::vector<replica_placement>& moves);
 
 }  // namespace kafka::cli

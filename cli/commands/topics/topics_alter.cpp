@@ -3,6 +3,7 @@
 #include <utility>
 
 #include "cli/commands/admin/reassignment_plan.hpp"
+#include "cli/commands/admin/replica_moves.hpp"
 #include "cli/commands/admin/setting.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
@@ -75,12 +76,13 @@ void change_partitions(admin_session& admin, altered_topics& topics) {
 
 void change_replicas(admin_session& admin, altered_topics& topics) {
   if (topics.options.replication_factor == 0) return;
-  std::vector<topic_description> described = admin->describe_topics(topics.names);
+  std::vector<topic_description> described = describe_after_moves(admin, "topics alter", topics.names);
   for (const topic_description& each : described) topics.note(each.name, each.failure);
   std::erase_if(described, [](const topic_description& each) { return static_cast<bool>(each.failure); });
-  const auto plan = changes_of(plan_reassignment(described, admin->describe_cluster().brokers,
-                                                 static_cast<std::size_t>(topics.options.replication_factor)),
+  const auto plan = changes_of(plan_replication_factor(described, admin->describe_cluster().brokers,
+                                                       static_cast<std::size_t>(topics.options.replication_factor)),
                                described);
+  report_copies(admin, plan, replicas_before(plan, described, {}));
   if (topics.options.dry_run) {
     std::vector<topic_partition> moved;
     moved.reserve(plan.size());
@@ -140,7 +142,10 @@ void declare_topics_alter(command_set& program) {
   alter.add("--pattern", options->pattern, "Select all topics whose full name matches this regular expression");
   alter.add("--partitions", options->partitions, "New total number of partitions, which can only be increased")
       .whole_from(1);
-  alter.add("--replication-factor", options->replication_factor, "Number of replicas per partition").whole_from(1);
+  alter
+      .add("--replication-factor", options->replication_factor,
+           "Add or remove replicas until each partition has this many")
+      .whole_from(1);
   alter.repeatable(
       "--config", options->configs,
       "Set a topic property, as key=value (repeatable). Keys ending in .ms also accept durations such as 7d. "

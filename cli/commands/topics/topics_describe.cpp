@@ -2,11 +2,13 @@
 #include <algorithm>
 #include <set>
 
+#include "cli/commands/admin/replica_moves.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/json_text.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 
 namespace kafka::cli {
@@ -84,18 +86,32 @@ error print_topic(const topics_describe_options& options, bool is_named, const t
   return failure;
 }
 
+/// Asks the controller only once, and only if a replica is out of sync. Without its response, all such replicas count.
+void keep_under_replicated(admin_session& admin, std::optional<moves_by_partition>& moves,
+                           std::vector<topic_description>& topics) {
+  const auto drop_healthy = [&topics](const moves_by_partition& running) {
+    for (topic_description& topic : topics)
+      std::erase_if(topic.partitions,
+                    [&](const auto& each) { return !is_under_replicated(topic.name, each, running); });
+    std::erase_if(topics, [](const auto& topic) { return !topic.failure && topic.partitions.empty(); });
+  };
+  drop_healthy({});
+  if (std::ranges::all_of(topics, [](const auto& topic) { return topic.partitions.empty(); })) return;
+  if (!moves) {
+    moves.emplace();
+    error unknown;
+    for (const reassignment& each : admin->list_reassignments({}, unknown)) moves->emplace(each.partition, each);
+    if (unknown) notice("replicas that a reassignment is adding count as out of sync: " + unknown.message());
+  }
+  drop_healthy(*moves);
+}
+
 /// Describes several topics with two calls, since each call takes a round trip to the brokers.
 void describe_together(admin_session& admin, const topics_describe_options& options, bool are_named,
-                       const std::vector<std::string>& names, context& work, failures& wrong) {
+                       const std::vector<std::string>& names, std::optional<moves_by_partition>& moves, context& work,
+                       failures& wrong) {
   std::vector<topic_description> topics = admin->describe_topics(names);
-  if (options.under_replicated) {
-    for (topic_description& topic : topics) {
-      std::erase_if(topic.partitions, [](const partition_description& each) {
-        return each.leader >= 0 && each.in_sync_replicas.size() >= each.replicas.size();
-      });
-    }
-    std::erase_if(topics, [](const auto& topic) { return !topic.failure && topic.partitions.empty(); });
-  }
+  if (options.under_replicated) keep_under_replicated(admin, moves, topics);
   std::set<topic_partition> led;
   for (const topic_description& topic : topics) {
     for (const partition_description& each : topic.partitions) {
@@ -134,10 +150,11 @@ void describe_topics(const topics_describe_options& options, context& work) {
     append_heading(work.out.text, {"partition", "leader", "replicas", "in_sync", "oldest", "newest"});
   }
   failures wrong;
+  std::optional<moves_by_partition> moves;
   for (auto at = names.begin(); at != names.end();) {
     const auto end = at + std::min(together, names.end() - at);
     try {
-      describe_together(admin, options, are_named, {at, end}, work, wrong);
+      describe_together(admin, options, are_named, {at, end}, moves, work, wrong);
     } catch (const error& failure) {
       wrong.add(failure);
     }
@@ -162,7 +179,8 @@ void declare_topics_describe(command_set& program) {
   describe.add("--pattern", options->pattern, "Select all topics whose full name matches this regular expression");
   describe.flag("--internal", options->internal, "Include internal topics");
   describe.flag("--under-replicated", options->under_replicated,
-                "Show only partitions that have no leader or have an out-of-sync replica");
+                "Show only partitions that have no leader or have an out-of-sync replica, other than one that a "
+                "reassignment is adding");
   describe.flag("--under-replicated-partitions", options->under_replicated, "Same as --under-replicated").hidden();
   describe.flag("--json", options->json, "Print one JSON object per topic");
   describe.runs(describe_topics, options, client_kind::admin, [](topics_describe_options& read) {

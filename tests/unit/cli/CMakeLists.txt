@@ -66,6 +66,8 @@ if(TARGET kafka_cli_parts)
       system/decimal_test.cpp
       system/portable_regex_test.cpp
       system/user_files_test.cpp
+      commands/replica_balance_test.cpp
+      commands/replica_moves_test.cpp
     APART commands/member_ends_test.cpp commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
     LIBS kafka_cli_parts)
   kafka_trust_strings(unit_cli)

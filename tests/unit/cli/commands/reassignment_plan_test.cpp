@@ -2,6 +2,7 @@
 #include "cli/commands/admin/reassignment_plan.hpp"
 
 #include <algorithm>
+#include <array>
 #include <map>
 #include <set>
 
@@ -18,7 +19,7 @@ topic_description topic_with(const std::string& name, const std::vector<std::vec
   for (const auto& each : replicas) {
     partition_description& partition = out.partitions.emplace_back();
     partition.partition = static_cast<std::int32_t>(out.partitions.size()) - 1;
-    partition.replicas = each;
+    partition.replicas = partition.in_sync_replicas = each;
     partition.leader = each.front();
   }
   return out;
@@ -53,32 +54,101 @@ TEST_CASE("replicas of a partition go to different racks") {
   }
 }
 
-TEST_CASE("plans are balanced, complete and free of duplicates for any initial placement") {
-  random_source random(7);
-  const auto below = [&](std::uint64_t limit) { return static_cast<std::size_t>(random.below(limit)); };
-  for (int round = 0; round < 300; ++round) {
-    const std::size_t brokers = 2 + below(6);
-    const std::size_t factor = 1 + below(brokers);
-    std::vector<std::vector<std::int32_t>> before;
-    for (std::size_t count = 1 + below(30); before.size() < count;) {
-      std::vector<std::int32_t> all;
-      for (std::int32_t id = 1; id <= 9; ++id) all.push_back(id);
-      std::rotate(all.begin(), all.begin() + static_cast<long>(below(9)), all.end());
-      all.resize(1 + below(3));
-      before.push_back(all);
+/// As Kafka places them on the brokers from 1 to `brokers`.
+topic_description topic_in_turns(std::size_t number, std::size_t partitions, std::size_t factor, std::size_t brokers) {
+  std::vector<std::vector<std::int32_t>> replicas(partitions);
+  for (std::size_t at = 0; at < partitions * factor; ++at)
+    replicas[at / factor].push_back(static_cast<std::int32_t>(1 + (number + at / factor + at % factor) % brokers));
+  return topic_with(std::to_string(number), replicas);
+}
+
+/// Returns how many replicas are copied.
+std::size_t carry_out(const std::vector<replica_placement>& plan, std::vector<topic_description>& topics) {
+  std::size_t copies = 0;
+  std::size_t at = 0;
+  for (topic_description& topic : topics) {
+    for (partition_description& each : topic.partitions) {
+      const std::vector<std::int32_t>& replicas = *plan.at(at++).replicas;
+      for (const std::int32_t id : replicas) copies += std::ranges::count(each.replicas, id) == 0 ? 1U : 0U;
+      each.replicas = each.in_sync_replicas = replicas;
     }
-    const std::vector<topic_description> topics{topic_with("t", before)};
-    std::map<std::int32_t, std::size_t> loads;
-    for (const replica_placement& each :
-         plan_reassignment(topics, brokers_with_racks(std::vector<std::string>(brokers)), factor)) {
-      REQUIRE(std::set<std::int32_t>(each.replicas->begin(), each.replicas->end()).size() == factor);
-      for (const std::int32_t id : *each.replicas) {
-        REQUIRE(static_cast<std::size_t>(id) <= brokers);
-        ++loads[id];
+  }
+  return copies;
+}
+
+/// The largest difference between two brokers, in any topic or in total. Counts the `first` replicas of each partition.
+int unevenness(const std::vector<topic_description>& topics, std::size_t brokers, std::size_t first) {
+  int largest = 0;
+  std::vector<int> total(brokers);
+  for (const topic_description& topic : topics) {
+    std::vector<int> own(brokers);
+    for (const partition_description& each : topic.partitions) {
+      for (std::size_t at = 0; at < first; ++at) {
+        for (auto* counts : {&own, &total}) ++counts->at(static_cast<std::size_t>(each.replicas.at(at) - 1));
       }
     }
-    for (const auto& [id, load] : loads) CHECK(load <= (before.size() * factor + brokers - 1) / brokers + 1);
+    largest = std::max(largest, std::ranges::max(own) - std::ranges::min(own));
   }
+  return std::max(largest, std::ranges::max(total) - std::ranges::min(total));
+}
+
+TEST_CASE(
+    "a plan spreads replicas and leaders evenly over equal racks from any start, and a second one changes nothing") {
+  for (std::uint64_t seed = 1; seed <= 300; ++seed) {
+    CAPTURE(seed);
+    random_source random(seed);
+    const auto up_to = [&](std::uint64_t most) { return 1 + static_cast<std::size_t>(random.below(most)); };
+    const std::size_t racks = up_to(4);
+    std::vector<std::string> names(racks * up_to(4));
+    for (std::size_t at = 0; racks > 1 && at < names.size(); ++at) names[at] = std::to_string(at % racks);
+    const std::size_t factor = up_to(std::min<std::size_t>(5, names.size()));
+    std::vector<topic_description> topics(up_to(8));
+    for (std::size_t at = 0; at < topics.size(); ++at) {
+      const auto [partitions, copies, brokers] = std::array{up_to(30), up_to(3), 2 + up_to(12)};
+      topics[at] = topic_in_turns(at, partitions, copies, brokers);
+    }
+    const auto plan = plan_reassignment(topics, brokers_with_racks(names), factor);
+    for (const replica_placement& each : plan) {
+      REQUIRE(std::set<std::int32_t>(each.replicas->begin(), each.replicas->end()).size() == factor);
+      std::vector<int> in_rack(racks);
+      for (const std::int32_t id : *each.replicas) ++in_rack[static_cast<std::size_t>(id) % racks];
+      REQUIRE(std::ranges::max(in_rack) - std::ranges::min(in_rack) <= 1);
+    }
+    carry_out(plan, topics);
+    REQUIRE(unevenness(topics, names.size(), factor) <= 1);
+    REQUIRE(unevenness(topics, names.size(), 1) <= 1);
+    REQUIRE(changes_of(plan_reassignment(topics, brokers_with_racks(names), 0), topics).empty());
+  }
+}
+
+TEST_CASE("a plan for 100000 partitions copies only the share of the added brokers") {
+  std::vector<topic_description> topics(1000);
+  for (std::size_t at = 0; at < topics.size(); ++at) topics[at] = topic_in_turns(at, 100, 3, 10);
+  CHECK(carry_out(plan_reassignment(topics, brokers_with_racks(std::vector<std::string>(12)), 0), topics) == 50'000);
+  CHECK(unevenness(topics, 12, 3) == 0);
+  CHECK(unevenness(topics, 12, 1) == 1);
+}
+
+TEST_CASE("a broker that is named twice gets only one replica of a partition") {
+  CHECK_THROWS_AS(plan_reassignment({topic_with("t", {{1}})}, {node{1}, node{1}}, 2), usage_error);
+}
+
+TEST_CASE("a higher replication factor appends replicas evenly, and keeps those of a broker that is down") {
+  std::vector<topic_description> topics(252, topic_with("t", {{9, 1}}));
+  std::map<std::vector<std::int32_t>, int> counts;
+  for (const replica_placement& each :
+       plan_replication_factor(topics, brokers_with_racks({"a", "a", "b", "b", "c"}), 3))
+    ++counts[*each.replicas];
+  CHECK(counts == decltype(counts){{{9, 1, 3}, 84}, {{9, 1, 4}, 84}, {{9, 1, 5}, 84}});
+}
+
+TEST_CASE("a lower replication factor keeps the leader, in-sync replicas and different racks") {
+  std::vector<topic_description> topics{topic_with("t", {{1, 2, 3}, {1, 2, 3}, {3, 2, 1}})};
+  topics[0].partitions[1].in_sync_replicas = topics[0].partitions[2].in_sync_replicas = std::vector{1, 2};
+  const auto plan = plan_replication_factor(topics, brokers_with_racks({"a", "a", "b", "c"}), 2);
+  CHECK(*plan.at(0).replicas == std::vector{1, 3});
+  CHECK(*plan.at(1).replicas == std::vector{1, 2});
+  CHECK(*plan.at(2).replicas == std::vector{2, 1});
 }
 
 TEST_CASE("a plan is read as it was written, and other texts are refused") {
