@@ -54,6 +54,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/admin/cluster_features.cpp
   commands/admin/configs.cpp
   commands/admin/down_brokers.cpp
+  commands/admin/open_transactions.cpp
   commands/admin/quotas.cpp
   commands/admin/reassign.cpp
   commands/admin/records_delete.cpp
@@ -73,6 +74,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/doctor.cpp
   commands/fake.cpp
   commands/followed_topics.cpp
+  commands/groups/blocking_transactions.cpp
   commands/groups/groups_delete.cpp
   commands/groups/groups_lag.cpp
   commands/groups/groups_list.cpp

@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// transactions list, describe, producers, abort.
+// transactions list, describe, producers, find-hanging, abort.
 #include <map>
+#include <set>
 
+#include "cli/commands/admin/open_transactions.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
@@ -96,6 +98,27 @@ void describe_transactions(const transactions_describe_options& options, context
   wrong.end(work.out);
 }
 
+/// The chosen partitions, or all, including internal ones. Those without a leader fail, so that the others need not
+/// wait.
+std::vector<topic_partition> led_partitions(admin_session& admin, const std::vector<std::string>& chosen,
+                                            failures& wrong) {
+  std::vector<topic_partition> partitions;
+  if (!chosen.empty()) {
+    partitions = partitions_of(admin, parse_topic_choices(chosen));
+    const std::map<topic_partition, error> unled = without_leader(admin, {partitions.begin(), partitions.end()});
+    for (const auto& [where, why] : unled) wrong.add(why);
+    std::erase_if(partitions, [&](const topic_partition& where) { return unled.contains(where); });
+    return partitions;
+  }
+  for (const topic_description& topic : admin->describe_topics(admin->list_topics(true))) {
+    // It may have been deleted meanwhile.
+    if (topic.failure != broker_errc::unknown_topic_or_partition) wrong.add(topic.failure);
+    for (const partition_description& each : topic.partitions)
+      each.leader < 0 ? wrong.add(each.failure) : partitions.push_back({topic.name, each.partition});
+  }
+  return partitions;
+}
+
 struct transactions_producers_options {
   cluster_options cluster = {};
   std::vector<std::string> topics = {};
@@ -111,12 +134,7 @@ void list_producers(const transactions_producers_options& options, context& work
     append_heading(
         out, {"topic", "partition", "producer_id", "epoch", "last_sequence", "last_timestamp", "transaction_start"});
   }
-  std::vector<topic_partition> partitions = partitions_of(admin, parse_topic_choices(options.topics));
-  // The others need not wait for a leader.
-  const std::map<topic_partition, error> unled = without_leader(admin, {partitions.begin(), partitions.end()});
-  for (const auto& [where, why] : unled) wrong.add(why);
-  std::erase_if(partitions, [&](const topic_partition& where) { return unled.contains(where); });
-  for (const partition_producers& partition : admin->describe_producers(partitions)) {
+  for (const partition_producers& partition : admin->describe_producers(led_partitions(admin, options.topics, wrong))) {
     wrong.add(partition.failure);
     for (const active_producer& each : partition.producers) {
       if (options.open_only && each.transaction_start < 0) continue;
@@ -133,6 +151,66 @@ void list_producers(const transactions_producers_options& options, context& work
     }
   }
   wrong.end(work.out);
+}
+
+struct transactions_hanging_options {
+  cluster_options cluster = {};
+  std::vector<std::string> topics = {};
+  /// The default of transaction.max.timeout.ms, after which a coordinator would have aborted the transaction.
+  std::string idle_for = "15m";
+  bool json = false;
+};
+
+/// Leaves the transactions that are still open after their coordinators have denied knowing them.
+void keep_hanging(admin_session& admin, std::vector<open_transaction>& open, std::vector<error>& failed) {
+  ask_coordinators(admin, open, failed);
+  std::erase_if(open, [](const open_transaction& each) { return !each.is_untracked; });
+  std::set<topic_partition> partitions;
+  for (const open_transaction& each : open) partitions.insert(each.partition);
+  std::set<std::pair<topic_partition, std::int64_t>> starts;
+  for (const open_transaction& each : find_open_transactions(admin, {partitions.begin(), partitions.end()}, failed))
+    starts.emplace(each.partition, each.producer.transaction_start);
+  std::erase_if(open,
+                [&](const auto& each) { return !starts.contains({each.partition, each.producer.transaction_start}); });
+}
+
+void list_hanging(const transactions_hanging_options& options, context& work) {
+  const auto idle_for = parse_duration(options.idle_for);
+  if (!idle_for) throw usage_error("--idle-for: \"" + options.idle_for + "\" is not a duration such as 10m");
+  admin_session admin(options.cluster, work.interrupted);
+  failures wrong;
+  std::vector<error> failed;
+  std::vector<open_transaction> open =
+      find_open_transactions(admin, led_partitions(admin, options.topics, wrong), failed);
+  keep_hanging(admin, open, failed);
+  // Producers set the timestamps, which may therefore be in the future.
+  const auto is_recent = [&, now = wall_clock_now()](const open_transaction& each) {
+    return idle_for->count() > 0 && each.producer.last_timestamp > now - idle_for->count();
+  };
+  const std::size_t recent = std::erase_if(open, is_recent);
+  std::string& out = work.out.text;
+  if (!options.json && !open.empty())
+    append_heading(
+        out, {"topic", "partition", "producer_id", "epoch", "last_timestamp", "transaction_start", "transactional_id"});
+  for (const open_transaction& each : open) {
+    append_line(out, options.json,
+                {{"topic", each.partition.topic},
+                 {"partition", each.partition.partition},
+                 {"producer_id", each.producer.producer_id},
+                 {"epoch", each.producer.epoch},
+                 {"last_timestamp", known(each.producer.last_timestamp), cell::form::json},
+                 {"", time_cell(each.producer.last_timestamp, work.out.is_terminal()), cell::form::table},
+                 {"transaction_start", each.producer.transaction_start},
+                 {"transactional_id", bytes_view(each.transactional_id)}});
+    work.out.step();
+  }
+  if (recent > 0) {
+    notice(std::to_string(recent) + " transaction(s) with records newer than " + options.idle_for +
+           " may be hanging; --idle-for 0s lists them");
+  }
+  for (const error& each : failed) wrong.add(each);
+  wrong.end(work.out);
+  if (open.empty() && recent == 0) notice("no hanging transactions");
 }
 
 struct transactions_abort_options {
@@ -201,6 +279,7 @@ constexpr const char* transactions_examples =
     "  kafka-cli transactions list --state Ongoing --open-for 10m\n"
     "  kafka-cli transactions describe load-7\n"
     "  kafka-cli transactions producers orders --open  find what blocks read_committed consumers\n"
+    "  kafka-cli transactions find-hanging  search all topics\n"
     "  kafka-cli transactions abort load-7 --yes\n"
     "  kafka-cli transactions abort --partition orders:0 --start 1234 --yes\n";
 
@@ -236,6 +315,19 @@ void declare_transactions(command_set& program) {
   producers.flag("--open", active->open_only, "Show only producers with an open transaction");
   producers.flag("--json", active->json, "Print one JSON object per line");
   producers.runs(list_producers, active);
+
+  const shared_options<transactions_hanging_options> sought;
+  const command hanging = program.add("transactions find-hanging",
+                                      "List open transactions that no coordinator will end. Columns: topic, partition, "
+                                      "producer ID, epoch, last timestamp, start offset, transactional ID.",
+                                      transactions_examples);
+  hanging.add("TOPIC,-t,--topic", sought->topics,
+              "Topics, optionally with partitions, such as orders:0,2 (default: all)");
+  hanging.add("--idle-for", sought->idle_for,
+              "Show only transactions whose last record is older than this (default: 15m). A running transaction looks "
+              "hanging if you may not describe its transactional ID.");
+  hanging.flag("--json", sought->json, "Print one JSON object per line");
+  hanging.runs(list_hanging, sought);
 
   const shared_options<transactions_abort_options> aborted;
   const command abort =

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "cli/commands/commands.hpp"
+#include "cli/commands/groups/blocking_transactions.hpp"
 #include "cli/commands/groups/record_times.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
@@ -51,6 +52,8 @@ struct partition_lag {
   std::optional<std::int64_t> seconds = {};
   /// The number of offsets from the committed one to the start of the log.
   std::int64_t deleted = 0;
+  /// The first open transaction, unless the group has read past its start.
+  const open_transaction* blocked_by = nullptr;
 
   /// Nothing is committed, or an offset beyond the end, as after a truncation.
   [[nodiscard]] bool needs_reset() const { return end && (!committed || *committed > *end); }
@@ -276,6 +279,29 @@ void report_deleted(const std::vector<group_lag>& groups, std::set<std::string>&
   }
 }
 
+/// The partitions refer to the result.
+blocking_transactions look_up_transactions(admin_session& admin, const lag_filter& filter,
+                                           std::vector<group_lag>& groups) {
+  const auto next_of = [](const partition_lag& each) { return each.needs_reset() ? 0 : each.committed.value_or(0); };
+  std::map<topic_partition, unread_range> ranges;
+  for (const group_lag& group : groups) {
+    for (const auto& [where, each] : group.partitions) {
+      if (!each.end || each.lag_max() <= 0 || !filter.passes(each.lag_max())) continue;
+      unread_range& range = ranges.try_emplace(where, unread_range{*each.end, *each.end}).first->second;
+      range.begin = std::min(range.begin, next_of(each));
+    }
+  }
+  blocking_transactions found = find_blocking_transactions(admin, ranges);
+  for (group_lag& group : groups) {
+    for (auto& [where, each] : group.partitions) {
+      const auto open = found.find(where);
+      if (open != found.end() && next_of(each) <= open->second.producer.transaction_start)
+        each.blocked_by = &open->second;
+    }
+  }
+  return found;
+}
+
 void look_up_times(const cluster_options& cluster, std::vector<group_lag>& groups, interrupts& interrupted,
                    failures& wrong) {
   next_records wanted;
@@ -407,6 +433,7 @@ void append_json_object(std::string& out, const group_lag& group, const groups_l
       append_json_text(out, "host", each.owner->host);
       append_json_text(out, "client_id", each.owner->client_id);
     }
+    if (each.blocked_by) append_json_transaction(out, *each.blocked_by);
     out += '}';
   }
   out += ']';
@@ -423,9 +450,13 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   add_unread_partitions(admin, groups, wrong);
   look_up_ends(admin, groups, wrong);
   report_deleted(groups, noticed);
+  const bool shows_totals = options.by_topic || options.totals_only;
+  blocking_transactions blocking;
+  if (!notices_are_silent() || (options.json && !shows_totals))
+    blocking = look_up_transactions(admin, shows_totals ? lag_filter{} : options.filter, groups);
+  report_blocking_transactions(blocking, noticed);
   if (options.with_time) look_up_times(options.cluster, groups, work.interrupted, wrong);
-  if (options.by_topic || options.totals_only)
-    return show_totals(totals_of(groups, options), options, work.out, noticed);
+  if (shows_totals) return show_totals(totals_of(groups, options), options, work.out, noticed);
   std::string& out = work.out.text;
   if (!options.json) {
     append_lag_heading(out, options, "group", "topic", "partition", "committed", "end", "lag", "member_id", "host",
@@ -472,6 +503,8 @@ void declare_groups_lag(command_set& program) {
       "holds their number.\n"
       "Records that were deleted, for example by retention, are not lag. If the committed offset is before the start "
       "of the log, a notice says so, and the partition's JSON field \"deleted\" holds the difference.\n"
+      "If read_committed consumers must wait for an open transaction, a notice and the partition's JSON field "
+      "\"open_transaction\" name it.\n"
       "A total is the sum of the known lags. Unread records are counted beside it: in a column on a terminal, in the "
       "JSON field \"unread\", and otherwise in a notice. --lag shows a total that meets the condition with or without "
       "them. A total is unknown if it would be 0 while unread records wait for the group or a query has failed, or "
