@@ -7,6 +7,7 @@
 
 #include <kafka/diagnosis.hpp>
 #include <kafka/fake_cluster.hpp>
+#include <kafka/producer.hpp>
 
 #include "cli/options.hpp"
 #include "support/catch.hpp"
@@ -403,6 +404,110 @@ TEST_CASE_METHOD(two_brokers, "cluster describe shows the quorum leader as contr
   // With ZooKeeper, there is no quorum, and brokers know the controller.
   cluster.cap_version(api_key::describe_quorum, -1);
   CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains("\"controller\":1,\"brokers\""));
+}
+
+TEST_CASE_METHOD(two_brokers, "cluster describe names a broker that is down, before Kafka 4.0 by its replicas") {
+  const captured_errors reported;
+  CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains(R"("down_brokers":[])"));
+  cluster.stop_node(2);
+  CHECK(run({"cluster", "describe"}) == "1\t127.0.0.1:" + std::to_string(cluster.port(1)) + "\t-\n");
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(),
+             Catch::Matchers::Contains("broker 2 is registered at 127.0.0.1:" + std::to_string(cluster.port(2))));
+  CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains(R"("down_brokers":[{"id":2,"host")"));
+  for (const int version : {1, -1}) {
+    cluster.cap_version(api_key::describe_cluster, static_cast<std::int16_t>(version));
+    CHECK_THAT(run({"cluster", "describe", "--json"}), Catch::Matchers::Contains(R"("down_brokers":[{"id":2}])"));
+  }
+}
+
+TEST_CASE_METHOD(two_brokers, "unthrottle names a broker that fails or is down, and changes the others") {
+  const captured_errors reported;
+  run({"configs", "set", "broker:1", "leader.replication.throttled.rate=5"});
+  cluster.control(api_key::describe_configs, [](fake_request& one) {
+    return one.node() == 2 ? one.fail(broker_errc::cluster_authorization_failed) : one.pass();
+  });
+  run({"reassign", "unthrottle"});
+  CHECK(failure == broker_errc::cluster_authorization_failed);
+  CHECK_THAT(reported.file.text() + failure.message(), Catch::Matchers::Contains("broker 2 may keep its throttle"));
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("removed the throttle from broker 1"));
+  cluster.stop_node(2);
+  run({"reassign", "unthrottle"});
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("broker 2 is down and keeps any throttle"));
+}
+
+TEST_CASE_METHOD(two_brokers, "a broker that is down is drained with a warning, also with a throttle") {
+  const captured_errors reported;
+  cluster.stop_node(2);
+  const scratch_folder folder;
+  run({"reassign", "start", folder.write("plan", run({"reassign", "plan", "t"})), "--throttle", "5", "--yes"});
+  CHECK_FALSE(failure);
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("broker 2 is down, so the plan moves its replicas away"));
+}
+
+TEST_CASE_METHOD(two_brokers, "records delete keeps all records if an old broker finds no time and reading is denied") {
+  cluster.delete_records_before("t", 0, 1);
+  cluster.control(api_key::fetch, [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  const std::vector<std::string> words{"records", "delete", "t:0", "--before", "2099-01-01", "--yes"};
+  SECTION("an old broker") {
+    cluster.cap_version(api_key::list_offsets, 6);
+    run(words);
+    CHECK(failure == broker_errc::topic_authorization_failed);
+    CHECK(cluster.start_offset("t", 0) == 1);
+  }
+  SECTION("one that reports the largest timestamp") {
+    CHECK(run(words) == "t\t0\t3\n");
+  }
+}
+
+/// Transaction `load` is open from offset 3 of partition 0.
+struct behind_transaction : read_by_group {
+  behind_transaction() {
+    writer.init_transactions();
+    writer.begin();
+    writer.send({.topic = "t", .value = "d", .partition = 0});
+  }
+  static producer_config config_for(const fake_cluster& of) {
+    producer_config config{.bootstrap_servers = of.bootstrap_servers()};
+    config.transactional_id = "load";
+    config.transaction_timeout = std::chrono::minutes(10);
+    return config;
+  }
+  void refuse(api_key api, broker_errc code) {
+    cluster.control(api, [code](fake_request& one) { return one.fail(code); });
+  }
+  std::string find_hanging() { return run({"transactions", "find-hanging", "--idle-for", "0s"}); }
+
+  producer writer{config_for(cluster)};
+};
+
+TEST_CASE_METHOD(behind_transaction, "groups lag names an open transaction until the group has read past its start") {
+  const captured_errors reported;
+  CHECK(run({"groups", "lag", "g", "-s"}) == "g\t4\n");
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("must wait at offset 3 for transaction load of producer"));
+  CHECK_THAT(run({"groups", "lag", "g", "--json"}),
+             Catch::Matchers::Contains(R"("open_transaction":{"offset":3,"transactional_id":"load")"));
+  refuse(api_key::describe_producers, broker_errc::topic_authorization_failed);
+  CHECK_THAT(run({"groups", "lag", "g", "--json"}),
+             Catch::Matchers::Contains(R"("open_transaction":{"offset":3,"transactional_id":null)"));
+  CHECK_FALSE(failure);
+  cluster.append("t", 0, {{.value = "e"}});
+  run({"groups", "reset-offsets", "g", "-t", "t:0", "--to-offset", "4", "--yes"});
+  CHECK_THAT(run({"groups", "lag", "g", "--json"}), !Catch::Matchers::Contains("open_transaction"));
+}
+
+TEST_CASE_METHOD(behind_transaction,
+                 "find-hanging lists a transaction only if it is old and its coordinator denies it") {
+  CHECK(find_hanging().empty());
+  CHECK_FALSE(failure);
+  refuse(api_key::describe_transactions, broker_errc::transactional_id_not_found);
+  CHECK_THAT(find_hanging(), Catch::Matchers::StartsWith("t\t0\t") && Catch::Matchers::EndsWith("\t3\tload\n"));
+  CHECK(run({"transactions", "find-hanging"}).empty());
+  CHECK(run({"transactions", "find-hanging", "t:1", "--idle-for", "0s"}).empty());
+  refuse(api_key::list_transactions, broker_errc::unknown_server_error);
+  CHECK(find_hanging().empty());
+  CHECK(failure);
 }
 
 TEST_CASE_METHOD(two_brokers, "diagnosis fails for a topic without a leader or enough in-sync replicas") {

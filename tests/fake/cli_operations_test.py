@@ -1,0 +1,128 @@
+# SPDX-License-Identifier: Apache-2.0
+"""What kafka-cli says before it moves or deletes data, and when it could not read everything.
+
+Usage: cli_operations_test.py KAFKA_CLI [unittest's own arguments]
+"""
+
+import csv
+import io
+import json
+import os
+import subprocess
+import sys
+import tempfile
+import unittest
+from collections import Counter
+
+import cli_test
+from cli_test import PATIENCE, CliTest
+
+
+class Plans(CliTest):
+    def replicas(self, topic):
+        return [each["replicas"] for each in json.loads(self.out("topics", "describe", topic, "--json"))["partitions"]]
+
+    def placed(self, replicas):
+        topic = self.topic(len(replicas))
+        plan = [{"topic": topic, "partition": number, "replicas": each} for number, each in enumerate(replicas)]
+        self.out("reassign", "start", "-", "--yes", stdin=json.dumps({"partitions": plan}).encode())
+        return topic
+
+    def test_a_plan_shows_what_it_copies_to_an_empty_broker_and_is_rolled_back(self):
+        before = [[1, 2], [2, 1]] * 3
+        topic = self.placed(before)
+        for partition in range(6):
+            self.out("produce", topic, "-p", str(partition), "-z", "none", stdin=b"x" * 100_000)
+        plan, told = self.run_cli("reassign", "plan", topic)
+        self.assertIn("to copy: 4 replica(s), 0.4 MB\n  to broker 3: 4 replica(s), 0.4 MB\n", told)
+        with tempfile.TemporaryDirectory() as folder:
+            back = os.path.join(folder, "back.json")
+            start = ("reassign", "start", "-", "--save-rollback", back)
+            self.assertIn("to copy: 4 replica(s)", self.run_cli(*start, stdin=plan, code=2)[1])
+            self.out(*start, "--yes", stdin=plan)
+            self.assertEqual(Counter(each[0] for each in self.replicas(topic)), {1: 2, 2: 2, 3: 2})
+            self.assertIn(back, self.run_cli(*start, "--yes", stdin=plan, code=1)[1])
+            self.out("reassign", "start", back, "--yes")
+        self.assertEqual(self.replicas(topic), before)
+
+    def test_another_replication_factor_moves_no_replica(self):
+        topic = self.placed([[1]] * 4)
+        self.out("topics", "alter", topic, "--replication-factor", "2")
+        self.assertEqual(sorted(self.replicas(topic)), [[1, 2], [1, 2], [1, 3], [1, 3]])
+        self.out("topics", "alter", topic, "--replication-factor", "1")
+        self.assertEqual(self.replicas(topic), [[1]] * 4)
+
+
+class Precautions(CliTest):
+    def test_records_delete_says_how_many_records_it_deletes(self):
+        topic = self.topic()
+        self.out("produce", topic, stdin=b"x\n" * 731)
+        delete = ("records", "delete", topic, "--before")
+        self.assertRegex(self.run_cli(*delete, "2099-01-01", code=2)[1], r"all records .*\(731 of 731\)")
+        self.assertRegex(self.run_cli(*delete, "31", "--yes")[1], r"the oldest records .*\(31 of 731\)")
+        self.assertIn("(9 of 700)", self.run_cli(*delete, "40", "--dry-run")[1])
+
+    def test_a_question_escapes_control_characters(self):
+        code, shown = cli_test.Terminal.on_terminal(self, "groups", "delete", "g\x1b[2J", typed=b"n\n")
+        self.assertEqual(code, 2)
+        self.assertRegex(shown, r"g\\x1b\[2J.*\[y/N\]")
+
+    def test_csv_for_excel_has_no_formula_with_any_separator_and_keeps_the_bytes(self):
+        topic = self.topic()
+        formulas = ["=A1", "+A1", "-1+A1", "@A1", " =A1", "\t=A1", "x;=A1", 'x;"=A1', "x\n=A1", "\uff1dA1"]
+        plain = ["-12.5", "+49", "-1,5e-3", "-", "a=b", "a;b", "'=x"]
+        lines = [json.dumps({"key": text, "value": text, "headers": [["h", text]]}) for text in formulas + plain]
+        self.out("produce", topic, "--json", stdin="\n".join(lines).encode())
+        sheet = self.out("consume", topic, "-e", "--csv", "--csv-mark")
+        for separator in ",;\t":
+            for row in csv.reader(io.StringIO(sheet.decode()), delimiter=separator):
+                for cell in row:
+                    self.assertNotRegex(cell, r"^\s*[-+=@\uff1d].*A1")
+        self.assertEqual([row["value"] for row in csv.DictReader(io.StringIO(sheet.decode()))][len(formulas):], plain)
+        # Releases up to 0.5.0 wrote this for Excel.
+        released = b"\xef\xbb\xbf" + self.out("consume", topic, "-e", "--csv")
+        self.assertIn(b",=A1,=A1,", released)
+        for text in (sheet, released):
+            self.out("produce", topic, "--csv", stdin=text)
+        self.assertEqual([(each["key"], each["value"], each["headers"]) for each in self.records(topic)],
+                         [(text, text, [["h", text]]) for text in formulas + plain] * 3)
+
+
+class UnreadPartitions(CliTest):
+    def outcomes(self, words, ways):
+        """Runs the commands side by side. Each must succeed."""
+        for process in [self.start(*words, *way) for way in ways]:
+            out, told = process.communicate(timeout=PATIENCE)
+            self.assertEqual(process.returncode, 0, told)
+            yield out, told.decode()
+
+    def test_consume_ends_before_an_open_transaction(self):
+        topic = self.topic()
+        self.out("produce", topic, "--transactional-id", "over", stdin=b"committed\n")
+        writer = self.start("produce", topic, "--transactional-id", "open", "-X", "transaction.timeout.ms=600000", stdin=subprocess.PIPE)
+        writer.stdin.write(b"open\n")
+        writer.stdin.flush()
+        self.out("consume", topic, "-n", "2", "-X", "isolation.level=read_uncommitted")
+        # By then, the consumer reports the partition as stalled.
+        idle = ("consume", topic, "--read-committed", "--idle-timeout", "4s")
+        for out, told in self.outcomes(idle, ((), ("-g", "member"), ("-g", "by-hand", "-p", "0"))):
+            self.assertEqual(out, b"committed\n")
+            self.assertIn(f"stopped before an open transaction in {topic}:0", told)
+        self.out("configs", "set", "group:shared", "share.auto.offset.reset=earliest", "share.isolation.level=read_committed")
+        self.assertEqual(self.out("consume", topic, "--share-group", "shared", "-e"), b"committed\n")
+
+    def test_duration_warns_of_a_partition_without_a_leader(self):
+        fake = self.start("fake", "--port", "0", "--nodes", "2", "--commands", stdin=subprocess.PIPE)
+        brokers = fake.stdout.readline().decode().strip()
+        self.out("topics", "create", "halved", "-p", "2", "-r", "1", brokers=brokers)
+        fake.stdin.write(b"stop 2\n")
+        fake.stdin.flush()
+        self.assertTrue(any(b"is stopped" in line for line in fake.stderr))
+        ways = (("1ms",), ("3s",), ("1s", "-g", "by-hand", "-p", "0,1"), ("1s", "--share-group", "shared"))
+        for _, told in self.outcomes(("consume", "halved", "-q", "-b", brokers, "--duration"), ways):
+            self.assertRegex(told, r"warning: .*could not read .*halved\D+1")
+
+
+if __name__ == "__main__":
+    cli_test.CLI = os.path.abspath(sys.argv.pop(1))
+    unittest.main(verbosity=2)
