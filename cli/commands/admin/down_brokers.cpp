@@ -24,9 +24,7 @@ std::vector<node> brokers_with_replicas(admin_session& admin, error& unknown) {
 
 std::vector<node> find_down_brokers(admin_session& admin, const std::vector<node>& running, error& unknown) {
   std::vector<node> down = admin->list_fenced_brokers(unknown);
-  // The older versions of DescribeCluster cannot encode the question.
-  if (unknown == client_errc::unsupported_version || unknown == client_errc::value_not_encodable)
-    down = brokers_with_replicas(admin, unknown);
+  if (unknown == client_errc::unsupported_version) down = brokers_with_replicas(admin, unknown);
   if (unknown == client_errc::closed) throw error(unknown);
   std::erase_if(down, [&](const node& each) { return std::ranges::count(running, each.id, &node::id) > 0; });
   return down;

@@ -3,6 +3,7 @@
 // update_features, describe_quorum, list_fenced_brokers, and raw requests.
 #include <algorithm>
 #include <map>
+#include <utility>
 
 #include "client/admin/broker_sweep.hpp"
 #include "client/admin/item_operation.hpp"
@@ -196,13 +197,16 @@ class fenced_brokers_listing : public item_operation {
 
  private:
   question ask(const items&) override {
-    return {remote(protocol::describe_cluster_request{.include_fenced_brokers = true})};
+    return {remote(protocol::describe_cluster_request{.include_fenced_brokers = !is_old_})};
   }
+  /// Versions before 2 cannot encode the question. Asking without it names the broker in the error.
+  bool finds_another_way(const items&, bool) override { return !std::exchange(is_old_, true); }
 
   void on_answer(reply& answer, const items& asked) override {
     const auto* response = response_to<protocol::describe_cluster_request>(answer.response);
     const std::string context = "DescribeCluster to " + answer.broker;
     if (!response || refuse_all(asked, response->error_code, response->error_message, context)) return;
+    if (is_old_) return refuse(0, {client_errc::unsupported_version, context + ": fenced brokers require Kafka 4.0"});
     for (const auto& one : response->brokers) {
       if (!one.is_fenced) continue;
       fenced_.insert(std::ranges::upper_bound(fenced_, one.broker_id, {}, &node::id),
@@ -212,6 +216,7 @@ class fenced_brokers_listing : public item_operation {
   }
 
   std::vector<node> fenced_;
+  bool is_old_ = false;
 };
 
 /// Hands bytes through. The version is fixed, because the bytes are.
