@@ -99,12 +99,12 @@ std::string names_of(const open_partitions& open) {
 
 /// The partitions that have, or may have, a record as late as a time that was not found. Does not change the results.
 std::set<topic_partition> with_later_record(open_partitions open, time_check check, const cluster_options& cluster,
-                                            interrupts& interrupted) {
+                                            interrupts& interrupted, bool only_last = false) {
   if (open.empty()) return {};
   std::map<topic_partition, offset_result> found;
   bool is_long = false;
   for (auto& [where, times] : open) {
-    if (check == time_check::last_records) times.begin = std::max(times.begin, times.end - tail_offsets);
+    if (only_last || check == time_check::last_records) times.begin = std::max(times.begin, times.end - tail_offsets);
     is_long = is_long || times.end - times.begin > tail_offsets;
     for (auto& [time, result] : times.results) result = &found[where];
   }
@@ -261,7 +261,7 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
     hidden.insert(suspected.extract(where));
   for (const topic_partition& where : with_later_record(shortened, check, cluster, interrupted))
     hidden.insert(shortened.extract(where));
-  for (const topic_partition& where : with_later_record(whole, time_check::last_records, cluster, interrupted))
+  for (const topic_partition& where : with_later_record(whole, time_check::all_records, cluster, interrupted, true))
     hidden.insert(whole.extract(where));
   if (!hidden.empty()) search_by_reading(std::move(hidden), cluster, interrupted);
   return results;
