@@ -106,7 +106,7 @@ void report_copies(admin_session& admin, const std::vector<replica_placement>& p
                    const replicas_by_partition& before) {
   if (notices_are_silent() || before.empty()) return;
   error unknown;
-  const replica_sizes sizes = sizes_of_replicas(admin->describe_log_dirs({}, unknown));
+  const replica_sizes sizes = sizes_of_replicas(admin.for_details()->describe_log_dirs({}, unknown));
   copied_replicas total;
   std::map<std::int32_t, copied_replicas> by_broker;
   for (const replica_placement& each : plan) {

@@ -46,6 +46,7 @@ blocking_transactions transactions_within(admin_session& admin, const std::map<t
 blocking_transactions find_blocking_transactions(admin_session& admin,
                                                  const std::map<topic_partition, unread_range>& ranges) {
   blocking_transactions out = transactions_within(admin, ranges);
+  if (out.empty()) return out;
   std::vector<topic_partition> partitions;
   partitions.reserve(out.size());
   for (const auto& [where, each] : out) partitions.push_back(where);
@@ -59,7 +60,7 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
     each.producer.transaction_start = out.at(each.partition).producer.transaction_start;
   // The others have ended meanwhile.
   if (failed.empty()) out.clear();
-  ask_coordinators(admin, open, failed);
+  ask_coordinators(admin.for_details(), open, failed);
   for (const open_transaction& each : open) out[each.partition] = each;
   return out;
 }

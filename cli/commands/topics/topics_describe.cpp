@@ -100,7 +100,8 @@ void keep_under_replicated(admin_session& admin, std::optional<moves_by_partitio
   if (!moves) {
     moves.emplace();
     error unknown;
-    for (const reassignment& each : admin->list_reassignments({}, unknown)) moves->emplace(each.partition, each);
+    for (const reassignment& each : admin.for_details()->list_reassignments({}, unknown))
+      moves->emplace(each.partition, each);
     if (unknown) notice("replicas that a reassignment is adding count as out of sync: " + unknown.message());
   }
   drop_healthy(*moves);
