@@ -108,7 +108,9 @@ replicas_by_partition look_up_replicas(admin_session& admin, const std::vector<r
     names.insert(each.partition.topic);
     if (moves.contains(each.partition)) replaced.push_back(each);
   }
-  if (!replaced.empty()) notice("this replaces the running reassignment of " + described_moves(replaced));
+  if (!replaced.empty())
+    notice("this replaces the running reassignment of " + described_moves(replaced) +
+           "; to be able to return to exactly the original replicas, cancel it first");
   return replicas_before(plan, admin->describe_topics({names.begin(), names.end()}), moves);
 }
 
@@ -252,17 +254,18 @@ void remove_throttle(const reassign_unthrottle_options& options, context& work) 
 }
 
 /// A throttle that stays would slow these replicas down whenever they have to catch up. Returns what has failed.
-std::vector<error> unthrottle_cancelled(admin_session& admin, const std::vector<replica_placement>& cancelled) {
-  throttle_changes done = unlimit_partitions(admin, cancelled);
+std::vector<error> unthrottle_cancelled(admin_session& admin, const std::vector<replica_placement>& cancelled) try {
+  const throttle_changes done = unlimit_partitions(admin, cancelled);
   if (done.changed.empty()) return done.failed;
-  if (!admin->list_reassignments().empty()) {
-    notice("removed their throttle; the other reassignments keep theirs");
+  if (done.leaves_others) {
+    notice("removed their throttle; other replicas keep theirs until kafka-cli reassign unthrottle");
     return done.failed;
   }
-  done = unlimit_replication(admin);
   if (done.failed.empty()) notice("removed the throttle");
   warn_of_unreached(admin, "reassign cancel", "reassign unthrottle");
   return done.failed;
+} catch (const error& why) {
+  return {why};
 }
 
 struct reassign_cancel_options {

@@ -9,6 +9,7 @@
 #include <sstream>
 
 #include "cli/session/failures.hpp"
+#include "cli/text/notice.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -70,6 +71,10 @@ std::optional<config_change> without_partitions(const config_entry& list, const 
   return config_change{list.name, {}, config_change::operation::unset};
 }
 
+config_change unset_throttle(const config_resource& /*resource*/, const config_entry& entry) {
+  return {entry.name, {}, config_change::operation::unset};
+}
+
 std::vector<config_resource> broker_resources(admin_session& admin) {
   std::vector<config_resource> out;
   for (const node& each : admin->describe_cluster().brokers)
@@ -102,10 +107,14 @@ void limit_replication(admin_session& admin, const std::vector<replica_placement
   std::vector<config_alteration> alterations;
   // A broker that is down cannot be configured, and its replicas must still be able to move.
   for (const node& broker : admin->describe_cluster().brokers) {
-    if (!brokers.contains(broker.id)) continue;
+    if (brokers.erase(broker.id) == 0) continue;
     config_alteration& one = alterations.emplace_back();
     one.resource = {config_resource::kind::broker, std::to_string(broker.id)};
     for (const char* key : rate_keys) one.changes.push_back({key, std::to_string(bytes_per_second)});
+  }
+  for (const std::int32_t down : brokers) {
+    print_warning("reassign start", "broker " + std::to_string(down) +
+                                        " is not running, so it is not throttled; repeat this command when it is back");
   }
   for (const auto& [topic, lists] : replicas) {
     config_alteration& one = alterations.emplace_back();
@@ -127,9 +136,7 @@ throttle_changes change_replication_limit(admin_session& admin, std::int64_t byt
 throttle_changes unlimit_replication(admin_session& admin) {
   std::vector<config_resource> resources = broker_resources(admin);
   for (const std::string& name : admin->list_topics(true)) resources.push_back({config_resource::kind::topic, name});
-  return edit_throttles(admin, resources, [](const config_resource&, const config_entry& entry) {
-    return config_change{entry.name, {}, config_change::operation::unset};
-  });
+  return edit_throttles(admin, resources, unset_throttle);
 }
 
 throttle_changes unlimit_partitions(admin_session& admin, const std::vector<replica_placement>& moves) {
@@ -137,11 +144,18 @@ throttle_changes unlimit_partitions(admin_session& admin, const std::vector<repl
   for (const replica_placement& each : moves)
     partitions[each.partition.topic].insert(std::to_string(each.partition.partition));
   std::vector<config_resource> topics;
-  topics.reserve(partitions.size());
-  for (const auto& [name, numbers] : partitions) topics.push_back({config_resource::kind::topic, name});
-  return edit_throttles(admin, topics, [&](const config_resource& topic, const config_entry& entry) {
-    return without_partitions(entry, partitions[topic.name]);
+  for (const std::string& name : admin->list_topics(true)) topics.push_back({config_resource::kind::topic, name});
+  bool leaves_others = false;
+  throttle_changes out = edit_throttles(admin, topics, [&](const config_resource& topic, const config_entry& entry) {
+    auto change = without_partitions(entry, partitions[topic.name]);
+    if (change ? change->what != config_change::operation::unset : !entry.value.value_or("").empty())
+      leaves_others = true;
+    return change;
   });
+  out.leaves_others = leaves_others || !out.failed.empty();
+  if (!out.changed.empty() && !out.leaves_others)
+    out.failed = edit_throttles(admin, broker_resources(admin), unset_throttle).failed;
+  return out;
 }
 
 }  // namespace kafka::cli

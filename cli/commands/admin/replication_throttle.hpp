@@ -19,6 +19,8 @@ struct throttle_changes {
   std::vector<config_resource> changed = {};
   /// One error for each broker or topic that could not be read or changed. The others are changed regardless.
   std::vector<error> failed = {};
+  /// Of unlimit_partitions: other replicas stay throttled, so the brokers keep their limits.
+  bool leaves_others = false;
 };
 
 /// Changes the limit of all running brokers that have one. Throws kafka::error.
@@ -27,7 +29,8 @@ throttle_changes change_replication_limit(admin_session& admin, std::int64_t byt
 /// Removes all such limits from the running brokers and from the topics. Throws kafka::error.
 throttle_changes unlimit_replication(admin_session& admin);
 
-/// Takes these partitions out of the throttled replicas of their topics. Throws kafka::error.
+/// Takes these partitions out of the throttled replicas of their topics, and with the last ones removes the
+/// limits of the brokers. Throws kafka::error.
 throttle_changes unlimit_partitions(admin_session& admin, const std::vector<replica_placement>& moves);
 
 }  // namespace kafka::cli
