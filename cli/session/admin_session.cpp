@@ -20,13 +20,11 @@ admin_session::admin_session(const cluster_options& options, interrupts& interru
       admin_(config_of(options)),
       guard_(interrupted, [this] { admin_.close(std::chrono::milliseconds(0)); }) {}
 
-admin_session& admin_session::for_details() {
-  if (!for_details_) {
-    cluster_options brief = options_;
-    brief.timeout = std::min<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(5));
-    for_details_ = std::make_unique<admin_session>(brief, interrupted_);
-  }
-  return *for_details_;
+admin_session admin_session::for_details() const {
+  cluster_options brief = options_;
+  brief.timeout =
+      std::clamp<std::chrono::milliseconds>(brief.timeout / 3, std::chrono::seconds(1), std::chrono::seconds(5));
+  return {brief, interrupted_};
 }
 
 }  // namespace kafka::cli

@@ -2,7 +2,6 @@
 #pragma once
 
 #include <kafka/admin.hpp>
-#include <memory>
 
 #include "cli/session/cluster_options.hpp"
 #include "cli/session/interrupts.hpp"
@@ -19,12 +18,11 @@ class admin_session {
   admin& operator*() noexcept { return admin_; }
   /// A second client with a short timeout, for lookups that a command can do without. One broker that hangs must not
   /// delay the command's own result for long.
-  admin_session& for_details();
+  [[nodiscard]] admin_session for_details() const;
 
  private:
   cluster_options options_;
   interrupts& interrupted_;
-  std::unique_ptr<admin_session> for_details_;
   admin admin_;
   interrupts::guard guard_;
 };

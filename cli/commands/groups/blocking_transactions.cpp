@@ -60,7 +60,9 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
     each.producer.transaction_start = out.at(each.partition).producer.transaction_start;
   // The others have ended meanwhile.
   if (failed.empty()) out.clear();
-  ask_coordinators(admin.for_details(), open, failed);
+  if (open.empty()) return out;
+  admin_session brief = admin.for_details();
+  ask_coordinators(brief, open, failed);
   for (const open_transaction& each : open) out[each.partition] = each;
   return out;
 }
