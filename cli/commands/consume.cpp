@@ -20,6 +20,7 @@
 #include "cli/commands/time_order.hpp"
 #include "cli/commands/topics/topic_watch.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/session/gap_watch.hpp"
 #include "cli/session/progress.hpp"
 #include "cli/session/time_lookup.hpp"
 #include "cli/session/topic_choice.hpp"
@@ -249,6 +250,7 @@ class reading {
         order_(order),
         work_(work),
         writer_(writer),
+        gaps_(exports_uncommitted(options, config)),
         commits_(config.auto_commit && !config.group_id.empty()),
         fetch_wait_max_(config.fetch_wait_max),
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
@@ -272,6 +274,7 @@ class reading {
       progress_meter meter(shows_progress(options_, limits_.bounded()));
       while (!finished() && !work_.interrupted.waiting_ended()) {
         const records ready = next();
+        gaps_.note(ready);
         write(ready, meter);
         update_progress(meter);
         if (!goes_on_after(ready)) break;
@@ -282,6 +285,7 @@ class reading {
       work_.out.flush();
     }
     limits_.report_cut_short();
+    gaps_.finish(from_);
     if (const error verdict = watch_.verdict()) throw error(verdict);
     if (!finished() && !work_.interrupted)
       report_unread(from_, unfinished(),
@@ -443,6 +447,7 @@ class reading {
   std::string held_;
   context& work_;
   record_writer& writer_;
+  gap_watch gaps_;
   work_done done_;
   std::uint64_t shown_ = 0;
   /// Whether the consumer commits automatically, which covers all records that earlier polls have returned.

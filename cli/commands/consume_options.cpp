@@ -201,6 +201,10 @@ bool shows_progress(const consume_options& options, bool is_bounded) {
   return searches || options.count || is_bounded;
 }
 
+bool exports_uncommitted(const consume_options& options, const consumer_config& config) {
+  return (options.json || options.csv) && !config.read_committed && !is_terminal(output_descriptor);
+}
+
 void declare_consume(command_set& program) {
   const shared_options<consume_options> options;
   const shared_options<consume_words> given;

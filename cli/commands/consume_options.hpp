@@ -63,6 +63,9 @@ struct consume_options {
 /// replace it all the time, so that it is drawn there only during a search, and if each record ends its line.
 [[nodiscard]] bool shows_progress(const consume_options& options, bool is_bounded);
 
+/// Whether the output is one that `produce` reads, and includes the records of aborted transactions.
+[[nodiscard]] bool exports_uncommitted(const consume_options& options, const consumer_config& config);
+
 /// The work of the command `consume`.
 void consume(const consume_options& options, context& work);
 /// A member of a group waits for topics that do not exist. Throws kafka::error if the command would then never end, and

@@ -67,6 +67,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       max_poll_interval_(config.max_poll_interval),
       interval_(std::min(interval_max, config.max_poll_interval / 10)),
       writer_(writer),
+      gaps_(exports_uncommitted(options, config)),
       look_up_wanted_(std::move(look_up_wanted)),
       timer_(options.duration, options.idle_timeout, clock::now()),
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
@@ -374,6 +375,7 @@ void member_reading::read() {
   // A signal during a look-up wakes that alone, and does not stop polls.
   while ((!finished() || (whole_ && awaits_move())) && !stop_.stop_requested() && !work_.interrupted) {
     const records ready = next();
+    gaps_.note(ready);
     // First, because writing may take long, and more may be written to the partitions in the meantime.
     if (drains()) look_up_ends();
     write(ready, meter);
@@ -398,6 +400,7 @@ void member_reading::read() {
   report_time_limit();
   if (const error failure = try_to_store()) throw error(failure);
   store_positions();
+  gaps_.finish(from_);
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
     throw error(failure);
 }

@@ -22,6 +22,7 @@
 #include "cli/commands/record_writer.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/session/gap_watch.hpp"
 #include "cli/session/progress.hpp"
 
 namespace kafka::cli {
@@ -125,6 +126,7 @@ class member_reading {
   const std::chrono::milliseconds max_poll_interval_;
   const std::chrono::milliseconds interval_;
   record_writer& writer_;
+  gap_watch gaps_;
   work_done done_;
   std::uint64_t shown_ = 0;
   /// The offsets to commit: for records whose lines are in the buffer, and for those that are printed but not

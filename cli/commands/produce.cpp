@@ -197,6 +197,7 @@ class production {
       }
     }
     for (const std::string& remark : input.remarks()) notice("produce: " + remark);
+    remark_on_export(input);
     report();
   }
 
@@ -499,6 +500,16 @@ class production {
         count_.delivered() == 0 ? accepted_bytes_ : std::min(accepted_bytes_, lost_bytes_.load());
     const work_done delivered{.records = count_.delivered(), .bytes = accepted_bytes_ - lost};
     notice(summary_text(delivered, meter.elapsed()));
+  }
+
+  /// Says where the result of `consume | produce` is not a copy.
+  void remark_on_export(const record_input& input) const {
+    if (input.highest_partition() > 0 && count_.delivered() > 0 && !options_.keep_partition && !options_.partition)
+      notice("produce: the partitions in the input were ignored; --keep-partition and kafka-cli copy keep them");
+    if (input.highest_partition() >= 0 && !input.bytes_total() && !complete())
+      notice(
+          "produce: if the input comes from consume --group, the group may have committed undelivered records; "
+          "kafka-cli copy --append loses none");
   }
 
   void say_interrupted() const {

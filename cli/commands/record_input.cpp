@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/record_input.hpp"
 
+#include <algorithm>
 #include <cstdio>
 #include <stdexcept>
 #include <system_error>
@@ -91,6 +92,7 @@ const message& line_records::take(const json_record& read) {
   headers_.insert(headers_.end(), common_headers_.begin(), common_headers_.end());
   record_.headers = headers_;
   record_.timestamp = read.timestamp;
+  highest_partition_ = std::max(highest_partition_, read.partition.value_or(-1));
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
   if (options_.csv) {
     // A key from -k was not decoded, and the program of --encode-with gets the text.

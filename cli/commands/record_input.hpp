@@ -34,6 +34,8 @@ class line_records {
   const message& with_value(std::string_view value);
   /// The record of a JSON object or a row of CSV. It refers to the memory of `read` and of this.
   const message& take(const json_record& read);
+  /// The highest partition that a line has named, as those of `consume` do; -1: none.
+  [[nodiscard]] std::int32_t highest_partition() const noexcept { return highest_partition_; }
 
  private:
   void set_common(std::string_view value);
@@ -46,6 +48,7 @@ class line_records {
   std::vector<header> headers_;
   json_record_reader json_;
   record_encoder schemas_;
+  std::int32_t highest_partition_ = -1;
   message record_;
 };
 
@@ -75,6 +78,7 @@ class record_input {
   /// How many bytes of the files were read, before decompression; and the size of all files, if each has one.
   [[nodiscard]] std::uint64_t bytes_read() const noexcept;
   [[nodiscard]] std::optional<std::uint64_t> bytes_total() const noexcept { return bytes_total_; }
+  [[nodiscard]] std::int32_t highest_partition() const noexcept { return records_.highest_partition(); }
   /// What may surprise in lines that are valid, for people.
   [[nodiscard]] const std::vector<std::string>& remarks() const noexcept { return remarks_; }
 

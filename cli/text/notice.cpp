@@ -18,7 +18,10 @@ std::atomic<bool>& silence() noexcept {
 }  // namespace
 
 void notice(std::string_view line) {
-  if (notices_are_silent()) return;
+  if (!notices_are_silent()) print_warning(line);
+}
+
+void print_warning(std::string_view line) {
   erase_progress();
   write_message(visible(line) + '\n');
 }

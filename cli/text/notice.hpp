@@ -9,6 +9,8 @@ namespace kafka::cli {
 /// Prints a line about the work to standard error, unless --quiet was given. Control characters are escaped. Errors,
 /// and what says that a result is incomplete, do not go through here.
 void notice(std::string_view line);
+/// Like notice, but also with --quiet: for a result that may be wrong or harmful.
+void print_warning(std::string_view line);
 
 /// Like notice, but also with --quiet: for a result that is incomplete or may do harm.
 void print_warning(std::string_view command, std::string_view line);

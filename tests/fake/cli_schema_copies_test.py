@@ -103,10 +103,18 @@ class SchemaCopies(SchemaTest):
         for form in FORMATS:
             self.assertEqual(self.copied(self.export(form), form, *setting(other), "--subject", "v", "--key-subject", "k"), [(key, value, [])])
             self.assertEqual(self.copied(self.export(form), form, *setting(other)), [(*sent, [])])
-            self.assertIn("another schema", self.run_cli("produce", "noticed", form, *setting(other), stdin=self.export(form))[1])
+            self.assertIn("another schema", self.run_cli("produce", "noticed", "-q", form, *setting(other), stdin=self.export(form))[1])
         self.assertIn("another schema", self.rejection(self.export("--json"), "--json", "--registry", other.url))
         self.assertEqual(self.copied(self.export("--csv"), "--csv", *setting(other), "--subject", "v"), [(b'"k"', value, [])])
         self.assertIn("404", self.rejection(self.export("--json"), "--json", "--registry", self.new_registry().url))
+
+    def test_an_export_with_original_bytes_causes_one_warning_even_if_it_is_quiet(self):
+        self.send_payment()
+        self.send_payment()
+        for form in FORMATS:
+            (warning,) = self.consume(*setting(self.registry), form, "-q")[1]
+            self.assertIn("original bytes", warning)
+            self.assertEqual(self.consume(*self.url, form, "-q")[1], [])
 
     def test_a_format_that_cannot_carry_the_bytes_causes_one_notice(self):
         self.send(b"plain")
@@ -116,7 +124,7 @@ class SchemaCopies(SchemaTest):
         for form in ((), ("-f", "%k\\t%s;"), ("-f", "%k"), ("-f", "%S")):
             (notice,) = self.consume(*setting(self.registry), *form)[1]
             self.assertIn("--no-registry", notice)
-        for form in (("-f", "%o"), ("--json",), ("--csv",), ("--raw",), self.url):
+        for form in (("-f", "%o"), ("--raw",), self.url):
             self.assertEqual(self.consume(*setting(self.registry), "--from", "1", *form)[1], [])
 
 

@@ -214,6 +214,8 @@ void reset_offsets(const groups_reset_options& options, context& work) {
     append_reset(out, options, stored, each);
     work.out.step();
   }
+  if (!options.file.empty() && std::ranges::any_of(partitions, &partition_reset::clamped))
+    notice("offsets of one topic do not apply to its copy; kafka-cli copy --groups translates them");
   if (partitions.empty()) notice("nothing to reset");
   if (!all_led) {
     wrong.add({client_errc::invalid_state,

@@ -92,7 +92,7 @@ compiled_schema* part_encoder::try_id(const registry::schema_id& id) {
     cause = wrong.what();
   }
   if (!std::exchange(has_reported_lookup_, true))
-    notice("kafka-cli: produce: cannot check schema " + id.str() + " in the target's registry: " + cause);
+    print_warning("kafka-cli: produce: cannot check schema " + id.str() + " in the target's registry: " + cause);
   return nullptr;
 }
 
@@ -101,7 +101,7 @@ void part_encoder::check_copy(const json_value& description) {
   if (options_.registry.url) return check_schema_hash(description, *from_id(id).schema);
   const compiled_schema* const here = try_id(id);
   if (here && here->hash != description.text_of("hash") && !std::exchange(has_reported_mismatch_, true)) {
-    notice(
+    print_warning(
         "kafka-cli: produce: records are copied with ID " + id.str() +
         ", which is another schema in the target's registry; to encode them for it, use --subject and --key-subject");
   }

@@ -31,6 +31,12 @@ std::string place_of_record(const shown_record& record) {
          std::to_string(record.offset);
 }
 
+void warn_of_original() {
+  print_warning(
+      "kafka-cli: consume: warning: the output also has the original bytes in base64, including any field that you "
+      "remove; --registry URL prints only the decoded data");
+}
+
 [[noreturn]] void stop_at_record(const shown_record& record, const std::string& cause) {
   throw std::runtime_error("stopped at " + place_of_record(record) + ": " + cause);
 }
@@ -75,6 +81,7 @@ bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, st
     if (of.file ? decode_with_file(of, data.view(), frame) : frame && decode_with_registry(of, record, *frame)) {
       description = of.description;
       if (of.use == registry_use::decode_with_original) {
+        if (!std::exchange(has_reported_original_, true)) warn_of_original();
         of.description_with_check.clear();
         append_with_original(of.description_with_check,
                              {of.json, of.parsed_description, id_header.value_or(bytes_view())}, data.view());

@@ -128,6 +128,7 @@ class record_decoder {
   clock::time_point next_retry_at_;
   std::set<std::string> reported_;
   std::size_t unframed_records_ = 0;
+  bool has_reported_original_ = false;
 };
 
 }  // namespace kafka::cli
