@@ -113,6 +113,20 @@ kafka_sources(kafka_cli_parts GROUP commands
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)
+kafka_sources(kafka_cli_parts GROUP copy
+  commands/copy/copy_checks.cpp
+  commands/copy/copy_cluster.cpp
+  commands/copy/copy_command.cpp
+  commands/copy/copy_job.cpp
+  commands/copy/copy_options.cpp
+  commands/copy/copy_plan.cpp
+  commands/copy/copy_session.cpp
+  commands/copy/copy_topics.cpp
+  commands/copy/copy_writer.cpp
+  commands/copy/group_mover.cpp
+  commands/copy/progress_page.cpp
+  commands/copy/progress_topic.cpp
+  commands/copy/schema_comparison.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)

@@ -187,7 +187,8 @@ cluster_options command_line::cluster(client_kind makes) const {
   cluster_options options = selected_cluster(app_, cluster_);
   options.timeout = timeout_of(timeout_);
   options.timeout_given = app_.count("--timeout") > 0;
-  check_properties(options, makes == client_kind::producer, makes == client_kind::consumer);
+  const bool makes_both = makes == client_kind::both;
+  check_properties(options, makes_both || makes == client_kind::producer, makes_both || makes == client_kind::consumer);
   return options;
 }
 

@@ -62,7 +62,7 @@ class option {
 };
 
 /// The client that a command creates in addition to an admin client. -X accepts the properties of both.
-enum class client_kind : std::uint8_t { admin, producer, consumer };
+enum class client_kind : std::uint8_t { admin, producer, consumer, both };
 
 using command_work = std::function<void(context&)>;
 

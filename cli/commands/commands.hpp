@@ -26,6 +26,7 @@ void declare_quotas(command_set& program);
 void declare_transactions(command_set& program);
 void declare_produce(command_set& program);
 void declare_consume(command_set& program);
+void declare_copy(command_set& program);
 void declare_verifiable_producer(command_set& program);
 void declare_verifiable_consumer(command_set& program);
 void declare_verifiable_share_consumer(command_set& program);
@@ -52,7 +53,7 @@ inline void declare_commands(command_set& program) {
                 {declare_produce, declare_consume, declare_topics_list, declare_topics_describe, declare_topics_create,
                  declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
                  declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset, declare_offsets,
-                 declare_configs, declare_schemas, declare_doctor});
+                 declare_copy, declare_configs, declare_schemas, declare_doctor});
   declare_group("Cluster administration",
                 {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete,
                  declare_transactions, declare_acls, declare_users, declare_quotas});

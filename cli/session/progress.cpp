@@ -66,6 +66,14 @@ std::string progress_text(const work_done& work, std::chrono::duration<double> e
   return text + ": " + rates(work, elapsed);
 }
 
+std::string time_left_text(double share, std::chrono::duration<double> elapsed) {
+  if (share <= 0 || share >= 1) return {};
+  const auto seconds = static_cast<int>(std::min(std::ceil(elapsed.count() * (1 - share) / share), 1e9));
+  char text[64];
+  std::snprintf(text, sizeof text, "%d:%02d:%02d left", seconds / 3600, seconds / 60 % 60, seconds % 60);
+  return text;
+}
+
 std::string_view fitted_progress(std::string_view text, std::size_t width) {
   while (text.size() > width) {
     // The parts are separated by `, ` or `: `.
@@ -101,7 +109,8 @@ void progress_meter::update(const work_done& work) {
 }
 
 void progress_meter::draw(const work_done& work) {
-  const std::string text = progress_text(work, elapsed());
+  std::string text = shows_time_left_ ? time_left_text(work.share.value_or(0), elapsed()) : std::string();
+  text += (text.empty() ? "" : ", ") + progress_text(work, elapsed());
   // A full line would move the cursor to the next one, and then the old line could not be drawn over.
   const std::string_view shown = fitted_progress(text, terminal_width(error_descriptor).value_or(usual_width) - 1);
   // Returns to the beginning of the line and erases what remains of a longer one.

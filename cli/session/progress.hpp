@@ -30,6 +30,8 @@ struct work_done {
 /// The same with `30 % of 400000 records`, or `30 %`, where that is known, for a line that is rewritten in place.
 [[nodiscard]] std::string progress_text(const work_done& work, std::chrono::duration<double> elapsed);
 
+/// `1:02:03 left`, if the rest of the work goes as fast as this share of it. Empty if that cannot be estimated.
+[[nodiscard]] std::string time_left_text(double share, std::chrono::duration<double> elapsed);
 /// Leaves out the last parts of a progress text until it fits into `width` columns. Never cuts a number.
 [[nodiscard]] std::string_view fitted_progress(std::string_view text, std::size_t width);
 
@@ -42,6 +44,8 @@ class progress_meter {
   /// Ends the line, so that its last state stays on the screen, unless a notice replaced it.
   ~progress_meter();
 
+  /// Begins the line with the remaining time, while work_done::share is known.
+  void show_time_left() noexcept { shows_time_left_ = true; }
   void update(const work_done& work);
   /// Whether update() would draw now.
   [[nodiscard]] bool is_due() const { return shown_ && std::chrono::steady_clock::now() >= next_; }
@@ -52,6 +56,7 @@ class progress_meter {
   void draw(const work_done& work);
 
   bool shown_;
+  bool shows_time_left_ = false;
   work_done last_;
   std::chrono::steady_clock::time_point started_;
   std::chrono::steady_clock::time_point next_;

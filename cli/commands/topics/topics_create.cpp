@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/topics/topics_create.hpp"
+
 #include <algorithm>
 #include <map>
 #include <optional>
@@ -90,6 +92,12 @@ void create_topics(const topics_create_options& options, context& work) {
 }
 
 }  // namespace
+
+new_topic topic_like(admin_session& admin, const std::string& source) {
+  new_topic like;
+  complete_from(admin, source, like);
+  return like;
+}
 
 void declare_topics_create(command_set& program) {
   const shared_options<topics_create_options> options;

@@ -77,6 +77,7 @@ if(TARGET kafka_cli_parts)
     target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
   endif()
 
+  kafka_add_test(unit_cli_copy SOURCES commands/copy_checks_test.cpp commands/progress_page_test.cpp LIBS kafka_cli_parts)
   kafka_add_test(unit_cli_schemas SOURCES schemas/avro_test.cpp schemas/json_validator_test.cpp LIBS kafka_cli_parts)
 
   # The same source as it is built without the libraries.

@@ -14,6 +14,12 @@ TEST_CASE("a count of one record is shown in the singular") {
   CHECK(progress_text(one, elapsed) == "1 record, 0.1 MB, 50 % of 2 records: 1 record/s, 0.1 MB/s");
 }
 
+TEST_CASE("the remaining time follows from the share that is done") {
+  CHECK(time_left_text(0.25, std::chrono::seconds(1241)) == "1:02:03 left");
+  CHECK(time_left_text(0, std::chrono::seconds(1)).empty());
+  CHECK(time_left_text(1, std::chrono::seconds(1)).empty());
+}
+
 TEST_CASE("a search shows how many records were read and found") {
   const work_done searched{.records = 3000, .bytes = 1'500'000, .found = 2, .share = 0.305};
   CHECK(progress_text(searched, std::chrono::seconds(1)) ==

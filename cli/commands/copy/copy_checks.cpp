@@ -1,0 +1,104 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/copy_checks.hpp"
+
+#include <limits>
+
+#include "cli/text/integer.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+bool has_policy(const topic_settings& settings, const char* policy) {
+  return setting_of(settings, "cleanup.policy").find(policy) != std::string::npos;
+}
+
+std::string offsets_text(std::int64_t from, std::int64_t to, const partition_logs& logs) {
+  return "offsets " + std::to_string(from) + " to " + std::to_string(to - 1) + " of " + logs.source_name;
+}
+
+void change_range(progress_page& page, const progress_page& fresh, const partition_logs& logs, findings& found) {
+  const auto lacks = [&](const std::string& what) {
+    found.push_back(
+        {finding::needs::force, "the target would lack " + what + ", because an earlier run had --from " + page.range});
+  };
+  if (fresh.begin < page.begin) lacks(offsets_text(fresh.begin, page.begin, logs));
+  if (page.time_to >= 0 && page.complete_from > page.begin)
+    lacks("some of the " + offsets_text(page.begin, page.complete_from, logs));
+  if (fresh.begin > page.next) {
+    lacks(offsets_text(page.next, fresh.begin, logs));
+    page.next = page.complete_from = fresh.begin;
+  }
+  page.range = fresh.range;
+  page.time_from = fresh.time_from;
+  page.time_to = fresh.time_to;
+}
+
+void check_ends(const progress_page& page, const partition_logs& logs, findings& found) {
+  const auto check = [&](const std::string& name, std::int64_t end, std::int64_t reached) {
+    if (end >= reached) return;
+    found.push_back({finding::needs::repair, name + " was truncated or recreated: it ends at offset " +
+                                                 std::to_string(end) + ", but the copy had reached " +
+                                                 std::to_string(reached) + "; copy to a new topic"});
+  };
+  check(logs.source_name, logs.source_end, page.next);
+  check("the target of " + logs.source_name, logs.target_end, page.target_end());
+}
+
+}  // namespace
+
+std::string setting_of(const topic_settings& settings, const std::string& key) {
+  const auto found = settings.find(key);
+  return found == settings.end() ? std::string() : found->second;
+}
+
+std::int64_t limit_of(const topic_settings& settings, const std::string& key) {
+  return parse_count(setting_of(settings, key)).value_or(std::numeric_limits<std::int64_t>::max());
+}
+
+void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
+                    std::int64_t age, findings& found) {
+  const auto add = [&](const char* effect, const char* key, finding::needs remedy = finding::needs::force) {
+    std::string text = "the target " + target_name + ' ' + effect + ": " + key + " is " + setting_of(target, key);
+    if (source.contains(key)) text += ", and " + setting_of(source, key) + " in the source";
+    found.push_back({remedy, text});
+  };
+  const auto is_smaller = [&](const char* key) {
+    return source.contains(key) && limit_of(target, key) < limit_of(source, key);
+  };
+
+  if (is_smaller("max.message.bytes")) add("has a smaller size limit", "max.message.bytes");
+  if (!source.empty() && has_policy(target, "compact") && !has_policy(source, "compact"))
+    add("keeps only the last record of each key", "cleanup.policy");
+  if (has_policy(target, "delete") && is_smaller("retention.bytes")) add("keeps less data", "retention.bytes");
+  if (setting_of(target, "message.timestamp.type") == "LogAppendTime")
+    return add("replaces timestamps", "message.timestamp.type");
+
+  for (const char* key : {"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"}) {
+    if (age > limit_of(target, key)) add("would reject the oldest records", key);
+  }
+  if (has_policy(target, "delete") && age > limit_of(target, "retention.ms")) {
+    // Brokers delete whole segments, so most sources have some records that are overdue.
+    const bool is_like_source = has_policy(source, "delete") && !is_smaller("retention.ms");
+    add("may delete the oldest records at once", "retention.ms",
+        is_like_source ? finding::needs::nothing : finding::needs::force);
+  }
+}
+
+progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh, const partition_logs& logs,
+                     findings& found) {
+  progress_page page = fresh;
+  if (stored && (stored->range == fresh.range || stored->records > 0 || stored->may_repeat)) {
+    page = *stored;
+    page.is_appended = page.is_appended || fresh.is_appended;
+    check_ends(page, logs, found);
+    if (page.range != fresh.range) change_range(page, fresh, logs, found);
+  }
+  if (page.next < logs.source_oldest) {
+    found.push_back({finding::needs::force,
+                     offsets_text(page.next, logs.source_oldest, logs) + " were deleted before they were copied"});
+    page.next = page.complete_from = logs.source_oldest;
+  }
+  return page;
+}
+
+}  // namespace kafka::cli::copying

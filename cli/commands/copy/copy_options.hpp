@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "cli/commands/command.hpp"
+#include "cli/session/reading_range.hpp"
+#include "cli/session/registry_session.hpp"
+
+namespace kafka::cli::copying {
+
+struct copy_options {
+  /// The source.
+  cluster_options cluster;
+  /// Equal to `cluster` unless `has_own_target`. Otherwise it has none of the source's properties.
+  cluster_options target;
+  bool has_own_target = false;
+  registry_options source_registry;
+  registry_options target_registry;
+
+  std::vector<std::string> topics;
+  std::optional<std::string> pattern;
+  std::optional<std::string> target_topic;
+  /// Of each topic; empty: all.
+  std::vector<std::int32_t> partitions;
+  std::string range_text = "oldest";
+  reading_range range;
+  std::vector<std::string> groups;
+
+  std::string progress_topic = "_kafka-cli-copy";
+  std::optional<std::string> codec;
+  bool follows = false;
+  bool appends = false;
+  bool forces = false;
+  bool without_transactions = false;
+  bool dry_run = false;
+  bool json = false;
+};
+
+}  // namespace kafka::cli::copying

@@ -1,0 +1,137 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kafka-cli copy as a process, and the notices of the pipes that it replaces. cli_copy_test.cpp has the other cases.
+
+Usage: cli_copy_test.py KAFKA_CLI [unittest's own arguments]
+"""
+
+import signal
+import time
+
+from cli_test import PATIENCE, Fake
+from schema_test_case import SchemaTest, frame, main
+
+
+class TwoClusters(SchemaTest):
+    def setUp(self):
+        super().setUp()
+        self.target = self.new_cluster()
+        self.copy = ("copy", self.name, "--to-brokers", self.target, "--timeout", "60")
+
+    def new_cluster(self, *arguments):
+        fake = Fake(*arguments)
+        self.addCleanup(fake.end)
+        return fake.brokers
+
+    def copied(self, *arguments):
+        return self.out("consume", self.name, "--read-committed", *arguments, brokers=self.target).decode().split()
+
+
+class CopyProcesses(TwoClusters):
+    def follow(self, *arguments):
+        self.run_cli("topics", "create", self.name, "--if-not-exists", brokers=self.target)
+        return self.start(*self.copy, "--follow", *arguments)
+
+    def wait_for(self, process, text):
+        self.assertTrue(any(text in line.decode() for line in process.stderr), text)
+
+    def test_a_follower_copies_new_records_and_partitions_and_moves_a_group_again(self):
+        self.produce(lines="ab")
+        self.out("consume", self.name, "-g", "moving", "-n", "1")
+        follower = self.follow("--groups", "moving")
+        self.wait_for(follower, "(source: 1)")
+        self.out("topics", "add-partitions", self.name, "2")
+        self.produce("-p", "1", lines="c")
+        self.out("groups", "reset-offsets", "moving", "-t", f"{self.name}:0", "--to-latest", "--yes")
+        self.wait_for(follower, "(source: 2)")
+        self.assertEqual(self.copied("-g", "moving", "-n", "1", "-X", "metadata.max.age.ms=200"), ["c"])
+        follower.send_signal(signal.SIGINT)
+        self.assertEqual(follower.wait(PATIENCE), 130)
+
+    def test_a_second_run_fences_the_first(self):
+        self.produce(lines="a")
+        first = self.follow()
+        self.copied("-n", "1")
+        self.run_cli(*self.copy)
+        self.produce(lines="b")
+        self.wait_for(first, "another run has taken over")
+        self.assertEqual(first.wait(PATIENCE), 1)
+        self.run_cli(*self.copy)
+        self.assertEqual(self.copied("-e"), ["a", "b"])
+
+    def test_killed_runs_leave_each_record_once_and_in_order(self):
+        lines = [f"{number:0100}" for number in range(20_000)]
+        self.produce(lines=lines)
+        for count in (1, 5000, 12_000):
+            run = self.follow()
+            self.out("consume", self.name, "-n", str(count), brokers=self.target)
+            run.kill()
+            run.wait()
+        self.run_cli(*self.copy)
+        self.assertTrue(self.copied("-e") == lines)
+
+    def test_the_credentials_of_the_source_apply_only_within_its_cluster(self):
+        login = ("--protocol", "SASL_PLAINTEXT", "--mechanism", "PLAIN", "--user", "alice=sesame")
+        self.new_cluster(*login, "--client-files", str(self.folder))
+        file = str(self.folder / "client.properties")
+        self.produce("-F", file, lines="a")
+        self.run_cli("copy", self.name, "-F", file, "--to-topic", "second", "-X", "linger.ms=1")
+        # A plain listener would reject the login.
+        rows = self.out("copy", "--pattern", ".*", "-F", file, "--to-property", f"bootstrap.servers={self.target}")
+        self.assertEqual([row.split()[0] for row in rows.decode().splitlines()], ["second", self.name])
+        self.assertEqual(self.copied("-e"), ["a"])
+        self.run_cli("copy", self.name, "--to-config-file", file, "--to-topic", "back", brokers=self.target)
+
+    def test_a_target_without_brokers_and_conflicting_options_are_usage_errors(self):
+        for arguments in ((), ("--to-brokers", ""), ("--to-topic", "b", "--to-profile", ""), ("--to-property", "client.id=a"),
+                          ("more", "--to-topic", "b"), ("--to-topic", "b", "--follow", "-o", "1:2"), ("--to-topic", "b", "--append", "-g", "g")):
+            self.run_cli("copy", self.name, *arguments, code=2)
+
+
+class CopySchemas(TwoClusters):
+    def test_an_id_that_is_missing_or_another_schema_stops_the_copy_before_its_record(self):
+        other = self.new_registry()
+        both = (*self.copy, *self.url, "--to-registry", other.url)
+        self.send(*[frame(self.registry.add("a", '"int"'), b"A")] * 1001)
+        self.send(b"B", headers=[("__value_schema_id", frame(self.registry.add("b", '"long"'), b""))])
+        self.assertIn("--to-registry", self.run_cli(*self.copy, "--dry-run")[1])
+        self.assertRegex(self.run_cli(*both, code=1)[1], "ID 1 .* is missing")
+        self.assertEqual(self.out("topics", "list", brokers=self.target), b"")
+        other.add("a", '"int"')
+        other.add("b", '"string"')
+        self.assertRegex(self.run_cli(*both, code=1)[1], "ID 2 .* is another schema")
+        self.assertNotIn("B", self.copied("-e"))
+        self.assertIn("another schema", self.run_cli(*both, "--force", "-q")[1])
+        self.assertEqual(len(self.copied("-e")), 1002)
+
+
+class PipeNotices(SchemaTest):
+    def test_an_export_mentions_aborted_records_only_if_it_may_have_some(self):
+        def notices(*arguments):
+            return sum("aborted" in line for line in self.consume(*arguments)[1])
+
+        self.produce(lines="ab")
+        self.assertEqual(notices("--json"), 0)
+        for group in ("marker-at-the-end", "marker-in-the-middle"):
+            self.produce("--json", "--transactional-id", "load", lines=['{"value":"c"}', "invalid"], code=1)
+            self.assertEqual([notices("--json"), notices("--csv"), notices("--json", "-g", group)], [1, 1, 1])
+        self.assertEqual([notices(), notices("--json", "--read-committed")], [0, 0])
+
+    def test_produce_mentions_ignored_partitions_and_the_commits_of_a_failed_pipe(self):
+        line = '{"partition":1,"value":"a"}'
+        self.assertIn("--keep-partition", self.produce("--json", lines=[line]))
+        self.assertNotIn("kafka-cli copy", self.produce("--json", "-p", "0", lines=[line]))
+        self.assertIn("may have committed", self.produce("--json", lines=[line, "invalid"], code=1))
+
+    def test_saved_offsets_beyond_the_log_point_to_copy(self):
+        told = self.run_cli("groups", "reset-offsets", "g", "--from-file", "-", stdin=f"{self.name},0,275\n".encode())[1]
+        self.assertIn("copy --groups", told)
+
+    def test_plain_records_do_not_wait_for_a_failing_registry_until_the_timeout(self):
+        self.registry.intercept = lambda _: (503, {})
+        began = time.monotonic()
+        self.produce("-X", f"schema.registry.url={self.registry.url}", "--timeout", "50", lines="a")
+        self.assertLess(time.monotonic() - began, 40)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/copy_checks.hpp"
+
+#include "cli/commands/copy/transaction_size.hpp"
+#include "support/catch.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+using needs = finding::needs;
+
+std::optional<needs> only_remedy(const findings& found) {
+  REQUIRE(found.size() <= 1);
+  return found.empty() ? std::nullopt : std::optional(found[0].remedy);
+}
+
+TEST_CASE("a target needs force only if its settings would lose or change records") {
+  const topic_settings source{
+      {"cleanup.policy", "delete"}, {"retention.ms", "1000"}, {"retention.bytes", "-1"}, {"max.message.bytes", "500"}};
+  const auto remedy_for = [&source](const char* key, const char* value, std::int64_t age = 100) {
+    topic_settings target = source;
+    target[key] = value;
+    findings found;
+    check_settings("t", source, target, age, found);
+    return only_remedy(found);
+  };
+  CHECK(remedy_for("max.message.bytes", "499") == needs::force);
+  CHECK(remedy_for("message.timestamp.type", "LogAppendTime") == needs::force);
+  CHECK(remedy_for("message.timestamp.before.max.ms", "99") == needs::force);
+  CHECK(remedy_for("cleanup.policy", "compact,delete") == needs::force);
+  CHECK(remedy_for("retention.bytes", "10") == needs::force);
+  CHECK(remedy_for("retention.ms", "99") == needs::force);
+  CHECK(remedy_for("retention.ms", "1000", 2000) == needs::nothing);
+  CHECK_FALSE(remedy_for("retention.ms", "101"));
+  CHECK_FALSE(remedy_for("retention.ms", "-1", 2000));
+  CHECK_FALSE(remedy_for("max.message.bytes", "501"));
+}
+
+TEST_CASE("a copy resumes at its progress and reports what the target would lack") {
+  progress_page stored{
+      .range = "10:20", .begin = 10, .complete_from = 10, .from = 10, .next = 20, .records = 10, .runs = {{10, 0, 10}}};
+  const auto expect = [&stored](std::int64_t start, const partition_logs& logs, std::int64_t next,
+                                std::optional<needs> remedy) {
+    findings found;
+    CHECK(resume(stored, {.range = "other", .begin = start, .next = start}, logs, found).next == next);
+    CHECK(only_remedy(found) == remedy);
+  };
+  expect(10, {"t", 0, 30, 11}, 20, {});
+  expect(20, {"t", 20, 20, 10}, 20, {});
+  expect(9, {"t", 0, 30, 11}, 20, needs::force);
+  expect(21, {"t", 0, 30, 11}, 21, needs::force);
+  expect(10, {"t", 25, 30, 11}, 25, needs::force);
+  expect(10, {"t", 0, 19, 11}, 20, needs::repair);
+  expect(10, {"t", 0, 30, 9}, 20, needs::repair);
+  stored.records = 0;
+  expect(0, {"t", 0, 30, 0}, 0, {});
+}
+
+TEST_CASE("transactions of a copy grow only while they are full and fast") {
+  transaction_size size;
+  size.note_commit(1, std::chrono::seconds(1));
+  CHECK(size.limit() == transaction_size::least);
+  for (int round = 0; round < 20; ++round) size.note_commit(size.limit(), std::chrono::seconds(1));
+  CHECK(size.limit() == transaction_size::most);
+  size.note_commit(size.limit(), std::chrono::seconds(20));
+  CHECK(size.limit() == transaction_size::most / 4);
+}
+
+}  // namespace
+}  // namespace kafka::cli::copying

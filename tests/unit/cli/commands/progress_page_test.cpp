@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/progress_page.hpp"
+
+#include <map>
+#include <random>
+
+#include "support/catch.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+// Users have stored this. It must never change.
+constexpr std::string_view page_of_version_1 =
+    R"({"version":1,"partition":3,"page":0,"started":1767225600000,"source_id":"AQIDBAUGBwgJCgsMDQ4PEA",)"
+    R"("target_id":"AAAAAAAAAAAAAAAAAAAAAA","partitions":6,"range":"oldest","time_from":-1,"time_to":-1,"begin":100,)"
+    R"("complete_from":100,"from":100,"next":120,"target_from":0,"leader_epoch":2,"records":15,"appended":false,)"
+    R"("may_repeat":true,"runs":"0 0 10 4 1 5"})";
+
+TEST_CASE("the progress of a copy in version 1 keeps its key and its meaning") {
+  const progress_page page{.partition = 3,
+                           .started = 1767225600000,
+                           .source_id = *uuid::parse("AQIDBAUGBwgJCgsMDQ4PEA"),
+                           .partitions = 6,
+                           .range = "oldest",
+                           .begin = 100,
+                           .complete_from = 100,
+                           .from = 100,
+                           .next = 120,
+                           .leader_epoch = 2,
+                           .records = 15,
+                           .may_repeat = true,
+                           .runs = {{100, 0, 10}, {114, 11, 5}}};
+  CHECK(decode_page(page_of_version_1) == page);
+  CHECK(encode_page(page) == page_of_version_1);
+  CHECK(page_key(copy_name("east/1", "orders", "new"), page) == "east/1:orders:new/3:0");
+  CHECK(std::string(copy_name_in("east/1:orders:new/3:0")) == "east/1:orders:new");
+}
+
+TEST_CASE("the progress of a copy is rejected if it is damaged or newer") {
+  const auto with = [](std::string_view old, const char* changed) {
+    return decode_page(std::string(page_of_version_1).replace(page_of_version_1.find(old), old.size(), changed));
+  };
+  CHECK_THROWS_WITH(with(":1,", ":2,"), "version 2 requires a newer kafka-cli");
+  for (const char* runs : {"", "0 0", "0 0 21", "-1 0 1", "0 9223372036854775807 1", "x"})
+    CHECK_THROWS_AS(with("0 0 10 4 1 5", runs), std::runtime_error);
+  CHECK_THROWS_AS(with("120", "99"), std::runtime_error);
+  CHECK_THROWS_AS(with("next", "other"), std::runtime_error);
+  CHECK_THROWS_AS(with("}", ""), std::runtime_error);
+}
+
+TEST_CASE("exactly one page translates each offset to the copy of the next record") {
+  std::mt19937 random(1);
+  const auto step = [&random] { return static_cast<std::int64_t>(random() % 3 == 0 ? 1 + random() % 4 : 1); };
+  std::map<std::int64_t, std::int64_t> copies;
+  std::vector<progress_page> pages;
+  progress_page last;
+  for (std::int64_t source = 2, target = 0; source < 3000; source += step(), target += step()) {
+    copies[source] = target;
+    if (const auto full = last.add({source, target, 1})) pages.push_back(decode_page(encode_page(*full)));
+  }
+  last.next += 3;
+  pages.push_back(last);
+  REQUIRE(last.number > 3);
+  CHECK(last.records == std::ssize(copies));
+  for (std::int64_t offset = 0; offset < last.next; ++offset) {
+    std::vector<std::int64_t> results;
+    for (const progress_page& page : pages) {
+      if (const auto result = page.translate(offset)) results.push_back(*result);
+    }
+    const auto next = copies.lower_bound(offset);
+    REQUIRE(results == std::vector{next == copies.end() ? copies.rbegin()->second + 1 : next->second});
+  }
+}
+
+}  // namespace
+}  // namespace kafka::cli::copying
