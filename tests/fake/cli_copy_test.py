@@ -69,6 +69,34 @@ class CopyProcesses(TwoClusters):
         self.run_cli(*self.copy)
         self.assertTrue(self.copied("-e") == lines)
 
+    def test_a_run_without_transactions_that_is_killed_while_idle_leaves_the_checks_on(self):
+        self.produce(lines="a")
+        self.out("consume", self.name, "-g", "idle", "-n", "1")
+        follower = self.follow("--no-transactions", "--groups", "idle")
+        self.wait_for(follower, "(source: 1)")
+        follower.kill()
+        follower.wait()
+        told = self.run_cli(*self.copy)[1]
+        self.run_cli("produce", self.name, "-v", "X", brokers=self.target)
+        self.produce(lines="b")
+        self.assertIn("other records", self.run_cli(*self.copy, code=1)[1])
+        self.assertNotIn("twice", told)
+
+    def test_a_range_that_earlier_runs_have_skipped_is_an_error(self):
+        self.produce(lines="abcd")
+        self.run_cli(*self.copy, "-o", "0:1")
+        self.run_cli(*self.copy, "-o", "2:3", "--force")
+        for skipped in ("1:2", "oldest"):
+            self.assertIn("would lack some", self.run_cli(*self.copy, "-o", skipped, code=1)[1])
+        self.run_cli(*self.copy, "-o", "2")
+        self.assertEqual(self.copied("-e"), ["a", "c", "d"])
+
+    def test_a_range_of_time_that_is_cut_short_causes_a_warning_even_if_it_is_quiet(self):
+        self.run_cli("configs", "set", self.name, "retention.ms=-1")
+        times = [1000, *[3000] * 10_000, 1000]
+        self.produce("--json", lines=[f'{{"timestamp":{each},"value":"a"}}' for each in times])
+        self.assertIn("stopped reading", self.run_cli(*self.copy, "-o", "@1000:2000", "-q")[1])
+
     def test_the_credentials_of_the_source_apply_only_within_its_cluster(self):
         login = ("--protocol", "SASL_PLAINTEXT", "--mechanism", "PLAIN", "--user", "alice=sesame")
         self.new_cluster(*login, "--client-files", str(self.folder))

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/copy/copy_checks.hpp"
 
+#include <algorithm>
 #include <limits>
 
 #include "cli/text/integer.hpp"
@@ -22,8 +23,8 @@ void change_range(progress_page& page, const progress_page& fresh, const partiti
         {finding::needs::force, "the target would lack " + what + ", because an earlier run had --from " + page.range});
   };
   if (fresh.begin < page.begin) lacks(offsets_text(fresh.begin, page.begin, logs));
-  if (page.time_to >= 0 && page.complete_from > page.begin)
-    lacks("some of the " + offsets_text(page.begin, page.complete_from, logs));
+  if (const std::int64_t wanted = std::max(page.begin, fresh.begin); wanted < page.complete_from)
+    lacks("some of the " + offsets_text(wanted, page.complete_from, logs));
   if (fresh.begin > page.next) {
     lacks(offsets_text(page.next, fresh.begin, logs));
     page.next = page.complete_from = fresh.begin;
@@ -90,6 +91,8 @@ progress_page resume(const std::optional<progress_page>& stored, const progress_
   if (stored && (stored->range == fresh.range || stored->records > 0 || stored->may_repeat)) {
     page = *stored;
     page.is_appended = page.is_appended || fresh.is_appended;
+    // Otherwise a partition that gets no more records would keep the flag, and never be searched for other records.
+    if (logs.target_end == page.target_end()) page.may_repeat = false;
     check_ends(page, logs, found);
     if (page.range != fresh.range) change_range(page, fresh, logs, found);
   }

@@ -68,9 +68,9 @@ bool copy_session::run() {
     writer.finish();
     if (!job_.interrupted) refresh_topic(job_, writer.topic());
     if (limits_.bounded() && !limits_.of(name).cut_short().empty())
-      notice("kafka-cli: copy: stopped reading " + name +
-             " after many records with later timestamps; records of the range that were written even later are not "
-             "copied");
+      job_.warn("stopped reading " + name +
+                " after many records with later timestamps; records of the range that were written even later are not "
+                "copied");
   }
   return has_all_partitions;
 }
