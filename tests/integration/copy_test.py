@@ -1,7 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-"""kafka-cli copy from one cluster to another with SASL_SSL, while it is killed ten times and both brokers restart.
+"""kafka-cli copy from one cluster to another with SASL_SSL, while it is killed repeatedly and both brokers restart.
 
-KAFKA_TEST_RECORDS is the number of committed records, a multiple of 1000.
+KAFKA_TEST_RECORDS is the number of committed records, a multiple of 1000. The full size is KAFKA_TEST_RECORDS=1000000
+KAFKA_TEST_KILLS=10.
 """
 
 import json
@@ -15,8 +16,11 @@ from pathlib import Path
 from cluster import Cluster
 from support import PATIENCE, ClusterTest, main
 
-RECORDS = int(os.environ.get("KAFKA_TEST_RECORDS", "60000"))
-PARTITIONS, KILLS, VALUE_BYTES = 3, 10, 100
+RECORDS = int(os.environ.get("KAFKA_TEST_RECORDS", "30000"))
+KILLS = int(os.environ.get("KAFKA_TEST_KILLS", "3"))
+PARTITIONS, VALUE_BYTES = 3, 100
+# A run writes on until its signal arrives, and records must remain for the restart.
+RUN_BYTES = RECORDS * VALUE_BYTES // max(KILLS, 10)
 PATIENT = ("--timeout", "60")
 
 
@@ -28,6 +32,8 @@ def line(number, value=None):
 class Copy(ClusterTest):
     @classmethod
     def setUpClass(cls):
+        # Most of the time goes to four starts of a broker.
+        os.environ["KAFKA_OPTS"] = f"{os.environ.get('KAFKA_OPTS', '')} -XX:TieredStopAtLevel=1"
         cls.target = Cluster(cls.cluster.script, f"{cls.cluster.folder}-target", cls.cluster.version)
         for cluster in (cls.cluster, cls.target):
             cls.addClassCleanup(cluster.stop)
@@ -86,11 +92,11 @@ class Copy(ClusterTest):
 
         sizes = random.Random(1)
         for _ in range(KILLS):
-            run = self.start_and_let_write(copy, sizes.randrange(1, RECORDS * VALUE_BYTES // KILLS))
+            run = self.start_and_let_write(copy, sizes.randrange(1, RUN_BYTES))
             run.kill()
             self.assertIn(run.wait(), (0, -signal.SIGKILL))
             print(f"exit code {run.returncode} at {self.target_bytes()} bytes", flush=True)
-        run = self.start_and_let_write(copy, RECORDS * VALUE_BYTES // KILLS)
+        run = self.start_and_let_write(copy, RUN_BYTES)
         run.send_signal(signal.SIGSTOP)
         self.target.act("kill", 1)
         self.cluster.act("kill", 1)
