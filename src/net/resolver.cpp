@@ -11,6 +11,7 @@
 
 #include "base/time.hpp"
 #include "system/addresses.hpp"
+#include "system/module_unloading.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::net {
@@ -38,7 +39,7 @@ resolution resolve_in_time(std::function<resolution()> whole, const std::functio
   system::thread asking(std::move(work));
   if (found.wait_for(patience) == std::future_status::ready) return found.get();
   resolution quick = ipv4();
-  if (quick.addresses.empty()) return found.get();
+  if (quick.addresses.empty() || system::is_module_unloading()) return found.get();
   asking.detach();
   return quick;
 }
@@ -126,7 +127,7 @@ struct resolver::lookup : std::enable_shared_from_this<lookup> {
     const bool has_result = !std::exchange(executor, {});
     lock.unlock();
     if (!asking.joinable()) return;
-    if (has_result) return asking.join();
+    if (has_result || system::is_module_unloading()) return asking.join();
     asking.detach();  // a lookup cannot be cancelled
   }
 };

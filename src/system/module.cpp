@@ -17,6 +17,7 @@
 #include <ctime>
 #endif
 
+#include "system/module_unloading.hpp"
 #include "system/thread_exit.hpp"
 
 namespace kafka::system {
@@ -27,6 +28,7 @@ struct module_state {
   std::atomic<std::size_t> holds{0};
   /// Has one reference of ours while there are holds. Null in an executable.
   std::atomic<void*> handle{nullptr};
+  std::atomic<bool> is_unloading{false};
 };
 
 module_state& own_module() noexcept {
@@ -61,7 +63,7 @@ void* reference_module_of(const void* address) noexcept {
 
 /// The loader calls this before it destroys the module's global objects. Their clients must not call it back.
 [[gnu::destructor]] void stop_referencing() noexcept {
-  ++own_module().holds;
+  own_module().is_unloading = own_module().holds++ == 0;  // with a hold, it is the process that ends
 }
 
 /// The reference may be the last one: a global client of a plugin that the host has closed is destroyed at exit. So
@@ -90,6 +92,10 @@ void release_module(void* handle) noexcept {
 #endif
 
 }  // namespace
+
+bool is_module_unloading() noexcept {
+  return own_module().is_unloading;
+}
 
 void keep_module_loaded() noexcept {
   module_state& state = own_module();

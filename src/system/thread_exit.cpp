@@ -12,6 +12,8 @@ extern "C" int __cxa_thread_atexit(void (*function)(void*), void* argument, void
 #include <cxxabi.h>
 #endif
 
+#include "system/module_unloading.hpp"
+
 namespace kafka::system {
 
 #if defined(_MSC_VER)
@@ -39,6 +41,7 @@ void at_thread_exit(void (*function)(void*), void* argument) {
 #else
 
 void at_thread_exit(void (*function)(void*), void* argument) {
+  if (is_module_unloading()) return;
   // The shared library that contains this address stays loaded until the function has been called.
   [[maybe_unused]] static constinit char anchor = 0;
 #if defined(__APPLE__)

@@ -11,6 +11,15 @@ namespace {
 
 std::optional<kafka::producer> producer;
 
+/// Sends a last line while the plugin is being unloaded.
+struct farewell {
+  bool is_wanted = false;
+  ~farewell() {
+    if (!is_wanted) return;
+    kafka::producer({.bootstrap_servers = "broker.invalid:9092", .log = [](auto, auto) {}}).enqueue({.topic = "log"});
+  }
+} last;
+
 }  // namespace
 
 extern "C" void start_plugin() {
@@ -33,6 +42,7 @@ extern "C" void use_plugin() {
   kafka::producer own(config);
   own.enqueue({.topic = "log", .value = "line"});
   failed.get_future().wait();
+  last.is_wanted = true;
 }
 
 extern "C" void stop_plugin() {
