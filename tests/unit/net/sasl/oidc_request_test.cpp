@@ -16,10 +16,10 @@ namespace {
 
 const std::chrono::sys_seconds now{1797930487s};
 
-const oidc_client client{.url = {.host = "idp.example", .target = "/oauth2/token?x=1"},
-                         .client_id = "my client",
-                         .client_secret = "hunter2-%&+",
-                         .scope = "kafka read/write"};
+const oidc_client app{.url = {.host = "idp.example", .target = "/oauth2/token?x=1"},
+                      .client_id = "my client",
+                      .client_secret = "hunter2-%&+",
+                      .scope = "kafka read/write"};
 
 std::string sized(std::string_view status, std::string_view body) {
   return "HTTP/1.1 " + std::string(status) + "\r\nContent-Length: " + std::to_string(body.size()) + "\r\n\r\n" +
@@ -33,12 +33,12 @@ struct outcome {
 
 /// Feeds an answer in pieces of `step` bytes, then ends the connection.
 outcome outcome_of(std::string_view bytes, std::size_t step = 7) {
-  net::http_answer answer(net::oidc_peer(client), client.url.is_secure);
+  net::http_answer answer(net::oidc_peer(app), app.url.is_secure);
   for (std::size_t at = 0; at < bytes.size() && !answer.received(bytes.substr(at, step)); at += step) {
   }
   answer.ended();
   outcome out;
-  out.why = net::read_oidc_token(client, answer, now, out.token);
+  out.why = net::read_oidc_token(app, answer, now, out.token);
   CHECK(out.why.message().find("hunter2") == std::string::npos);
   return out;
 }
@@ -46,13 +46,13 @@ outcome outcome_of(std::string_view bytes, std::size_t step = 7) {
 }  // namespace
 
 TEST_CASE("a token request has the id and secret in the header and the scope in a form") {
-  CHECK(net::oidc_request(client).reveal() ==
+  CHECK(net::oidc_request(app).reveal() ==
         "POST /oauth2/token?x=1 HTTP/1.1\r\nHost: idp.example\r\n"
         "Authorization: Basic bXkgY2xpZW50Omh1bnRlcjItJSYr\r\n"
         "User-Agent: asio-kafka\r\nAccept: application/json\r\n"
         "Content-Type: application/x-www-form-urlencoded\r\nConnection: close\r\nContent-Length: 54\r\n\r\n"
         "grant_type=client_credentials&scope=kafka+read%2Fwrite");
-  oidc_client other = client;
+  oidc_client other = app;
   other.urlencode_header = true;
   other.scope.clear();
   other.url.port = 8443;
@@ -113,7 +113,7 @@ TEST_CASE("a token that has expired according to the local clock is left for the
 
 TEST_CASE("a busy provider's Retry-After is honoured, up to ten minutes") {
   const auto pause = [](const std::string& header, const char* status = "429 Too Many Requests") {
-    net::http_answer answer(net::oidc_peer(client), true);
+    net::http_answer answer(net::oidc_peer(app), true);
     (void)answer.received("HTTP/1.1 " + std::string(status) + "\r\n" + header + "\r\nContent-Length: 0\r\n\r\n");
     const error why = answer.refusal({}, now);
     CHECK((answer.retry_after(now) == 0s) == (why.cause().find("retrying at") == std::string::npos));
