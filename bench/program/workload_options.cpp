@@ -80,9 +80,9 @@ void workload_options::add_topics() {
       add("-t,--topic", {"NAME", "a name"}, "Write to this existing topic instead of creating any (repeatable)",
           [](workload& to, const std::string& text) { return to.existing_topics.push_back(text), !text.empty(); });
   for (CLI::Option* each : creating) existing->take_all()->excludes(each);
-  add_count("--producers", &workload::producers, "Producers per topic (default: 1)");
+  add_count("--producers", &workload::producers, "Producers per topic (default: 1; a search adds more)");
   add_count("--groups", &workload::groups, "Consumer groups per topic; 0 only writes (default: 1)");
-  add_count("--members", &workload::members, "Members per group (default: 1)");
+  add_count("--members", &workload::members, "Members per group (default: 1; a search adds more)");
 }
 
 void workload_options::add_records() {
@@ -180,6 +180,8 @@ void workload_options::apply(workload& to) const {
         throw cli::usage_error(each.option->get_name() + ": \"" + text + "\" is not " + each.expected);
     }
   }
+  if (app_.count("--producers") != 0) to.producers_given = true;
+  if (app_.count("--members") != 0) to.members_given = true;
   to.keep_topics = app_.count("--keep-topics") != 0;
   if (to.processes == 1 || app_.count("--index") != 0) return;
   // Kubernetes sets it in the pods of an Indexed Job.

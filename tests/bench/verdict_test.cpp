@@ -85,6 +85,32 @@ TEST_CASE("the result of a search is its last accepted measurement") {
   CHECK_THAT(judge(run).headline, Contains("rate is 1,000 records/s"));
 }
 
+TEST_CASE("a search passes only with a narrow range, and explains its upper end and not an overturned step") {
+  run_result run = steady_result();
+  run.searched = true;
+  run.search = search_answer{.confirmed_rate = 1000, .failed_rate = 1100};
+  for (const double rate : {250.0, 1100.0, 4000.0})
+    run.phases.push_back({.rate = rate, .given_up = true, .rejected = true});
+  CHECK(judge(run).passed);
+  CHECK_THAT(summary_text(run), Contains("1,100 records/s (1.1 MB/s) failed repeatedly") && Contains("At 1,100") &&
+                                    !Contains("At 250") && Contains("try more --producers"));
+  run.search->enough_producers = run.search->enough_members = true;
+  CHECK_THAT(summary_text(run), !Contains("may be the limit"));
+  run.search->failed_rate = GENERATE(0.0, 4000.0);
+  CHECK(!judge(run).passed);
+  CHECK_THAT(judge(run).headline, Contains("inconclusive"));
+}
+
+TEST_CASE("lost records are called lost, and are no backlog of the consumers") {
+  run_result run = steady_result();
+  make_grow(run.phases[0].backlog);
+  run.records.lost = 450;
+  run.phases[0].until_read = {};
+  run.phases[0].until_read.add(8'000'000, 9550);
+  CHECK_THAT(summary_text(run),
+             Contains("not sustained. 450 acknowledged records were lost") && !Contains("fell behind"));
+}
+
 TEST_CASE("records that only the readers got late are a finding") {
   run_result run = steady_result();
   run.phases[0].until_read.add(8'000'000'000);

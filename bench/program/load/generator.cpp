@@ -5,6 +5,7 @@
 #include <boost/asio/post.hpp>
 #include <deque>
 #include <future>
+#include <map>
 #include <utility>
 
 #include "bench/program/load/member.hpp"
@@ -12,6 +13,12 @@
 
 namespace kafka::bench {
 namespace {
+
+struct group_seat {
+  group_book* book;
+  /// Among the members of the group.
+  std::uint32_t index;
+};
 
 /// A worker with its clients.
 struct crew {
@@ -24,13 +31,13 @@ struct crew {
   bool report() {
     bool throttled = false;
     for (sender& each : senders) throttled = each.report() || throttled;
-    for (auto& [each, book] : members) throttled = each.report() || throttled;
+    for (auto& [each, seat] : members) throttled = each.report() || throttled;
     return throttled;
   }
 
   worker thread;
   std::deque<sender> senders;
-  std::deque<std::pair<member, group_book&>> members;
+  std::deque<std::pair<member, group_seat>> members;
 };
 
 /// Counts operations that end on other threads.
@@ -67,52 +74,94 @@ struct generator::parts {
     for (std::future<void>& each : results) each.get();
   }
 
-  /// Whether `holds` is true for all members. Calls it for each of them.
+  /// Whether `holds` is true for all members that have not left. Calls it for each of them.
   bool all_members(const std::function<bool(member&, const group_book&)>& holds) {
     std::atomic<bool> all = true;
     on_each([&](crew& own, std::size_t /*index*/) {
-      for (auto& [each, book] : own.members) {
-        if (!holds(each, book)) all = false;
+      for (auto& [each, seat] : own.members) {
+        if (!each.is_closed() && !holds(each, *seat.book)) all = false;
       }
     });
     return all;
   }
 
+  void add_producers(std::uint32_t wanted);
+  void add_members(std::uint32_t wanted);
+  void remove_members(std::uint32_t wanted);
+
   const plan& shared;
-  std::deque<group_book> books = {};
+  /// By the number of the group, counted topic by topic.
+  std::map<std::uint64_t, group_book> books = {};
   std::deque<crew> crews = {};
+  /// The crews from `sending` on have no producers, and those before `first_reading` no members.
+  std::size_t sending = 0;
+  std::size_t first_reading = 0;
+  client_counts started = {};
 };
+
+void generator::parts::add_producers(std::uint32_t wanted) {
+  const workload& load = shared.load;
+  const std::uint32_t first = std::exchange(started.producers, wanted);
+  const std::uint64_t added = wanted - first;
+  on_each([&](crew& own, std::size_t index) {
+    std::uint64_t turn = load.topic_count() * first;
+    for (std::uint64_t number = load.index; number < load.topic_count() * added; number += load.processes) {
+      if (turn++ % sending != index) continue;
+      own.senders.emplace_back(shared, own.thread, static_cast<std::uint32_t>(number / added),
+                               static_cast<std::uint32_t>(first + number % added));
+    }
+  });
+}
+
+void generator::parts::add_members(std::uint32_t wanted) {
+  const workload& load = shared.load;
+  const std::uint32_t first = std::exchange(started.members, wanted);
+  const std::uint64_t added = wanted - first;
+  const std::uint64_t groups = load.topic_count() * load.groups;
+  std::vector<group_seat> seats;
+  for (std::uint64_t number = load.index; number < groups * added; number += load.processes) {
+    const auto topic = static_cast<std::uint32_t>(number / added / load.groups);
+    const auto group = static_cast<std::uint32_t>(number / added % load.groups);
+    group_book& book = books.try_emplace(number / added, topic, group, shared.topics[topic].partitions).first->second;
+    seats.push_back({&book, static_cast<std::uint32_t>(first + number % added)});
+  }
+  on_each([&](crew& own, std::size_t index) {
+    std::uint64_t turn = groups * first;
+    for (const group_seat& seat : seats) {
+      if (first_reading + turn++ % (crews.size() - first_reading) != index) continue;
+      own.members.emplace_back(std::piecewise_construct, std::tie(shared, own.thread, *seat.book), std::tie(seat));
+    }
+  });
+}
+
+void generator::parts::remove_members(std::uint32_t wanted) {
+  started.members = wanted;
+  on_each([wanted](crew& own, std::size_t /*index*/) {
+    for (auto& [each, seat] : own.members) {
+      if (seat.index >= wanted) each.close(std::chrono::seconds(10), [] {});
+    }
+  });
+}
 
 generator::generator(const plan& shared) : parts_(new parts{shared}) {
   const workload& load = shared.load;
-  std::vector<group_book*> members;
-  for (std::uint64_t number = load.index; members.size() < load.own_members(); number += load.processes) {
-    const auto topic = static_cast<std::uint32_t>(number / load.members / load.groups);
-    const auto group = static_cast<std::uint32_t>(number / load.members % load.groups);
-    if (members.empty() || members.back()->topic != topic || members.back()->group != group)
-      parts_->books.emplace_back(topic, group, shared.topics[topic].partitions);
-    members.push_back(&parts_->books.back());
-  }
-
   // Producers and members get different threads where possible, so that reading does not delay sending.
-  const auto senders = static_cast<std::size_t>(load.own_producers());
+  const auto senders = static_cast<std::size_t>(load.own_share(load.topic_count() * shared.most_clients.producers));
+  const auto members =
+      static_cast<std::size_t>(load.own_share(load.topic_count() * load.groups * shared.most_clients.members));
   const std::size_t wanted =
       load.threads != 0 ? static_cast<std::size_t>(load.threads) : std::max(std::thread::hardware_concurrency(), 1U);
-  const std::size_t sending =
-      std::min(senders, std::max<std::size_t>(wanted - std::min(members.size(), wanted / 2), 1));
-  const std::size_t reading = std::min(members.size(), wanted - sending);
-  while (parts_->crews.size() < sending + reading) parts_->crews.emplace_back(shared);
+  parts_->sending = std::min(senders, std::max<std::size_t>(wanted - std::min(members, wanted / 2), 1));
+  const std::size_t reading = std::min(members, wanted - parts_->sending);
+  parts_->first_reading = reading == 0 ? 0 : parts_->sending;
+  while (parts_->crews.size() < parts_->sending + reading) parts_->crews.emplace_back(shared);
+  set_clients(load.clients());
+}
 
-  parts_->on_each([&](crew& own, std::size_t index) {
-    for (std::size_t next = index; index < sending && next < senders; next += sending)
-      own.senders.emplace_back(shared, own.thread, load.index + next * load.processes);
-    if (reading != 0 && index < sending) return;
-    for (std::size_t next = reading == 0 ? 0 : index - sending; next < members.size();
-         next += std::max<std::size_t>(reading, 1)) {
-      own.members.emplace_back(std::piecewise_construct, std::tie(shared, own.thread, *members[next]),
-                               std::tie(*members[next]));
-    }
-  });
+void generator::set_clients(client_counts wanted) {
+  if (wanted.producers > parts_->started.producers) parts_->add_producers(wanted.producers);
+  if (wanted.members > parts_->started.members) parts_->add_members(wanted.members);
+  if (wanted.members < parts_->started.members) parts_->remove_members(wanted.members);
 }
 
 generator::~generator() = default;
@@ -162,8 +211,8 @@ bool generator::members_have_reached(const end_offsets& ends, bool mark) {
   const bool reached = parts_->all_members(
       [&](member& each, const group_book& book) { return each.has_reached(ends[book.topic], mark); });
   if (!reached || !mark || parts_->shared.load.processes != 1) return reached;
-  return std::ranges::all_of(parts_->books, [](const group_book& book) {
-    return std::ranges::all_of(book.partitions, &group_book::partition_book::finished);
+  return std::ranges::all_of(parts_->books, [](const auto& each) {
+    return std::ranges::all_of(each.second.partitions, &group_book::partition_book::finished);
   });
 }
 
@@ -188,7 +237,7 @@ ledger generator::make_ledger() {
     own.thread.stop();
     for (const sender& each : own.senders) each.write_into(all);
   }
-  for (const group_book& book : parts_->books) {
+  for (const auto& [number, book] : parts_->books) {
     for (std::uint32_t partition = 0; partition < book.partitions.size(); ++partition) {
       const group_book::partition_book& page = book.partitions[partition];
       if (page.finished) all.finished.push_back({book.topic, partition, book.group});

@@ -31,6 +31,9 @@ class generator {
   /// One tally for each thread.
   [[nodiscard]] std::vector<tally> take();
 
+  /// Starts more clients, up to plan::most_clients, or lets members leave. Producers that a phase does not need stay
+  /// idle. After a decrease, the numbers must not change again. Throws kafka::error.
+  void set_clients(client_counts wanted);
   /// Call it after each change of the schedule.
   void follow_schedule();
   void pause_members(bool paused);

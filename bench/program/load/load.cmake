@@ -11,6 +11,7 @@ kafka_sources(kafka_bench_parts GROUP load_test
   load/client_settings.cpp
   load/load_ending.cpp
   load/load_phases.cpp
+  load/load_search.cpp
   load/load_setup.cpp
   load/load_test.cpp
   load/omb_files.cpp

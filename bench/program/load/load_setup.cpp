@@ -61,6 +61,11 @@ void load_test::meet() {
   });
 }
 
+std::string load_test::unready_member() {
+  const std::string group = topics_.unsettled_group(plan_.topics, clients_.members);
+  return !group.empty() || generator_->members_are_ready() ? group : "a member does not know its offsets yet";
+}
+
 void load_test::prepare() {
   if (load_.processes > 1) meet();
   if (load_.index == 0) {
@@ -78,12 +83,10 @@ void load_test::prepare() {
     set_up([&] { return topics_.unusable_topic(plan_.topics); });
     if (team_) team_->announce(team::step::created, plan_.tag);
   }
+  plan_.most_clients = topics_.most_clients();
   generator_.emplace(plan_);
   recorder_.emplace(plan_, *generator_, result_, listener_.on_interval);
-  set_up([&] {
-    const std::string group = topics_.unsettled_group(plan_.topics);
-    return !group.empty() || generator_->members_are_ready() ? group : "a member does not know its offsets yet";
-  });
+  set_up([&] { return unready_member(); });
   // A new cluster has no coordinator at first. That is no finding about the load.
   recorder_->collect();
   result_.errors.clear();

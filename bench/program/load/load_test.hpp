@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/program/load/rate_search.hpp"
 #include "bench/program/load/recorder.hpp"
 #include "bench/program/load/run_topics.hpp"
 #include "bench/program/load/team.hpp"
@@ -38,12 +39,17 @@ class load_test {
  private:
   void meet();
   void prepare();
+  /// What keeps the groups from reading; empty if nothing does.
+  [[nodiscard]] std::string unready_member();
   void start_phase(phase_kind kind, std::int64_t start, std::optional<double> seconds, double rate);
   void run_fixed(std::int64_t start);
   std::int64_t run_backlog(std::int64_t start, double rate);
   void run_search();
-  /// Adds a phase to the result. Returns whether the run can go on.
-  bool try_rate(phase_kind kind, double seconds, double rate);
+  void change_clients(client_counts wanted);
+  /// Adds a phase to the result. Returns nothing if the run cannot go on.
+  std::optional<trial_report> try_rate(phase_kind kind, double seconds, double rate);
+  /// Returns the time at which the last record got through, or the last throttling ended.
+  std::int64_t empty_queues(const phase& tried);
   void end_sending();
   void end_reading();
 
@@ -64,6 +70,7 @@ class load_test {
   plan plan_;
   run_result result_;
   run_topics topics_;
+  client_counts clients_ = load_.clients();
   std::optional<team> team_;
   /// Whether the others count on this process.
   bool is_in_team_ = false;

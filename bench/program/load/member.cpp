@@ -100,7 +100,7 @@ void member::account_for(const records& read) {
       book = &book_.partitions[partition];
       lock = {};
       lock = std::unique_lock(book->mutex);
-      book->numbers.resize(static_cast<std::size_t>(shared_.load.producers));
+      book->numbers.resize(shared_.most_clients.producers);
     }
     const bool has_size = record.value().size() == shared_.values.size();
     const stamp head = has_size ? stamp::read(record.value().data()) : stamp{};

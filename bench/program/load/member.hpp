@@ -40,6 +40,7 @@ class member {
 
   /// Whether it is in the group, and knows where to read each of its partitions.
   [[nodiscard]] bool is_ready() const;
+  [[nodiscard]] bool is_closed() const noexcept { return closed_; }
   void pause(bool paused);
   /// Whether it has read its partitions up to these offsets, which are by partition. With `mark`, the book gets those
   /// that it has.

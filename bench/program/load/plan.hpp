@@ -28,6 +28,8 @@ struct plan {
   std::uint32_t tag = 0;
   std::vector<run_topic> topics = {};
   bench::schedule schedule = {};
+  /// The most that any phase may have.
+  client_counts most_clients = load.clients();
 };
 
 }  // namespace kafka::bench

@@ -118,7 +118,7 @@ void recorder::end_phase(const pacing& times) {
     ended.cpu_seconds += cpu;
     ended.busiest_thread = std::max(ended.busiest_thread, cpu / seconds);
     ended.blocked += (usage_[thread].blocked_seconds - before.blocked_seconds) / seconds /
-                     static_cast<double>(shared_.load.own_producers());
+                     static_cast<double>(shared_.load.own_share(shared_.load.topic_count() * times.producers));
   }
   queues_.clear();
   queue_spacing_ = 0;

@@ -91,15 +91,39 @@ void run_topics::check_cluster(admin& cluster, const client_settings& clients) {
   } else {
     check_existing_topics(cluster);
   }
-  // A client connects to the leaders of its partitions, and a member to its coordinator too. Metadata may need another.
-  const std::uint64_t leaders =
-      std::min<std::uint64_t>(brokers_, load_.existing_topics.empty() ? load_.partitions : brokers_);
-  const std::uint64_t sockets = load_.own_producers() * (leaders + 1) + load_.own_members() * (leaders + 2) + 64;
+  const std::uint64_t sockets = sockets_for(load_.clients());
   if (const auto limit = raise_descriptor_limit(); limit && sockets > *limit) {
     throw cli::usage_error("the clients need about " + count_text(sockets) +
                            " connections, but the limit for open files is " + count_text(*limit) +
                            ": raise it (ulimit -Hn), or use more processes");
   }
+}
+
+/// A client connects to the leaders of its partitions, and a member to its coordinator too. Metadata may need another.
+std::uint64_t run_topics::sockets_for(client_counts clients) const {
+  const std::uint64_t leaders =
+      std::min<std::uint64_t>(brokers_, load_.existing_topics.empty() ? load_.partitions : brokers_);
+  return load_.own_share(load_.topic_count() * clients.producers) * (leaders + 1) +
+         load_.own_share(load_.topic_count() * load_.groups * clients.members) * (leaders + 2) + 64;
+}
+
+client_counts run_topics::most_clients() const {
+  // Each of them has a buffer that an overload fills.
+  constexpr std::uint64_t of_a_kind_max = 64;
+  if (load_.pace != pace::search) return load_.clients();
+  const std::uint32_t partitions = existing_partitions_.empty() ? static_cast<std::uint32_t>(load_.partitions)
+                                                                : std::ranges::max(existing_partitions_);
+  const auto sockets_max = raise_descriptor_limit();
+  client_counts most = load_.clients();
+  for (const std::uint32_t count : {2U, 4U, 8U, 16U}) {
+    client_counts more = most;
+    if (!load_.producers_given && load_.topic_count() * count <= of_a_kind_max)
+      more.producers = std::max(most.producers, count);
+    if (!load_.members_given && load_.groups != 0 && load_.topic_count() * load_.groups * count <= of_a_kind_max)
+      more.members = std::max(most.members, std::min(count, partitions));
+    if (!sockets_max || sockets_for(more) <= *sockets_max) most = more;
+  }
+  return most;
 }
 
 void run_topics::check_existing_topics(admin& cluster) {
@@ -247,7 +271,7 @@ end_offsets run_topics::ends(const std::vector<run_topic>& topics) {
   return found;
 }
 
-std::string run_topics::unsettled_group(const std::vector<run_topic>& topics) {
+std::string run_topics::unsettled_group(const std::vector<run_topic>& topics, std::uint32_t members) {
   std::vector<std::string> groups;
   for (const run_topic& topic : topics) groups.insert(groups.end(), topic.groups.begin(), topic.groups.end());
   if (groups.empty()) return {};
@@ -259,10 +283,9 @@ std::string run_topics::unsettled_group(const std::vector<run_topic>& topics) {
     std::size_t assigned = 0;
     for (const described_member& each : group.members) assigned += each.assignment.size();
     const std::uint32_t partitions = topics[index / static_cast<std::size_t>(load_.groups)].partitions;
-    if (group.state == group_state::stable && group.members.size() == load_.members && assigned >= partitions) continue;
-    return "the group " + group.group_id + " has " + count_text(group.members.size()) + " of " +
-           count_text(load_.members) + " members, with " + count_text(assigned) + " of " + count_text(partitions) +
-           " partitions";
+    if (group.state == group_state::stable && group.members.size() == members && assigned >= partitions) continue;
+    return "the group " + group.group_id + " has " + count_text(group.members.size()) + " of " + count_text(members) +
+           " members, with " + count_text(assigned) + " of " + count_text(partitions) + " partitions";
   }
   return {};
 }

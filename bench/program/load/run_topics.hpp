@@ -23,6 +23,8 @@ class run_topics {
   run_topics(const workload& load, const client_settings& clients, std::stop_token stop);
 
   [[nodiscard]] std::size_t brokers() const noexcept { return brokers_; }
+  /// How many clients a search may use, within the limits of the workload and of this process.
+  [[nodiscard]] client_counts most_clients() const;
   /// The start of all names of the run with this tag.
   [[nodiscard]] std::string prefix(std::uint32_t tag) const;
   [[nodiscard]] std::vector<run_topic> names(std::uint32_t tag) const;
@@ -38,7 +40,7 @@ class run_topics {
   /// Why a partition does not accept records yet; empty if all do. Brokers learn of a new topic one after the other.
   [[nodiscard]] std::string unusable_topic(const std::vector<run_topic>& topics);
   /// What keeps the groups from being complete and stable; empty if nothing does.
-  [[nodiscard]] std::string unsettled_group(const std::vector<run_topic>& topics);
+  [[nodiscard]] std::string unsettled_group(const std::vector<run_topic>& topics, std::uint32_t members);
   /// Ends the calls that only ask, now and later. Thread-safe.
   void stop_asking();
 
@@ -48,6 +50,7 @@ class run_topics {
 
  private:
   [[nodiscard]] new_topic definition(const std::string& name) const;
+  [[nodiscard]] std::uint64_t sockets_for(client_counts clients) const;
   void check_cluster(admin& cluster, const client_settings& clients);
   void check_existing_topics(admin& cluster);
   void check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker);

@@ -36,6 +36,8 @@ struct pacing {
   double rate = 0;
   /// Records that are overdue are no longer sent.
   bool abandoned = false;
+  /// How many producers of each topic take turns with the records.
+  std::uint32_t producers = 1;
 
   /// How many records are due up to this time, inclusive.
   [[nodiscard]] std::uint64_t due_by(std::int64_t time) const noexcept;

@@ -23,26 +23,26 @@ constexpr std::int64_t retry_time = 100'000'000;
 
 }  // namespace
 
-sender::sender(const plan& shared, worker& owner, std::uint64_t number)
+sender::sender(const plan& shared, worker& owner, std::uint32_t topic, std::uint32_t index)
     : shared_(shared),
       owner_(owner),
-      number_(number),
-      stride_(shared.topics.size() * shared.load.producers),
-      topic_(shared.topics[static_cast<std::size_t>(number / shared.load.producers)]),
-      next_(number),
-      values_(shared.values, static_cast<std::size_t>(number) * 997),
-      key_(shared.load.keys / stride_ * number),
-      random_(number),
+      topic_index_(topic),
+      index_(index),
+      topic_(shared.topics[topic]),
+      values_(shared.values, static_cast<std::size_t>(place_among(shared.most_clients.producers)) * 997),
+      key_(shared.load.keys / (shared.topics.size() * shared.most_clients.producers) *
+           place_among(shared.most_clients.producers)),
+      random_(place_among(shared.most_clients.producers)),
       sticky_partition_(
-          static_cast<std::uint32_t>(number % shared.load.producers * topic_.partitions / shared.load.producers)),
+          static_cast<std::uint32_t>(std::uint64_t{index} * topic_.partitions / shared.most_clients.producers)),
       numbers_(topic_.partitions),
       timer_(owner.context()),
       producer_(owner.context(), make_config()) {
-  for (std::size_t index = 0; index < span_max; ++index) {
-    record_parts& parts = parts_[index];
+  for (std::size_t slot = 0; slot < span_max; ++slot) {
+    record_parts& parts = parts_[slot];
     parts.pieces[0] = parts.head;
-    messages_[index] = {.topic = topic_.name, .value_pieces = parts.pieces};
-    if (shared.load.keys != 0) messages_[index].key = parts.key;
+    messages_[slot] = {.topic = topic_.name, .value_pieces = parts.pieces};
+    if (shared.load.keys != 0) messages_[slot].key = parts.key;
   }
 }
 
@@ -73,13 +73,16 @@ void sender::send_due() {
 bool sender::prepare_due() {
   accepted_ = prepared_ = 0;
   const std::size_t most = std::clamp<std::size_t>(bytes_per_turn / shared_.values.size(), 1, span_max);
-  for (;; ++phase_, next_ = number_) {
+  for (;; ++phase_, turns_ = 0) {
     const auto [now, index, phase] = shared_.schedule.read(phase_);
     if (!phase) return false;
+    if (index_ >= phase->producers) continue;
+    const std::uint64_t stride = std::uint64_t{phase->producers} * shared_.topics.size();
+    std::uint64_t next = place_among(phase->producers) + turns_ * stride;
     is_flat_out_ = phase->rate == 0;
     const std::uint64_t all = phase->end == pacing::open ? UINT64_MAX : phase->due_by(phase->end);
     if (phase->abandoned) {
-      if (next_ < all) owner_.figures().totals.unsent += (all - next_ + stride_ - 1) / stride_;
+      if (next < all) owner_.figures().totals.unsent += (all - next + stride - 1) / stride;
       owner_.publish();
       continue;
     }
@@ -87,12 +90,12 @@ bool sender::prepare_due() {
     if (is_flat_out_) {
       while (now < phase->end && prepared_ < most) prepare(now);
     } else {
-      for (const std::uint64_t due = phase->due_by(now); next_ < due && prepared_ < most; next_ += stride_)
-        prepare(std::min(phase->due_time(next_), now));
+      for (const std::uint64_t due = phase->due_by(now); next < due && prepared_ < most; next += stride, ++turns_)
+        prepare(std::min(phase->due_time(next), now));
     }
     if (prepared_ != 0) return true;
-    if (now >= phase->end || (!is_flat_out_ && next_ >= all)) continue;
-    return send_at(std::max(phase->due_time(next_), phase->tick_after(now))), false;
+    if (now >= phase->end || (!is_flat_out_ && next >= all)) continue;
+    return send_at(std::max(phase->due_time(next), phase->tick_after(now))), false;
   }
 }
 
@@ -108,7 +111,7 @@ void sender::prepare(std::int64_t due) {
     partition = partition_without_key(due);
   }
   stamp{.run = shared_.tag,
-        .producer = static_cast<std::uint16_t>(number_ % shared_.load.producers),
+        .producer = static_cast<std::uint16_t>(index_),
         .phase = static_cast<std::uint16_t>(phase_),
         .number = numbers_[partition]++,
         .due = due}
@@ -137,7 +140,7 @@ void sender::withdraw_stale() {
   if (!phase->abandoned && !(is_flat_out_ && now >= phase->end)) return;
   for (; prepared_ != accepted_; --prepared_) {
     --numbers_[static_cast<std::size_t>(*messages_[prepared_ - 1].partition)];
-    if (!is_flat_out_) next_ -= stride_;
+    if (!is_flat_out_) --turns_;
   }
 }
 
@@ -225,8 +228,7 @@ bool sender::report() {
 }
 
 void sender::write_into(ledger& book) const {
-  stream_id id{.topic = static_cast<std::uint32_t>(number_ / shared_.load.producers),
-               .producer = static_cast<std::uint32_t>(number_ % shared_.load.producers)};
+  stream_id id{.topic = topic_index_, .producer = index_};
   for (; id.partition < topic_.partitions; ++id.partition) {
     if (numbers_[id.partition] == 0) continue;
     stream_entry& stream = book.streams[id];

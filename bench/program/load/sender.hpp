@@ -22,8 +22,8 @@ namespace kafka::bench {
 /// carries its number within its partition. Only the worker's thread may use it.
 class sender {
  public:
-  /// `number` counts all producers of the run, topic by topic.
-  sender(const plan& shared, worker& owner, std::uint64_t number);
+  /// `index` counts the producers of the topic.
+  sender(const plan& shared, worker& owner, std::uint32_t topic, std::uint32_t index);
 
   /// Sends what is due, and arranges to be called again. Call it after each change of the schedule.
   void send_due();
@@ -42,6 +42,10 @@ class sender {
     std::array<bytes_view, 2> pieces;
   };
 
+  /// Its place among the producers of all topics, if each topic has this many.
+  [[nodiscard]] std::uint64_t place_among(std::uint32_t producers) const noexcept {
+    return std::uint64_t{topic_index_} * producers + index_;
+  }
   [[nodiscard]] producer_config make_config();
   /// Prepares the next records. If none is due, it sets the timer and returns false.
   bool prepare_due();
@@ -56,15 +60,14 @@ class sender {
 
   const plan& shared_;
   worker& owner_;
-  const std::uint64_t number_;
-  /// The producers of the run take turns with the records of a phase.
-  const std::uint64_t stride_;
+  const std::uint32_t topic_index_;
+  const std::uint32_t index_;
   const run_topic& topic_;
 
   std::size_t phase_ = 0;
   bool is_flat_out_ = false;
-  /// The number within the phase of the next record to prepare.
-  std::uint64_t next_;
+  /// How many records of the phase this producer has prepared.
+  std::uint64_t turns_ = 0;
   payload_cursor values_;
   std::uint64_t key_;
   std::mt19937_64 random_;

@@ -36,6 +36,9 @@ struct workload {
   std::uint64_t groups = 1;
   /// Per group.
   std::uint64_t members = 1;
+  /// Whether the user has chosen that number. Otherwise a search may raise it.
+  bool producers_given = false;
+  bool members_given = false;
 
   bench::pace pace = bench::pace::search;
   /// With a fixed pace: records per second of all producers together.
@@ -78,6 +81,9 @@ struct workload {
 
   [[nodiscard]] std::uint64_t topic_count() const noexcept {
     return existing_topics.empty() ? topics : existing_topics.size();
+  }
+  [[nodiscard]] client_counts clients() const noexcept {
+    return {static_cast<std::uint32_t>(producers), static_cast<std::uint32_t>(members)};
   }
   /// How many of `total` things this process has, if they are dealt out in turn.
   [[nodiscard]] std::uint64_t own_share(std::uint64_t total) const noexcept {

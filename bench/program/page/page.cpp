@@ -48,10 +48,9 @@ std::string verdict_card(const run_result& run, const std::string& heading) {
 
 std::string report_body(std::span<const run_result> runs) {
   const run_result& run = runs.front();
-  return origin(run) + verdict_card(run, "") + key_figures(run) +
-         element("div", latency_table(run) + accounts_table(runs), "columns") + search_chart(runs) +
-         charts_over_time(runs) + percentile_chart(runs) + phase_table(run, "") + broker_table(run, "") +
-         settings_table(runs);
+  return origin(run) + verdict_card(run, "") + key_figures(run) + search_chart(runs) +
+         element("div", latency_table(run) + accounts_table(runs), "columns") + charts_over_time(runs) +
+         percentile_chart(runs) + phase_table(run, "") + broker_table(run, "") + settings_table(runs);
 }
 
 std::string comparison_body(std::span<const run_result> runs) {

@@ -144,6 +144,8 @@ class time_charts {
     made.note = "Records wait for the brokers from the time at which they are due until their acknowledgement.";
     if (std::ranges::any_of(runs_, &run_result::has_reading))
       made.note += " The backlog of the consumers is the sum over the groups.";
+    if (std::ranges::any_of(runs_, [](const run_result& run) { return run.records.lost != 0; }))
+      made.note += " It includes the lost records.";
     made.y_unit = "records";
     made.y_top_min = 4;
     for (std::size_t index = 0; index < runs_.size(); ++index) {

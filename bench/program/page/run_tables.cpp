@@ -133,10 +133,14 @@ std::string phase_table(const run_result& run, const std::string& suffix) {
                     latency_cell(run, each, 0.99, true),
                     {duration_text(each.start)},
                     {duration_text(each.seconds)}});
+    if (run.search) rows.back().push_back({count_text(each.clients.producers)});
+    if (run.search && run.groups != 0) rows.back().push_back({count_text(each.clients.members)});
   }
-  const row heading{{"phase"},          {"requested"},      {"result"},
-                    {"acknowledged"},   {"read per group"}, {"p99 until acknowledged"},
-                    {"p99 until read"}, {"start"},          {"duration"}};
+  row heading{{"phase"},          {"requested"},      {"result"},
+              {"acknowledged"},   {"read per group"}, {"p99 until acknowledged"},
+              {"p99 until read"}, {"start"},          {"duration"}};
+  if (run.search) heading.push_back({"producers"});
+  if (run.search && run.groups != 0) heading.push_back({"members"});
   return card("Phases" + suffix, "Rates are in records/s.", table(heading, rows));
 }
 

@@ -64,9 +64,12 @@ void interval::merge(const interval& other) {
 }
 
 const phase* run_result::main_phase() const noexcept {
+  const auto rank = [this](const phase& of) {
+    return of.rejected ? 0 : search && of.rate == search->confirmed_rate ? 2 : 1;
+  };
   const phase* found = nullptr;
   for (const phase& each : phases) {
-    if (each.kind == phase_kind::measure && (!found || found->rejected || !each.rejected)) found = &each;
+    if (each.kind == phase_kind::measure && (!found || rank(each) >= rank(*found))) found = &each;
   }
   if (found) return found;
   return phases.empty() ? nullptr : &phases.back();

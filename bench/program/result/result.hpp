@@ -46,6 +46,30 @@ struct broker_figures {
   void merge(const broker_figures& other);
 };
 
+struct client_counts {
+  /// Per topic.
+  std::uint32_t producers = 0;
+  /// Per group.
+  std::uint32_t members = 0;
+
+  friend bool operator==(const client_counts&, const client_counts&) = default;
+};
+
+/// The range in which a search has found the limit, in records per second.
+struct search_answer {
+  /// The highest rate that has held for the whole duration and in a second trial, or 0.
+  double confirmed_rate = 0;
+  /// The lowest rate above it up to which two trials have failed, or 0.
+  double failed_rate = 0;
+  client_counts clients = {};
+  /// Whether more of them were tried, and did not raise the rate.
+  bool enough_producers = false;
+  bool enough_members = false;
+
+  [[nodiscard]] bool is_conclusive() const noexcept { return failed_rate > 0 && failed_rate <= confirmed_rate * 1.25; }
+  friend bool operator==(const search_answer&, const search_answer&) = default;
+};
+
 /// A part of a run with one rate.
 struct phase {
   /// The mean number of waiting records in each tenth of the phase. A single process of several may have negative ones.
@@ -91,6 +115,8 @@ struct phase {
   double late_seconds = 0;
   /// The share of the time for which the average producer waited for buffer space, and so for the brokers.
   double blocked = 0;
+  /// Only in a search.
+  client_counts clients = {};
 
   /// Adds what clients measure: the counts, the latencies, the brokers and `late_seconds`.
   void add_counts(const phase& other);
@@ -170,12 +196,14 @@ struct run_result {
   std::uint64_t read_too_early = 0;
   /// Of the largest process.
   std::uint64_t peak_memory_bytes = 0;
+  /// The searches of release 0.5.0 have none.
+  std::optional<search_answer> search = {};
 
   [[nodiscard]] bool is_complete() const noexcept { return indexes.size() == processes; }
   /// Whether what the groups have read can be compared with what was due.
   [[nodiscard]] bool has_reading() const noexcept { return groups != 0 && is_complete(); }
-  /// The phase that the result is about: the last measurement that a search accepted, else the last measurement, else
-  /// the last phase. Null if there is none.
+  /// The phase that the result is about: the last measurement that a search accepted, if possible at its confirmed
+  /// rate, else the last measurement, else the last phase. Null if there is none.
   [[nodiscard]] const phase* main_phase() const noexcept;
 
   void add_errors(const std::map<std::string, error_count>& more);

@@ -21,7 +21,28 @@ constexpr std::string_view format_name = "kafka-bench-result";
 template <class Value, class Wanted>
 concept is = std::same_as<std::remove_const_t<Value>, Wanted>;
 
+/// A member that came after release 0.5.0. Its key is left out if it has its default value.
+template <class Value>
+struct if_set {
+  Value& member;
+};
+template <class Value>
+if_set(Value&) -> if_set<Value>;
+
 // --- the keys of each object, for both directions
+
+void keys(is<client_counts> auto& of, const auto& key) {
+  key("producers", of.producers);
+  key("members", of.members);
+}
+
+void keys(is<search_answer> auto& of, const auto& key) {
+  key("confirmed_rate", of.confirmed_rate);
+  key("failed_rate", of.failed_rate);
+  key("clients", of.clients);
+  key("enough_producers", of.enough_producers);
+  key("enough_members", of.enough_members);
+}
 
 void keys(is<distribution> auto& of, const auto& key) {
   key("max_ns", of.max);
@@ -62,6 +83,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("busiest_thread", of.busiest_thread);
   key("late_seconds", of.late_seconds);
   key("blocked", of.blocked);
+  key("clients", if_set{of.clients});
 }
 
 void keys(is<interval> auto& of, const auto& key) {
@@ -148,6 +170,7 @@ void keys(is<run_result> auto& of, const auto& key) {
   key("limits", of.limits);
   key("rate_min", of.rate_min);
   key("searched", of.searched);
+  key("search", if_set{of.search});
   key("interrupted", of.interrupted);
   key("failure", of.failure);
   key("records", of.records);
@@ -162,6 +185,9 @@ void keys(is<run_result> auto& of, const auto& key) {
 
 template <class Value>
 concept is_pair = requires(Value pair) { pair.first, pair.second; };
+
+template <class Value>
+concept is_optional = requires(Value maybe) { maybe.has_value(); };
 
 // --- writing. Boost.JSON would write 12.5 as 1.25E1.
 
@@ -191,6 +217,11 @@ void write_key(std::string& to, std::string_view name, const auto& value) {
 }
 
 template <class Value>
+void write_key(std::string& to, std::string_view name, const if_set<Value>& value) {
+  if (value.member != Value{}) write_key(to, name, value.member);
+}
+
+template <class Value>
 void write_value(std::string& to, const Value& value) {
   if constexpr (is<Value, bool>) {
     to += value ? "true" : "false";
@@ -200,7 +231,7 @@ void write_value(std::string& to, const Value& value) {
     std::array<char, 32> digits{};
     std::snprintf(digits.data(), digits.size(), "%.12g", value);
     to += digits.data();
-  } else if constexpr (is<Value, std::optional<double>>) {
+  } else if constexpr (is_optional<Value>) {
     value ? write_value(to, *value) : void(to += "null");
   } else if constexpr (is<Value, std::string> || is<Value, std::string_view>) {
     to += quoted(value);
@@ -273,6 +304,12 @@ void read_key(const json::value& object, std::string_view name, auto& to) {
 }
 
 template <class Value>
+void read_key(const json::value& object, std::string_view name, if_set<Value>& to) {
+  if (!object.is_object() || object.get_object().contains(json::string_view(name.data(), name.size())))
+    read_key(object, name, to.member);
+}
+
+template <class Value>
 void read_list(const json::array& from, Value& to) {
   if constexpr (is<Value, phase::trend>) {
     expect(from.size() == to.size(), "ten numbers");
@@ -305,6 +342,8 @@ void read_value(const json::value& from, Value& to) {
   } else if constexpr (is<Value, std::string>) {
     expect(from.is_string(), "a text");
     to.assign(from.get_string().data(), from.get_string().size());
+  } else if constexpr (is_optional<Value>) {
+    read_value(from, to.emplace());
   } else if constexpr (is<Value, phase_kind>) {
     std::string name;
     read_value(from, name);
@@ -320,7 +359,7 @@ void read_value(const json::value& from, Value& to) {
     expect(from.is_array(), "a list");
     read_list(from.get_array(), to);
   } else {
-    keys(to, [&from](std::string_view name, auto& member) { read_key(from, name, member); });
+    keys(to, [&from](std::string_view name, auto&& member) { read_key(from, name, member); });
   }
   if constexpr (is<Value, distribution>) {
     for (const auto& [highest, times] : to.buckets) to.count += times;

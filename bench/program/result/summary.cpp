@@ -61,12 +61,14 @@ std::string phase_table(const run_result& run) {
   if (phases.size() < 2) return {};
   if (run.searched) std::ranges::sort(phases, {}, [](const phase* each) { return std::pair(each->rate, each->start); });
   std::vector<text_row> rows{{"phase", "time", "due/s", "acked/s", "read/s", "ack p99", "read p50", "read p99"}};
+  if (run.search) rows[0].emplace_back("producers");
   for (const phase* each : phases) {
     rows.push_back({std::string(to_string(each->kind)), time_text(each->seconds),
                     each->rate > 0 ? number_text(each->rate) : "max", number_text(acknowledged_rate(*each)),
                     number_text(read_rate(*each)), latency_text(seconds_until_acknowledged(*each, 0.99))});
     for (const double share : {0.5, 0.99})
       rows.back().push_back(run.has_reading() ? latency_text(seconds_until_read(run, *each, share)) : "-");
+    if (run.search) rows.back().push_back(count_text(each->clients.producers));
     if (run.searched && !is_acceptable(run, *each))
       rows.back().emplace_back(is_sustained(run, *each) ? "over a limit" : "not sustained");
   }

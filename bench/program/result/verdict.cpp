@@ -24,11 +24,12 @@ std::string percent_text(double share) {
 }
 
 /// Whether a queue is clearly longer in the last fifth of a phase than it was in an earlier one, and has not recovered
-/// in the last tenth. The first fifth does not count, because a constant latency fills the queue then.
-bool grows(const phase::trend& queue, double records_per_second, double seconds) {
+/// in the last tenth. The first fifth does not count, because a constant latency fills the queue then. `gone` records
+/// are in its figures without waiting for anything.
+bool grows(const phase::trend& queue, double records_per_second, double seconds, double gone = 0) {
   const auto fifth = [&queue](std::size_t index) { return (queue[2 * index] + queue[2 * index + 1]) / 2; };
   const double allowed = records_per_second * std::clamp(seconds * 0.015, 0.05, 1.0) + 2;
-  return std::min(fifth(4), queue.back()) - std::min({fifth(1), fifth(2), fifth(3)}) > allowed;
+  return std::min(fifth(4), queue.back()) - std::min({fifth(1), fifth(2), fifth(3)}) > allowed + gone;
 }
 
 /// A process of several sends only its share.
@@ -44,9 +45,13 @@ bool producers_fell_behind(const phase& of) {
   return never_acknowledged(of) > of.failed || (of.rate > 0 && grows(of.waiting, offered_rate(of), of.seconds));
 }
 
+std::uint64_t lost_in(const run_result& run, const phase& of) {
+  return std::min(never_read(run, of), run.records.lost);
+}
+
 bool consumers_fell_behind(const run_result& run, const phase& of) {
   return run.has_reading() && of.kind != phase_kind::backlog &&
-         grows(of.backlog, offered_rate(of) * run.groups, of.seconds);
+         grows(of.backlog, offered_rate(of) * run.groups, of.seconds, real(lost_in(run, of)));
 }
 
 std::optional<double> limited_latency(const run_result& run, const phase& of, const latency_limit& limit) {
@@ -162,21 +167,56 @@ void explain_accounts(const run_result& run, sentences& to) {
                  "): " + seen.first);
 }
 
-/// The lowest rate of a search that was not acceptable.
-const phase* lowest_rejected(const run_result& run) {
+/// The trial that shows what limited a search: the lowest failure above its rate, and the last one of several.
+const phase* limiting_phase(const run_result& run, const phase& main) {
+  const double held = is_acceptable(run, main) ? main.rate : 0;
+  const double failed = run.search ? run.search->failed_rate : 0;
   const phase* lowest = nullptr;
   for (const phase& each : run.phases) {
-    if (each.kind == phase_kind::warm_up || is_acceptable(run, each)) continue;
-    if (!lowest || each.rate < lowest->rate) lowest = &each;
+    if (each.kind == phase_kind::warm_up || each.clients != main.clients || is_acceptable(run, each)) continue;
+    if (each.rate > held && each.rate >= failed && (!lowest || each.rate <= lowest->rate)) lowest = &each;
   }
   return lowest;
 }
 
+void explain_clients(const run_result& run, const search_answer& found, const phase& limiting, sentences& to) {
+  const bool by_consumers = consumers_fell_behind(run, limiting);
+  const bool by_producers = producers_fell_behind(limiting);
+  std::string options = !found.enough_producers && (by_producers || !by_consumers) ? "--producers" : "";
+  if (run.groups != 0 && !found.enough_members && (by_consumers || !by_producers))
+    options += options.empty() ? "--members" : " and --members";
+  to.push_back("The search used " + counted(found.clients.producers, "producer") + " per topic" +
+               (run.groups == 0 ? "" : " and " + counted(found.clients.members, "member") + " per group") +
+               (options.empty() ? ". Adding clients had stopped raising the rate."
+                                : ". They or their connections may be the limit: try more " + options + "."));
+}
+
+void explain_search(const run_result& run, const phase& main, sentences& to) {
+  const phase* const limiting = limiting_phase(run, main);
+  if (!limiting) return;
+  sentences above;
+  if (limiting != &main) explain(run, *limiting, above);
+  if (const std::uint64_t lost = lost_in(run, *limiting))
+    above.push_back("The cluster lost " + counted(lost, "acknowledged record") + ".");
+  if (limiting->failed != 0) above.push_back(counted(limiting->failed, "record") + " failed.");
+  for (const std::string& each : above) to.push_back("At " + number_text(limiting->rate) + " records/s: " + each);
+  if (run.search && run.search->confirmed_rate > 0) explain_clients(run, *run.search, *limiting, to);
+}
+
 std::string headline_of_search(const run_result& run, const phase& last) {
-  if (last.kind == phase_kind::measure && !last.rejected && is_acceptable(run, last)) {
-    return "The highest sustainable rate" + std::string(run.limits.empty() ? "" : " within the limits") + " is " +
-           rate_text(run, last.rate) + ".";
+  const std::string highest = "The highest sustainable rate" +
+                              std::string(run.limits.empty() ? "" : " within the limits") + " is " +
+                              rate_text(run, last.rate);
+  if (run.search && run.search->confirmed_rate > 0) {
+    const std::string failed = rate_text(run, run.search->failed_rate);
+    if (run.search->is_conclusive()) return highest + "; " + failed + " failed repeatedly.";
+    return "The search is inconclusive: " + rate_text(run, last.rate) + " held, but no " +
+           (run.search->failed_rate > 0 ? "rate below " + failed : "higher rate") + " failed repeatedly.";
   }
+  if (last.kind == phase_kind::measure && !last.rejected && is_acceptable(run, last))
+    return run.search ? "The search is inconclusive: " + rate_text(run, last.rate) +
+                            " held, but other trials did not confirm it."
+                      : highest + ".";
   double best = 0;
   for (const phase& each : run.phases) {
     if (each.kind == phase_kind::search && is_acceptable(run, each)) best = std::max(best, each.rate);
@@ -194,6 +234,7 @@ std::string headline_of(const run_result& run, const phase& of, bool sustained) 
     return "Flat out, the brokers acknowledged " + reached + when + (sustained ? "." : ", but that was not sustained.");
   const std::string wanted = run.is_complete() ? "The rate of " + rate_text(run, of.rate)
                                                : "This share of the rate, " + rate_text(run, offered_rate(of)) + ",";
+  if (!sustained && lost_in(run, of) != 0) return wanted + " was not sustained" + when + ".";
   if (!sustained) {
     return wanted + " was not sustained" + when + ": " +
            (producers_fell_behind(of) ? "the producers fell behind, and the brokers acknowledged " + reached + "."
@@ -243,9 +284,17 @@ bool is_sustained(const run_result& run, const phase& of) {
   return !run.has_reading() || of.until_read.count >= of.due * run.groups;
 }
 
+std::uint64_t never_read(const run_result& run, const phase& of) {
+  const std::uint64_t expected = of.until_acknowledged.count * run.groups;
+  return expected - std::min(expected, of.until_read.count);
+}
+
+bool is_within_limits(const run_result& run, const phase& of) {
+  return std::ranges::none_of(run.limits, [&](const latency_limit& each) { return exceeds(run, of, each); });
+}
+
 bool is_acceptable(const run_result& run, const phase& of) {
-  return is_sustained(run, of) &&
-         std::ranges::none_of(run.limits, [&](const latency_limit& each) { return exceeds(run, of, each); });
+  return is_sustained(run, of) && is_within_limits(run, of);
 }
 
 verdict judge(const run_result& run) {
@@ -264,14 +313,11 @@ verdict judge(const run_result& run) {
   }
   found.sustained = is_sustained(run, *main);
   found.headline = headline_of(run, *main, found.sustained);
-  const bool acceptable = is_acceptable(run, *main);
+  if (const std::uint64_t lost = run.records.lost + run.records.truncated)
+    found.headline += " " + counted(lost, "acknowledged record") + (lost == 1 ? " was lost." : " were lost.");
+  const bool acceptable = is_acceptable(run, *main) && (!run.search || run.search->is_conclusive());
   explain(run, *main, found.findings);
-  if (const phase* rejected = run.searched ? lowest_rejected(run) : nullptr; rejected && rejected != main) {
-    sentences above;
-    explain(run, *rejected, above);
-    for (const std::string& each : above)
-      found.findings.push_back("At " + number_text(rejected->rate) + " records/s: " + each);
-  }
+  if (run.searched) explain_search(run, *main, found.findings);
   // A requested rate that was sustained counts in full, although the phase ends with records in flight.
   const double reached = main->rate > 0 && found.sustained ? main->rate : acknowledged_rate(*main);
   const bool too_slow = run.is_complete() && reached < run.rate_min;

@@ -36,9 +36,13 @@ inline constexpr std::array<named_percentile, 6> shown_percentiles{
 /// `p99 until read`.
 [[nodiscard]] std::string limit_name(const run_result& run, const latency_limit& limit);
 
+/// The acknowledged records of the phase that were not read, summed over the groups.
+[[nodiscard]] std::uint64_t never_read(const run_result& run, const phase& of);
+
 /// Whether every record of the phase got through, and neither producers nor consumers were falling behind at its end.
 /// Flat out, only consumers can fall behind.
 [[nodiscard]] bool is_sustained(const run_result& run, const phase& of);
+[[nodiscard]] bool is_within_limits(const run_result& run, const phase& of);
 /// Whether it is sustained and within the latency limits.
 [[nodiscard]] bool is_acceptable(const run_result& run, const phase& of);
 
