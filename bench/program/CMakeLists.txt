@@ -9,6 +9,7 @@ kafka_sources(kafka_bench_parts GROUP common
   stop_signals.cpp
   stopwatch.cpp
   units.cpp)
+kafka_sources(kafka_bench_parts GROUP input ${KAFKA_INPUT_SOURCES})
 # CLI11 takes each unit that includes it ten seconds.
 kafka_sources(kafka_bench_parts GROUP commands
   report_command.cpp

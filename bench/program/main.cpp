@@ -2,6 +2,7 @@
 #include <array>
 #include <cstdio>
 #include <exception>
+#include <new>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -59,6 +60,8 @@ int run_command(const command& wanted, std::vector<std::string>& arguments) {
     return complain(name, wrong.what(), 2);
   } catch (const kafka::error& failure) {
     return complain(name, failure.what(), failure == kafka::client_errc::invalid_config ? 2 : 1);
+  } catch (const std::bad_alloc&) {
+    return complain(name, "out of memory", 1);
   } catch (const std::exception& failure) {
     return complain(name, failure.what(), 1);
   }

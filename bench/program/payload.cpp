@@ -3,9 +3,11 @@
 
 #include <algorithm>
 #include <array>
-#include <fstream>
 #include <random>
 #include <stdexcept>
+
+#include "bench/program/files.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -46,15 +48,11 @@ void append_json(std::string& to, std::size_t size, generator& random) {
 }
 
 std::string read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary | std::ios::ate);
-  const std::streamoff size = file ? static_cast<std::streamoff>(file.tellg()) : -1;
-  if (size < 0) throw std::runtime_error("cannot read " + path);
-  // Reads the whole file with one call. Character by character, it would take most of the time of a short run.
-  std::string bytes(static_cast<std::size_t>(size), '\0');
-  file.seekg(0);
-  if (size != 0 && !file.read(bytes.data(), static_cast<std::streamsize>(size)))
-    throw std::runtime_error("cannot read " + path);
-  return bytes;
+  try {
+    return read_whole_file(path, 1U << 30U);
+  } catch (const cli::usage_error& failure) {  // each command has its own exit code for this
+    throw std::runtime_error(failure.what());
+  }
 }
 
 }  // namespace

@@ -14,7 +14,7 @@ class payload {
  public:
   /// `kind` is `random` (incompressible bytes), `json` (objects like those that an application logs; lz4 compresses
   /// them to about two fifths) or the path of a file, whose bytes are cut into values. Throws std::runtime_error if the
-  /// file cannot be read or has fewer than `size` bytes.
+  /// file cannot be read, exceeds 1 GiB or has fewer than `size` bytes.
   payload(std::string_view kind, std::size_t size, std::uint64_t records_wanted);
   /// `count` values (0: a suitable number) that begin with this share of zeros and end with random bytes. A load
   /// test replaces their first bytes with others that compress well.

@@ -25,13 +25,15 @@ std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
   std::vector<loaded_run> runs;
   for (const std::string& file : files) {
     try {
-      run_result next = parse_result(read_whole_file(file, 1U << 30U));
+      run_result next = parse_result(read_text_file(file, 1U << 30U));
       const auto same = std::ranges::find(runs, next.id, [](const loaded_run& each) { return each.result.id; });
       if (same == runs.end()) {
         runs.push_back({std::move(next), std::filesystem::path(file).filename().string()});
       } else {
         same->result.merge(std::move(next));
       }
+    } catch (const std::bad_alloc&) {
+      reject_for_memory(file);
     } catch (const std::invalid_argument& wrong) {
       throw cli::usage_error(file + ": " + wrong.what());
     }

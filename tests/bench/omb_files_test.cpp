@@ -110,6 +110,17 @@ TEST_CASE("a property of a driver that the command line overrides is shown once,
   CHECK(clients.shown == named_values{{"producer: retries", "8"}});
 }
 
+TEST_CASE("a file that expands beyond its limit or has too many properties is rejected") {
+  std::string aliases = "a: &large " + std::string(100'000, 'x') + "\n";
+  for (int count = 0; count < 20; ++count) aliases += "b: *large\n";
+  CHECK_THROWS_WITH(workload_from(aliases), Contains("1 MiB when its aliases are expanded"));
+  std::string driver = "driverClass: a.KafkaBenchmarkDriver\nreplicationFactor: 1\ntopicConfig: |\n";
+  for (int count = 0; count <= 1000; ++count) driver += "  key" + std::to_string(count) + "=1\n";
+  workload load;
+  client_settings defaults;
+  CHECK_THROWS_WITH(read_omb_driver(scratch_file(driver).path(), load, defaults), Contains("1,000 properties"));
+}
+
 #else
 
 TEST_CASE("without yaml-cpp, an OMB workload is rejected with the name of the build option") {

@@ -205,6 +205,23 @@ class Processes(RunTest):
 
 
 class Report(RunTest):
+    STORED = Path(__file__).resolve().parent / "results"
+
+    def test_a_result_with_a_byte_order_mark_or_in_utf_16_loads(self):
+        first, second = (self.STORED / f"version-1-part-{index}.json" for index in (0, 1))
+        for encoding in ("utf-8", "utf-16-le", "utf-16-be"):
+            (self.folder / "part.json").write_text("\ufeff" + first.read_text(), encoding=encoding)
+            self.assertIn("40 read", self.bench("report", "part.json", second, code=0)[0])
+
+    def test_a_file_beyond_a_limit_is_refused_with_that_limit(self):
+        with (self.folder / "large").open("w") as large:
+            large.truncate(5 << 30)
+        result = json.loads((self.STORED / "version-1-part-0.json").read_text())
+        (self.folder / "many").write_text(json.dumps(result | {"settings": [[str(index), ""] for index in range(10_001)]}))
+        for arguments, says in (("report large", "limit of 1,073,741,824"), ("run --payload large", "limit of 1,073,741,824"),
+                                ("run --payload .", "directory"), ("report many", "10,001 settings, but the limit is 10,000")):
+            self.assertIn(says, self.bench(*arguments.split(), code=2)[1])
+
     def test_two_runs_are_compared_with_the_settings_that_differ(self):
         first, _ = self.bench("run", *SHORT, "-o", "a.json")
         self.bench("run", *SHORT, "-o", "b.json", "-X", "linger.ms=17")

@@ -74,6 +74,7 @@ class omb_file {
     const yaml_entry* const entry = find(key);
     if (!entry) return all;
     if (const error failure = parse_properties(*entry->value, all)) reject(entry->line, key + ": " + failure.cause());
+    if (all.size() > 1000) reject(entry->line, key + " exceeds the limit of 1,000 properties");
     // A block begins in the line after its key.
     for (property& each : all)
       each.line = entry->line + (entry->value->find('\n') == std::string::npos && all.size() == 1 ? 0 : each.line);

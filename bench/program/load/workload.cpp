@@ -42,6 +42,8 @@ void check_sizes(const workload& load) {
       "partitions times producers per topic times groups, per process,",
       load.topic_count() * load.partitions * load.producers * std::max<std::uint64_t>(load.groups, 1) / load.processes,
       0, 1e7);
+  require_count("the number of topic settings", load.topic_configs.size(), 0, 1000);
+  require_count("the number of latency limits", load.limits.size(), 0, run_result::limits_max);
   require_count("the number of threads", load.threads, 0, 1024);
   require_count("the record size in bytes", load.size, stamp::bytes, 0x1p30);
   require_count("the number of keys", load.keys, 0, 1e12);

@@ -7,18 +7,26 @@
 namespace kafka::bench {
 namespace {
 
-/// How many numbers of `within` are in neither list.
-std::uint64_t in_neither(number_range within, std::vector<number_range> some, const std::vector<number_range>& others) {
-  some.insert(some.end(), others.begin(), others.end());
-  std::ranges::sort(some, {}, &number_range::begin);
-  std::uint64_t missing = 0;
-  for (const number_range& each : some) {
-    if (each.begin >= within.end) break;
-    if (each.begin > within.begin) missing += each.begin - within.begin;
-    within.begin = std::max(within.begin, each.end);
+/// Counts the numbers of a stream that have not failed, without a pass over the failures for each group.
+class acknowledged_numbers {
+ public:
+  explicit acknowledged_numbers(const stream_entry& stream) : sent_(stream.sent), failed_(stream.failed.ranges()) {
+    failed_before_.reserve(failed_.size() + 1);
+    for (const number_range& each : failed_) failed_before_.push_back(failed_before_.back() + each.end - each.begin);
   }
-  return missing + (within.begin < within.end ? within.end - within.begin : 0);
-}
+
+  [[nodiscard]] std::uint64_t below(std::uint64_t end) const {
+    end = std::min(end, sent_);
+    const auto next = std::ranges::lower_bound(failed_, end, {}, &number_range::end);
+    return (next == failed_.end() ? end : std::min(end, next->begin)) -
+           failed_before_[static_cast<std::size_t>(next - failed_.begin())];
+  }
+
+ private:
+  std::uint64_t sent_;
+  std::vector<number_range> failed_;
+  std::vector<std::uint64_t> failed_before_{0};
+};
 
 }  // namespace
 
@@ -77,20 +85,30 @@ std::uint64_t ledger::merge(const ledger& other) {
 }
 
 void ledger::settle(std::uint32_t groups, accounts& into) const {
-  const std::set<finished_partition> at_end(finished.begin(), finished.end());
-  const number_set nothing;
+  std::map<std::pair<std::uint32_t, std::uint32_t>, std::set<std::uint32_t>> groups_at_end;
+  for (const finished_partition& each : finished) {
+    if (each.group < groups) groups_at_end[{each.topic, each.partition}].insert(each.group);
+  }
   into.lost = into.unread = 0;
+  if (groups == 0) return;
   for (const auto& [id, stream] : streams) {
-    const std::vector<number_range> failed = stream.failed.ranges();
-    for (std::uint32_t group = 0; group < groups; ++group) {
-      const auto found = stream.read.find(group);
-      const number_set& read = found == stream.read.end() ? nothing : found->second;
-      const std::uint64_t passed =
-          at_end.contains({id.topic, id.partition, group}) ? stream.sent : std::min(read.end(), stream.sent);
-      into.lost += in_neither({0, passed}, read.ranges(), failed) + read.filled;
-      into.unread += in_neither({passed, stream.sent}, {}, failed);
-      if (read.filled != 0 || stream.failed.filled != 0) into.exact = false;
+    const std::set<std::uint32_t>& at_end = groups_at_end[{id.topic, id.partition}];
+    const acknowledged_numbers acknowledged(stream);
+    const std::uint64_t all = acknowledged.below(stream.sent);
+    // Both are sums over the groups.
+    std::uint64_t passed = all * at_end.size();
+    std::uint64_t got = 0;
+    for (const auto& [group, read] : stream.read) {
+      if (group >= groups) break;
+      if (!at_end.contains(group)) passed += acknowledged.below(read.end());
+      for (const number_range& each : read.ranges())
+        got += acknowledged.below(each.end) - acknowledged.below(each.begin);
+      into.lost += read.filled;
+      if (read.filled != 0) into.exact = false;
     }
+    into.lost += passed - got;
+    into.unread += all * groups - passed;
+    if (stream.failed.filled != 0) into.exact = false;
   }
 }
 

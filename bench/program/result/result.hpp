@@ -158,6 +158,7 @@ struct error_count {
 struct run_result {
   /// When the timeline exceeds this length, its intervals are joined in pairs.
   static constexpr std::size_t intervals_max = 512;
+  static constexpr std::size_t limits_max = 100;
 
   /// Free text of the user; may be empty.
   std::string title = {};

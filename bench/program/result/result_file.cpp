@@ -10,6 +10,7 @@
 #include <type_traits>
 
 #include "bench/program/result/verdict.hpp"
+#include "bench/program/units.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::bench {
@@ -289,6 +290,21 @@ void expect(bool holds, const char* what) {
   if (!holds) throw std::invalid_argument(std::string("expected ") + what);
 }
 
+void expect_at_most(std::uint64_t count, std::uint64_t most, const char* what) {
+  if (count > most)
+    throw std::invalid_argument("it has " + count_text(count) + " " + what + ", but the limit is " + count_text(most));
+}
+
+/// No run writes more, and more would take long to show.
+void check_counts(const json::object& result) {
+  using limit = std::pair<const char*, std::size_t>;
+  for (const auto& [name, most] :
+       {limit{"settings", 10'000}, {"errors", 10'000}, {"phases", 128}, {"limits", run_result::limits_max}}) {
+    const json::value* const list = result.if_contains(name);
+    if (list && list->is_array()) expect_at_most(list->get_array().size(), most, name);
+  }
+}
+
 template <class Value>
 void read_value(const json::value& from, Value& to);
 
@@ -353,6 +369,7 @@ void read_value(const json::value& from, Value& to) {
   } else if constexpr (is<Value, number_set>) {
     stored_set stored;
     read_value(from, stored);
+    expect_at_most(stored.ranges.size(), number_set::ranges_max, "ranges");
     to.filled = stored.filled;
     for (const auto& [begin, end] : stored.ranges) to.add({begin, end});
   } else if constexpr (is_pair<Value> || std::ranges::range<Value>) {
@@ -379,6 +396,9 @@ std::string result_json(const run_result& run) {
 }
 
 run_result parse_result(std::string_view text) {
+  // Parsed JSON may need twenty times the memory of its text.
+  if (text.size() > 1U << 20U && text.find(format_name) == std::string_view::npos)
+    throw std::invalid_argument("not a result of kafka-bench run");
   boost::system::error_code failure;
   const json::value top = json::parse(json::string_view(text.data(), text.size()), failure);
   if (failure) throw std::invalid_argument("not JSON: " + failure.message());
@@ -391,6 +411,7 @@ run_result parse_result(std::string_view text) {
     throw std::invalid_argument("the result has version " + std::to_string(version) +
                                 ", but this kafka-bench reads up to " + std::to_string(result_version));
   }
+  check_counts(top.get_object());
   run_result run;
   read_value(top, run);
   expect(!run.indexes.empty() && run.indexes.back() < run.processes &&

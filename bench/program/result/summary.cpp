@@ -20,13 +20,13 @@ std::string aligned(std::vector<text_row> rows, bool numbers = true) {
     widths.resize(std::max(widths.size(), row.size()));
     for (std::size_t column = 0; column < row.size(); ++column) {
       row[column] = cli::visible(row[column]);
-      widths[column] = std::max(widths[column], row[column].size());
+      widths[column] = std::max(widths[column], std::min<std::size_t>(row[column].size(), 200));
     }
   }
   std::string text;
   for (const text_row& row : rows) {
     for (std::size_t column = 0; column < row.size(); ++column) {
-      const std::string padding(widths[column] - row[column].size(), ' ');
+      const std::string padding(widths[column] - std::min(widths[column], row[column].size()), ' ');
       text += (column == 0 ? "" : "  ") + (numbers && column != 0 ? padding + row[column] : row[column] + padding);
     }
     text.erase(text.find_last_not_of(' ') + 1) += '\n';
@@ -79,9 +79,21 @@ std::string cores_text(const phase& of) {
   return number_text(of.seconds > 0 ? of.cpu_seconds / of.seconds : 0);
 }
 
-std::string setting_of(const run_result& run, const std::string& name) {
-  const auto found = std::ranges::find_if(run.settings, [&name](const auto& each) { return each.first == name; });
-  return found == run.settings.end() ? "-" : found->second;
+/// A row for each setting that differs: its name, and its value in each run.
+std::vector<text_row> different_settings(std::span<const run_result> runs) {
+  std::vector<text_row> rows;
+  std::map<std::string_view, std::size_t> row_of;
+  for (std::size_t index = 0; index < runs.size(); ++index) {
+    for (const auto& [name, value] : runs[index].settings) {
+      const auto [found, is_new] = row_of.try_emplace(name, rows.size());
+      if (is_new) rows.emplace_back(runs.size() + 1, "-").front() = name;
+      rows[found->second][index + 1] = value;
+    }
+  }
+  std::erase_if(rows, [](const text_row& row) {
+    return std::adjacent_find(row.begin() + 1, row.end(), std::not_equal_to()) == row.end();
+  });
+  return rows;
 }
 
 }  // namespace
@@ -139,15 +151,8 @@ std::string comparison_text(std::span<const run_result> runs) {
   add("lost", true, [](auto& run, auto&) { return count_text(run.records.lost + run.records.truncated); });
   add("generator's cores", false, [](auto&, auto& of) { return cores_text(of); });
 
-  std::vector<text_row> settings{rows[0]};
-  for (const run_result& run : runs) {
-    for (const auto& setting : run.settings) {
-      text_row row{setting.first};
-      for (const run_result& each : runs) row.push_back(setting_of(each, setting.first));
-      const bool differs = std::adjacent_find(row.begin() + 1, row.end(), std::not_equal_to()) != row.end();
-      if (differs && std::ranges::find(settings, row) == settings.end()) settings.push_back(std::move(row));
-    }
-  }
+  std::vector<text_row> settings = different_settings(runs);
+  settings.insert(settings.begin(), rows[0]);
   settings[0][0] = "different settings";
   return aligned(std::move(rows)) + (settings.size() > 1 ? '\n' + aligned(std::move(settings), false) : "") + verdicts;
 }
