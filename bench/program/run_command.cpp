@@ -140,7 +140,12 @@ int run_workload(workload load, run_request wanted, client_settings defaults) {
     (void)make_payload(load);
     return print_text(settings_text(describe(clients, load))), 0;
   }
-  wanted.outputs.check({wanted.workload_file, wanted.driver_file, wanted.cluster.properties_file});
+  wanted.outputs.check({wanted.workload_file, wanted.driver_file, wanted.cluster.properties_file,
+                        load.sample ? load.sample->path() : ""});
+  if (load.sample && clients.producer.compression != compression::none &&
+      load.sample->total_bytes() < clients.producer.batch_bytes_max)
+    cli::notice(
+        "kafka-bench: warning: the sample is smaller than batch.size, so its repetitions may compress too well");
   const load_listener listener{
       .on_notice = [](const std::string& line) { cli::notice(line); },
       .on_names =

@@ -105,6 +105,10 @@ void workload_options::add_records() {
       [](workload& to, const std::string& text) {
         return (to.random_keys = text == "random") || text == "round-robin";
       });
+  add("--sample", {"FILE", "a file"},
+      "Send these records over and over: a value per line, or the output of kafka-cli consume --json",
+      [](workload& to, const std::string& text) { return to.use_sample(text), true; })
+      ->excludes("--size", "--payload", "--compressibility", "--keys", "--key-order");
 }
 
 void workload_options::add_load() {

@@ -23,7 +23,7 @@ if(TARGET kafka-cli AND NOT KAFKA_TEST_SUITES)
         $<TARGET_FILE:kafka-cli> ${class})
     set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
   endforeach()
-  foreach(class IN ITEMS Run Refusals Processes Report)
+  foreach(class IN ITEMS Run Samples Refusals Processes Report)
     add_test(NAME fake_bench/${class}
       COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/run_test.py" $<TARGET_FILE:kafka-bench>
         $<TARGET_FILE:kafka-cli> ${class})

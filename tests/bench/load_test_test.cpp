@@ -13,6 +13,7 @@
 #include "bench/program/result/summary.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_file.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -84,6 +85,16 @@ TEST_CASE("a load test sends each record once, and each group reads it after the
   CHECK(keys.size() == 10);
 }
 
+TEST_CASE("a sample with keys alternates between the partitions from which it was exported") {
+  std::string lines;
+  for (const char* each : {"0", "0", "1", "1"})
+    lines += R"({"offset":0,"key":"k","partition":)" + std::string(each) + R"(,"value":")" + each + "\"}\n";
+  const sample records(scratch_file(lines).path());
+  std::string order;
+  for (const sample::entry& each : records.entries()) order += each.value.view();
+  CHECK(order == "0101");
+}
+
 TEST_CASE("a stall counts in the latency of every record that was due, also of those that the buffer did not take") {
   load_fixture test;
   test.from_offset(0, [](fake_request& request) { return request.delay(2s); });
@@ -107,6 +118,7 @@ TEST_CASE("records that a stopped broker never acknowledges are failed or unsent
 
 TEST_CASE("a failed batch is counted as failed and not as lost") {
   load_fixture test;
+  if (GENERATE(false, true)) test.load.use_sample(scratch_file("one\ntwo\n").path());
   test.from_offset(100, [](fake_request& request) { return request.fail(broker_errc::not_enough_replicas); });
   const run_result result = test.run({"retries=0", "enable.idempotence=false", "batch.size=1000"});
   CHECK(result.records ==

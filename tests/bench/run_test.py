@@ -134,6 +134,42 @@ class Run(RunTest):
             self.assertNotIn("sesame", text)
 
 
+class Samples(RunTest):
+    def sent(self, lines):
+        """The 100 records that a run has sent from this sample."""
+        (self.folder / "sample").write_text(lines)
+        self.cli("topics", "create", "mine", "--partitions", "3")
+        accounts = json.loads(self.bench("run", *SHORT[:-2], "--sample", "sample", "-t", "mine", "--json")[0])["records"]
+        self.assertEqual({key: count for key, count in accounts.items() if count}, {"due": 100, "acknowledged": 100, "read": 100, "exact": True})
+        return [json.loads(line) for line in self.cli("consume", "mine", "-e", "--json").splitlines()]
+
+    def test_each_line_is_a_value_even_if_it_is_json(self):
+        values = [each["value"] for each in self.sent('{"value":1}\r\n\nx')]
+        self.assertEqual(sorted(values), ["x"] * 50 + ['{"value":1}'] * 50)
+
+    def test_exported_keys_values_and_headers_are_sent_unchanged(self):
+        records = [{"key": "a", "value": {"base64": "AP8="}, "headers": [["h", None], ["kafka-bench", "older"]]},
+                   {"key": "", "value": None, "headers": []}, {"key": None, "value": "", "headers": []}, {"key": "a", "value": "é", "headers": []}]
+        sent = self.sent("".join(json.dumps({"partition": 7, "offset": 0} | each) + "\n" for each in records))
+        found = [{"key": each["key"], "value": each["value"], "headers": each["headers"][:-1]} for each in sent]
+        self.assertEqual([found.count(each) for each in records], [25] * 4)
+        self.assertEqual(len({each["partition"] for each in sent if each["key"] == "a"}), 1)
+
+    def test_a_decoded_record_is_sent_as_its_original_bytes_unless_it_was_edited(self):
+        line = ('{"partition":2,"offset":0,"value":{"id":1,"item":"coat 1"},'
+                '"value_schema":{"id":1,"check":"9ac18eaf85ac0df8","base64":"AAAAAAECDGNvYXQgMQ=="}}')
+        self.assertEqual({each["value"] for each in self.sent(line)}, {"\0\0\0\0\1\2\fcoat 1"})
+        (self.folder / "sample").write_text(line.replace("coat", "hidden"))
+        self.assertIn("was edited", self.bench("run", "--sample", "sample", code=2)[1])
+
+    def test_an_unusable_sample_is_refused_with_its_reason(self):
+        first = '{"partition":0,"offset":0,"value":"v"}\n'
+        for lines, says in (("\n", "no records"), (first + "{", "line 2"), (first + '{"value":5}', "must be a string"),
+                            ("x\n" * 9 + "x" * 2_000_000, "max.request.size"), ("x\n" * 1_000_001, "limit of 1,000,000 records")):
+            (self.folder / "sample").write_text(lines)
+            self.assertIn(says, self.bench("run", "--sample", "sample", code=2)[1])
+
+
 class Refusals(RunTest):
     def test_an_impossible_workload_names_its_limit_and_creates_nothing(self):
         for arguments, says in (

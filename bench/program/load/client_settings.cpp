@@ -29,9 +29,10 @@ void check_producer(const producer_config& config, const workload& load) {
   const std::uint64_t limit = config.request_bytes_max ? static_cast<std::uint64_t>(*config.request_bytes_max)
                                                        : std::max<std::uint64_t>(1U << 20U, config.batch_bytes_max);
   for (const auto& [name, bytes] : {std::pair("max.request.size", limit), {"buffer.memory", config.buffer_memory}}) {
-    if (load.size + 100 <= bytes) continue;
-    throw cli::usage_error("a record of " + count_text(load.size) + " bytes with its batch exceeds the producer's " +
-                           name + " of " + count_text(bytes) + ": raise it with -X");
+    if (load.largest_record_bytes() + 100 <= bytes) continue;
+    throw cli::usage_error("a record of " + count_text(load.largest_record_bytes()) +
+                           " bytes with its batch exceeds the producer's " + name + " of " + count_text(bytes) +
+                           ": raise it with -X");
   }
 }
 

@@ -18,6 +18,7 @@ kafka_sources(kafka_bench_parts GROUP load_test
   load/rate_search.cpp
   load/recorder.cpp
   load/run_topics.cpp
+  load/sample.cpp
   load/team.cpp
   load/workload.cpp
   load/yaml_file.cpp)

@@ -41,6 +41,7 @@ double intended_wait(const client_settings& clients, const workload& load) {
 
 payload make_payload(const workload& load) {
   const auto size = static_cast<std::size_t>(load.size);
+  if (load.sample) return {"random", size, 1};  // only its size is used
   if (load.zero_share) return payload::with_zeros(*load.zero_share, size, static_cast<std::size_t>(load.pool_size));
   try {
     return {load.payload, size, UINT64_MAX};

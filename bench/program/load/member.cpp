@@ -102,9 +102,9 @@ void member::account_for(const records& read) {
       lock = std::unique_lock(book->mutex);
       book->numbers.resize(shared_.most_clients.producers);
     }
-    const bool has_size = record.value().size() == shared_.values.size();
-    const stamp head = has_size ? stamp::read(record.value().data()) : stamp{};
-    if (!has_size || head.run != shared_.tag || head.producer >= book->numbers.size() || head.phase >= phases_max) {
+    const char* const stamped = shared_.stamp_of(record);
+    const stamp head = stamped ? stamp::read(stamped) : stamp{};
+    if (!stamped || head.run != shared_.tag || head.producer >= book->numbers.size() || head.phase >= phases_max) {
       if (record.offset() >= book->next_offset) ++figures.records.foreign;
     } else if (enter(*book, head, record.offset(), figures)) {
       if (head.phase != counted_phase) {

@@ -8,6 +8,7 @@
 
 #include "bench/program/load/client_settings.hpp"
 #include "bench/program/load/schedule.hpp"
+#include "bench/program/load/stamp.hpp"
 #include "bench/program/load/workload.hpp"
 #include "bench/program/payload.hpp"
 
@@ -30,6 +31,13 @@ struct plan {
   bench::schedule schedule = {};
   /// The most that any phase may have.
   client_counts most_clients = load.clients();
+
+  /// Where a record has its stamp. Null if it cannot be one of this run.
+  [[nodiscard]] const char* stamp_of(const record_view& record) const {
+    if (!load.sample) return record.value().size() == values.size() ? record.value().data() : nullptr;
+    const bytes_view found = record.headers().find(stamp::header_name).value_or(bytes_view());
+    return found.size() == stamp::bytes ? found.data() : nullptr;
+  }
 };
 
 }  // namespace kafka::bench

@@ -164,9 +164,11 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
                            ": set --replication or --topic-config min.insync.replicas=" + number_text(replication));
   }
   const auto largest = topic_setting(load_, described[0], "max.message.bytes", "message.max.bytes");
-  if (largest && clients.producer.compression == compression::none && static_cast<double>(load_.size) + 68 > *largest) {
-    throw cli::usage_error("a record of " + count_text(load_.size) + " bytes with its batch exceeds the limit of " +
-                           number_text(*largest) + ": set --topic-config max.message.bytes");
+  if (largest && clients.producer.compression == compression::none &&
+      static_cast<double>(load_.largest_record_bytes()) + 68 > *largest) {
+    throw cli::usage_error("a record of " + count_text(load_.largest_record_bytes()) +
+                           " bytes with its batch exceeds the limit of " + number_text(*largest) +
+                           ": set --topic-config max.message.bytes");
   }
   if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition("kafka-bench-new-topic")}, true));
 }

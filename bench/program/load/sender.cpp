@@ -30,6 +30,7 @@ sender::sender(const plan& shared, worker& owner, std::uint32_t topic, std::uint
       index_(index),
       topic_(shared.topics[topic]),
       values_(shared.values, static_cast<std::size_t>(place_among(shared.most_clients.producers)) * 997),
+      sample_(shared.load.sample.get()),
       key_(shared.load.keys / (shared.topics.size() * shared.most_clients.producers) *
            place_among(shared.most_clients.producers)),
       random_(place_among(shared.most_clients.producers)),
@@ -38,6 +39,12 @@ sender::sender(const plan& shared, worker& owner, std::uint32_t topic, std::uint
       numbers_(topic_.partitions),
       timer_(owner.context()),
       producer_(owner.context(), make_config()) {
+  if (sample_) {
+    next_entry_ = static_cast<std::size_t>(random_() % sample_->entries().size());
+    headers_.resize(span_max);
+    messages_.fill({.topic = topic_.name});
+    return;
+  }
   for (std::size_t slot = 0; slot < span_max; ++slot) {
     record_parts& parts = parts_[slot];
     parts.pieces[0] = parts.head;
@@ -99,31 +106,48 @@ bool sender::prepare_due() {
   }
 }
 
+inline std::uint32_t sender::fill_generated(std::int64_t due) {
+  record_parts& parts = parts_[prepared_];
+  parts.pieces[1] = values_.next().substr(stamp::bytes);
+  const std::uint64_t keys = shared_.load.keys;
+  if (keys == 0) return partition_without_key(due, shared_.values.size());
+  std::uint64_t key = (shared_.load.random_keys ? random_() : key_++) % keys;
+  for (char& digit : parts.key) digit = "0123456789abcdef"[std::exchange(key, key >> 4U) & 15U];
+  return static_cast<std::uint32_t>(murmur2_partition(parts.key, static_cast<std::int32_t>(topic_.partitions)));
+}
+
+std::uint32_t sender::fill_from_sample(std::int64_t due) {
+  const sample::entry& entry = sample_->entries()[next_entry_];
+  if (++next_entry_ == sample_->entries().size()) next_entry_ = 0;
+  std::vector<header>& headers = headers_[prepared_];  // keeps its capacity
+  headers.assign(entry.headers.begin(), entry.headers.end());
+  headers.push_back({stamp::header_name, parts_[prepared_].head});
+  message& next = messages_[prepared_];
+  next.key = entry.key;
+  next.value = entry.value;
+  next.headers = headers;
+  if (entry.key.is_null())
+    return partition_without_key(due, entry.bytes + 3 * entry.headers.size() + stamp::header_bytes);
+  return static_cast<std::uint32_t>(murmur2_partition(entry.key, static_cast<std::int32_t>(topic_.partitions)));
+}
+
 void sender::prepare(std::int64_t due) {
+  const std::uint32_t partition = sample_ ? fill_from_sample(due) : fill_generated(due);
   message& next = messages_[prepared_];
   record_parts& parts = parts_[prepared_++];
-  std::uint32_t partition = 0;
-  if (const std::uint64_t keys = shared_.load.keys; keys != 0) {
-    std::uint64_t key = (shared_.load.random_keys ? random_() : key_++) % keys;
-    for (char& digit : parts.key) digit = "0123456789abcdef"[std::exchange(key, key >> 4U) & 15U];
-    partition = static_cast<std::uint32_t>(murmur2_partition(next.key, static_cast<std::int32_t>(topic_.partitions)));
-  } else {
-    partition = partition_without_key(due);
-  }
   stamp{.run = shared_.tag,
         .producer = static_cast<std::uint16_t>(index_),
         .phase = static_cast<std::uint16_t>(phase_),
         .number = numbers_[partition]++,
         .due = due}
       .write(parts.head.data());
-  parts.pieces[1] = values_.next().substr(stamp::bytes);
   next.partition = static_cast<std::int32_t>(partition);
   next.opaque = std::uint64_t{phase_} << time_bits | (static_cast<std::uint64_t>(due) & time_mask);
 }
 
 /// Fills one batch, and then goes on to the next partition.
-std::uint32_t sender::partition_without_key(std::int64_t due) {
-  const std::size_t bytes = shared_.values.size() + record_overhead;
+inline std::uint32_t sender::partition_without_key(std::int64_t due, std::size_t record_bytes) {
+  const std::size_t bytes = record_bytes + record_overhead;
   if (sticky_room_ < bytes + batch_overhead || due >= sticky_until_) {
     const producer_config& config = shared_.clients.producer;
     if (++sticky_partition_ == topic_.partitions) sticky_partition_ = 0;
@@ -200,7 +224,7 @@ void sender::on_delivery(const delivery_batch& batch) {
     figures.totals.acknowledged += batch.count();
   } else {
     number_set& failed = failed_[static_cast<std::uint32_t>(batch.partition())];
-    for (const record_view& record : batch.content()) failed.add(stamp::read(record.value().data()).number);
+    for (const record_view& record : batch.content()) failed.add(stamp::read(shared_.stamp_of(record)).number);
     for (const std::uint64_t opaque : batch.opaques())
       ++figures.phases[static_cast<std::size_t>(opaque >> time_bits)].failed;
     figures.totals.failed += batch.count();

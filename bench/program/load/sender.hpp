@@ -38,7 +38,7 @@ class sender {
   static constexpr std::size_t span_max = 64;
   struct record_parts {
     std::array<char, stamp::bytes> head;
-    std::array<char, 10> key;
+    std::array<char, workload::key_bytes> key;
     std::array<bytes_view, 2> pieces;
   };
 
@@ -50,7 +50,10 @@ class sender {
   /// Prepares the next records. If none is due, it sets the timer and returns false.
   bool prepare_due();
   void prepare(std::int64_t due);
-  [[nodiscard]] std::uint32_t partition_without_key(std::int64_t due);
+  /// These fill in the next message, except for its stamp, and return its partition.
+  [[nodiscard]] std::uint32_t fill_generated(std::int64_t due);
+  [[nodiscard]] std::uint32_t fill_from_sample(std::int64_t due);
+  [[nodiscard]] std::uint32_t partition_without_key(std::int64_t due, std::size_t record_bytes);
   /// Takes back the prepared records that the producer has not accepted, if they are no longer wanted.
   void withdraw_stale();
   /// Returns whether the producer accepted any of the prepared records. If not, it arranges another attempt.
@@ -69,6 +72,11 @@ class sender {
   /// How many records of the phase this producer has prepared.
   std::uint64_t turns_ = 0;
   payload_cursor values_;
+  /// Null without a sample.
+  const sample* const sample_;
+  std::size_t next_entry_ = 0;
+  /// With a sample: the headers of each message.
+  std::vector<std::vector<header>> headers_;
   std::uint64_t key_;
   std::mt19937_64 random_;
   std::uint32_t sticky_partition_;

@@ -3,13 +3,17 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <string_view>
 #include <utility>
 
 namespace kafka::bench {
 
-/// The first bytes of each value of a load test, in little-endian order.
+/// The first bytes of each value of a load test, or the last header of a record from a sample, in little-endian order.
 struct stamp {
   static constexpr std::size_t bytes = 24;
+  static constexpr std::string_view header_name = "kafka-bench";
+  /// What that header adds to a record, with its two lengths.
+  static constexpr std::size_t header_bytes = header_name.size() + bytes + 2;
 
   /// Random; it tells the records of this run from all others.
   std::uint32_t run = 0;

@@ -45,7 +45,7 @@ void check_sizes(const workload& load) {
   require_count("the number of topic settings", load.topic_configs.size(), 0, 1000);
   require_count("the number of latency limits", load.limits.size(), 0, run_result::limits_max);
   require_count("the number of threads", load.threads, 0, 1024);
-  require_count("the record size in bytes", load.size, stamp::bytes, 0x1p30);
+  require_count("the record size in bytes", load.size, load.sample ? 1 : stamp::bytes, 0x1p30);
   require_count("the number of keys", load.keys, 0, 1e12);
   require_within("the size of the pool of values in bytes",
                  static_cast<double>(load.pool_size) * static_cast<double>(load.size), 0, 0x1p30);
@@ -67,7 +67,37 @@ std::string rate_setting(const workload& load) {
   return load.pace == pace::flat_out ? "flat out" : number_text(load.rate) + " records/s";
 }
 
+void describe_records(const workload& load, named_values& all) {
+  all.emplace_back("record size", count_text(load.size) + (load.sample ? " B on average" : " B"));
+  if (load.sample) {
+    all.emplace_back("payload", load.sample->path());
+    all.emplace_back("sample", (load.sample->is_export() ? "exported records: " : "lines: ") +
+                                   count_text(load.sample->entries().size()) +
+                                   ", with a key: " + count_text(load.sample->with_key()));
+    return;
+  }
+  all.emplace_back("payload", load.zero_share ? number_text(*load.zero_share * 100) + "% zeros" : load.payload);
+  all.emplace_back("keys",
+                   load.keys == 0 ? "none" : count_text(load.keys) + (load.random_keys ? ", random" : ", in turn"));
+}
+
 }  // namespace
+
+void workload::use_sample(const std::string& path) {
+  sample = std::make_shared<const bench::sample>(path);
+  size = sample->mean_value_bytes();
+  keys = pool_size = 0;
+}
+
+double workload::mean_record_bytes() const noexcept {
+  if (!sample) return static_cast<double>(size + (keys == 0 ? 0 : key_bytes));
+  return static_cast<double>(sample->total_bytes()) / static_cast<double>(sample->entries().size()) +
+         stamp::header_bytes;
+}
+
+std::uint64_t workload::largest_record_bytes() const noexcept {
+  return sample ? sample->largest_bytes() + stamp::header_bytes : size;
+}
 
 void check(const workload& load) {
   check_sizes(load);
@@ -78,9 +108,11 @@ void check(const workload& load) {
               load.run_name.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._-") ==
                   std::string::npos,
           "--run-name may have up to 100 letters, digits, dots, underscores and hyphens");
+  const bool has_keys = load.sample ? load.sample->with_key() == load.sample->entries().size() : load.keys != 0;
   for (const auto& [name, value] : load.topic_configs) {
-    require(load.keys != 0 || name != "cleanup.policy" || value.find("compact") == std::string::npos,
-            "a compacted topic accepts only records with keys: set --keys");
+    require(has_keys || name != "cleanup.policy" || value.find("compact") == std::string::npos,
+            "a compacted topic accepts only records with keys: " +
+                std::string(load.sample ? "some in the sample have none" : "set --keys"));
   }
   if (load.backlog_bytes != 0) {
     require(load.groups != 0, "a backlog needs a group that reads it");
@@ -119,10 +151,7 @@ named_values describe(const workload& load) {
     all.emplace_back("backlog", bytes_text(static_cast<double>(load.backlog_bytes)) + ", of which " +
                                     number_text(load.backlog_drain_share * 100) + "% is read before the measurement");
   }
-  all.emplace_back("record size", count_text(load.size) + " B");
-  all.emplace_back("payload", load.zero_share ? number_text(*load.zero_share * 100) + "% zeros" : load.payload);
-  all.emplace_back("keys",
-                   load.keys == 0 ? "none" : count_text(load.keys) + (load.random_keys ? ", random" : ", in turn"));
+  describe_records(load, all);
   const run_result named_as{.groups = static_cast<std::uint32_t>(load.groups)};
   for (const latency_limit& each : load.limits)
     all.emplace_back("limit: " + limit_name(named_as, each), time_text(each.seconds));

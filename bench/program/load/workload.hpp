@@ -4,11 +4,13 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
+#include "bench/program/load/sample.hpp"
 #include "bench/program/result/result.hpp"
 
 namespace kafka::bench {
@@ -19,6 +21,7 @@ enum class pace : std::uint8_t { fixed, flat_out, search };
 
 struct workload {
   static constexpr double seconds_max = 30 * 86400.0;
+  static constexpr std::size_t key_bytes = 10;
 
   std::string title = {};
 
@@ -65,6 +68,8 @@ struct workload {
   /// How many different keys there are. 0: records have none.
   std::uint64_t keys = 0;
   bool random_keys = false;
+  /// Replaces the generated keys and values. `size` is then the mean of its values.
+  std::shared_ptr<const bench::sample> sample = {};
 
   std::vector<latency_limit> limits = {};
   double rate_min = 0;
@@ -78,6 +83,12 @@ struct workload {
   double interval_seconds = 1;
   /// How long to wait for groups and for the other processes at the start.
   double setup_seconds = 300;
+
+  void use_sample(const std::string& path);
+  /// With the key and the headers.
+  [[nodiscard]] double mean_record_bytes() const noexcept;
+  /// What limits on the size of a record must allow.
+  [[nodiscard]] std::uint64_t largest_record_bytes() const noexcept;
 
   [[nodiscard]] std::uint64_t topic_count() const noexcept {
     return existing_topics.empty() ? topics : existing_topics.size();
