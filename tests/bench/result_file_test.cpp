@@ -39,6 +39,12 @@ TEST_CASE("results of version 1 are read whole, and merge in any order") {
   CHECK(judge(run).passed);
 }
 
+TEST_CASE("the range of a search and the clients of its phases are stored") {
+  const run_result run{.phases = {{.clients = {4, 3}}}, .search = search_answer{900, 990, {4, 3}, true, false}};
+  const run_result again = parse_result(result_json(run));
+  CHECK((again.search == run.search && again.phases.at(0).clients == run.phases[0].clients));
+}
+
 TEST_CASE("timelines of different lengths are merged by time") {
   run_result run{.processes = 2, .timeline = std::vector<interval>(5, {.seconds = 1, .due = 10})};
   run.merge({.processes = 2, .indexes = {1}, .interval_seconds = 2, .timeline = {{.seconds = 2, .due = 1}}});

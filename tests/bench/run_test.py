@@ -114,6 +114,18 @@ class Run(RunTest):
         running.send_signal(signal.SIGINT)
         self.assertIn("The generator itself was held up", self.finish(running, 130)[0])
 
+    def test_a_result_says_what_was_measured_and_warns_of_values_that_compress_too_well(self):
+        self.start_cluster("--nodes", "3")
+        self.cli("topics", "create", "mine", "--replication-factor", "3", "--config", "min.insync.replicas=2")
+        for zeros in (0, 1):
+            self.bench("run", *SHORT[:-1], "20kB", "-t", "mine", "--compressibility", str(zeros), "-X", "compression.type=gzip", "-o", "result")
+            result = json.loads(self.bench("report", "result", "--json")[0])
+            summary, cluster = result["summary"], result["cluster"]
+            self.assertTrue(summary["compression_ratio"] > 50 if zeros else 0.95 < summary["compression_ratio"] < 1.05, summary)
+            self.assertEqual(sum("records compress" in each for each in summary["findings"]), zeros)
+        self.assertEqual((cluster["replication_factor"], cluster["min_in_sync_replicas"], summary["rate_bytes"]), (3, 2, 4_000_000))
+        self.assertTrue(cluster["id"] and cluster["version"].startswith("4."), cluster)
+
     def test_a_missed_limit_sets_the_exit_code(self):
         self.assertIn("Limit exceeded: p99 until read", self.bench("run", *SHORT, "--limit", "p99=1us", code=1)[0])
         self.assertIn("Limit missed", self.bench("run", *SHORT, "--min-rate", "1M", code=1)[0])

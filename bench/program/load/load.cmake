@@ -9,6 +9,7 @@ kafka_sources(kafka_bench_parts GROUP generator
   load/worker.cpp)
 kafka_sources(kafka_bench_parts GROUP load_test
   load/client_settings.cpp
+  load/cluster_inquiry.cpp
   load/load_ending.cpp
   load/load_phases.cpp
   load/load_search.cpp

@@ -5,6 +5,7 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "bench/program/load/cluster_inquiry.hpp"
 #include "bench/program/load/load_test.hpp"
 #include "bench/program/units.hpp"
 #include "cli/text/usage_error.hpp"
@@ -93,6 +94,12 @@ void load_test::prepare() {
 
   result_.settings.emplace_back("threads", count_text(generator_->threads()));
   result_.settings.emplace_back("brokers", count_text(topics_.brokers()));
+  // New topics are all alike.
+  result_.cluster = ask_for_facts(
+      topics_.asking(), load_.existing_topics.empty() ? std::vector{plan_.topics.front().name} : load_.existing_topics);
+  add_facts(result_.cluster, result_.settings);
+  if (plan_.clients.producer.compression != compression::none)
+    result_.uncompressed_record_bytes = load_.mean_record_bytes();
   for (auto& each : describe(plan_.clients, load_)) result_.settings.push_back(std::move(each));
 }
 

@@ -41,6 +41,8 @@ class run_topics {
   [[nodiscard]] std::string unusable_topic(const std::vector<run_topic>& topics);
   /// What keeps the groups from being complete and stable; empty if nothing does.
   [[nodiscard]] std::string unsettled_group(const std::vector<run_topic>& topics, std::uint32_t members);
+  /// For other calls that only ask.
+  [[nodiscard]] admin& asking() noexcept { return asking_; }
   /// Ends the calls that only ask, now and later. Thread-safe.
   void stop_asking();
 

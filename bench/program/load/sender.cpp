@@ -58,7 +58,10 @@ producer_config sender::make_config() {
   owner_.observe(config.connection);
   config.on_delivery = [this](const delivery_batch& batch) { on_delivery(batch); };
   config.observer = [this](const produce_observation& batch) {
-    if (!batch.failure) owner_.current_phase().brokers[batch.node_id].records += batch.records;
+    if (batch.failure) return;
+    broker_figures& broker = owner_.current_phase().brokers[batch.node_id];
+    broker.records += batch.records;
+    broker.batch_bytes += batch.bytes;
   };
   return config;
 }

@@ -32,6 +32,7 @@ std::string origin(const run_result& run) {
                                   run.processes > 1 ? count_text(run.processes) + " processes" : ""}) {
     if (!each.empty()) out += text_element("li", each);
   }
+  for (const std::string& each : cluster_texts(run.cluster)) out += text_element("li", each);
   return element("ul", out, "origin");
 }
 

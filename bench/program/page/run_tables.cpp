@@ -95,6 +95,10 @@ std::string key_figures(const run_result& run) {
       "median " + latency_cell(run, *main, 0.5, false).text);
   if (run.has_reading())
     add("p99 until read", latency_cell(run, *main, 0.99, true), "median " + latency_cell(run, *main, 0.5, true).text);
+  if (const auto ratio = compression_ratio(run, *main)) {
+    add("Compression", {number_text(*ratio) + " to 1"},
+        bytes_text(acknowledged_rate(*main) * run.uncompressed_record_bytes / *ratio) + "/s sent");
+  }
   add("Generator's CPU", {cores_text(*main)}, bytes_text(static_cast<double>(run.peak_memory_bytes)) + " peak memory");
   return element("dl", out, "figures") + '\n';
 }
@@ -128,6 +132,7 @@ std::string phase_table(const run_result& run, const std::string& suffix) {
                     {requested_text(each)},
                     outcome,
                     {number_text(acknowledged_rate(each))},
+                    {byte_rate_text(run, acknowledged_rate(each))},
                     read_rate_cell(run, each),
                     latency_cell(run, each, 0.99, false),
                     latency_cell(run, each, 0.99, true),
@@ -136,9 +141,16 @@ std::string phase_table(const run_result& run, const std::string& suffix) {
     if (run.search) rows.back().push_back({count_text(each.clients.producers)});
     if (run.search && run.groups != 0) rows.back().push_back({count_text(each.clients.members)});
   }
-  row heading{{"phase"},          {"requested"},      {"result"},
-              {"acknowledged"},   {"read per group"}, {"p99 until acknowledged"},
-              {"p99 until read"}, {"start"},          {"duration"}};
+  row heading{{"phase"},
+              {"requested"},
+              {"result"},
+              {"acknowledged"},
+              {"in bytes"},
+              {"read per group"},
+              {"p99 until acknowledged"},
+              {"p99 until read"},
+              {"start"},
+              {"duration"}};
   if (run.search) heading.push_back({"producers"});
   if (run.search && run.groups != 0) heading.push_back({"members"});
   return card("Phases" + suffix, "Rates are in records/s.", table(heading, rows));
@@ -195,6 +207,10 @@ std::string comparison_table(std::span<const run_result> runs) {
           [&](const run_result& run, const phase& of) { return latency_cell(run, of, each.share, until_read); });
     }
   }
+  add("compression ratio", [](const run_result& run, const phase& of) {
+    const auto ratio = compression_ratio(run, of);
+    return ratio ? number_text(*ratio) : no_value;
+  });
   add("generator's CPU", [](const run_result&, const phase& of) { return cores_text(of); });
   return card("Side by side", "Latency counts from the time at which a record was due.", made.markup());
 }

@@ -33,6 +33,7 @@ std::string_view to_string(phase_kind kind) noexcept {
 void broker_figures::merge(const broker_figures& other) {
   if (address.empty()) address = other.address;
   records += other.records;
+  batch_bytes += other.batch_bytes;
   bytes_sent += other.bytes_sent;
   bytes_fetched += other.bytes_fetched;
   requests_failed += other.requests_failed;

@@ -42,6 +42,8 @@ struct broker_figures {
   std::uint64_t throttle_ms = 0;
   /// One value for each Produce request that got a response.
   distribution produce_time = {};
+  /// Of the batches that held `records`, after compression.
+  std::uint64_t batch_bytes = 0;
 
   void merge(const broker_figures& other);
 };
@@ -155,6 +157,17 @@ struct error_count {
   std::string first = {};
 };
 
+/// What the brokers have told. A member is empty or 0 if they have not.
+struct cluster_facts {
+  std::string id = {};
+  std::string version = {};
+  /// The lowest among the topics of the run.
+  std::uint32_t replication_factor = 0;
+  std::uint32_t min_in_sync_replicas = 0;
+
+  friend bool operator==(const cluster_facts&, const cluster_facts&) = default;
+};
+
 struct run_result {
   /// When the timeline exceeds this length, its intervals are joined in pairs.
   static constexpr std::size_t intervals_max = 512;
@@ -199,6 +212,9 @@ struct run_result {
   std::uint64_t peak_memory_bytes = 0;
   /// The searches of release 0.5.0 have none.
   std::optional<search_answer> search = {};
+  cluster_facts cluster = {};
+  /// The mean size of a record with its key and headers, if the producers compress. Otherwise 0.
+  double uncompressed_record_bytes = 0;
 
   [[nodiscard]] bool is_complete() const noexcept { return indexes.size() == processes; }
   /// Whether what the groups have read can be compared with what was due.

@@ -45,6 +45,13 @@ void keys(is<search_answer> auto& of, const auto& key) {
   key("enough_members", of.enough_members);
 }
 
+void keys(is<cluster_facts> auto& of, const auto& key) {
+  key("id", if_set{of.id});
+  key("version", if_set{of.version});
+  key("replication_factor", if_set{of.replication_factor});
+  key("min_in_sync_replicas", if_set{of.min_in_sync_replicas});
+}
+
 void keys(is<distribution> auto& of, const auto& key) {
   key("max_ns", of.max);
   key("buckets", of.buckets);
@@ -53,6 +60,7 @@ void keys(is<distribution> auto& of, const auto& key) {
 void keys(is<broker_figures> auto& of, const auto& key) {
   key("address", of.address);
   key("records", of.records);
+  key("batch_bytes", if_set{of.batch_bytes});
   key("bytes_sent", of.bytes_sent);
   key("bytes_fetched", of.bytes_fetched);
   key("requests_failed", of.requests_failed);
@@ -167,6 +175,8 @@ void keys(is<run_result> auto& of, const auto& key) {
   key("indexes", of.indexes);
   key("settings", of.settings);
   key("record_bytes", of.record_bytes);
+  key("uncompressed_record_bytes", if_set{of.uncompressed_record_bytes});
+  key("cluster", if_set{of.cluster});
   key("groups", of.groups);
   key("limits", of.limits);
   key("rate_min", of.rate_min);
@@ -269,6 +279,11 @@ void write_summary(std::string& to, const run_result& run) {
     write_key(to, "rate", main->rate);
     write_key(to, "acknowledged_per_second", acknowledged_rate(*main));
     write_key(to, "read_per_second", read_rate(*main));
+    const auto bytes = static_cast<double>(run.record_bytes);
+    write_key(to, "rate_bytes", main->rate * bytes);
+    write_key(to, "acknowledged_bytes_per_second", acknowledged_rate(*main) * bytes);
+    write_key(to, "read_bytes_per_second", read_rate(*main) * bytes);
+    write_key(to, "compression_ratio", compression_ratio(run, *main));
     for (const bool is_read : {false, true}) {
       if (is_read && !run.has_reading()) continue;
       to += is_read ? "\"until_read_ms\":{" : "\"until_acknowledged_ms\":{";

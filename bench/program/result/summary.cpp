@@ -61,13 +61,14 @@ std::string phase_table(const run_result& run) {
   if (phases.size() < 2) return {};
   if (run.searched) std::ranges::sort(phases, {}, [](const phase* each) { return std::pair(each->rate, each->start); });
   std::vector<text_row> rows{{"phase", "time", "due/s", "acked/s", "read/s", "ack p99", "read p50", "read p99"}};
-  if (run.search) rows[0].emplace_back("producers");
+  if (run.search) rows[0].insert(rows[0].end(), {"due MB/s", "producers"});
   for (const phase* each : phases) {
     rows.push_back({std::string(to_string(each->kind)), time_text(each->seconds),
                     each->rate > 0 ? number_text(each->rate) : "max", number_text(acknowledged_rate(*each)),
                     number_text(read_rate(*each)), latency_text(seconds_until_acknowledged(*each, 0.99))});
     for (const double share : {0.5, 0.99})
       rows.back().push_back(run.has_reading() ? latency_text(seconds_until_read(run, *each, share)) : "-");
+    if (run.search) rows.back().push_back(number_text(each->rate * static_cast<double>(run.record_bytes) / 1e6));
     if (run.search) rows.back().push_back(count_text(each->clients.producers));
     if (run.searched && !is_acceptable(run, *each))
       rows.back().emplace_back(is_sustained(run, *each) ? "over a limit" : "not sustained");
@@ -104,6 +105,11 @@ std::string summary_text(const run_result& run) {
     const accounts& all = run.records;
     std::vector<text_row> rows{{"acknowledged", rate_text(run, acknowledged_rate(*main))}};
     if (run.groups != 0) rows.push_back({"read", rate_text(run, read_rate(*main))});
+    if (const auto ratio = compression_ratio(run, *main))
+      rows.push_back({"compression", number_text(*ratio) + " to 1"});
+    std::string cluster;
+    for (const std::string& each : cluster_texts(run.cluster)) cluster += (cluster.empty() ? "" : ", ") + each;
+    if (!cluster.empty()) rows.push_back({"measured on", cluster});
     rows.push_back(
         {"generator", cores_text(*main) + " cores, " + bytes_text(static_cast<double>(run.peak_memory_bytes))});
     rows.push_back({"all records", count_text(all.due) + " due: " + count_text(all.acknowledged) + " acknowledged, " +
@@ -147,6 +153,10 @@ std::string comparison_text(std::span<const run_result> runs) {
     add(std::string(each.name) + " until read", true,
         [&each](auto& run, auto& of) { return latency_text(seconds_until_read(run, of, each.share)); });
   }
+  add("compression ratio", false, [](auto& run, auto& of) {
+    const auto ratio = compression_ratio(run, of);
+    return ratio ? number_text(*ratio) : "-";
+  });
   add("failed", false, [](auto& run, auto&) { return count_text(run.records.failed); });
   add("lost", true, [](auto& run, auto&) { return count_text(run.records.lost + run.records.truncated); });
   add("generator's cores", false, [](auto&, auto& of) { return cores_text(of); });

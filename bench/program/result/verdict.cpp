@@ -266,6 +266,26 @@ double read_rate(const phase& of) {
   return of.seconds > 0 ? real(of.read) / of.seconds : 0;
 }
 
+std::optional<double> compression_ratio(const run_result& run, const phase& of) {
+  double before = 0;
+  double after = 0;
+  for (const auto& [node, figures] : of.brokers) {
+    before += real(figures.records) * run.uncompressed_record_bytes;
+    after += real(figures.batch_bytes);
+  }
+  return before > 0 && after > 0 ? std::optional(before / after) : std::nullopt;
+}
+
+std::vector<std::string> cluster_texts(const cluster_facts& cluster) {
+  std::vector<std::string> all;
+  if (!cluster.id.empty()) all.push_back("cluster " + cluster.id);
+  if (!cluster.version.empty()) all.push_back("Kafka " + cluster.version);
+  if (cluster.replication_factor != 0) all.push_back("replication factor " + count_text(cluster.replication_factor));
+  if (cluster.min_in_sync_replicas != 0)
+    all.push_back("min.insync.replicas " + count_text(cluster.min_in_sync_replicas));
+  return all;
+}
+
 std::string rate_text(const run_result& run, double records_per_second) {
   return number_text(records_per_second) + " records/s (" + bytes_text(records_per_second * real(run.record_bytes)) +
          "/s)";
@@ -318,6 +338,12 @@ verdict judge(const run_result& run) {
   const bool acceptable = is_acceptable(run, *main) && (!run.search || run.search->is_conclusive());
   explain(run, *main, found.findings);
   if (run.searched) explain_search(run, *main, found.findings);
+  if (const double ratio = compression_ratio(run, *main).value_or(1); ratio >= 20) {
+    found.findings.push_back("The records compress " + number_text(ratio) +
+                             " to 1, which real data rarely does: the brokers got only " +
+                             bytes_text(acknowledged_rate(*main) * run.uncompressed_record_bytes / ratio) +
+                             "/s. Use a large --sample of your own.");
+  }
   // A requested rate that was sustained counts in full, although the phase ends with records in flight.
   const double reached = main->rate > 0 && found.sustained ? main->rate : acknowledged_rate(*main);
   const bool too_slow = run.is_complete() && reached < run.rate_min;

@@ -31,6 +31,10 @@ inline constexpr std::array<named_percentile, 6> shown_percentiles{
 /// Records per second during the phase. The read rate is the sum over the groups.
 [[nodiscard]] double acknowledged_rate(const phase& of);
 [[nodiscard]] double read_rate(const phase& of);
+/// The bytes of keys, values and headers, divided by those of their batches. Nothing without compression.
+[[nodiscard]] std::optional<double> compression_ratio(const run_result& run, const phase& of);
+/// The facts that are known, such as `replication factor 3`.
+[[nodiscard]] std::vector<std::string> cluster_texts(const cluster_facts& cluster);
 /// `50,000 records/s (51.2 MB/s)`.
 [[nodiscard]] std::string rate_text(const run_result& run, double records_per_second);
 /// `p99 until read`.
