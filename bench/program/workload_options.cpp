@@ -52,6 +52,14 @@ bool set_compressibility(workload& to, std::string_view text) {
   return to.zero_share >= 0 && to.zero_share <= 1;
 }
 
+bool set_disk_budget(workload& to, std::string_view text) {
+  // Without a unit, people might mean either.
+  if (!text.ends_with('%'))
+    return text.ends_with('B') && set_whole(to.disk_bytes, parse_bytes(text)) && to.disk_bytes != 0;
+  to.disk_share = cli::parse_decimal(text.substr(0, text.size() - 1)).value_or(0) / 100;
+  return to.disk_share > 0 && to.disk_share <= 1;
+}
+
 }  // namespace
 
 workload_options::workload_options(CLI::App& app) : app_(app) {
@@ -124,6 +132,10 @@ void workload_options::add_load() {
            "How long to wait at the end for acknowledgements, and then for the consumers (default: 30s)");
   add_bytes("--backlog", &workload::backlog_bytes,
             "Pause the consumers until this much is unread, and let them catch up before the measurement");
+  add("--disk-budget", {"SIZE", "a size such as 100GB, or a share such as 80%"},
+      "End the run when it has written this much (100GB), or used this share of a broker's free space (default: 50%; "
+      "10GB for a search if the brokers do not report their space)",
+      set_disk_budget);
   add("--limit", {"PERCENTILE=TIME", "a limit such as p99=50ms, max=1s or ack-p99.9=20ms"},
       "A limit for the latency until read, such as p99=50ms, or until acknowledged, such as ack-p99=20ms (repeatable)",
       add_limit)

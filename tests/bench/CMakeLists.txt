@@ -4,7 +4,7 @@ if(NOT TARGET kafka-bench)
 endif()
 kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp page_test.cpp
   payload_test.cpp reading_goal_test.cpp report_test.cpp steady_tally_test.cpp LIBS kafka_bench_parts kafka_boost_json)
-kafka_add_test(bench_run SOURCES distribution_test.cpp ledger_test.cpp load_test_test.cpp omb_files_test.cpp
+kafka_add_test(bench_run SOURCES disk_budget_test.cpp distribution_test.cpp ledger_test.cpp load_test_test.cpp omb_files_test.cpp
   rate_search_test.cpp result_file_test.cpp schedule_test.cpp units_test.cpp verdict_test.cpp
   LIBS kafka_bench_parts kafka_yaml)
 # Its figure depends on the time that it gets.

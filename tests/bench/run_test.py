@@ -126,6 +126,16 @@ class Run(RunTest):
         self.assertEqual((cluster["replication_factor"], cluster["min_in_sync_replicas"], summary["rate_bytes"]), (3, 2, 4_000_000))
         self.assertTrue(cluster["id"] and cluster["version"].startswith("4."), cluster)
 
+    def test_a_run_ends_within_its_disk_budget_and_deletes_nothing_from_a_named_topic(self):
+        # The embedded cluster reports 1 TiB, so both are about 1.1 MB.
+        for topic, budget in (("size", "1100kB"), ("share", "0.0001%")):
+            self.cli("produce", topic, "-v", "theirs")
+            out, _ = self.bench("run", "-t", topic, "--rate", "max", "-d", "1h", "-s", "1kB", "--disk-budget", budget, code=1)
+            self.assertIn("reached its disk budget", out)
+            self.assertLess(self.in_topic(topic), 1100)
+            self.assertIn("theirs", self.cli("consume", topic, "-e", "--json"))
+        self.assertIn("will write 10 kB", self.bench("run", *SHORT)[1])
+
     def test_a_missed_limit_sets_the_exit_code(self):
         self.assertIn("Limit exceeded: p99 until read", self.bench("run", *SHORT, "--limit", "p99=1us", code=1)[0])
         self.assertIn("Limit missed", self.bench("run", *SHORT, "--min-rate", "1M", code=1)[0])

@@ -10,6 +10,8 @@ kafka_sources(kafka_bench_parts GROUP generator
 kafka_sources(kafka_bench_parts GROUP load_test
   load/client_settings.cpp
   load/cluster_inquiry.cpp
+  load/disk_budget.cpp
+  load/disk_watch.cpp
   load/load_ending.cpp
   load/load_phases.cpp
   load/load_search.cpp

@@ -14,6 +14,7 @@ void load_test::end_sending() {
   std::this_thread::sleep_until(steady_time_of(load_time() + pacing::tick));
   linger(load_.drain_seconds, [&] { return recorder_->waiting() <= 0; });
   plan_.schedule.abandon();
+  producers_closed_ = true;
   generator_->close_producers();
   if (team_) team_->announce(team::step::sent);
 }
@@ -54,6 +55,8 @@ std::vector<std::string> load_test::clean_up() {
   if (is_in_team_ && !members_closed_ && !stop_announced_)
     team_->announce(team::step::stopped, stop_.stop_requested() ? 0 : 1);
   stop_announced_ = true;
+  topics_.stop_asking();
+  disks_.reset();
   recorder_.reset();
   if (generator_ && !members_closed_) generator_->close_members(std::chrono::milliseconds(1500));
   generator_.reset();

@@ -30,6 +30,7 @@ void load_test::run_search() {
         try_rate(next->kind, next->kind == phase_kind::measure ? load_.seconds : load_.step_seconds, next->rate);
     if (!seen) break;
     seen->elapsed = seconds_between(start, load_time());
+    seen->records_left = disks_->records_left(recorder_->counts());
     search.report(*seen);
   }
   result_.search = search.answer();

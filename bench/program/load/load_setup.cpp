@@ -101,6 +101,12 @@ void load_test::prepare() {
   if (plan_.clients.producer.compression != compression::none)
     result_.uncompressed_record_bytes = load_.mean_record_bytes();
   for (auto& each : describe(plan_.clients, load_)) result_.settings.push_back(std::move(each));
+
+  disks_.emplace(plan_, topics_.asking());
+  listener_.on_notice("disk budget: " + disks_->limit_text({}));
+  if (load_.pace == pace::fixed) listener_.on_notice("the run will write " + volume_text(load_));
+  watch_disks();
+  set_up([] { return ""; });  // throws if the run has ended meanwhile
 }
 
 }  // namespace kafka::bench

@@ -74,6 +74,7 @@ void load_test::pass_time(std::int64_t deadline) {
   next_sample_ = recorder_ ? recorder_->sample() : in_seconds(0.02);
   if (team_) team_->listen();
   if (recorder_ && recorder_->fatal() && result_.failure.empty()) result_.failure = recorder_->fatal().what();
+  if (disks_ && !producers_closed_ && !must_end()) watch_disks();
   if (stop_.stop_requested() && !std::exchange(result_.interrupted, true))
     listener_.on_notice("ending the run; another Ctrl-C exits at once, without results");
   if (is_in_team_ && !must_end() && !team_->announced(team::step::stopped).empty()) {
@@ -84,6 +85,13 @@ void load_test::pass_time(std::int64_t deadline) {
   }
   if (is_in_team_ && must_end() && !std::exchange(stop_announced_, true))
     team_->announce(team::step::stopped, result_.interrupted ? 0 : 1);
+}
+
+void load_test::watch_disks() {
+  if (disks_->follow(recorder_->counts())) return;
+  result_.failure = "it reached its disk budget (--disk-budget): " + disks_->limit_text(recorder_->counts());
+  plan_.schedule.cut();
+  plan_.schedule.abandon();
 }
 
 bool load_test::wait_until(std::int64_t deadline, const std::function<bool()>& done) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/program/load/disk_watch.hpp"
 #include "bench/program/load/rate_search.hpp"
 #include "bench/program/load/recorder.hpp"
 #include "bench/program/load/run_topics.hpp"
@@ -61,6 +62,8 @@ class load_test {
   void set_up(const std::function<std::string()>& missing);
   [[nodiscard]] static std::int64_t in_seconds(double seconds) { return load_time() + nanoseconds_of(seconds); }
   void pass_time(std::int64_t deadline);
+  /// Ends the run if its disk budget is used up.
+  void watch_disks();
   [[nodiscard]] bool must_end() const noexcept { return result_.interrupted || !result_.failure.empty(); }
 
   const workload& load_;
@@ -75,8 +78,10 @@ class load_test {
   /// Whether the others count on this process.
   bool is_in_team_ = false;
   bool stop_announced_ = false;
+  bool producers_closed_ = false;
   bool members_closed_ = false;
   std::int64_t next_sample_ = 0;
+  std::optional<disk_watch> disks_;
   std::optional<generator> generator_;
   std::optional<recorder> recorder_;
 };

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -20,7 +21,7 @@ struct run_topic {
   std::vector<std::string> groups = {};
 };
 
-/// What all clients of a run share. Only the schedule changes once they exist.
+/// What all clients of a run share. Only the schedule and the counts of records change once they exist.
 struct plan {
   const workload& load;
   const client_settings& clients;
@@ -31,6 +32,9 @@ struct plan {
   bench::schedule schedule = {};
   /// The most that any phase may have.
   client_counts most_clients = load.clients();
+  /// The producers of this process stop by themselves at the disk budget, even if the thread that watches it is late.
+  std::atomic<std::uint64_t> records_allowed{UINT64_MAX};
+  mutable std::atomic<std::uint64_t> records_accepted{0};
 
   /// Where a record has its stamp. Null if it cannot be one of this run.
   [[nodiscard]] const char* stamp_of(const record_view& record) const {

@@ -58,6 +58,8 @@ producer_config sender::make_config() {
   owner_.observe(config.connection);
   config.on_delivery = [this](const delivery_batch& batch) { on_delivery(batch); };
   config.observer = [this](const produce_observation& batch) {
+    if (batch.attempts != 0) owner_.figures().totals.batch_bytes += batch.bytes;
+    owner_.publish();
     if (batch.failure) return;
     broker_figures& broker = owner_.current_phase().brokers[batch.node_id];
     broker.records += batch.records;
@@ -172,15 +174,19 @@ void sender::withdraw_stale() {
 }
 
 bool sender::offer() {
-  std::size_t count = 0;
+  const std::uint64_t allowed = shared_.records_allowed;
+  const std::uint64_t room = allowed - std::min<std::uint64_t>(allowed, shared_.records_accepted);
+  if (room == 0) return send_at(load_time() + 10 * pacing::tick), false;
+  auto count = static_cast<std::size_t>(std::min<std::uint64_t>(prepared_ - accepted_, room));
   try {
-    count = producer_.try_send(std::span(messages_).subspan(accepted_, prepared_ - accepted_));
+    count = producer_.try_send(std::span(messages_).subspan(accepted_, count));
   } catch (const error& failure) {
     owner_.note("producer", failure);
     send_at(load_time() + retry_time);
     return false;
   }
   accepted_ += count;
+  shared_.records_accepted.fetch_add(count, std::memory_order_relaxed);
   if (const auto [now, current, phase] = shared_.schedule.current(); phase && now < phase->end)
     owner_.figures().phases[current].accepted += count;
   if (count != 0 && is_flat_out_) {

@@ -22,6 +22,8 @@ struct totals {
   std::uint64_t read = 0;
   /// Records that groups have passed without reading them. Not all of them were acknowledged.
   std::uint64_t skipped = 0;
+  /// Of the batches that were sent and have an outcome.
+  std::uint64_t batch_bytes = 0;
 
   totals& operator+=(const totals& other) noexcept {
     due_flat_out += other.due_flat_out;
@@ -30,6 +32,7 @@ struct totals {
     unsent += other.unsent;
     read += other.read;
     skipped += other.skipped;
+    batch_bytes += other.batch_bytes;
     return *this;
   }
 };

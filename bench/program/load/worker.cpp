@@ -33,6 +33,7 @@ void worker::stop() {
 
 void worker::publish() noexcept {
   const totals& now = figures_.totals;
+  batch_bytes_.store(now.batch_bytes, std::memory_order_relaxed);
   due_flat_out_.store(now.due_flat_out, std::memory_order_relaxed);
   acknowledged_.store(now.acknowledged, std::memory_order_relaxed);
   failed_.store(now.failed, std::memory_order_relaxed);
@@ -42,7 +43,7 @@ void worker::publish() noexcept {
 }
 
 totals worker::published() const noexcept {
-  return {due_flat_out_, acknowledged_, failed_, unsent_, read_, skipped_};
+  return {due_flat_out_, acknowledged_, failed_, unsent_, read_, skipped_, batch_bytes_};
 }
 
 void worker::note(const char* client, const error& failure, std::uint64_t times) {

@@ -69,7 +69,8 @@ class worker {
   const plan& shared_;
   tally figures_;
   std::map<std::size_t, latencies> latencies_;
-  std::atomic<std::uint64_t> due_flat_out_{0}, acknowledged_{0}, failed_{0}, unsent_{0}, read_{0}, skipped_{0};
+  std::atomic<std::uint64_t> due_flat_out_{0}, acknowledged_{0}, failed_{0}, unsent_{0}, read_{0}, skipped_{0},
+      batch_bytes_{0};
   boost::asio::io_context context_{1};
   boost::asio::executor_work_guard<boost::asio::io_context::executor_type> running_{context_.get_executor()};
   std::thread thread_;

@@ -156,8 +156,17 @@ named_values describe(const workload& load) {
   for (const latency_limit& each : load.limits)
     all.emplace_back("limit: " + limit_name(named_as, each), time_text(each.seconds));
   if (load.rate_min > 0) all.emplace_back("limit: lowest rate", number_text(load.rate_min) + " records/s");
+  all.emplace_back("disk budget", load.disk_bytes != 0 ? bytes_text(static_cast<double>(load.disk_bytes))
+                                                       : number_text(load.disk_share * 100) + "% of the free space");
+  if (load.pace == pace::fixed) all.emplace_back("data to write", volume_text(load));
   all.emplace_back("processes", count_text(load.processes));
   return all;
+}
+
+std::string volume_text(const workload& load) {
+  const double bytes = load.rate * (load.warm_up_seconds + load.seconds) * load.mean_record_bytes();
+  const double backlog = static_cast<double>(load.backlog_bytes) / std::max(static_cast<double>(load.groups), 1.0);
+  return (backlog > 0 ? "at least " : "") + bytes_text(bytes + backlog) + " before compression and replication";
 }
 
 void set_value(named_values& values, const std::string& name, const std::string& value) {

@@ -73,6 +73,10 @@ struct workload {
 
   std::vector<latency_limit> limits = {};
   double rate_min = 0;
+  /// The share of each disk's free space that the run may use.
+  double disk_share = 0.5;
+  /// Replaces it, unless 0: the size of all batches that the run may send.
+  std::uint64_t disk_bytes = 0;
 
   // The rest may differ between the processes of a run, except for the first two.
   std::string run_name = {};
@@ -109,6 +113,9 @@ void check(const workload& load);
 
 /// What all processes of a run must agree on, for people.
 [[nodiscard]] named_values describe(const workload& load);
+
+/// How much a run at a given rate will write.
+[[nodiscard]] std::string volume_text(const workload& load);
 
 /// Sets or replaces a value.
 void set_value(named_values& values, const std::string& name, const std::string& value);

@@ -103,9 +103,12 @@ void explain(const run_result& run, const phase& of, sentences& to) {
     to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");
   } else if (at_limit && of.accepted != 0 && generator_was_late) {
-    to.push_back(
-        "The producers' buffers had room, so the generator's own CPU was probably the limit. Its busiest thread got " +
-        percent_text(of.busiest_thread) + " of a core.");
+    // The disk budget also holds records back.
+    if (run.failure.empty())
+      to.push_back(
+          "The producers' buffers had room, so the generator's own CPU was probably the limit. Its busiest thread "
+          "got " +
+          percent_text(of.busiest_thread) + " of a core.");
   } else if (at_limit && of.due != 0) {
     to.push_back("The producers waited for the brokers or the network: " + number_text(waiting) +
                  " records had no acknowledgement near the end, and the generator's busiest thread used " +
