@@ -12,6 +12,7 @@ kafka_sources(kafka_bench_parts GROUP common
 kafka_sources(kafka_bench_parts GROUP input ${KAFKA_INPUT_SOURCES})
 # CLI11 takes each unit that includes it ten seconds.
 kafka_sources(kafka_bench_parts GROUP commands
+  clean_command.cpp
   report_command.cpp
   result_outputs.cpp
   run_command.cpp

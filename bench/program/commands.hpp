@@ -6,6 +6,7 @@
 /// plus the number of the signal that ended it. It may throw instead: cli::usage_error means 2.
 namespace kafka::bench {
 
+int clean(int argc, char** argv);
 int codec(int argc, char** argv);
 int consume(int argc, char** argv);
 int growth(int argc, char** argv);

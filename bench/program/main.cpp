@@ -26,6 +26,7 @@ struct command {
 constexpr std::array commands{
     command{"run", "what a cluster can carry: throughput, latency and losses", kafka::bench::run},
     command{"report", "show, merge and compare the results of run", kafka::bench::report_results},
+    command{"clean", "list or delete the topics and groups that runs have left", kafka::bench::clean},
     command{"codec", "speed of writing and reading record batches", kafka::bench::codec},
     command{"produce", "producer throughput and CPU usage", kafka::bench::produce},
     command{"consume", "consumer throughput and CPU usage", kafka::bench::consume},

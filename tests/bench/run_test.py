@@ -136,6 +136,21 @@ class Run(RunTest):
             self.assertIn("theirs", self.cli("consume", topic, "-e", "--json"))
         self.assertIn("will write 10 kB", self.bench("run", *SHORT)[1])
 
+    def test_what_a_killed_run_has_left_is_mentioned_and_deleted_only_on_request(self):
+        self.cli("topics", "create", "kafka-bench-theirs-0")
+        killed = self.start(BENCH, "run", *ENDLESS, "--groups", "0")
+        self.await_load(killed)
+        killed.kill()
+        left, = self.bench("clean", code=0)[0].split()
+        running = self.start(BENCH, "run", *ENDLESS)
+        self.assertIn(left, next(line for line in running.stderr if "clean" in line or " measure " in line))
+        self.await_load(running)
+        self.bench("clean", "kafka-bench-theirs", code=1)
+        self.bench("clean", left, code=0)
+        alive, = self.bench("clean", code=0)[0].split()
+        self.assertIn("in progress", self.bench("clean", alive, code=1)[1])
+        self.assertEqual(self.names("topics"), [alive + "-0", "kafka-bench-theirs-0"])
+
     def test_a_missed_limit_sets_the_exit_code(self):
         self.assertIn("Limit exceeded: p99 until read", self.bench("run", *SHORT, "--limit", "p99=1us", code=1)[0])
         self.assertIn("Limit missed", self.bench("run", *SHORT, "--min-rate", "1M", code=1)[0])

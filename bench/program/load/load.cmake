@@ -12,6 +12,7 @@ kafka_sources(kafka_bench_parts GROUP load_test
   load/cluster_inquiry.cpp
   load/disk_budget.cpp
   load/disk_watch.cpp
+  load/left_runs.cpp
   load/load_ending.cpp
   load/load_phases.cpp
   load/load_search.cpp

@@ -6,6 +6,7 @@
 #include <kafka/partitioner.hpp>
 
 #include "bench/program/load/cluster_inquiry.hpp"
+#include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/load_test.hpp"
 #include "bench/program/units.hpp"
 #include "cli/text/usage_error.hpp"
@@ -67,7 +68,17 @@ std::string load_test::unready_member() {
   return !group.empty() || generator_->members_are_ready() ? group : "a member does not know its offsets yet";
 }
 
+void load_test::mention_other_runs() {
+  error untold;
+  const auto runs = topics_by_run(topics_.asking().list_topics(false, untold));
+  if (runs.empty()) return;
+  listener_.on_notice("the cluster has topics of the run " + runs.begin()->first +
+                      (runs.size() > 1 ? " and of " + count_text(runs.size() - 1) + " more" : "") +
+                      "; kafka-bench clean deletes what a killed run has left");
+}
+
 void load_test::prepare() {
+  if (load_.index == 0) mention_other_runs();
   if (load_.processes > 1) meet();
   if (load_.index == 0) {
     plan_.tag = random_number();

@@ -39,6 +39,7 @@ class load_test {
 
  private:
   void meet();
+  void mention_other_runs();
   void prepare();
   /// What keeps the groups from reading; empty if nothing does.
   [[nodiscard]] std::string unready_member();

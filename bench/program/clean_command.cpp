@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+// `kafka-bench clean`: lists and deletes what runs have left.
+#include <algorithm>
+#include <stdexcept>
+
+#include <kafka/admin.hpp>
+
+#include "bench/program/arguments.hpp"
+#include "bench/program/commands.hpp"
+#include "bench/program/load/left_runs.hpp"
+#include "bench/program/result_outputs.hpp"
+#include "cli/cluster_flags.hpp"
+#include "cli/session/failures.hpp"
+#include "cli/text/notice.hpp"
+
+namespace kafka::bench {
+namespace {
+
+struct left_run {
+  std::vector<std::string> topics;
+  std::vector<std::string> groups;
+};
+
+std::map<std::string, left_run> find_left_runs(admin& cluster) {
+  std::map<std::string, left_run> runs;
+  for (auto& [id, topics] : topics_by_run(cluster.list_topics())) runs[id].topics = std::move(topics);
+  const group_list listed = cluster.list_groups();
+  cli::throw_failure(listed.failures);
+  for (const group_listing& each : listed.groups) {
+    if (const std::string_view id = run_of_group(each.group_id); !id.empty())
+      runs[std::string(id)].groups.push_back(each.group_id);
+  }
+  return runs;
+}
+
+void delete_left_run(admin& cluster, const std::string& id, const left_run& left) {
+  // Brokers refuse to delete a group with members, which protects the topics of a run in progress.
+  for (const std::string& group : left.groups) {
+    const error failure = cluster.delete_groups({group}).at(0).failure;
+    if (failure == broker_errc::non_empty_group)
+      throw std::runtime_error(id + " is in progress, or was killed less than session.timeout.ms ago: its group " +
+                               group + " has members");
+    if (failure && !(failure == broker_errc::group_id_not_found)) throw error(failure);
+  }
+  for (const std::string& topic : left.topics) cli::throw_failure(cluster.delete_topics({topic}));
+  cli::notice("deleted the topics and groups of " + id);
+}
+
+}  // namespace
+
+int clean(int argc, char** argv) {
+  std::vector<std::string> ids;
+  cli::cluster_options options{.timeout = std::chrono::minutes(1), .program = "kafka-bench"};
+  CLI::App app("List the runs that have topics or groups in a cluster, or delete those of the given runs.",
+               "kafka-bench clean");
+  app.add_option("RUN", ids, "The id of a run, such as kafka-bench-0123abcd");
+  cli::add_cluster_flags(app, options);
+  cli::add_log_flag(app, options);
+  if (const auto code = parse(app, argc, argv)) return *code;
+  options = cli::selected_cluster(app, options);
+  cli::check_properties(options, false, false);
+  admin_config config = cli::make_config(options, admin_config{.client_id = "kafka-bench"});
+  cli::give_up_soon(options, config.connection);
+
+  admin cluster(config);
+  const std::map<std::string, left_run> runs = find_left_runs(cluster);
+  for (const std::string& id : ids) {
+    if (!runs.contains(id)) throw std::runtime_error("the cluster has no topic or group of a run " + id);
+  }
+  for (const auto& [id, left] : runs) {
+    if (ids.empty()) print_text(cli::visible(id) + '\n');
+    if (std::ranges::find(ids, id) != ids.end()) delete_left_run(cluster, id, left);
+  }
+  if (ids.empty())
+    cli::notice(runs.empty() ? "no run has left anything"
+                             : "kafka-bench clean RUN deletes the topics and groups of a run");
+  return 0;
+}
+
+}  // namespace kafka::bench
