@@ -146,6 +146,7 @@ int run_workload(workload load, run_request wanted, client_settings defaults) {
       load.sample->total_bytes() < clients.producer.batch_bytes_max)
     cli::notice(
         "kafka-bench: warning: the sample is smaller than batch.size, so its repetitions may compress too well");
+  cli::notice("cluster: " + (embedded ? "embedded" : servers_text(clients.producer.bootstrap_servers)));
   const load_listener listener{
       .on_notice = [](const std::string& line) { cli::notice(line); },
       .on_names =

@@ -189,7 +189,7 @@ class Produce(BenchTest):
         out, told = self.run_bench("produce", "-t", self.topic(), "-n", "1000")
         self.assertRegex(out, r"(?m)^records acknowledged +1000$")
         self.assertRegex(out, r"(?m)^CPU s/million records +[\d.]+$")
-        self.assertEqual(told, "")
+        self.assertEqual(told, f"cluster: {self.fake.brokers}\n")
 
     def test_a_terminal_sees_progress(self):
         leader, follower = pty.openpty()
@@ -199,7 +199,11 @@ class Produce(BenchTest):
         out, _ = process.communicate(timeout=PATIENCE)
         self.assertEqual(process.returncode, 0)
         self.assertEqual(self.checked(json.loads(out))["records"], 20_000)
-        self.assertIn(b"20000 of 20000 records", os.read(leader, 1 << 16))
+        told = b""
+        with contextlib.suppress(OSError):  # the end
+            while piece := os.read(leader, 1 << 16):
+                told += piece
+        self.assertIn(b"20000 of 20000 records", told)
         os.close(leader)
 
     def test_the_first_acknowledged_record_is_told_at_once(self):
@@ -317,7 +321,7 @@ class Consume(BenchTest):
         out, told = self.run_bench("consume", "-t", self.filled(["a", "b"]))
         self.assertRegex(out, r"(?m)^records read +2$")
         self.assertRegex(out, r"(?m)^first record, ms +[\d.]+$")
-        self.assertEqual(told, "")
+        self.assertEqual(told, f"cluster: {self.fake.brokers}\n")
 
     def test_a_terminal_sees_progress(self):
         leader, follower = pty.openpty()
@@ -496,7 +500,7 @@ class Steady(BenchTest):
         out, told = self.run_bench("steady", "-t", self.topic(), "--warm-up", "0", "--seconds", "0.1")
         self.assertRegex(out, r"(?m)^  until acknowledged, ms +p50 [\d.]+,")
         self.assertRegex(out, r"(?m)^  Fetch requests/s +[\d.]+$")
-        self.assertEqual(told, "")
+        self.assertEqual(told, f"cluster: {self.fake.brokers}\n")
 
     def test_a_consumer_without_records_fails_after_the_timeout(self):
         out, told = self.run_bench("steady", "-t", self.topic(), "--role", "consumer", "--timeout", "0.3", code=1)

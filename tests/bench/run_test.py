@@ -226,6 +226,18 @@ class Refusals(RunTest):
         self.assertIn("nonsense", self.bench("run", "--topic-config", "retention.ms=nonsense", code=1)[1])
         self.assertEqual(self.names("topics"), [])
 
+    def test_the_benchmarks_of_one_client_refuse_variables_that_name_different_clusters(self):
+        real, dead = self.environment["KAFKA_BROKERS"], f"127.0.0.1:{unused_port()}"
+        (self.folder / "kafka-cli").mkdir()
+        (self.folder / "kafka-cli/production.properties").write_text(f"bootstrap.servers={real}\n")
+        self.environment |= {"XDG_CONFIG_HOME": str(self.folder), "KAFKA_PROFILE": "production", "KAFKA_BROKERS": dead}
+        for command in ("produce", "latency", "consume", "steady", "trace", "growth"):
+            self.assertIn(f"{dead}, but KAFKA_PROFILE=production names {real}", self.bench(command, "-t", "t", code=2)[1])
+        self.assertEqual(self.names("topics"), [])
+        self.bench("produce", "-t", "t", "-n", "1", "-c", "production", code=0)
+        self.environment["KAFKA_BROKERS"] = f"{dead}, {real}"
+        self.assertIn(f"cluster: {real}\n", self.bench("produce", "-t", "t", "-n", "1", code=0)[1])
+
     def test_a_dead_address_is_named(self):
         dead = f"127.0.0.1:{unused_port()}"
         self.assertIn(dead, self.bench("run", "-b", dead, code=1)[1])

@@ -93,13 +93,16 @@ client_settings make_client_settings(const cli::cluster_options& cluster, const 
   return clients;
 }
 
+std::string servers_text(const std::string& servers) {
+  return servers.find('@') == std::string::npos ? servers : "(not shown)";
+}
+
 named_values describe(const client_settings& clients, const workload& load) {
   constexpr std::array<const char*, 4> protocols{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
   const producer_config& producer = clients.producer;
   const consumer_config& consumer = clients.consumer;
-  const bool has_credentials = producer.bootstrap_servers.find('@') != std::string::npos;
   named_values all{
-      {"bootstrap.servers", has_credentials ? "(not shown)" : producer.bootstrap_servers},
+      {"bootstrap.servers", servers_text(producer.bootstrap_servers)},
       {"security.protocol", protocols[static_cast<std::size_t>(producer.connection.security.protocol)]},
       {"producer: acks", producer.acks == acks::all ? "all" : std::to_string(static_cast<int>(producer.acks))},
       {"producer: linger.ms", std::to_string(producer.linger.count())},

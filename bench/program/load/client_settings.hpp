@@ -29,6 +29,9 @@ struct client_settings {
 [[nodiscard]] client_settings make_client_settings(const cli::cluster_options& cluster, const workload& load,
                                                    client_settings defaults = {});
 
+/// Bootstrap servers for people. A list that may contain a password is not shown.
+[[nodiscard]] std::string servers_text(const std::string& servers);
+
 /// The settings that matter most, whether they were set or not, and then the others that were set.
 [[nodiscard]] named_values describe(const client_settings& clients, const workload& load);
 

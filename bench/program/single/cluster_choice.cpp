@@ -1,7 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/single/cluster_choice.hpp"
 
+#include <algorithm>
+#include <set>
+#include <sstream>
+#include <utility>
+
+#include "bench/program/load/client_settings.hpp"
 #include "cli/cluster_flags.hpp"
+#include "cli/text/notice.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -15,7 +23,34 @@ Config with_command_line(const cli::cluster_options& options, Config config, con
   return config;
 }
 
+std::set<std::string> server_set(std::string servers) {
+  std::erase(servers, ' ');
+  std::istringstream list(cli::with_ports(servers));
+  std::set<std::string> all;
+  for (std::string each; std::getline(list, each, ',');) all.insert(each);
+  return all;
+}
+
+bool command_line_selects_cluster(const cli::cluster_options& options) {
+  return !options.brokers.empty() || !options.profile.empty() || !options.properties_file.empty() ||
+         std::ranges::any_of(cli::overriding_properties(options), [](const property& each) {
+           return each.key == "bootstrap.servers" || each.key == "metadata.broker.list";
+         });
+}
+
 }  // namespace
+
+void cluster_choice::confirm(const std::string& servers) const {
+  // Scripts for 0.4.0 rely on KAFKA_BROKERS, and those for 0.5.0 on KAFKA_PROFILE.
+  const std::set<std::string> named = server_set(options_.default_brokers);
+  if (!options_.default_profile.empty() && !named.empty() && !command_line_selects_cluster(options_) &&
+      std::ranges::none_of(server_set(servers), [&named](const std::string& each) { return named.contains(each); })) {
+    throw cli::usage_error("KAFKA_BROKERS names " + servers_text(options_.default_brokers) +
+                           ", but KAFKA_PROFILE=" + options_.default_profile + " names " + servers_text(servers) +
+                           ": unset one, or choose with -b or -c");
+  }
+  if (std::exchange(confirmed_, servers) != servers) cli::notice("cluster: " + servers_text(servers));
+}
 
 void cluster_choice::add_to(CLI::App& app) {
   cli::add_cluster_flags(app, options_);
@@ -38,7 +73,9 @@ producer_config cluster_choice::configure(const producer_config& defaults,
   producer_config config = cli::make_config(options_, defaults);
   config.transactional_id = defaults.transactional_id;
   config.transactions_optional = defaults.transactions_optional;
-  return with_command_line(options_, std::move(config), defaults, given);
+  config = with_command_line(options_, std::move(config), defaults, given);
+  confirm(config.bootstrap_servers);
+  return config;
 }
 
 consumer_config cluster_choice::configure(const consumer_config& defaults,
@@ -47,7 +84,9 @@ consumer_config cluster_choice::configure(const consumer_config& defaults,
   config.group_id = defaults.group_id;
   config.group_instance_id = defaults.group_instance_id;
   config.offset_reset = defaults.offset_reset;
-  return with_command_line(options_, std::move(config), defaults, given);
+  config = with_command_line(options_, std::move(config), defaults, given);
+  confirm(config.bootstrap_servers);
+  return config;
 }
 
 }  // namespace kafka::bench

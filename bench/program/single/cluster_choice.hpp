@@ -32,7 +32,11 @@ class cluster_choice {
   [[nodiscard]] std::map<std::string, std::string>& files() const { return options_.texts->by_path; }
 
  private:
+  /// Prints the cluster once. Throws if KAFKA_PROFILE has selected it although KAFKA_BROKERS names another.
+  void confirm(const std::string& servers) const;
+
   cli::cluster_options options_;
+  mutable std::string confirmed_;
 };
 
 }  // namespace kafka::bench
