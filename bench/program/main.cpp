@@ -21,13 +21,17 @@ struct command {
   std::string_view name;
   const char* what;
   int (*run)(int argc, char** argv);
+  /// Set for the first command of a group.
+  const char* heading = nullptr;
 };
 
 constexpr std::array commands{
-    command{"run", "what a cluster can carry: throughput, latency and losses", kafka::bench::run},
+    command{"run", "what a cluster can carry: throughput, latency and losses", kafka::bench::run,
+            "Measuring a cluster"},
     command{"report", "show, merge and compare the results of run", kafka::bench::report_results},
     command{"clean", "list or delete the topics and groups that runs have left", kafka::bench::clean},
-    command{"codec", "speed of writing and reading record batches", kafka::bench::codec},
+    command{"codec", "speed of writing and reading record batches", kafka::bench::codec,
+            "Benchmarks of this client library"},
     command{"produce", "producer throughput and CPU usage", kafka::bench::produce},
     command{"consume", "consumer throughput and CPU usage", kafka::bench::consume},
     command{"latency", "producer latency, one record at a time", kafka::bench::latency},
@@ -37,10 +41,12 @@ constexpr std::array commands{
 };
 
 int usage(std::FILE* out, int code) {
-  std::fprintf(out, "usage: kafka-bench COMMAND [OPTIONS]   (see kafka-bench COMMAND --help for the options)\n\n");
-  for (const command& each : commands)
+  std::fprintf(out, "usage: kafka-bench COMMAND [OPTIONS]   (see kafka-bench COMMAND --help for the options)\n");
+  for (const command& each : commands) {
+    if (each.heading) std::fprintf(out, "\n%s:\n", each.heading);
     std::fprintf(out, "  %-10.*s %s\n", static_cast<int>(each.name.size()), each.name.data(), each.what);
-  std::fprintf(out, "\n  -V, --version  print the version\n");
+  }
+  std::fprintf(out, "\nOptions:\n  -V, --version  print the version\n");
   return code;
 }
 
