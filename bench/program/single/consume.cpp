@@ -2,6 +2,8 @@
 
 // Reads a topic from its beginning as fast as possible, with manually assigned partitions or as members of a group.
 #include <atomic>
+#include <boost/asio/post.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <chrono>
 #include <cstdint>
 #include <list>
@@ -25,7 +27,6 @@
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/reading_goal.hpp"
 #include "bench/program/single/report.hpp"
-#include "bench/program/single/worker_threads.hpp"
 #include "cli/system/stop_sources.hpp"
 
 namespace kafka::bench {
@@ -334,9 +335,10 @@ int consume(int argc, char** argv) {
   consumer_config config = make_config(options, app);
   return run_until_signal([&](const stop_signals& signals) {
     if (!options.share_group.empty()) return finish(run_in_share_group(options, config, signals.token()), options.json);
-    worker_threads unpacking(options.unpack_threads);
+    std::optional<boost::asio::thread_pool> unpacking;
     if (options.unpack_threads > 0) {
-      config.unpack_on = [&unpacking](std::function<void()> work) { unpacking.post(std::move(work)); };
+      unpacking.emplace(options.unpack_threads);
+      config.unpack_on = [&unpacking](std::function<void()> work) { boost::asio::post(*unpacking, std::move(work)); };
     }
     return run(options, config, signals);
   });
