@@ -139,7 +139,14 @@ void run_topics::check_existing_topics(admin& cluster) {
   for (const std::string& each : load_.existing_topics) resources.push_back({.name = each});
   for (const config_description& topic : cluster.describe_configs(resources, denied)) {
     for (const config_entry& each : topic.entries) {
-      if (each.name == "cleanup.policy") sized.topic_configs.emplace_back(each.name, each.value.value_or(""));
+      if (each.name != "cleanup.policy") continue;
+      const std::string policy = each.value.value_or("");
+      if (load_.sample && policy.find("compact") != std::string::npos) {
+        throw cli::usage_error("--topic: " + topic.resource.name +
+                               " is compacted, so the sample would replace the values of its keys; use --topic-config "
+                               "cleanup.policy=compact instead");
+      }
+      sized.topic_configs.emplace_back(each.name, policy);
     }
   }
   sized.partitions = std::ranges::max(existing_partitions_);
