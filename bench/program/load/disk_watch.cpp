@@ -18,6 +18,7 @@ void disk_watch::refresh(double written) {
   if (answer_.valid()) {
     if (answer_.wait_for(std::chrono::seconds(0)) != std::future_status::ready) return;
     budget_.update(answer_.get(), written_at_question_);
+    ++answers_;
     // A response lists all replicas of a broker, so asking a large cluster often would be a load of its own.
     next_question_ = now + std::clamp(50 * (now - asked_at_), nanoseconds_of(5), nanoseconds_of(60));
   }
@@ -29,7 +30,8 @@ void disk_watch::refresh(double written) {
 
 bool disk_watch::follow(const totals& counts) {
   const auto written = static_cast<double>(counts.batch_bytes);
-  if (budget_.watches_disks()) refresh(written);
+  // The first response may have timed out, or come before the replicas existed.
+  if (budget_.watches_disks() || answers_ < 3) refresh(written);
   // A record in a producer's buffer will be written too: at worst uncompressed, and in a batch of its own.
   const double fitting = std::clamp(budget_.room(written) / (shared_.load.mean_record_bytes() + 75), 0.0, 1e18);
   shared_.records_allowed = counts.acknowledged + counts.failed + static_cast<std::uint64_t>(fitting);

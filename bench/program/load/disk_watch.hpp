@@ -33,6 +33,7 @@ class disk_watch {
   admin& cluster_;
   disk_budget budget_;
   double written_at_question_ = 0;
+  std::uint64_t answers_ = 0;
   std::int64_t asked_at_ = 0;
   std::int64_t next_question_ = 0;
   std::future<std::vector<log_directory>> answer_;
