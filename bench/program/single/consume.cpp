@@ -87,7 +87,7 @@ consumer_config make_config(const consume_options& options, const CLI::App& app)
   // Polls return many records, because the benchmark measures the cost of a record, not of a poll.
   const consumer_config defaults{.client_id = "kafka-bench",
                                  .group_id = options.group,
-                                 .poll_records_max = 100'000,
+                                 .poll_records_max = 4000,
                                  .offset_reset = offset_reset::earliest};
   return options.cluster.configure(defaults, [&](consumer_config& config) {
     // A share group has an isolation level of its own.
