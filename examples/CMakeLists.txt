@@ -54,12 +54,14 @@ kafka_example(gateway EXPECT "offset 0.*(producer: closed.*${replies}|${replies}
 kafka_example(pipelined_gateway SERVICE Gateway)
 kafka_example(http_service SERVICE HttpService)
 kafka_example(async_member EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
+kafka_example(async_loop SERVICE Billing)
 kafka_example(time_limit EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
 kafka_example(any_token EXPECT "words created.*offset 0.*poll: cancelled")
 kafka_example(test_with_fake_cluster EXPECT "offset 0 after a retry; the log contains value" LIBS asio_kafka::fake)
 
 # Ways to use a topic as a queue.
 kafka_example(share_work EXPECT "all pictures processed by 3 workers")
+kafka_example(process_batches EXPECT "2000 clicks archived")
 kafka_example(strict_order EXPECT "40 entries processed by the active member, none by the standby.*100 entries, in order")
 kafka_example(order_per_key EXPECT "1000 bookings of 20 accounts, 0 out of order")
 kafka_example(own_partition EXPECT "bread for shop 1.*milk for shop 1.*till closed.*salt for shop 1.*till closed.*bread for shop 2")
@@ -110,6 +112,15 @@ if(TARGET protobuf::protoc AND NOT CMAKE_CROSSCOMPILING)
       ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_protobuf_registry>)
   endif()
 endif()
+
+# The tutorial.
+kafka_example(tutorial_send SERVICE TutorialSend)
+if(KAFKA_HAVE_TLS)
+  kafka_example(tutorial_service SERVICE SecuredTutorialService)
+else()
+  kafka_example(tutorial_service SERVICE TutorialService)
+endif()
+kafka_example(tutorial_test EXPECT "billing order-1.*passed" LIBS asio_kafka::fake)
 
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")

@@ -6,23 +6,16 @@
 #include <string>
 
 int main(int argc, char** argv) try {
-  kafka::producer producer({
-      .bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
-      .acks = kafka::acks::all,
-      .linger = std::chrono::milliseconds(20),
-      .compression = kafka::compression::lz4,
-      .log = kafka::log_to_stderr,
-  });
-
-  std::atomic<int> delivered{0};
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
+  std::atomic<int> delivered{0};  // the counters must outlive the producer, whose callbacks use them
   std::atomic<int> failed{0};
+  kafka::producer producer({.bootstrap_servers = brokers});
   for (int number = 0; number < 10'000; ++number) {
     const std::string value = "order " + std::to_string(number);
-    // Copies the record into its batch before it returns; blocks only while the buffer is full.
     producer.send({.topic = "orders", .key = std::to_string(number % 100), .value = value},
                   [&](const kafka::delivery_result& result) { ++(result ? delivered : failed); });
   }
-  if (const kafka::error unsent = producer.flush()) throw unsent;
+  if (const kafka::error unsent = producer.close()) throw unsent;
   std::cout << delivered << " delivered, " << failed << " failed\n";
   return failed == 0 ? 0 : 1;
 } catch (const kafka::error& failure) {

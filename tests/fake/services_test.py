@@ -17,6 +17,7 @@ import tempfile
 import threading
 import time
 import unittest
+from pathlib import Path
 
 CLI = SERVICE = ""
 # Longer than any healthy step takes, shorter than ctest's own limit.
@@ -33,9 +34,9 @@ class ServiceTest(unittest.TestCase):
         self.brokers = self.fake.stdout.readline().strip()
         self.create_topic()
 
-    def launch(self, *command, stdin=None):
+    def launch(self, *command, stdin=None, stdout=subprocess.PIPE):
         process = self.enterContext(
-            subprocess.Popen(command, stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, bufsize=1))
+            subprocess.Popen(command, stdin=stdin, stdout=stdout, stderr=subprocess.PIPE, text=True, bufsize=1))
         self.addCleanup(process.kill)
         return process
 
@@ -288,6 +289,89 @@ class Ledger(ServiceTest):
         member = self.start()
         self.assertEqual(member.wait(PATIENCE), 1)
         self.assertIn("no_such_offset", member.stderr.read())
+
+
+class TutorialSend(ServiceTest):
+    topic = "orders"
+
+    def send(self, lines):
+        properties = Path(self.folder, "client.properties")
+        properties.write_text(f"bootstrap.servers={self.brokers}\n", encoding="utf-8")
+        return subprocess.run([SERVICE, properties], input=lines, capture_output=True, text=True, timeout=PATIENCE, check=False)
+
+    def test_each_line_becomes_an_order(self):
+        self.assertEqual(self.send("order-1 apples\norder-2 pears\n").returncode, 0)
+        self.assertCountEqual(self.cli("consume", "orders", "-eq", "-f", "%k=%s ").split(), ["order-1=apples", "order-2=pears"])
+
+    def test_a_rejected_order_is_named_and_fails_the_program(self):
+        self.cli("configs", "set", "orders", "max.message.bytes=100")
+        done = self.send(f"order-1 {'x' * 200}\n")
+        self.assertEqual(done.returncode, 1)
+        self.assertIn("order-1: MESSAGE_TOO_LARGE", done.stderr)
+
+
+class Billing(ServiceTest):
+    """A service that writes an invoice with the key of each order."""
+
+    topic = "orders"
+
+    def start(self):
+        return self.launch(SERVICE, self.brokers)
+
+    def order(self, keys):
+        self.cli("topics", "create", "invoices")
+        self.cli("produce", "orders", "-q", "-K", ":", stdin="".join(f"{key}:apples\n" for key in keys))
+
+    def invoices(self):
+        return self.cli("consume", "invoices", "-eq", "-f", "%k ").split()
+
+    def test_after_sigterm_each_order_is_billed_once_and_committed(self):
+        keys = [f"order-{number}" for number in range(20)]
+        self.order(keys)
+        service = self.start()
+        self.until(lambda: len(self.invoices()) >= len(keys))
+        service.terminate()
+        self.assertEqual(service.wait(PATIENCE), 0)
+        self.assertCountEqual(self.invoices(), keys)
+        self.assertEqual(self.cli("groups", "lag", "billing", "-s").split(), ["billing", "0"])
+
+
+class TutorialService(Billing):
+    def start(self, *arguments, settings="", stdout=subprocess.PIPE):
+        properties = Path(self.folder, "client.properties")
+        properties.write_text(f"bootstrap.servers={self.brokers}\n{settings}\n", encoding="utf-8")
+        return self.launch(SERVICE, properties, *arguments, stdout=stdout)
+
+    def test_a_restart_after_sigkill_bills_the_remaining_orders(self):
+        # The printed keys fill the pipe, so the service cannot finish before it is killed.
+        keys = {f"{number:020000}" for number in range(100)}
+        self.order(sorted(keys))
+        service = self.start(settings="group.instance.id=billing-1")
+        self.until(self.invoices)
+        service.kill()
+        service.wait(PATIENCE)
+        self.assertLess(len(self.invoices()), len(keys))
+        self.start(settings="group.instance.id=billing-1", stdout=subprocess.DEVNULL)
+        self.until(lambda: set(self.invoices()) == keys)
+
+    def test_the_metrics_file_counts_the_invoices_and_has_the_lag(self):
+        self.order(["order-1", "order-2"])
+        metrics = Path(self.folder, "billing.prom")
+        self.start(metrics)
+        self.until(metrics.exists)
+        wanted = ('records_delivered_total{client_id="asio-kafka",topic="invoices"} 2', "kafka_consumer_lag{")
+        self.until(lambda: all(line in metrics.read_text(encoding="utf-8") for line in wanted))
+
+
+class SecuredTutorialService(TutorialService):
+    def test_a_properties_file_is_enough_for_tls_and_sasl(self):
+        secured = self.launch(CLI, "fake", "--port", "0", "--protocol", "SASL_SSL", "--user", "alice=sesame", "--client-files", self.folder)
+        self.brokers = secured.stdout.readline().strip()
+        properties = Path(self.folder, "client.properties")
+        self.cli("topics", "create", "invoices", "-F", properties)
+        self.cli("produce", "orders", "-q", "-k", "order-1", "-v", "apples", "-F", properties)
+        self.launch(SERVICE, properties)
+        self.assertEqual(self.cli("consume", "invoices", "-q", "-n", "1", "-f", "%s", "-F", properties), "invoice for apples")
 
 
 if __name__ == "__main__":

@@ -40,7 +40,7 @@ def plain(text):
 
 
 def blocks():
-    programs = [plain(path.read_text()) for path in sorted((ROOT / "examples").glob("*.cpp"))]
+    programs = [plain(path.read_text()) for path in sorted((ROOT / "examples").glob("*.[ch]pp"))]
     missing = [
         f"{page.relative_to(ROOT)}:\n{textwrap.indent(block, '  ')}"
         for page in [README, *sorted((ROOT / "docs").glob("*.md"))]
