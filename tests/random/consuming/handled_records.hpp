@@ -97,7 +97,7 @@ class handled_records {
   };
 
   /// Whether the request has waited on a connection that its client has given up because of a fault, and not because of
-  /// a call's timeout. docs/errors.md allows it to rewind the offset. Call it once for each commit.
+  /// a call's timeout. docs/failures.md allows it to rewind the offset. Call it once for each commit.
   [[nodiscard]] bool is_late(const fake_request& commit);
   void judge_commit(const std::string& request, bool is_late);
   /// Judges the effect of the previous commit, because the coordinator may have rejected it.

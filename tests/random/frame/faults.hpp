@@ -24,7 +24,7 @@ struct fault_plan {
   std::vector<topic_partition> partitions = {};
   /// Groups and transactional ids.
   std::vector<std::string> coordinated = {};
-  /// Whether brokers may apply a request after the client gave up on it; docs/errors.md says what that can cause.
+  /// Whether brokers may apply a request after the client gave up on it; docs/failures.md says what that can cause.
   bool applies_late = false;
   /// Whether brokers may reject a batch for good, with one of the codes of is_injected_rejection.
   bool rejects_records = false;
