@@ -19,7 +19,7 @@ import cli_test
 from cli_test import CliTest
 
 MARK = b"\xef\xbb\xbf"
-PAGE = Path(__file__).parents[2] / "docs" / "kafka-cli.md"
+PAGE = Path(__file__).parents[2] / "docs" / "kafka-cli-details.md"
 
 
 class Csv(CliTest):
