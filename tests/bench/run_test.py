@@ -202,7 +202,7 @@ class Samples(RunTest):
     def test_a_sample_is_not_sent_to_a_named_compacted_topic(self):
         self.cli("topics", "create", "customers", "--config", "cleanup.policy=compact")
         (self.folder / "sample").write_text('{"partition":0,"offset":0,"key":"k","value":"stale"}\n')
-        self.assertIn("is compacted", self.bench("run", *SHORT, "--sample", "sample", "--topic", "customers", code=2)[1])
+        self.assertIn("is compacted", self.bench("run", *SHORT[:-2], "--sample", "sample", "--topic", "customers", code=2)[1])
         self.assertEqual(self.in_topic("customers"), 0)
 
     def test_an_unusable_sample_is_refused_with_its_reason(self):
