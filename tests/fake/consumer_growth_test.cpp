@@ -283,7 +283,7 @@ TEST_CASE_METHOD(inherited_group_fixture, "a consumer logs one warning that name
   const std::lock_guard lock(mutex);
   REQUIRE(warnings.size() == (are_idle ? 1U : 0U));
   if (!are_idle) return;
-  for (const char* part : {"group g", "for t-1, t-2.", "auto.offset.reset", "commit offset 0"}) {
+  for (const char* part : {"group g", "for t-1, t-2.", "auto.offset.reset", "their oldest offsets"}) {
     CAPTURE(part, warnings);
     CHECK(warnings.front().find(part) != std::string::npos);
   }

@@ -46,7 +46,7 @@ namespace kafka::client {
   return {log_level::warning,
           "group " + group + ": no offset is committed for " + names_of(idle) +
               ". Record timestamps suggest that these partitions were idle and not added, so they start according to "
-              "auto.offset.reset. To read them from the beginning, stop the group and commit offset 0 for them"};
+              "auto.offset.reset. To read them from the beginning, stop the group and commit their oldest offsets"};
 }
 
 [[nodiscard]] inline action::write_log line_of_join(const std::string& group, const std::string& member_id,
