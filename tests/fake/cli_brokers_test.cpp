@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commands of kafka-cli, run inside the test, while a broker of the embedded cluster is stopped or refuses something.
+#include <atomic>
 #include <chrono>
 #include <cstdio>
 #include <memory>
@@ -583,7 +584,7 @@ TEST_CASE_METHOD(two_brokers, "produce reports too few replicas in sync, and wha
 TEST_CASE_METHOD(two_brokers, "topics rate --watch keeps refreshing while a broker is stopped") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {1});
-  int asked = 0;
+  static std::atomic<int> asked{0};  // a request may still arrive after the command has ended
   cluster.control(api_key::list_offsets, [&](fake_request& one) {
     ++asked;
     if (asked == 6) cluster.stop_node(2);
@@ -603,7 +604,7 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
   cluster.stop_node(2);
   const captured_errors reported;
   // The command asks for records twice a second, and is ended once it has told something.
-  int asked = 0;
+  static std::atomic<int> asked{0};  // a request may still arrive after the command has ended
   cluster.control(api_key::fetch, [&](fake_request& one) {
     const bool has_reported = reported.file.text().find("continuing") != std::string::npos;
     if (asked < 60 && (has_reported || ++asked == 60)) {
