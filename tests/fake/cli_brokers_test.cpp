@@ -53,6 +53,7 @@ struct two_brokers : test::blocked_signals {
     return written.text();
   }
 
+  std::atomic<int> requests{0};  // outlives the cluster, where a request may arrive after a command has ended
   fake_cluster cluster;
   error failure;
 };
@@ -584,15 +585,14 @@ TEST_CASE_METHOD(two_brokers, "produce reports too few replicas in sync, and wha
 TEST_CASE_METHOD(two_brokers, "topics rate --watch keeps refreshing while a broker is stopped") {
   cluster.create_topic("u");
   cluster.set_replicas("u", 0, {1});
-  static std::atomic<int> asked{0};  // a request may still arrive after the command has ended
   cluster.control(api_key::list_offsets, [&](fake_request& one) {
-    ++asked;
-    if (asked == 6) cluster.stop_node(2);
-    if (asked == 16) test::terminate_this_process();
+    ++requests;
+    if (requests == 6) cluster.stop_node(2);
+    if (requests == 16) test::terminate_this_process();
     return one.pass();
   });
   const std::string shown = run({"topics", "rate", "--watch", "--interval", "100ms", "--timeout", "1"});
-  CHECK(asked >= 16);
+  CHECK(requests >= 16);
   CHECK_THAT(shown, Catch::Matchers::StartsWith("t\t0.0\t3\nu\t0.0\t0\n"));
   CHECK_THAT(shown, Catch::Matchers::Contains("\nt\t-\t-\nu\t0.0\t0\n\nt\t-\t-\nu\t0.0\t0\n"));
 }
@@ -604,11 +604,10 @@ TEST_CASE_METHOD(two_brokers, "consume reports a partition without a leader, in 
   cluster.stop_node(2);
   const captured_errors reported;
   // The command asks for records twice a second, and is ended once it has told something.
-  static std::atomic<int> asked{0};  // a request may still arrive after the command has ended
   cluster.control(api_key::fetch, [&](fake_request& one) {
     const bool has_reported = reported.file.text().find("continuing") != std::string::npos;
-    if (asked < 60 && (has_reported || ++asked == 60)) {
-      asked = 60;
+    if (requests < 60 && (has_reported || ++requests == 60)) {
+      requests = 60;
       test::terminate_this_process();
     }
     return one.pass();
