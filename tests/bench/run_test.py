@@ -132,6 +132,7 @@ class Run(RunTest):
             self.cli("produce", topic, "-v", "theirs")
             out, _ = self.bench("run", "-t", topic, "--rate", "max", "-d", "1h", "-s", "1kB", "--disk-budget", budget, code=1)
             self.assertIn("reached its disk budget", out)
+            self.assertIn("The disk budget ended the run", out)
             self.assertLess(self.in_topic(topic), 1100)
             self.assertIn("theirs", self.cli("consume", topic, "-e", "--json"))
         self.assertIn("will write 10 kB", self.bench("run", *SHORT)[1])

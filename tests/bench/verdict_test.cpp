@@ -37,6 +37,17 @@ TEST_CASE("a rate is sustained, without findings, however long its constant queu
   CHECK(found.findings.empty());
 }
 
+TEST_CASE("a phase that the disk budget has ended is not blamed on the cluster") {
+  run_result run = steady_result();
+  run.searched = GENERATE(false, true);
+  run.failure = "it reached its disk budget";
+  run.reached_disk_budget = true;
+  run.phases[0].due += 100;
+  CHECK(!judge(run).passed);
+  CHECK_THAT(judge(run).headline, Contains("The disk budget ended"));
+  CHECK_THAT(summary_text(run), !Contains("not sustained") && !Contains("waited for the brokers"));
+}
+
 TEST_CASE("a rate whose queue grows is not sustained, and the verdict says what was seen") {
   run_result run = steady_result();
   phase& measured = run.phases[0];

@@ -89,6 +89,7 @@ void load_test::pass_time(std::int64_t deadline) {
 
 void load_test::watch_disks() {
   if (disks_->follow(recorder_->counts())) return;
+  result_.reached_disk_budget = true;
   result_.failure = "it reached its disk budget (--disk-budget): " + disks_->limit_text(recorder_->counts());
   plan_.schedule.cut();
   plan_.schedule.abandon();

@@ -125,7 +125,7 @@ std::string phase_table(const run_result& run, const std::string& suffix) {
   std::vector<row> rows;
   for (const phase& each : run.phases) {
     cell outcome{"sustained"};
-    if (!is_acceptable(run, each)) outcome = {is_sustained(run, each) ? "over a limit" : "not sustained", "bad"};
+    if (!is_acceptable(run, each)) outcome = {rejection_text(run, each), "bad"};
     // The other phases are not meant to meet the limits.
     if (each.kind != phase_kind::search && each.kind != phase_kind::measure) outcome = {no_value};
     rows.push_back({{std::string(to_string(each.kind)), "whole"},

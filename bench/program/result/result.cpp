@@ -125,6 +125,7 @@ void run_result::merge(run_result other) {
   read_too_early += other.read_too_early;
   peak_memory_bytes = std::max(peak_memory_bytes, other.peak_memory_bytes);
   interrupted = interrupted || other.interrupted;
+  reached_disk_budget = reached_disk_budget || other.reached_disk_budget;
   if (failure.empty()) failure = std::move(other.failure);
 
   indexes.insert(indexes.end(), other.indexes.begin(), other.indexes.end());

@@ -215,10 +215,15 @@ struct run_result {
   cluster_facts cluster = {};
   /// The mean size of a record with its key and headers, if the producers compress. Otherwise 0.
   double uncompressed_record_bytes = 0;
+  bool reached_disk_budget = false;
 
   [[nodiscard]] bool is_complete() const noexcept { return indexes.size() == processes; }
   /// Whether what the groups have read can be compared with what was due.
   [[nodiscard]] bool has_reading() const noexcept { return groups != 0 && is_complete(); }
+  /// Whether the disk budget held back records of this phase, whose outcome then says nothing about the cluster.
+  [[nodiscard]] bool is_cut_short(const phase& one) const noexcept {
+    return reached_disk_budget && &one == &phases.back();
+  }
   /// The phase that the result is about: the last measurement that a search accepted, if possible at its confirmed
   /// rate, else the last measurement, else the last phase. Null if there is none.
   [[nodiscard]] const phase* main_phase() const noexcept;

@@ -184,6 +184,7 @@ void keys(is<run_result> auto& of, const auto& key) {
   key("search", if_set{of.search});
   key("interrupted", of.interrupted);
   key("failure", of.failure);
+  key("reached_disk_budget", if_set{of.reached_disk_budget});
   key("records", of.records);
   key("errors", of.errors);
   key("read_too_early", of.read_too_early);

@@ -70,8 +70,7 @@ std::string phase_table(const run_result& run) {
       rows.back().push_back(run.has_reading() ? latency_text(seconds_until_read(run, *each, share)) : "-");
     if (run.search) rows.back().push_back(number_text(each->rate * static_cast<double>(run.record_bytes) / 1e6));
     if (run.search) rows.back().push_back(count_text(each->clients.producers));
-    if (run.searched && !is_acceptable(run, *each))
-      rows.back().emplace_back(is_sustained(run, *each) ? "over a limit" : "not sustained");
+    if (run.searched && !is_acceptable(run, *each)) rows.back().push_back(rejection_text(run, *each));
   }
   return aligned(std::move(rows)) + '\n';
 }

@@ -93,6 +93,7 @@ void explain_brokers(const phase& of, sentences& to) {
 
 /// What held the phase back, or disturbed it.
 void explain(const run_result& run, const phase& of, sentences& to) {
+  if (run.is_cut_short(of)) return explain_brokers(of, to);
   const bool at_limit = of.rate == 0 || producers_fell_behind(of);
   const double waiting = std::max(of.waiting.back(), 0.0);
   // Producers take records for as long as their buffers have room.
@@ -103,7 +104,7 @@ void explain(const run_result& run, const phase& of, sentences& to) {
     to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");
   } else if (at_limit && of.accepted != 0 && generator_was_late) {
-    // The disk budget also holds records back.
+    // A failure also holds records back.
     if (run.failure.empty())
       to.push_back(
           "The producers' buffers had room, so the generator's own CPU was probably the limit. Its busiest thread "
@@ -177,6 +178,7 @@ const phase* limiting_phase(const run_result& run, const phase& main) {
   const phase* lowest = nullptr;
   for (const phase& each : run.phases) {
     if (each.kind == phase_kind::warm_up || each.clients != main.clients || is_acceptable(run, each)) continue;
+    if (run.is_cut_short(each)) continue;
     if (each.rate > held && each.rate >= failed && (!lowest || each.rate <= lowest->rate)) lowest = &each;
   }
   return lowest;
@@ -224,6 +226,7 @@ std::string headline_of_search(const run_result& run, const phase& last) {
   for (const phase& each : run.phases) {
     if (each.kind == phase_kind::search && is_acceptable(run, each)) best = std::max(best, each.rate);
   }
+  if (best == 0 && run.reached_disk_budget) return "The disk budget ended the search before any rate had held.";
   if (best == 0)
     return "The search found no sustainable rate" + std::string(run.limits.empty() ? "." : " within the limits.");
   return "The search confirmed no rate. The highest that held for a short step was " + rate_text(run, best) + ".";
@@ -232,6 +235,9 @@ std::string headline_of_search(const run_result& run, const phase& last) {
 std::string headline_of(const run_result& run, const phase& of, bool sustained) {
   if (run.searched) return headline_of_search(run, of);
   const std::string reached = rate_text(run, acknowledged_rate(of));
+  if (run.is_cut_short(of))
+    return "The disk budget ended the run before it had an answer. Until then, the brokers acknowledged " + reached +
+           ".";
   const std::string when = of.kind == phase_kind::measure ? "" : " in the phase " + std::string(to_string(of.kind));
   if (of.rate == 0)
     return "Flat out, the brokers acknowledged " + reached + when + (sustained ? "." : ", but that was not sustained.");
@@ -318,6 +324,11 @@ bool is_within_limits(const run_result& run, const phase& of) {
 
 bool is_acceptable(const run_result& run, const phase& of) {
   return is_sustained(run, of) && is_within_limits(run, of);
+}
+
+std::string rejection_text(const run_result& run, const phase& of) {
+  if (run.is_cut_short(of)) return "ended early";
+  return is_sustained(run, of) ? "over a limit" : "not sustained";
 }
 
 verdict judge(const run_result& run) {

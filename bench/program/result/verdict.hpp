@@ -49,6 +49,8 @@ inline constexpr std::array<named_percentile, 6> shown_percentiles{
 [[nodiscard]] bool is_within_limits(const run_result& run, const phase& of);
 /// Whether it is sustained and within the latency limits.
 [[nodiscard]] bool is_acceptable(const run_result& run, const phase& of);
+/// Why a phase is not acceptable, for a table.
+[[nodiscard]] std::string rejection_text(const run_result& run, const phase& of);
 
 struct verdict {
   bool sustained = false;
