@@ -84,8 +84,9 @@ class Run(RunTest):
         self.assertEqual((self.in_topic("mine"), self.names("groups")), (100, []))
 
     def test_kept_topics_have_the_requested_shape_and_a_rate_in_bytes_counts_values(self):
-        out, _ = self.bench("run", "--rate", "100KiB/s", "-s", "1KiB", "-d", "500ms", "--warm-up", "0", "-p", "5", "--keep-topics",
-                            "--topic-config", "retention.ms=123456789", "--json")
+        out, told = self.bench("run", "--rate", "100KiB/s", "-s", "1KiB", "-d", "500ms", "--warm-up", "0", "-p", "5", "--keep-topics",
+                               "--topic-config", "retention.ms=123456789", "--json")
+        self.assertNotIn("deleting the topics", told)
         topic = json.loads(out)["id"] + "-0"
         self.assertEqual(self.in_topic(topic), 50)
         self.assertEqual(len(json.loads(self.cli("topics", "describe", topic, "--json"))["partitions"]), 5)

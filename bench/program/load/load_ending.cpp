@@ -72,7 +72,9 @@ std::vector<std::string> load_test::clean_up() {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));
   }
   team_.reset();
-  if (topics_.has_created()) listener_.on_notice("deleting the topics and groups of the run");
+  if (topics_.has_created())
+    listener_.on_notice(load_.keep_topics ? "deleting the groups of the run"
+                                          : "deleting the topics and groups of the run");
   return topics_.remove();
 }
 
