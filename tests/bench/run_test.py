@@ -4,6 +4,7 @@
 Usage: run_test.py KAFKA_BENCH KAFKA_CLI [unittest's own arguments]
 """
 
+import gzip
 import json
 import os
 import re
@@ -213,6 +214,8 @@ class Samples(RunTest):
                             ("x\n" * 9 + "x" * 2_000_000, "max.request.size"), ("x\n" * 1_000_001, "limit of 1,000,000 records")):
             (self.folder / "sample").write_text(lines)
             self.assertIn(says, self.bench("run", "--sample", "sample", code=2)[1])
+        (self.folder / "sample").write_bytes(gzip.compress(first.encode()))
+        self.assertIn("is compressed", self.bench("run", "--sample", "sample", code=2)[1])
 
 
 class Refusals(RunTest):

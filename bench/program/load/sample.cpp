@@ -125,6 +125,9 @@ sample::sample(std::string path) : path_(std::move(path)) {
 }
 
 void sample::read_lines(std::string_view text) {
+  // The magic numbers of gzip and zstd. Pieces of such a file would pass for incompressible values.
+  if (text.starts_with("\x1f\x8b\x08") || text.starts_with("\x28\xb5\x2f\xfd"))
+    throw cli::usage_error(path_ + " is compressed; decompress it first");
   sample_sources sources;
   for (std::size_t number = 1; !text.empty(); ++number) {
     std::string_view line = text.substr(0, text.find('\n'));
