@@ -463,6 +463,25 @@ TEST_CASE_METHOD(two_brokers, "records delete keeps all records if an old broker
   }
 }
 
+TEST_CASE_METHOD(two_brokers, "records delete relies on the broker's lookup alone only if reading is denied") {
+  const captured_errors reported;
+  const broker_errc code = GENERATE(broker_errc::topic_authorization_failed, broker_errc::kafka_storage_error);
+  const bool is_denied = code == broker_errc::topic_authorization_failed;
+  cluster.control(api_key::fetch, [code](fake_request& one) { return one.fail(code); });
+  run({"records", "delete", "t:0", "--before", "2099-01-01", "--yes", "--timeout", is_denied ? "60" : "2"});
+  CHECK(!failure == is_denied);
+  CHECK(cluster.start_offset("t", 0) == (is_denied ? 3 : 0));
+  if (is_denied)
+    CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("not checking that all records are earlier"));
+}
+
+TEST_CASE_METHOD(two_brokers, "reassign plan does not wait its whole timeout for the sizes of replicas") {
+  const captured_errors reported;
+  cluster.control(api_key::describe_log_dirs, [](fake_request& one) { return one.swallow(); });
+  CHECK_FALSE(run({"reassign", "plan", "t", "--to", "1", "--timeout", "3600"}).empty());
+  CHECK_THAT(reported.file.text(), Catch::Matchers::Contains("to copy: 1 replica(s) of unknown size"));
+}
+
 /// Transaction `load` is open from offset 3 of partition 0.
 struct behind_transaction : read_by_group {
   behind_transaction() {

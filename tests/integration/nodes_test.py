@@ -270,6 +270,12 @@ class Balanced(NodesTest):
 
         self.wait_until(lambda: all(map(is_seen_by, self.brokers.split(","))), f"{topic} on {wanted}")
 
+    def await_setting(self, topic, key, is_set):
+        def is_seen_by(address):
+            return (key.encode() in self.admin("configs", "get", topic, brokers=address, code=None)[0]) == is_set
+
+        self.wait_until(lambda: all(map(is_seen_by, self.brokers.split(","))), f"{key} of {topic}")
+
     def move(self, topic, before, plan, *options):
         """Returns the new replicas."""
         changes = {each["partition"]: each["replicas"] for each in json.loads(plan)["partitions"]}
@@ -325,6 +331,20 @@ class Balanced(NodesTest):
         plan = json.loads(self.admin("reassign", "plan", topic, "--to", "2,3")[0])
         self.assertEqual(sorted(plan["partitions"][0]["replicas"]), [2, 3])
         self.assertIn("0 partition(s) would be", self.admin("topics", "alter", topic, "--replication-factor", "2", "--dry-run")[1])
+
+        # Another topic's throttle stays, and with it the limits of the brokers.
+        other, key = self.create("rebuilt"), "follower.replication.throttled.replicas"
+        self.admin("configs", "set", other, key + "=*")
+        self.await_setting(other, key, True)
+        self.assertIn("other replicas keep theirs", self.admin("reassign", "cancel", "--yes")[1])
+        self.await_replicas(topic, [[1, 2]])
+        self.wait_until(lambda: throttles() == 4, "only the limits of the brokers")
+        self.await_setting(other, key, True)
+        self.admin("configs", "unset", other, key)
+        self.await_setting(other, key, False)
+
+        self.admin("reassign", "start", "-", "--yes", "--throttle", "1", stdin=plan_for(1, 3))
+        self.await_replicas(topic, [[1, 3, 2]])
         self.assertIn("removed the throttle", self.admin("reassign", "cancel", "--yes")[1])
         self.await_replicas(topic, [[1, 2]])
         self.wait_until(lambda: throttles() == 0, "no throttle")
