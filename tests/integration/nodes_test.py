@@ -276,6 +276,24 @@ class Balanced(NodesTest):
 
         self.wait_until(lambda: all(map(is_seen_by, self.brokers.split(","))), f"{key} of {topic}")
 
+    @staticmethod
+    def plan_for(topic, *replicas):
+        return json.dumps({"partitions": [{"topic": topic, "partition": 0, "replicas": replicas}]}).encode()
+
+    def start_slow_move(self, topic):
+        self.admin("reassign", "start", "-", "--yes", "--throttle", "1", stdin=self.plan_for(topic, 1, 3))
+        self.await_replicas(topic, [[1, 3, 2]])
+
+    def moving_topic(self, name):
+        """Its only partition is on its way from brokers 1 and 2 to 1 and 3."""
+        self.await_down([])
+        topic = self.create(name)
+        self.move(topic, [[]], self.plan_for(topic, 1, 2))
+        # A throttled follower still gets 1 MB about every ten seconds.
+        self.admin("produce", topic, "-z", "none", stdin=(b"x" * 99_999 + b"\n") * 400)
+        self.start_slow_move(topic)
+        return topic
+
     def move(self, topic, before, plan, *options):
         """Returns the new replicas."""
         changes = {each["partition"]: each["replicas"] for each in json.loads(plan)["partitions"]}
@@ -313,19 +331,10 @@ class Balanced(NodesTest):
         self.assertEqual(self.admin("consume", topic, "-e")[0], b"x\n" * 600)
 
     def test_a_throttled_move_adds_no_replica_for_good_and_its_cancellation_removes_the_throttle(self):
-        def plan_for(*replicas):
-            return json.dumps({"partitions": [{"topic": topic, "partition": 0, "replicas": replicas}]}).encode()
-
         def throttles():
             return self.admin("configs", "get", topic, "broker:1", "broker:3")[0].count(b"replication.throttled")
 
-        self.await_down([])
-        topic = self.create("throttled")
-        self.move(topic, [[]], plan_for(1, 2))
-        # A throttled follower still gets 1 MB about every ten seconds.
-        self.admin("produce", topic, "-z", "none", stdin=(b"x" * 99_999 + b"\n") * 400)
-        self.admin("reassign", "start", "-", "--yes", "--throttle", "1", stdin=plan_for(1, 3))
-        self.await_replicas(topic, [[1, 3, 2]])
+        topic = self.moving_topic("throttled")
         self.wait_until(lambda: throttles() == 6, "the throttle")
         self.wait_until(lambda: not self.admin("topics", "describe", topic, "--under-replicated")[0], "the old replicas in sync")
         plan = json.loads(self.admin("reassign", "plan", topic, "--to", "2,3")[0])
@@ -343,11 +352,19 @@ class Balanced(NodesTest):
         self.admin("configs", "unset", other, key)
         self.await_setting(other, key, False)
 
-        self.admin("reassign", "start", "-", "--yes", "--throttle", "1", stdin=plan_for(1, 3))
-        self.await_replicas(topic, [[1, 3, 2]])
+        self.start_slow_move(topic)
         self.assertIn("removed the throttle", self.admin("reassign", "cancel", "--yes")[1])
         self.await_replicas(topic, [[1, 2]])
         self.wait_until(lambda: throttles() == 0, "no throttle")
+
+    def test_a_rollback_or_another_replication_factor_during_a_move_ends_with_the_requested_replicas(self):
+        topic = self.moving_topic("replaced")
+        self.move(topic, [[]], self.plan_for(topic, 1, 2))
+        self.start_slow_move(topic)
+        self.admin("topics", "alter", topic, "--replication-factor", "3")
+        self.admin("reassign", "unthrottle")
+        self.admin("reassign", "status", "--watch", "--interval", "200ms")
+        self.wait_until(lambda: [sorted(each["in_sync_replicas"]) for each in self.partitions_of(topic)] == [[1, 2, 3]], "three replicas in sync")
 
 
 if __name__ == "__main__":

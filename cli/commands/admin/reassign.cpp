@@ -108,9 +108,7 @@ replicas_by_partition look_up_replicas(admin_session& admin, const std::vector<r
     names.insert(each.partition.topic);
     if (moves.contains(each.partition)) replaced.push_back(each);
   }
-  if (!replaced.empty())
-    notice("this replaces the running reassignment of " + described_moves(replaced) +
-           "; to be able to return to exactly the original replicas, cancel it first");
+  if (!replaced.empty()) notice("this replaces the running reassignment of " + described_moves(replaced));
   return replicas_before(plan, admin->describe_topics({names.begin(), names.end()}), moves);
 }
 
@@ -142,7 +140,7 @@ void start_moves(const reassign_start_options& options, context& work) {
     if (options.throttle) limit_replication(admin, plan, before, *options.throttle);
     failures wrong;
     std::size_t started = 0;
-    for (const partition_result& one : admin->alter_reassignments(plan)) {
+    for (const partition_result& one : start_reassignments(admin, plan)) {
       if (wrong.passes(one.failure)) ++started;
     }
     if (started > 0) {

@@ -77,6 +77,28 @@ replicas_by_partition replicas_before(const std::vector<replica_placement>& plan
   return out;
 }
 
+std::vector<partition_result> start_reassignments(admin_session& admin, const std::vector<replica_placement>& plan) {
+  error unknown;
+  moves_by_partition moves = running_moves(admin, unknown);
+  std::vector<replica_placement> cancelled;
+  for (const replica_placement& each : plan) {
+    const auto move = moves.extract(each.partition);
+    if (!move) continue;
+    std::vector<std::int32_t>& target = move.mapped().replicas;
+    erase_brokers(target, move.mapped().removing);
+    if (!std::ranges::is_permutation(target, *each.replicas)) cancelled.push_back({each.partition, std::nullopt});
+  }
+  if (!cancelled.empty()) {
+    // If only new replicas are in sync, a move cannot be cancelled, and replacing it is the only way to change it.
+    for (const partition_result& each : admin->alter_reassignments(cancelled)) {
+      if (each.failure == broker_errc::no_reassignment_in_progress) continue;
+      notice(each.failure ? "replacing a reassignment that cannot be cancelled: " + each.failure.message()
+                          : "cancelled the earlier reassignment of " + to_string(each.partition));
+    }
+  }
+  return admin->alter_reassignments(plan);
+}
+
 bool is_under_replicated(const std::string& topic, const partition_description& partition,
                          const moves_by_partition& moves) {
   std::vector<std::int32_t> behind = partition.replicas;

@@ -31,6 +31,11 @@ using replicas_by_partition = std::map<topic_partition, std::vector<std::int32_t
                                                     const std::vector<topic_description>& topics,
                                                     const moves_by_partition& moves);
 
+/// Starts the plan, after cancelling the running moves that it gives other replicas. A KRaft controller would mix both
+/// targets: the move would never end, or end with another replication factor.
+[[nodiscard]] std::vector<partition_result> start_reassignments(admin_session& admin,
+                                                                const std::vector<replica_placement>& plan);
+
 /// Whether it lacks a leader, or a replica is out of sync that no reassignment is adding. Pure.
 [[nodiscard]] bool is_under_replicated(const std::string& topic, const partition_description& partition,
                                        const moves_by_partition& moves);

@@ -90,7 +90,7 @@ void change_replicas(admin_session& admin, altered_topics& topics) {
     notice(std::to_string(plan.size()) + " partition(s) would be reassigned: " + text_of(moved));
     return;
   }
-  for (const partition_result& each : admin->alter_reassignments(plan)) topics.note(each.partition.topic, each.failure);
+  for (const partition_result& each : start_reassignments(admin, plan)) topics.note(each.partition.topic, each.failure);
   if (!plan.empty()) notice("replicas are being moved; use kafka-cli reassign status to follow the progress");
 }
 
