@@ -352,6 +352,8 @@ class Balanced(NodesTest):
         self.admin("configs", "unset", other, key)
         self.await_setting(other, key, False)
 
+        # That of a move that has finished goes with the last one.
+        self.move(other, [[]], self.plan_for(other, 2), "--throttle", "1")
         self.start_slow_move(topic)
         self.assertIn("removed the throttle", self.admin("reassign", "cancel", "--yes")[1])
         self.await_replicas(topic, [[1, 2]])

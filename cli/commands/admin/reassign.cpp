@@ -148,6 +148,7 @@ void start_moves(const reassign_start_options& options, context& work) {
              "; use kafka-cli reassign status --watch to follow the progress" +
              (options.throttle ? ", and reassign unthrottle to remove the throttle afterwards" : ""));
     }
+    if (started == 0 && options.throttle) notice("the throttle stays until kafka-cli reassign unthrottle");
     wrong.end(with.out);
   });
 }
@@ -251,8 +252,18 @@ void remove_throttle(const reassign_unthrottle_options& options, context& work) 
   throw_failed(done, work);
 }
 
+/// The finished moves of a plan are no longer listed, but are among these.
+void add_partitions_in_sync(admin_session& admin, std::vector<replica_placement>& to) {
+  for (const topic_description& topic : admin->describe_topics(admin->list_topics(true))) {
+    for (const partition_description& each : topic.partitions) {
+      if (!is_under_replicated(topic.name, each, {})) to.push_back({{topic.name, each.partition}, std::nullopt});
+    }
+  }
+}
+
 /// A throttle that stays would slow these replicas down whenever they have to catch up. Returns what has failed.
-std::vector<error> unthrottle_cancelled(admin_session& admin, const std::vector<replica_placement>& cancelled) try {
+std::vector<error> unthrottle_cancelled(admin_session& admin, std::vector<replica_placement> cancelled) try {
+  if (admin->list_reassignments().empty()) add_partitions_in_sync(admin, cancelled);
   const throttle_changes done = unlimit_partitions(admin, cancelled);
   if (done.changed.empty()) return done.failed;
   if (done.leaves_others) {
@@ -357,9 +368,10 @@ void declare_reassign(command_set& program) {
       .runs(on_named_cluster<remove_throttle>, shared_options<reassign_unthrottle_options>());
 
   const shared_options<reassign_cancel_options> cancelled;
-  const command cancel = program.add(
-      "reassign cancel", "Cancel reassignments and remove their throttle. The partitions keep their original replicas.",
-      reassign_examples);
+  const command cancel = program.add("reassign cancel",
+                                     "Cancel reassignments and remove their throttle. The partitions keep their "
+                                     "original replicas, possibly in another order.",
+                                     reassign_examples);
   cancel.add("TOPIC,-t,--topic", cancelled->topics,
              "Topics, optionally with partitions, such as orders:0,2 (default: all)");
   cancel.flag("--yes", cancelled->yes, "Do not ask for confirmation");
