@@ -56,6 +56,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/admin/down_brokers.cpp
   commands/admin/open_transactions.cpp
   commands/admin/quotas.cpp
+  commands/admin/plan_warnings.cpp
   commands/admin/reassign.cpp
   commands/admin/records_delete.cpp
   commands/admin/replica_balance.cpp

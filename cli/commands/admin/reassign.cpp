@@ -5,6 +5,7 @@
 #include <set>
 
 #include "cli/commands/admin/down_brokers.hpp"
+#include "cli/commands/admin/plan_warnings.hpp"
 #include "cli/commands/admin/reassignment_plan.hpp"
 #include "cli/commands/admin/replica_moves.hpp"
 #include "cli/commands/admin/replication_throttle.hpp"
@@ -37,21 +38,14 @@ std::vector<node> chosen_brokers(const std::vector<node>& known, const std::vect
   for (const std::string& id : wanted) {
     const auto found =
         std::find_if(known.begin(), known.end(), [&](const node& each) { return std::to_string(each.id) == id; });
-    if (found == known.end()) throw usage_error("--to: the cluster has no broker \"" + id + "\"");
+    if (found == known.end()) throw usage_error("--to: the cluster has no broker \"" + id + "\" that is running");
     out.push_back(*found);
   }
   return out;
 }
 
-/// Without --to, nobody has asked to drain a broker, and it may only be restarting.
-void warn_of_drained(const std::vector<topic_description>& topics, const std::vector<node>& running) {
-  std::set<std::int32_t> down;
-  for (const topic_description& topic : topics) {
-    for (const partition_description& each : topic.partitions) down.insert(each.replicas.begin(), each.replicas.end());
-  }
-  for (const node& each : running) down.erase(each.id);
-  for (const std::int32_t id : down)
-    print_warning("reassign plan", "broker " + std::to_string(id) + " is down, so the plan moves its replicas away");
+void print_warnings(const char* command, const std::vector<std::string>& texts) {
+  for (const std::string& each : texts) print_warning(command, each);
 }
 
 void make_plan(const reassign_plan_options& options, context& work) {
@@ -67,7 +61,9 @@ void make_plan(const reassign_plan_options& options, context& work) {
   work.out.text += plan_text(changes);
   notice(std::to_string(changes.size()) + " of " + std::to_string(plan.size()) + " partitions would change");
   report_copies(admin, changes, replicas_before(changes, topics, {}));
-  if (options.brokers.empty()) warn_of_drained(topics, brokers);
+  print_warnings("reassign plan", rack_warnings(brokers));
+  // Without --to, nobody has asked to drain a broker, and it may only be restarting.
+  if (options.brokers.empty()) print_warnings("reassign plan", drain_warnings(topics, brokers));
 }
 
 /// `2 partition(s), orders:0,2`
@@ -134,6 +130,7 @@ void start_moves(const reassign_start_options& options, context& work) {
     admin_session admin(options.cluster, with.interrupted);
     const replicas_by_partition before = look_up_replicas(admin, plan);
     report_copies(admin, plan, before);
+    print_warnings("reassign start", start_warnings(plan, before, admin->describe_cluster().brokers));
     const std::string what = described_moves(plan);
     if (!options.yes) confirm("Move " + what + "?", "this would move " + what, with.interrupted);
     if (options.rollback_file) save_rollback(*options.rollback_file, plan, before);
@@ -320,7 +317,7 @@ constexpr const char* reassign_examples =
     "  kafka-cli reassign status --watch\n"
     "  kafka-cli reassign throttle 90000000  speed up a running reassignment\n"
     "  kafka-cli reassign unthrottle  when it has finished\n"
-    "Plans use the same JSON format as kafka-reassign-partitions.sh.\n";
+    "Plans use the same JSON format as kafka-reassign-partitions.sh; log_dirs is ignored.\n";
 
 }  // namespace
 

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "base/backoff.hpp"
+#include "cli/commands/admin/plan_warnings.hpp"
 #include "cli/text/usage_error.hpp"
 #include "support/catch.hpp"
 
@@ -149,6 +150,24 @@ TEST_CASE("a lower replication factor keeps the leader, in-sync replicas and dif
   CHECK(*plan.at(0).replicas == std::vector{1, 3});
   CHECK(*plan.at(1).replicas == std::vector{1, 2});
   CHECK(*plan.at(2).replicas == std::vector{2, 1});
+}
+
+TEST_CASE("a broker without a rack causes a warning only if another has one") {
+  CHECK(rack_warnings(brokers_with_racks({"", ""})).empty());
+  CHECK(rack_warnings(brokers_with_racks({"a", "b"})).empty());
+  CHECK(rack_warnings(brokers_with_racks({"a", ""})).at(0).starts_with("broker 2 "));
+}
+
+TEST_CASE("starting a plan warns of fewer replicas, and of new ones on a broker that is down") {
+  const auto warnings_for = [](const std::vector<std::int32_t>& replicas) {
+    const topic_partition where{"t", 0};
+    replicas_by_partition before;
+    before[where] = {1, 9};
+    return start_warnings({{where, replicas}}, before, brokers_with_racks({"", ""}));
+  };
+  CHECK(warnings_for({2, 9}).empty());
+  CHECK(warnings_for({2}).at(0) == "the plan lowers the replication factor of t:0");
+  CHECK(warnings_for({1, 3}).at(0).starts_with("broker 3 is not running"));
 }
 
 TEST_CASE("a plan is read as it was written, and other texts are refused") {
