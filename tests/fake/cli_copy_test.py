@@ -97,6 +97,13 @@ class CopyProcesses(TwoClusters):
         self.produce("--json", lines=[f'{{"timestamp":{each},"value":"a"}}' for each in times])
         self.assertIn("stopped reading", self.run_cli(*self.copy, "-o", "@1000:2000", "-q")[1])
 
+    def test_a_new_target_gets_the_defaults_for_compaction_and_timestamps_and_an_existing_one_is_checked(self):
+        self.run_cli("configs", "set", self.name, "cleanup.policy=compact")
+        self.assertRegex(self.run_cli(*self.copy, "--dry-run")[1], "delete.retention.ms=.*timestamp.after.max.ms=.*min.compaction.lag.ms=")
+        self.run_cli(*self.copy)
+        self.run_cli("configs", "set", self.name, "min.compaction.lag.ms=1000")
+        self.assertIn("compacts records sooner", self.run_cli(*self.copy, code=1)[1])
+
     def test_the_credentials_of_the_source_apply_only_within_its_cluster(self):
         login = ("--protocol", "SASL_PLAINTEXT", "--mechanism", "PLAIN", "--user", "alice=sesame")
         self.new_cluster(*login, "--client-files", str(self.folder))

@@ -9,10 +9,6 @@
 namespace kafka::cli::copying {
 namespace {
 
-bool has_policy(const topic_settings& settings, const char* policy) {
-  return setting_of(settings, "cleanup.policy").find(policy) != std::string::npos;
-}
-
 std::string offsets_text(std::int64_t from, std::int64_t to, const partition_logs& logs) {
   return "offsets " + std::to_string(from) + " to " + std::to_string(to - 1) + " of " + logs.source_name;
 }
@@ -56,6 +52,10 @@ std::int64_t limit_of(const topic_settings& settings, const std::string& key) {
   return parse_count(setting_of(settings, key)).value_or(std::numeric_limits<std::int64_t>::max());
 }
 
+bool has_policy(const topic_settings& settings, const char* policy) {
+  return setting_of(settings, "cleanup.policy").find(policy) != std::string::npos;
+}
+
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
                     std::int64_t age, findings& found) {
   const auto add = [&](const char* effect, const char* key, finding::needs remedy = finding::needs::force) {
@@ -70,6 +70,9 @@ void check_settings(const std::string& target_name, const topic_settings& source
   if (is_smaller("max.message.bytes")) add("has a smaller size limit", "max.message.bytes");
   if (!source.empty() && has_policy(target, "compact") && !has_policy(source, "compact"))
     add("keeps only the last record of each key", "cleanup.policy");
+  for (const char* key : compaction_delays) {
+    if (has_policy(target, "compact") && is_smaller(key)) add("compacts records sooner", key);
+  }
   if (has_policy(target, "delete") && is_smaller("retention.bytes")) add("keeps less data", "retention.bytes");
   if (setting_of(target, "message.timestamp.type") == "LogAppendTime")
     return add("replaces timestamps", "message.timestamp.type");

@@ -2,6 +2,7 @@
 // What would go wrong in a copy. Pure.
 #pragma once
 
+#include <array>
 #include <cstdint>
 #include <map>
 #include <optional>
@@ -26,6 +27,9 @@ using topic_settings = std::map<std::string, std::string>;
 [[nodiscard]] std::string setting_of(const topic_settings& settings, const std::string& key);
 /// The largest number if the setting is missing or negative.
 [[nodiscard]] std::int64_t limit_of(const topic_settings& settings, const std::string& key);
+[[nodiscard]] bool has_policy(const topic_settings& settings, const char* policy);
+/// How long compaction spares overwritten records and tombstones.
+inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.retention.ms"};
 
 /// `age`: in milliseconds, of the oldest record that is known to be copied; 0 if there is none.
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,

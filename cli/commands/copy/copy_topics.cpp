@@ -39,7 +39,12 @@ topic_settings settings_for(copy_job& job, const new_topic& like, const topic_se
     job.warn("the target " + like.name + " gets message.timestamp.type=CreateTime, to keep the timestamps");
   if (has_append_time || job.options.has_own_target) settings["message.timestamp.type"] = "CreateTime";
   // Another cluster may have other defaults.
-  for (const char* key : {"cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes"}) {
+  std::vector<const char*> inherited{"cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes",
+                                     "message.timestamp.after.max.ms"};
+  for (const char* key : compaction_delays) {
+    if (has_policy(source, "compact")) inherited.push_back(key);
+  }
+  for (const char* key : inherited) {
     if (job.options.has_own_target && source.contains(key)) settings[key] = source.at(key);
   }
   const auto omit = [&](const std::string& key, const char* cause) {

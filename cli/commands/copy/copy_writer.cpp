@@ -233,6 +233,8 @@ void copy_writer::check(const error& failure) {
   if (cause == broker_errc::message_too_large)
     throw std::runtime_error(cause.message() +
                              "; raise the target's max.message.bytes, or use -z if the source is compressed");
+  if (cause == broker_errc::invalid_timestamp)
+    throw std::runtime_error(cause.message() + "; raise the target's message.timestamp.after.max.ms or before.max.ms");
   job_.target.check(is_fenced || needs_new_producer(cause) ? cause.with_severity(error_class::retriable) : cause);
 }
 
