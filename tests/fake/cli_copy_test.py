@@ -104,6 +104,19 @@ class CopyProcesses(TwoClusters):
         self.run_cli("configs", "set", self.name, "min.compaction.lag.ms=1000")
         self.assertIn("compacts records sooner", self.run_cli(*self.copy, code=1)[1])
 
+    def test_a_compacted_topic_whose_tombstones_may_have_expired_since_the_last_run_causes_a_warning(self):
+        for retention, warns in ((0, False), (3_600_000, False), (0, True)):
+            self.run_cli("configs", "set", self.name, "cleanup.policy=compact", f"delete.retention.ms={retention}")
+            self.produce("-k", "key", lines="a")
+            self.assertEqual("may keep keys" in self.run_cli(*self.copy, "--force")[1], warns)
+
+    def test_old_records_in_transactions_cause_a_warning_about_lookups_by_time(self):
+        self.produce(lines="a")
+        self.assertNotIn("lookups by time", self.run_cli(*self.copy, "--dry-run")[1])
+        self.produce("--json", lines=['{"timestamp":1000,"value":"b"}'])
+        self.assertIn("lookups by time", self.run_cli(*self.copy, "--dry-run")[1])
+        self.assertNotIn("lookups by time", self.run_cli(*self.copy, "--dry-run", "--no-transactions")[1])
+
     def test_the_credentials_of_the_source_apply_only_within_its_cluster(self):
         login = ("--protocol", "SASL_PLAINTEXT", "--mechanism", "PLAIN", "--user", "alice=sesame")
         self.new_cluster(*login, "--client-files", str(self.folder))

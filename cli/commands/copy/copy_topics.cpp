@@ -2,6 +2,7 @@
 #include "cli/commands/copy/copy_topics.hpp"
 
 #include <algorithm>
+#include <chrono>
 #include <stdexcept>
 #include <utility>
 
@@ -111,6 +112,17 @@ std::int64_t sample_records(copy_job& job, const topic_copy& topic, schema_compa
   return now - oldest;
 }
 
+/// Compaction leaves no trace of a tombstone, so only the time since the last run can tell.
+void check_tombstones(copy_job& job, const topic_copy& topic, const topic_settings& source) {
+  const bool continues = std::ranges::any_of(topic.partitions, [](const auto& each) {
+    return each.second.page.records > 0 && each.second.page.next < each.second.likely_end;
+  });
+  if (continues && has_policy(source, "compact") &&
+      wall_clock_now() - job.progress.written_at(topic.name) > limit_of(source, "delete.retention.ms"))
+    job.warn("the last copy of " + topic.source.name +
+             " is older than its delete.retention.ms, so the target may keep keys that were deleted since");
+}
+
 }  // namespace
 
 void find_topics(copy_job& job) {
@@ -133,7 +145,13 @@ void check_topic(copy_job& job, topic_copy& topic, schema_comparison& schemas, f
       job.warn("cannot compare the settings of " + topic.source.name +
                " and its target without the DescribeConfigs permission");
   }
-  check_settings(topic.target.name, source, topic.target_settings, sample_records(job, topic, schemas, found), found);
+  const std::int64_t age = sample_records(job, topic, schemas, found);
+  check_settings(topic.target.name, source, topic.target_settings, age, found);
+  check_tombstones(job, topic, source);
+  if (std::chrono::milliseconds(age) > std::chrono::hours(1) && !job.options.without_transactions)
+    job.warn(
+        "transaction markers get the time of the copy, so lookups by time in the target will return older records too, "
+        "and its retention starts again; --no-transactions avoids that");
 }
 
 void create_target(copy_job& job, topic_copy& topic) {

@@ -72,16 +72,20 @@ void progress_topic::for_each_page(const page_visitor& visit) {
 }
 
 void progress_topic::read_new(offset_span span) {
-  read({std::max(span.from, position_), span.to},
-       [this](std::string_view copy, const progress_page& page) { copies_.find(copy)->second[page.partition] = page; });
+  read({std::max(span.from, position_), span.to}, [this](std::string_view copy, const progress_page& page) {
+    copies_.find(copy)->second.pages[page.partition] = page;
+  });
   position_ = span.to;
 }
 
 void progress_topic::read(offset_span span, const page_visitor& visit) {
   target_.scan({{place_, span}}, [&](const record_view& record) {
     const std::string_view copy = copy_name_in(record.key());
+    const auto watched = copies_.find(copy);
+    if (watched == copies_.end() || record.value().is_null()) return true;
+    watched->second.written_at = record.timestamp();
     try {
-      if (copies_.contains(copy) && !record.value().is_null()) visit(copy, decode_page(record.value()));
+      visit(copy, decode_page(record.value()));
     } catch (const std::runtime_error& wrong) {
       throw std::runtime_error("cannot read the progress at offset " + std::to_string(record.offset()) + " of " +
                                to_string(place_) + ": " + wrong.what());

@@ -29,12 +29,19 @@ class progress_topic {
   bool read_available();
   /// Reads the new pages, after the transactions that are open now have ended.
   void read_all();
-  [[nodiscard]] const last_pages& pages_of(const std::string& copy) const { return copies_.at(copy); }
+  [[nodiscard]] const last_pages& pages_of(const std::string& copy) const { return copies_.at(copy).pages; }
+  /// When the last of them was written.
+  [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return copies_.at(copy).written_at; }
 
   /// Reads all pages again, including versions that compaction has not removed yet.
   void for_each_page(const page_visitor& visit);
 
  private:
+  struct stored_copy {
+    last_pages pages;
+    timestamp_ms written_at = 0;
+  };
+
   void create(bool validate_only);
   [[nodiscard]] offset_span log(copy_cluster::up_to end);
   [[nodiscard]] offset_span settled_log();
@@ -45,7 +52,7 @@ class progress_topic {
   const topic_partition place_;
   bool exists_ = false;
   std::int64_t position_ = 0;
-  std::map<std::string, last_pages, std::less<>> copies_;
+  std::map<std::string, stored_copy, std::less<>> copies_;
 };
 
 }  // namespace kafka::cli::copying
