@@ -300,17 +300,17 @@ TEST_CASE("the accounts stay exact when producers and members are added and remo
   CHECK(sent == std::array<std::uint64_t, 4>{110, 50, 20, 0});
 }
 
-// On a busy machine, the embedded cluster carries less than its bandwidth. The simulations test the precision.
-TEST_CASE("a search confirms a rate that the bandwidth of the cluster allows", "[.bandwidth]") {
+TEST_CASE("the range of a search is within a tenth of the cluster's bandwidth", "[.bandwidth]") {
   load_fixture test({}, 3);
   test.cluster.set_bandwidth(3'000'000);
   test.load.pace = pace::search;
   test.load.size = 1000;
   test.load.seconds = test.load.step_seconds = 3;
-  const run_result result = test.run({"heartbeat.interval.ms=200"});
+  test.load.producers_given = test.load.members_given = true;  // the queues of several clients take longer to even out
+  const run_result result = test.run();
   INFO(test.text);
-  CHECK((result.search->confirmed_rate >= 1000 && result.search->confirmed_rate <= 3300));
-  CHECK(result.records.read == result.records.acknowledged);
+  CHECK((result.search->failed_rate >= 2700 && result.search->confirmed_rate <= 3300));
+  CHECK(judge(result).passed);
 }
 
 }  // namespace
