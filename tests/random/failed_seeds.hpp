@@ -36,6 +36,7 @@ constexpr failed_seed failed_seeds[] = {
     {"operations", 1231608193},   // async_commit begins while another thread ends the consumer
     {"transaction", 1231702452},  // a second flush returns the timeout of a record that never got a partition
     {"processor", 1231703895},    // the topic grows before the group has had a member
+    {"group", 1232108888},        // run_parallel pauses after it has read ahead past a leader change
 };
 
 }  // namespace kafka::test

@@ -123,11 +123,17 @@ processed_ranges key_schedule::beyond(line which) const {
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
+  // Ranges apply only if one fetch reaches their epoch, so records that were merely read ahead must not raise it.
+  const auto add_range = [&](std::int64_t until, std::int32_t epoch) {
+    if (until <= from) return;
+    out.ranges.push_back({from, until});
+    out.leader_epoch = epoch;
+  };
   for (ticket one = slots_[of.first].same_line.after; one != none; one = slots_[one].same_line.after) {
-    if (slots_[one].offset > from) out.ranges.push_back({from, slots_[one].offset});
+    add_range(slots_[one].offset, slots_[one].epoch_before);
     from = slots_[one].offset + 1;
   }
-  if (of.end > from) out.ranges.push_back({from, of.end});
+  add_range(of.end, of.leader_epoch);
   return out;
 }
 

@@ -28,7 +28,7 @@ struct offset_range {
 struct processed_ranges {
   /// Ascending, with gaps between them; none is empty.
   std::vector<offset_range> ranges;
-  /// The leader epoch of the last record that was read. Records with a higher one have replaced what was handled.
+  /// The leader epoch at the end of the last range. Records with a higher one have replaced what was handled.
   std::int32_t leader_epoch = -1;
   /// Read from a text of version 1, which may name a record without naming an earlier one with the same key. All other
   /// ranges contain, with each record, all earlier ones of its key from the committed offset on.

@@ -154,6 +154,18 @@ TEST_CASE("a rewound line forgets the lost records, and in-progress records stil
   CHECK(schedule.take() == replacement);
 }
 
+TEST_CASE("processed ranges do not take the leader epoch of records that were only read ahead") {
+  key_schedule schedule;
+  const auto one = schedule.open(0, 1);
+  for (const std::int32_t epoch : {1, 1, 2})
+    (void)schedule.add(one, schedule.end(one), epoch, static_cast<std::uint64_t>(schedule.end(one)), 1);
+  (void)schedule.take();
+  schedule.finish(schedule.take());
+  CHECK(schedule.beyond(one).leader_epoch == 1);
+  schedule.finish(schedule.take());
+  CHECK(schedule.beyond(one).leader_epoch == 2);
+}
+
 TEST_CASE("a line whose leader epochs fall names no handled ranges across that point") {
   key_schedule schedule;
   const auto one = schedule.open(0, 2);
