@@ -271,7 +271,8 @@ class parallel_member {
         out[where].metadata =
             state.log.filter->metadata_for({config_.group_id, state.log.topic_id, where.partition, at.offset});
       if (loop_ != loop::run_parallel) continue;
-      client::processed_ranges beyond = schedule_.beyond(one.number);
+      client::processed_ranges beyond =
+          schedule_.beyond(one.number, state.log.filter ? state.log.filter->handled().end() : 0);
       if (state.log.filter) beyond.extend(state.log.filter->handled(), schedule_.end(one.number));
       out[where].metadata = client::text_of(beyond, {config_.group_id, state.log.topic_id, where.partition, at.offset});
     }

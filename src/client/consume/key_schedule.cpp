@@ -117,15 +117,17 @@ key_schedule::position key_schedule::position_of(line which) const noexcept {
   return {slots_[of.first].offset, slots_[of.first].epoch_before};
 }
 
-processed_ranges key_schedule::beyond(line which) const {
+processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) const {
   const partition& of = lines_[which];
   processed_ranges out;
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
-  // Ranges apply only if one fetch reaches their epoch, so records that were merely read ahead must not raise it.
+  // Ranges apply only if one fetch reaches their epoch, so records and gaps that were only read ahead must not raise
+  // it.
+  const std::int64_t processed_end = std::max(of.handled_end, skipped_end);
   const auto add_range = [&](std::int64_t until, std::int32_t epoch) {
-    if (until <= from) return;
+    if (from >= std::min(until, processed_end)) return;
     out.ranges.push_back({from, until});
     out.leader_epoch = epoch;
   };

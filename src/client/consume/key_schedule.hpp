@@ -81,8 +81,8 @@ class key_schedule {
   [[nodiscard]] position position_of(line which) const noexcept;
   /// Where the records of the line end.
   [[nodiscard]] std::int64_t end(line which) const noexcept { return lines_[which].end; }
-  /// What is handled beyond the position.
-  [[nodiscard]] processed_ranges beyond(line which) const;
+  /// What is handled beyond the position. Before `skipped_end`, gaps may be records that were handled earlier.
+  [[nodiscard]] processed_ranges beyond(line which, std::int64_t skipped_end = 0) const;
 
  private:
   enum class state : std::uint8_t { free, waiting, ready, in_hand, failed, frozen };

@@ -62,8 +62,9 @@ void consumer_workers::run() {
 // --- storing ---------------------------------------------------------------------------------------------------------
 
 processed_ranges consumer_workers::beyond(const topic_partition& where, const reading& one) const {
-  processed_ranges out = schedule_.beyond(one.number);
-  out.extend(engine_.beyond(where), schedule_.end(one.number));
+  const processed_ranges earlier = engine_.beyond(where);
+  processed_ranges out = schedule_.beyond(one.number, earlier.end());
+  out.extend(earlier, schedule_.end(one.number));
   return out;
 }
 

@@ -159,11 +159,13 @@ TEST_CASE("processed ranges do not take the leader epoch of records that were on
   const auto one = schedule.open(0, 1);
   for (const std::int32_t epoch : {1, 1, 2})
     (void)schedule.add(one, schedule.end(one), epoch, static_cast<std::uint64_t>(schedule.end(one)), 1);
+  (void)schedule.add(one, 5, 3, 5, 1);
   (void)schedule.take();
   schedule.finish(schedule.take());
-  CHECK(schedule.beyond(one).leader_epoch == 1);
+  CHECK(schedule.beyond(one) == processed_ranges{{{1, 2}}, 1});
+  CHECK(schedule.beyond(one, 5) == processed_ranges{{{1, 2}, {3, 5}}, 3});
   schedule.finish(schedule.take());
-  CHECK(schedule.beyond(one).leader_epoch == 2);
+  CHECK(schedule.beyond(one) == processed_ranges{{{1, 5}}, 3});
 }
 
 TEST_CASE("a line whose leader epochs fall names no handled ranges across that point") {
