@@ -85,7 +85,7 @@ bool processed_ranges::covers(std::int64_t offset, std::int32_t epoch) const noe
 
 void processed_ranges::extend(const processed_ranges& earlier, std::int64_t from) {
   // Epochs never fall along a partition: behind a newer one, nothing of the earlier records is left.
-  if (leader_epoch > earlier.leader_epoch) return;
+  if (leader_epoch > earlier.leader_epoch || earlier.end() <= from) return;
   leader_epoch = earlier.leader_epoch;
   for (const offset_range& one : earlier.ranges) {
     if (one.end <= from) continue;
