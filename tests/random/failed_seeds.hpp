@@ -37,6 +37,7 @@ constexpr failed_seed failed_seeds[] = {
     {"transaction", 1231702452},  // a second flush returns the timeout of a record that never got a partition
     {"processor", 1231703895},    // the topic grows before the group has had a member
     {"group", 1232108888},        // run_parallel pauses after it has read ahead past a leader change
+    {"group", 1232304645},        // an explicit commit within a poll that spans a truncation
 };
 
 }  // namespace kafka::test

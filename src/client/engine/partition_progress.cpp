@@ -71,6 +71,8 @@ void partition_table::keep_committed(assigned_partition& one, const group::store
   if (!has_unprocessed(one)) return;
   const auto received = progress_of(one, progress_stage::received);
   const bool is_received = received && offset.offset <= received->offset;
+  // One poll can span a truncation. A higher offset from before it says nothing about the records after it.
+  if (received && !is_received && offset.leader_epoch >= 0 && offset.leader_epoch < received->leader_epoch) return;
   one.at.progress.committed = is_received ? progress_mark{offset.offset, offset.leader_epoch} : received;
 }
 
