@@ -107,15 +107,17 @@ kafka_sources(asio_kafka_more_fast GROUP async
   facade/async_producer.cpp
   facade/async_run.cpp
   facade/async_send_all.cpp)
-# What producers and consumers need besides, including the admin operations that they use.
-kafka_sources(asio_kafka_cold GROUP common
+# The admin operations that producers and consumers use.
+kafka_sources(asio_kafka_small GROUP queries
   admin/admin_requests.cpp
   admin/item_operation.cpp
   admin/leader_operation.cpp
   admin/offset_queries.cpp
   admin/operation.cpp
   admin/readiness.cpp
-  admin/topic_queries.cpp
+  admin/topic_queries.cpp)
+# What they need besides.
+kafka_sources(asio_kafka_cold GROUP common
   engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
