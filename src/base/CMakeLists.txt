@@ -10,8 +10,8 @@ kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
 kafka_sources(asio_kafka_cold GROUP text
   base64.cpp
   name_matcher.cpp
-  pattern_program.cpp
   types.cpp)
+kafka_sources(asio_kafka_small GROUP patterns pattern_program.cpp)
 kafka_sources(asio_kafka_small GROUP settings
   address_map.cpp
   iso_duration.cpp
