@@ -102,7 +102,9 @@ TEST_CASE("an offset of the former cluster is neither committed to the mirror no
 }
 
 TEST_CASE_METHOD(two_clusters, "a commit that is pending during a failover fails, and does not reach the mirror") {
-  consumer reader(config());
+  consumer_config settings = config();
+  settings.commit_first_position = false;  // the mirror would get that commit, at any moment
+  consumer reader(settings);
   read_all(reader);
   standby.mirror_from(primary);
   primary.control(api_key::offset_commit, [this](fake_request& request) {
