@@ -310,6 +310,7 @@ TEST_CASE("the range of a search is within a tenth of the cluster's bandwidth", 
   const run_result result = test.run();
   INFO(test.text);
   CHECK((result.search->failed_rate >= 2700 && result.search->confirmed_rate <= 3300));
+  CHECK(result.records.read == result.records.acknowledged);
   CHECK(judge(result).passed);
 }
 
