@@ -361,6 +361,8 @@ class Balanced(NodesTest):
 
     def test_a_rollback_or_another_replication_factor_during_a_move_ends_with_the_requested_replicas(self):
         topic = self.moving_topic("replaced")
+        self.admin("reassign", "start", "-", "--yes", stdin=self.plan_for(topic, 1, 99), code=1)
+        self.assertIn(topic.encode(), self.admin("reassign", "status")[0])
         self.move(topic, [[]], self.plan_for(topic, 1, 2))
         self.start_slow_move(topic)
         self.admin("topics", "alter", topic, "--replication-factor", "3")

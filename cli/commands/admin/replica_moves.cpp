@@ -80,11 +80,18 @@ replicas_by_partition replicas_before(const std::vector<replica_placement>& plan
 std::vector<partition_result> start_reassignments(admin_session& admin, const std::vector<replica_placement>& plan) {
   error unknown;
   moves_by_partition moves = running_moves(admin, unknown);
+  if (moves.empty()) return admin->alter_reassignments(plan);
+  std::vector<std::int32_t> running;
+  for (const node& each : admin->describe_cluster().brokers) running.push_back(each.id);
   std::vector<replica_placement> cancelled;
   for (const replica_placement& each : plan) {
     const auto move = moves.extract(each.partition);
     if (!move) continue;
     std::vector<std::int32_t>& target = move.mapped().replicas;
+    std::vector<std::int32_t> doubtful = *each.replicas;
+    erase_brokers(doubtful, running);
+    erase_brokers(doubtful, target);
+    if (!doubtful.empty()) continue;  // the controller may reject these brokers, and the move must then continue
     erase_brokers(target, move.mapped().removing);
     if (!std::ranges::is_permutation(target, *each.replicas)) cancelled.push_back({each.partition, std::nullopt});
   }
