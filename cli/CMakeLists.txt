@@ -135,7 +135,6 @@ if(BUILD_SHARED_LIBS)
   kafka_sources(kafka_cli_parts GROUP names ../src/base/name_matcher.cpp ../src/base/pattern_program.cpp)
 endif()
 kafka_compile_together(kafka_cli_parts)
-target_include_directories(kafka_cli_parts PRIVATE "${PROJECT_SOURCE_DIR}/src")
 target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_cli_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)

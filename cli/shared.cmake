@@ -22,7 +22,7 @@ list(TRANSFORM shared_sources PREPEND "${CMAKE_CURRENT_LIST_DIR}/")
 kafka_sources(kafka_tool_parts GROUP options ${shared_sources})
 include(${CMAKE_CURRENT_LIST_DIR}/system/system.cmake)
 kafka_compile_together(kafka_tool_parts)
-target_include_directories(kafka_tool_parts PUBLIC "${PROJECT_SOURCE_DIR}")
+target_include_directories(kafka_tool_parts PUBLIC "${PROJECT_SOURCE_DIR}" "${PROJECT_SOURCE_DIR}/src")
 target_compile_options(kafka_tool_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_compile_definitions(kafka_tool_parts PUBLIC KAFKA_CLI_VERSION="${PROJECT_VERSION}")

@@ -9,13 +9,13 @@
 
 #include <kafka/fake_cluster.hpp>
 
+#include "base/text.hpp"
 #include "cli/commands/client_files.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/line_reader.hpp"
-#include "cli/text/lower.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
@@ -94,7 +94,7 @@ std::pair<std::int32_t, std::string> split_node(const std::string& text, const s
 api_key api_named(const std::string& name, const std::string& option) {
   for (int number = 0; number <= INT8_MAX; ++number) {
     const auto key = static_cast<api_key>(number);
-    if (to_string(key) != "Unknown" && lower(to_string(key)) == lower(name)) return key;
+    if (to_string(key) != "Unknown" && to_lower(to_string(key)) == to_lower(name)) return key;
   }
   throw usage_error(option + ": \"" + name + "\" is not an API name such as Produce or OffsetCommit");
 }

@@ -6,9 +6,9 @@
 
 #include <kafka/properties.hpp>
 
+#include "base/text.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/text/escapes.hpp"
-#include "cli/text/lower.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -81,7 +81,7 @@ void finish_produce(produce_options& options, const produce_words& given) {
                                  end < each.size() ? std::optional(each.substr(value)) : std::nullopt);
   }
   if (!given.codec) return;
-  options.compression = parse_compression(lower(*given.codec));
+  options.compression = parse_compression(to_lower(*given.codec));
   if (!options.compression) throw usage_error("-z: \"" + *given.codec + "\" is not none, gzip, snappy, lz4 or zstd");
 }
 
@@ -112,7 +112,7 @@ void declare_delivery(const command& produce, produce_words& given) {
 
 void lift_size_limit(producer_config& config) {
   // Each of Azure's clouds has a domain of its own: servicebus.windows.net, servicebus.usgovcloudapi.net, ...
-  if (config.request_bytes_max || lower(config.bootstrap_servers).find(".servicebus.") != std::string::npos) return;
+  if (config.request_bytes_max || to_lower(config.bootstrap_servers).find(".servicebus.") != std::string::npos) return;
   constexpr std::size_t usual_request = 100'000'000;
   config.request_bytes_max = static_cast<std::int32_t>(
       std::clamp<std::size_t>(config.batch_bytes_max, usual_request, std::numeric_limits<std::int32_t>::max()));

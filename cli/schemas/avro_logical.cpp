@@ -5,9 +5,10 @@
 #include <charconv>
 #include <chrono>
 
+#include "base/base64.hpp"
+#include "base/text.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/escapes.hpp"
 #include "cli/text/iso_time.hpp"
 #include "cli/text/json_text.hpp"
 
@@ -101,7 +102,7 @@ constexpr bool begins_uuid_group(std::size_t byte) noexcept {
 void append_uuid_digits(std::string& out, std::string_view bytes) {
   for (std::size_t at = 0; at < bytes.size(); ++at) {
     if (begins_uuid_group(at)) out += '-';
-    append_hex_digits(out, static_cast<unsigned char>(bytes[at]));
+    append_hex_byte(out, bytes[at]);
   }
 }
 

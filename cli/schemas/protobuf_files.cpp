@@ -16,6 +16,7 @@
 
 #include <algorithm>
 
+#include "base/base64.hpp"
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_known_types.hpp"
 #include "cli/schemas/schema_error.hpp"

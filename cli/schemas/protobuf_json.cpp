@@ -13,6 +13,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/base64.hpp"
+#include "base/text.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/text/base64.hpp"
@@ -83,7 +85,7 @@ void append_proto_string(std::string& out, std::string_view text) {
     return append_json(out, bytes_view(text));
   const auto append_unit = [&out](char32_t unit) {
     out += "\\u";
-    for (const unsigned shift : {12U, 8U, 4U, 0U}) out += "0123456789abcdef"[unit >> shift & 15U];
+    for (const unsigned shift : {12U, 8U, 4U, 0U}) out += hex_digit(unit >> shift);
   };
   std::string json;
   append_json(json, bytes_view(text));

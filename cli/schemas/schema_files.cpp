@@ -8,6 +8,7 @@
 #include <set>
 #include <system_error>
 
+#include "base/text.hpp"
 #include "cli/schemas/avro_schema.hpp"
 #include "cli/schemas/json_schema_set.hpp"
 #include "cli/schemas/protobuf.hpp"
@@ -35,10 +36,8 @@ std::size_t name_begin_of(const std::string& path) {
   return path.find_last_of("/\\") + 1;
 }
 
-bool has_extension(std::string_view path, std::string_view in_lower_case) {
-  const auto lower = [](char one) { return one >= 'A' && one <= 'Z' ? static_cast<char>(one - 'A' + 'a') : one; };
-  return std::ranges::equal(path.substr(path.size() - std::min(path.size(), in_lower_case.size())), in_lower_case, {},
-                            lower);
+bool has_extension(std::string_view path, std::string_view extension) {
+  return equal_ignoring_case(path.substr(path.size() - std::min(path.size(), extension.size())), extension);
 }
 
 /// Follows the imports of Protobuf schemas.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/text.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
@@ -22,7 +23,7 @@ bool take_character(std::string_view& text, std::size_t digits_max, int base, st
 
 void append_byte_escape(std::string& out, char byte) {
   out += "\\x";
-  append_hex_digits(out, static_cast<unsigned char>(byte));
+  append_hex_byte(out, byte);
 }
 
 }  // namespace

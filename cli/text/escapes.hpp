@@ -11,13 +11,6 @@ namespace kafka::cli {
 /// very end stands for itself.
 [[nodiscard]] std::string unescaped(std::string_view text);
 
-/// Appends two hexadecimal digits in lower case.
-inline void append_hex_digits(std::string& out, unsigned char byte) {
-  constexpr std::string_view digits = "0123456789abcdef";
-  out += digits[byte >> 4U];
-  out += digits[byte & 0xFU];
-}
-
 /// Appends text from an untrusted source so that a terminal shows it but does not execute it. Control characters become
 /// \xNN, except those in `kept`: U+0000 to U+001F, U+007F to U+009F, and bytes that mean the same in older encodings.
 void append_visible(std::string& out, std::string_view text, std::string_view kept = {});

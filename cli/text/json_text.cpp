@@ -4,7 +4,8 @@
 #include <charconv>
 #include <cstring>
 
-#include "cli/text/escapes.hpp"
+#include "base/base64.hpp"
+#include "base/text.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
@@ -48,7 +49,7 @@ void append_escape(std::string& out, unsigned char byte) {
     out += short_names[known];
   } else {
     out += "u00";
-    append_hex_digits(out, byte);
+    append_hex_byte(out, byte);
   }
 }
 
@@ -78,19 +79,6 @@ void append_part(std::string& out, bytes_view data, std::string_view schema) {
 }
 
 }  // namespace
-
-void append_base64(std::string& out, std::string_view bytes) {
-  constexpr std::string_view digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  for (std::size_t at = 0; at < bytes.size(); at += 3) {
-    const std::size_t left = bytes.size() - at;
-    const auto byte = [&](std::size_t n) { return n < left ? static_cast<unsigned char>(bytes[at + n]) : 0U; };
-    const std::uint32_t group = byte(0) << 16U | byte(1) << 8U | byte(2);
-    out += digits[group >> 18U & 0x3FU];
-    out += digits[group >> 12U & 0x3FU];
-    out += left > 1 ? digits[group >> 6U & 0x3FU] : '=';
-    out += left > 2 ? digits[group & 0x3FU] : '=';
-  }
-}
 
 void append_json(std::string& out, std::int64_t number) {
   char digits[24];

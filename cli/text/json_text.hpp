@@ -28,7 +28,4 @@ void append_json_line(std::string& out, const shown_record& record);
 /// would execute them.
 void escape_controls(std::string& json, std::size_t begin);
 
-/// Standard base64 with padding.
-void append_base64(std::string& out, std::string_view bytes);
-
 }  // namespace kafka::cli

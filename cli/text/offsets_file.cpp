@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/text.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/integer.hpp"
-#include "cli/text/lower.hpp"
 #include "cli/text/offsets_json.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -73,7 +73,7 @@ bool is_numeric_cell(const std::string& text) {
 /// Removes what differs between tools from a column name: `CURRENT-OFFSET` becomes currentoffset.
 std::string plain_word(const std::string& cell) {
   std::string word;
-  for (const char letter : lower(cell)) {
+  for (const char letter : to_lower(cell)) {
     if (letter >= 'a' && letter <= 'z') word += letter;
   }
   return word;

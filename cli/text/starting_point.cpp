@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "base/text.hpp"
 #include "cli/text/integer.hpp"
-#include "cli/text/lower.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -14,7 +14,7 @@ namespace kafka::cli {
 
 starting_point parse_starting_point(std::string_view text) {
   using kind = starting_point::kind;
-  const std::string word = lower(text);
+  const std::string word = to_lower(text);
   if (word == "oldest" || word == "earliest" || word == "beginning") return {kind::oldest, 0};
   if (word == "newest" || word == "latest" || word == "end") return {kind::newest, 0};
   if (const auto number = parse_integer(text)) {

@@ -17,13 +17,12 @@ void append_base64(Text& out, std::string_view bytes) {
   constexpr std::string_view alphabet = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
   for (std::size_t start = 0; start < bytes.size(); start += 3) {
     const std::size_t left = bytes.size() - start;
-    std::uint32_t group = 0;
-    for (std::size_t index = 0; index < 3; ++index) {
-      group = group << 8U | (index < left ? static_cast<unsigned char>(bytes[start + index]) : 0U);
-    }
-    for (unsigned index = 0; index < 4; ++index) {
-      out.push_back(index <= left ? alphabet[group >> (18U - 6U * index) & 63U] : '=');
-    }
+    const auto byte = [&](std::size_t n) { return n < left ? static_cast<unsigned char>(bytes[start + n]) : 0U; };
+    const std::uint32_t group = byte(0) << 16U | byte(1) << 8U | byte(2);
+    out.push_back(alphabet[group >> 18U & 63U]);
+    out.push_back(alphabet[group >> 12U & 63U]);
+    out.push_back(left > 1 ? alphabet[group >> 6U & 63U] : '=');
+    out.push_back(left > 2 ? alphabet[group & 63U] : '=');
   }
 }
 

@@ -52,6 +52,8 @@ _LAW = (
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
+# Private headers whose inline text helpers kafka-cli and kafka-bench may use.
+_OPEN_TO_TOOLS = ("base/base64.hpp", "base/text.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {
@@ -99,6 +101,7 @@ def _include_fault(tree, name, law, quoted, target):
         folder = target.split("/")[0]
         if "/" in target and (tree.root / "src" / folder).is_dir():
             is_open = folder == "system" and name.startswith("src/")
+            is_open = is_open or (target in _OPEN_TO_TOOLS and name.startswith(("cli/", "bench/")))
             return None if is_open or folder in law["ours"] else f"may not include {folder}/"
         own = name.split("/")[0]
         if own in ("cli", "bench", "examples") and (folder == own or "/" not in target or (own, folder) == ("bench", "cli")):

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/page/markup.hpp"
 
-#include "cli/text/escapes.hpp"
+#include "base/text.hpp"
 #include "cli/text/utf8.hpp"
 
 namespace kafka::bench::html {
@@ -13,7 +13,7 @@ std::string escaped(std::string_view text) {
     std::size_t length = byte < 0x80 ? 1 : cli::character_length(text);
     const bool c1_control = length == 2 && byte == 0xC2 && static_cast<unsigned char>(text[1]) < 0xA0;
     if (length == 0 || byte < 0x20 || byte == 0x7F || c1_control) {
-      cli::append_hex_digits(out += "\\x", byte);
+      append_hex_byte(out += "\\x", byte);
       length = 1;
     } else if (std::string_view("&<>\"'").find(text.front()) != std::string_view::npos) {
       out += "&#" + std::to_string(byte) + ';';

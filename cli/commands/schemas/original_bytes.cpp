@@ -5,6 +5,7 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/base64.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/text/base64.hpp"

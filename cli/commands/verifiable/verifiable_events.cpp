@@ -5,8 +5,8 @@
 #include <charconv>
 #include <cmath>
 
+#include "base/text.hpp"
 #include "cli/text/json_text.hpp"
-#include "cli/text/lower.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -139,7 +139,7 @@ std::string camel_case(std::string_view name) {
   std::string text;
   bool begins = true;
   for (const char c : name) {
-    if (c != '_') text += begins ? c : lower(c);
+    if (c != '_') text += begins ? c : to_lower(c);
     begins = c == '_';
   }
   return text;

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/base64.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/shown_time.hpp"
 #include "cli/text/utf8.hpp"

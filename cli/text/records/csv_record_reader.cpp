@@ -5,10 +5,10 @@
 #include <optional>
 #include <stdexcept>
 
+#include "base/text.hpp"
 #include "cli/text/base64.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/iso_time.hpp"
-#include "cli/text/lower.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record.hpp"
 #include "cli/text/utf8.hpp"
@@ -26,7 +26,7 @@ constexpr std::string_view column_names[] = {"topic", "partition", "offset", "ti
 /// A column's name without what people add: spaces around it, and capitals.
 std::string name_of(std::string_view cell) {
   cell.remove_prefix(std::min(cell.find_first_not_of(' '), cell.size()));
-  return lower(std::string(cell.substr(0, cell.find_last_not_of(' ') + 1)));
+  return to_lower(std::string(cell.substr(0, cell.find_last_not_of(' ') + 1)));
 }
 
 }  // namespace

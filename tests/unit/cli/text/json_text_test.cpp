@@ -3,6 +3,8 @@
 
 #include "support/catch.hpp"
 
+#include "base/base64.hpp"
+
 using namespace kafka;
 using cli::append_json;
 
@@ -16,7 +18,7 @@ std::string json_of(bytes_view bytes) {
 
 std::string base64_of(std::string_view bytes) {
   std::string out;
-  cli::append_base64(out, bytes);
+  append_base64(out, bytes);
   return out;
 }
 
