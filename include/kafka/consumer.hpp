@@ -87,6 +87,8 @@ struct offset_at_time {
 /// partitions that the group assigns.
 ///
 /// Only one thread may use a consumer at a time, except for wakeup(), stop() and metrics(), which any thread may call.
+/// Handlers of run_parallel() may call more; see docs/callbacks.md.
+///
 /// The consumer owns one IO thread, which prefetches up to prefetch_bytes_max and sends heartbeats. The destructor ends
 /// the consumer at once, without a commit and without leaving the group: after the session timeout other members get
 /// its partitions and read all uncommitted records again. Its own callbacks (listeners, handlers, on_error, commits)
