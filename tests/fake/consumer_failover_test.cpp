@@ -158,7 +158,11 @@ TEST_CASE("a mirror that has the group's offset but lacks records before it is r
     consumer({.bootstrap_servers = one->bootstrap_servers(), .group_id = "g"}).commit(ahead);
   self.standby.stop_node(1);
   consumer reader(config);
-  subscribes ? reader.subscribe({"t"}) : reader.assign({{"t", 0}});
+  if (subscribes) {
+    reader.subscribe({"t"});
+  } else {
+    reader.assign({{"t", 0}});
+  }
   CHECK(self.next_value(reader) == "39");
   self.fail_over();
   CHECK(self.next_value(reader) == "own");

@@ -100,13 +100,21 @@ TEST_CASE_METHOD(hundred_records, "assign with auto_commit commits the processed
   std::int64_t next = unprocessed;
   SECTION("a partition that stays beside a new one continues where it is") {
     next = reader.position_of(first).value_or(-1);
-    GENERATE(true, false) ? reader.assign({{"t", 0}, {"t", 1}}) : reader.assign_topics({"t", "other"});
+    if (GENERATE(true, false)) {
+      reader.assign({{"t", 0}, {"t", 1}});
+    } else {
+      reader.assign_topics({"t", "other"});
+    }
   }
   SECTION("the same list goes back to the last poll") {
     reader.assign({{"t", 0}});
   }
   SECTION("so does a partition that returns") {
-    GENERATE(true, false) ? reader.assign({{"t", 1}}) : reader.unsubscribe();
+    if (GENERATE(true, false)) {
+      reader.assign({{"t", 1}});
+    } else {
+      reader.unsubscribe();
+    }
     reader.assign({{"t", 0}});
   }
   CHECK(reader.committed({first}).at(0).offset == unprocessed);

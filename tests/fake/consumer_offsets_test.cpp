@@ -82,8 +82,11 @@ TEST_CASE_METHOD(three_records, "a query that times out closes no connection tha
   const bool asks_for_offsets = GENERATE(true, false);
   const api_key key = asks_for_offsets ? api_key::list_offsets : api_key::metadata;
   const auto silence = cluster.control(key, [](fake_request& request) { return request.swallow(); });
-  CHECK_THROWS_AS(
-      asks_for_offsets ? void(reader.end_offsets({{"t", 0}}, 200ms)) : void(reader.partitions_of("t", 200ms)), error);
+  if (asks_for_offsets) {
+    CHECK_THROWS_AS(reader.end_offsets({{"t", 0}}, 200ms), error);
+  } else {
+    CHECK_THROWS_AS(reader.partitions_of("t", 200ms), error);
+  }
   cluster.remove_control(silence);
   reader.commit(commit_of(3));
   std::set<std::uint64_t> connections;
