@@ -15,11 +15,7 @@ constexpr std::size_t task_bytes = 32U << 10U;
 /// Moves all records after the first `count` to `rest`.
 void cut(record_chunk& whole, std::size_t count, record_chunk& rest) {
   rest = whole;
-  protocol::record_cursor walk = whole.cursor;  // a local one stays in registers
-  protocol::record_ref passed;
-  for (std::size_t left = count; left > 0; --left) (void)(walk.next_checked(passed) || walk.next(passed));
-  rest.cursor = walk;
-  rest.count = whole.count - count;
+  rest.skip(count);
   rest.fetched_bytes = 0;
   whole.count = count;
 }

@@ -23,7 +23,7 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     chunks.emplace_back(next.chunk).count = taken;
     count -= taken;
     if (taken < next.chunk.count) {
-      skip_records(next.chunk, taken);
+      next.chunk.skip(taken);
       break;
     }
   }

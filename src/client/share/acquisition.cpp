@@ -117,7 +117,7 @@ class acquisition_reader {
       if (last == limit) {
         walk = ahead;
       } else {  // it has read beyond a hole
-        for (std::int64_t at = first; at < last; ++at) (void)walk.next(record);
+        walk.skip_checked(static_cast<std::size_t>(last - first));
       }
       chunk.count = static_cast<std::size_t>(last - first) + 1;
       out_.records.push_back(

@@ -5,14 +5,6 @@
 
 namespace kafka::client {
 
-void skip_records(record_chunk& chunk, std::size_t count) {
-  protocol::record_cursor rest = chunk.cursor;
-  protocol::record_ref passed;
-  for (std::size_t left = count; left > 0; --left) (void)(rest.next_checked(passed) || rest.next(passed));
-  chunk.cursor = rest;
-  chunk.count -= count;
-}
-
 bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept {
   if (what == acknowledged::reject) what = acknowledged::rejecting;
   if (what == acknowledged::release || what == acknowledged::retry) what = acknowledged::releasing;
@@ -44,7 +36,7 @@ record_chunk share_lease::records_from(std::int64_t offset, std::size_t count) {
   std::unique_lock lock(mutex_);
   record_chunk out = records_;
   lock.unlock();
-  if (out.count > 0) skip_records(out, static_cast<std::size_t>(offset - first_offset));
+  if (out.count > 0) out.skip(static_cast<std::size_t>(offset - first_offset));
   out.count = std::min(out.count, count);
   return out;
 }

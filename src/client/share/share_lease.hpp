@@ -269,9 +269,6 @@ struct share_lease {
   std::vector<std::shared_ptr<share_lease>> successors_;
 };
 
-/// Drops the first records of a chunk.
-void skip_records(record_chunk& chunk, std::size_t count);
-
 /// Records that are waiting for a poll: the last `chunk.count` of their lease.
 struct leased_chunk {
   std::shared_ptr<share_lease> lease;

@@ -30,6 +30,12 @@ struct record_chunk {
   /// Filled only once there are views.
   protocol::lazy_table<header> headers;
 
+  /// Drops the first records. `dropped` must not exceed `count`.
+  void skip(std::size_t dropped) noexcept {
+    cursor.skip_checked(dropped);
+    count -= dropped;
+  }
+
   /// Constructs views of the next `wanted` records in `out`, and advances `walk`, which began as a copy of `cursor`.
   /// The chunk must neither move nor change while the views are in use.
   void decode(protocol::record_cursor& walk, std::size_t wanted, record_view* out) const noexcept;

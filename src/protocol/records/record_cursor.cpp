@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/records/record_cursor.hpp"
 
+#include <algorithm>
+
 #include "protocol/records/legacy_message.hpp"
 #include "system/compiler.hpp"
 
@@ -102,6 +104,23 @@ record_cursor record_cursor::over_messages(std::span<const std::byte> messages, 
   made.timestamp_delta_mask_ = log_append_time ? 0 : -1;
   made.messages_ = true;
   return made;
+}
+
+void record_cursor::skip_checked(std::size_t count) noexcept {
+  if (messages_) {
+    record_ref passed;
+    while (count > 0 && next(passed)) --count;
+    return;
+  }
+  count = std::min(count, static_cast<std::size_t>(remaining_));
+  remaining_ -= static_cast<std::int32_t>(count);
+  const std::byte* at = at_;
+  for (; count > 0; --count) {
+    std::uint32_t bits = 0;
+    at = read_varint(at, end_, bits);
+    at += bits >> 1U;
+  }
+  at_ = at;
 }
 
 error record_cursor::failure() const {

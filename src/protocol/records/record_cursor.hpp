@@ -52,6 +52,9 @@ class record_cursor {
   /// if the result is false: storing each field at once leaves few enough values for the processor's registers.
   [[nodiscard]] bool next_checked(std::int64_t& offset, timestamp_ms& timestamp, bytes_view& key,
                                   bytes_view& value) noexcept;
+  /// Moves past `count` records, or to the end if there are fewer. Another cursor must have read them without a
+  /// failure, because this reads only their lengths.
+  void skip_checked(std::size_t count) noexcept;
 
   [[nodiscard]] bool failed() const noexcept { return failure_ != nullptr; }
   /// corrupt_batch with a message, or no error.

@@ -123,6 +123,25 @@ TEST_CASE("a message alone is a batch of one record") {
   CHECK(reader.batch().next_offset() == 10);
 }
 
+TEST_CASE("a cursor that skips messages inside a compressed one continues with the next message") {
+  if (!gzip_is_built()) return;
+  const std::string inside = bytes_of({.offset = 0, .value = "a"}) + bytes_of({.offset = 1, .key = "k"}) +
+                             bytes_of({.offset = 2, .value = "c"});
+  const outcome result = read(wrapped({.offset = 12}, inside));
+  REQUIRE(result.owners.size() == 1);
+  record_cursor cursor = result.owners.front().cursor();
+  cursor.skip_checked(0);
+  cursor.skip_checked(2);
+  record_cursor beyond = cursor;
+  record_ref record;
+  REQUIRE(cursor.next(record));
+  CHECK(record.offset == 12);
+  CHECK(record.value == bytes_view("c"));
+  beyond.skip_checked(2);
+  CHECK_FALSE(beyond.next(record));
+  CHECK_FALSE(beyond.failed());
+}
+
 TEST_CASE("the CRC-32 of a message is checked, also inside a compressed one") {
   const std::string good = bytes_of({.key = "key", .value = "value"});
   for (std::size_t at = 12; at < good.size(); ++at) {

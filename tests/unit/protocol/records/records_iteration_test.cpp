@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/record.hpp>
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <string>
@@ -74,4 +75,38 @@ TEST_CASE("iterating returns all records of all chunks, on both the fast and the
     }
     REQUIRE(at == all.end());
   }
+}
+
+TEST_CASE("a chunk that skips records continues where reading them would have ended") {
+  buffer_pool pool;
+  for (std::uint64_t seed = 1; seed <= 40; ++seed) {
+    random_source random(seed);
+    client::record_chunk chunk = random_chunk(random, pool, 500);
+    record_cursor reading = chunk.cursor;
+    while (chunk.count > 0) {
+      const std::size_t count = random.size_below(std::min<std::size_t>(chunk.count, 20) + 1);
+      record_ref wanted;
+      for (std::size_t left = count; left > 0; --left) REQUIRE(reading.next(wanted));
+      chunk.skip(count);
+      REQUIRE(std::cmp_equal(chunk.count, reading.remaining()));
+      REQUIRE(chunk.cursor.remaining() == reading.remaining());
+      record_cursor after_skipping = chunk.cursor;
+      record_cursor after_reading = reading;
+      record_ref found;
+      REQUIRE(after_skipping.next(found) == after_reading.next(wanted));
+      REQUIRE_FALSE(after_skipping.failed());
+      if (chunk.count > 0) REQUIRE(found.offset == wanted.offset);
+    }
+  }
+}
+
+TEST_CASE("a cursor that skips more records than it has stops at the end without a failure") {
+  buffer_pool pool;
+  random_source random(1);
+  const client::record_chunk chunk = random_chunk(random, pool, 0);
+  record_cursor cursor = chunk.cursor;
+  cursor.skip_checked(chunk.count + 1);
+  record_ref record;
+  CHECK_FALSE(cursor.next(record));
+  CHECK_FALSE(cursor.failed());
 }
