@@ -43,7 +43,8 @@ error open_batch(const protocol::record_batch& batch, const set_origin& from, bu
   }
   protocol::record_ref passed;
   while (walk.next(passed)) {
-    if (passed.offset >= from.from_offset) {
+    // A chunk has no holes, even if a faulty producer has written offsets out of order.
+    if (out.count > 0 || passed.offset >= from.from_offset) {
       ++out.count;
     } else {
       out.cursor = walk;

@@ -106,5 +106,28 @@ TEST_CASE_METHOD(unpacking_fixture, "decompressed batches that were dropped are 
   REQUIRE(budget->used() == 0);
 }
 
+TEST_CASE("a batch with unordered offsets that is opened in the middle keeps all records from the first wanted one") {
+  buffer_pool pool;
+  protocol::record_batch_writer writer(pool);
+  for (int index = 0; index < 4; ++index) REQUIRE(writer.append(1000, nullptr, nullptr));
+  protocol::sealed_batch sealed;
+  REQUIRE_FALSE(writer.seal({.base_offset = 10}, sealed));
+  // Each record has one byte for its length, attributes, timestamp, offset, key, value and headers.
+  std::string bytes(sealed.bytes().text());
+  const auto offset_of = [&](std::size_t index) -> char& {
+    return bytes.at(protocol::batch_overhead + (index * protocol::record_bytes_min) + 3);
+  };
+  std::swap(offset_of(1), offset_of(2));
+  protocol::record_batch_reader reader(shared_bytes::copy_of(bytes), {.checks_crc = false});
+  REQUIRE(reader.next() == protocol::batch_step::batch);
+
+  std::vector<record_chunk> chunks(1);
+  const set_origin from{{"t", 0}, std::make_shared<const std::string>("t"), 12};
+  REQUIRE_FALSE(open_batch(reader.batch(), from, pool, chunks.front()));
+  std::vector<std::int64_t> offsets;
+  for (const record_view& record : records(std::move(chunks))) offsets.push_back(record.offset());
+  CHECK(offsets == std::vector<std::int64_t>{12, 11, 13});
+}
+
 }  // namespace
 }  // namespace kafka::client
