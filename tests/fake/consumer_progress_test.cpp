@@ -301,6 +301,26 @@ TEST_CASE_METHOD(progress_fixture, "ranges are skipped across a change of leader
   CHECK(calls == 41);
 }
 
+TEST_CASE_METHOD(progress_fixture, "ranges are skipped if their leader epoch begins several fetches after the offset") {
+  const std::string next = GENERATE("the same consumer", "a member", "manual assignment");
+  const bool is_parallel = GENERATE(true, false);
+  CAPTURE(next, is_parallel);
+  append(20, own_key);
+  cluster.move_leader("t", 0, cluster.leader("t", 0));
+  append(20, own_key);
+  consumer_config config = settings();
+  config.partition_fetch_bytes_max = 200;
+  consumer reader = member(config);
+  fail_at(reader, 0, 39);
+  if (next != "the same consumer") {
+    REQUIRE_FALSE(reader.close());
+    reader = next == "a member" ? member(config) : assigned(config);
+  }
+  finish(reader, is_parallel);
+  CHECK(calls == 41);
+  CHECK(wrong_rows() == 0);
+}
+
 TEST_CASE_METHOD(progress_fixture, "records that replace processed ones while run_parallel is running are processed") {
   with_both_protocols();
   const std::int64_t blocked = GENERATE(10, 70);

@@ -38,6 +38,7 @@ constexpr failed_seed failed_seeds[] = {
     {"processor", 1231703895},    // the topic grows before the group has had a member
     {"group", 1232108888},        // run_parallel pauses after it has read ahead past a leader change
     {"group", 1232304645},        // an explicit commit within a poll that spans a truncation
+    {"group", 1798770001859},     // run_parallel pauses while its processed ranges span a leader change
 };
 
 }  // namespace kafka::test

@@ -47,6 +47,7 @@ kafka_add_test(sim_core
     core_transaction_sequence_test.cpp
     core_transaction_test.cpp
     core_unsent_test.cpp
+    epoch_probe_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
 
 kafka_add_test(sim_responses SOURCES core_odd_responses_test.cpp LIBS kafka_test_simulation)

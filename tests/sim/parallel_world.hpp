@@ -126,8 +126,11 @@ class parallel_member {
     for (client::fetched& one : client_.take(&client::actions::fetches)) {
       client::assigned_partition* const state = table_.current(one);
       if (!state) continue;
-      table_.learn(*state, one);
-      sets_.push_back(std::move(one));
+      if (auto again = table_.learn(*state, one)) {
+        client_.post(client::event::position_sought{std::move(*again)});
+      } else {
+        sets_.push_back(std::move(one));
+      }
     }
     for (const group::offsets::committed& one : client_.take(&client::actions::commits)) {
       if (!one.failure) table_.on_committed(one.what);
@@ -408,6 +411,8 @@ class parallel_world : public cluster_fixture {
       config.session_timeout = std::chrono::seconds(6);
       config.heartbeat_interval = std::chrono::milliseconds(500);
     }
+    // One batch per fetch, so that the first one often ends before the leader epoch of the ranges.
+    if (made_ % 2 == 1) config.partition_fetch_bytes_max = 1;
     using loop = parallel_member::loop;
     const std::uint64_t choice = trouble_ == trouble::everything ? random_.below(5) : 2;
     const loop how = choice == 0 ? loop::poll : choice == 1 ? loop::run : loop::run_parallel;

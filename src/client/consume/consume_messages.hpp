@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -12,6 +13,7 @@
 #include <kafka/types.hpp>
 
 #include "client/cluster/wire.hpp"
+#include "client/consume/epoch_probe.hpp"
 #include "client/consume/fetch_budget.hpp"
 #include "group/offsets.hpp"
 #include "protocol/records/record_batch_reader.hpp"
@@ -35,6 +37,8 @@ struct fetch_start {
   bool follows_failover = false;
   /// `from` is an offset that the group has committed.
   bool is_group_offset = false;
+  /// Asks for fetched::has_probed_epoch.
+  std::optional<epoch_probe> probe = {};
 };
 
 /// See whole_topics.
@@ -75,6 +79,9 @@ struct fetched {
   bool is_stored = false;
   /// Why next_offset does not follow the last result; see position_move::cause. No error for most results.
   error moved_by = {};
+  /// Whether the leader has confirmed that the log of these batches has the epoch of fetch_start::probe. Nothing if
+  /// there is no probe.
+  std::optional<bool> has_probed_epoch = {};
 };
 
 /// The committed offsets that a call asked for.

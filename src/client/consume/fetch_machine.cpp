@@ -34,6 +34,7 @@ void fetch_machine::start(read_partition& partition, const assigned& from) {
   state.is_new = from.is_new;
   state.follows_failover = from.follows_failover;
   state.wanted = from.from;
+  state.probe = from.probe;
   if (from.is_stopped) {
     state.now = phase::stopped;
     return;
@@ -129,7 +130,7 @@ void fetch_machine::on_new_cluster(const cluster_view& view) {
   for (const auto& [name, topic] : view.topics) moved_topics_[name].clear();
   for (auto& [where, partition] : states_) {
     fetch_state& state = partition.state;
-    if (state.now == phase::fetching || state.now == phase::checking) state.now = phase::stopped;
+    if (state.now == phase::fetching || asks_for_epoch(state)) state.now = phase::stopped;
     state.asked_by = 0;
     state.end_before = -1;
     state.deferred.reset();
@@ -237,11 +238,14 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   const bool new_leader = state.offset_epoch >= 0 && leader->leader_epoch > state.checked_epoch &&
                           leader->leader_epoch != state.offset_epoch;
   if (state.now == phase::fetching && new_leader) state.now = phase::checking;
+  if (state.now == phase::fetching && state.probe && state.probe->is_due(state.offset, leader->leader_epoch))
+    state.now = phase::probing;
   switch (state.now) {
     case phase::looking_up:
       lookups[leader->leader].push_back(&partition);
       return true;
     case phase::checking:
+    case phase::probing:
       checks[leader->leader].push_back(&partition);
       return true;
     case phase::fetching: {
@@ -379,7 +383,7 @@ void fetch_machine::send_check(std::int32_t node_id, const std::vector<entry*>& 
     asked.partition = where.partition;
     fetch_state& state = partition->second.state;
     asked.current_leader_epoch = state.asked_epoch = partition->second.seen.leader->leader_epoch;
-    asked.leader_epoch = state.offset_epoch;
+    asked.leader_epoch = state.now == phase::probing ? state.probe->epoch() : state.offset_epoch;
     state.asked_by = id;
   }
   outgoing& sent = ask(purpose::check, node_id, std::move(request), now, config_.connection.request_timeout, id, out);
@@ -447,7 +451,8 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
   for (entry* partition : partitions) {
     fetch_state& state = partition->second.state;
     wishes.push_back(wish_for(*partition, from));
-    if (now < state.leader_only_until) {
+    // A probe says nothing about a follower, which may not have truncated its log yet.
+    if (now < state.leader_only_until || (state.probe && state.probe->reaches(state.offset))) {
       request.rack_id.clear();
       from.chosen_until = now;
     }

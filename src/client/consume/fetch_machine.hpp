@@ -104,6 +104,7 @@ class fetch_machine {
     placing,     ///< The group looks up the stored offset.
     looking_up,  ///< The position must be resolved to an offset.
     checking,    ///< After a leader change: does the new leader's log hold what was read? (KIP-320)
+    probing,     ///< See epoch_probe.
     fetching,
     stopped,  ///< A bad batch is in the way, or there is no position to continue from; only seek or assign helps.
   };
@@ -157,6 +158,7 @@ class fetch_machine {
     /// The leader epoch for which the position was found valid, and the epoch that the last request named.
     std::int32_t checked_epoch = -1;
     std::int32_t asked_epoch = -1;
+    std::optional<epoch_probe> probe;
     /// A replica that is nearer than the leader, while the leader's recommendation is valid; -1: none.
     std::int32_t preferred = -1;
     steady_time preferred_until{};
@@ -219,6 +221,10 @@ class fetch_machine {
   /// Whether the partition needs no request to its brokers.
   [[nodiscard]] static bool is_at_rest(const fetch_state& state) noexcept {
     return state.now == phase::placing || state.now == phase::stopped;
+  }
+  /// Whether the partition's next request is OffsetForLeaderEpoch.
+  [[nodiscard]] static bool asks_for_epoch(const fetch_state& state) noexcept {
+    return state.now == phase::checking || state.now == phase::probing;
   }
   using state_map = std::map<topic_partition, read_partition>;
   using entry = state_map::value_type;
@@ -363,6 +369,7 @@ class fetch_machine {
                 steady_time now);
   /// The broker does not support the check: continues as if nothing were missing.
   void skip_check(request_id id);
+  static void skip_check(fetch_state& state);
   void on_check(const protocol::offset_for_leader_epoch_response& response, const reply& answer, metadata& cluster,
                 steady_time now);
   /// `epoch` is the last leader epoch that the present log shares with what was read, and `end_offset` is where it ends

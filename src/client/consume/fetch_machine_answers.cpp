@@ -16,6 +16,8 @@ constexpr auto follower_pause = std::chrono::seconds(10);
 /// Metadata of this age still counts for a response without topic ids. No topic is deleted, recreated and filled that
 /// fast, and requesting metadata for each response would double the number of requests.
 constexpr auto name_trust = std::chrono::milliseconds(100);
+/// A probe only avoids repeated records, so a broker that keeps rejecting it must not stop the partition.
+constexpr unsigned probe_failures_max = 3;
 
 /// The size of the records.
 std::size_t bytes_of(const protocol::fetch_response& response) {
@@ -241,11 +243,14 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
 
 void fetch_machine::skip_check(request_id id) {
   for (auto& [where, partition] : states_) {
-    fetch_state& state = partition.state;
-    if (state.asked_by != id) continue;
-    state.checked_epoch = state.asked_epoch;
-    state.now = phase::fetching;
+    if (partition.state.asked_by == id) skip_check(partition.state);
   }
+}
+
+void fetch_machine::skip_check(fetch_state& state) {
+  if (state.probe) state.probe->give_up();
+  state.checked_epoch = state.asked_epoch;
+  state.now = phase::fetching;
 }
 
 void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& response, const reply& answer,
@@ -253,19 +258,29 @@ void fetch_machine::on_check(const protocol::offset_for_leader_epoch_response& r
   for (const auto& topic : response.topics) {
     for (const auto& reported : topic.partitions) {
       entry* partition = asked(answer.id, topic.topic, reported.partition);
-      if (!partition || partition->second.state.now != phase::checking) continue;
+      if (!partition || !asks_for_epoch(partition->second.state)) continue;
       fetch_state& state = partition->second.state;
       state.asked_by = 0;
       const auto code = static_cast<broker_errc>(reported.error_code);
       // Brokers before 2.3 require a permission for this request that consumers do not have.
       if (code != broker_errc::none && code != broker_errc::cluster_authorization_failed) {
-        on_error(*partition, error(code, "OffsetForLeaderEpoch to " + answer.broker), cluster, now);
+        const error why(code, "OffsetForLeaderEpoch to " + answer.broker);
+        on_error(*partition, why, cluster, now);
+        if (state.now == phase::probing && !why.retriable() && state.failures >= probe_failures_max) {
+          state.probe->give_up();
+          state.now = phase::fetching;
+        }
         continue;
       }
       state.failures = 0;
-      state.checked_epoch = state.asked_epoch;
-      state.now = phase::fetching;
-      if (code == broker_errc::none) diverged(*partition, reported.leader_epoch, reported.end_offset, now);
+      if (code != broker_errc::none) {
+        skip_check(state);
+      } else if (std::exchange(state.now, phase::fetching) == phase::probing) {
+        state.probe->on_response(state.asked_epoch, reported.leader_epoch, reported.end_offset);
+      } else {
+        state.checked_epoch = state.asked_epoch;
+        diverged(*partition, reported.leader_epoch, reported.end_offset, now);
+      }
     }
   }
 }
@@ -419,6 +434,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   result.last_stable_offset = response.last_stable_offset;
   result.log_start_offset = response.log_start_offset;
   result.follower = state.preferred;
+  if (state.probe) result.has_probed_epoch = state.preferred < 0 && state.probe->confirms(begin, state.asked_epoch);
   const shared_bytes set = response.records ? std::move(*response.records) : shared_bytes();
   if (!set.empty()) state.served = turn_;
   protocol::read_limits limits;

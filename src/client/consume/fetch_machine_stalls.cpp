@@ -34,7 +34,7 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
   if (brokers.throttles(node_id, now))
     return {broker_errc::throttling_quota_exceeded, broker + " is throttling this client"};
   const char* request = state.now == phase::looking_up ? "ListOffsets to "
-                        : state.now == phase::checking ? "OffsetForLeaderEpoch to "
+                        : asks_for_epoch(state)        ? "OffsetForLeaderEpoch to "
                                                        : "Fetch to ";
   if (const std::string transfer = brokers.slow_transfer(node_id, lane::fetch, now); !transfer.empty())
     return {client_errc::timed_out, "Fetch to " + broker + " is slow: " + transfer};

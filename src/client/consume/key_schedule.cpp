@@ -123,8 +123,7 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
-  // Ranges apply only if one fetch reaches their epoch, so records and gaps that were only read ahead must not raise
-  // it.
+  // Ranges apply only if the log has their epoch, so records and gaps that were only read ahead must not raise it.
   const std::int64_t processed_end = std::max(of.handled_end, skipped_end);
   const auto add_range = [&](std::int64_t until, std::int32_t epoch) {
     if (from >= std::min(until, processed_end)) return;

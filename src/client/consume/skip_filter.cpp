@@ -19,19 +19,22 @@ bool skip_filter::parse(const progress_place& where) {
   return true;
 }
 
-bool skip_filter::accepts(const fetched& set, std::string_view group) {
-  if (set.failure && set.batches.empty()) return true;
-  if (set.from_offset < std::max({begin_, resumed_at_, fetched_end_})) return false;  // the log was truncated
+skip_filter::verdict skip_filter::check(const fetched& set, std::string_view group) {
+  if (set.failure && set.batches.empty()) return verdict::accepted;
+  if (set.from_offset < std::max({begin_, resumed_at_, fetched_end_}))
+    return verdict::rejected;  // the log was truncated
   fetched_end_ = set.next_offset;
-  if (set.batches.empty()) return true;
-  if (!is_parsed_ && !parse({group, set.topic_id, set.partition.partition, begin_})) return false;
-  if (!reaches(set.from_offset)) return true;
+  if (set.batches.empty()) return verdict::accepted;
+  if (!is_parsed_ && !parse({group, set.topic_id, set.partition.partition, begin_})) return verdict::rejected;
+  if (!reaches(set.from_offset)) return verdict::accepted;
   for (const protocol::record_batch& batch : set.batches) {
     const std::int32_t epoch = batch.header().partition_leader_epoch;
-    if (epoch < std::exchange(fetched_epoch_, epoch)) return false;
+    if (epoch < std::exchange(fetched_epoch_, epoch)) return verdict::rejected;
     is_same_log_ = is_same_log_ || epoch == handled_.leader_epoch;
   }
-  return is_same_log_;
+  if (is_same_log_ || set.has_probed_epoch.value_or(false)) return verdict::accepted;
+  const bool begins_earlier = set.batches.front().header().partition_leader_epoch < handled_.leader_epoch;
+  return begins_earlier && !set.has_probed_epoch.has_value() ? verdict::needs_probe : verdict::rejected;
 }
 
 void skip_filter::fetch_again() noexcept {
@@ -55,8 +58,8 @@ void skip_filter::resume(processed_ranges handled, std::int64_t offset) {
   fetch_again();
 }
 
-bool skip_filter::reaches(std::int64_t offset) const noexcept {
-  return offset < std::max(handled_.end(), unchecked_.end());
+std::int64_t skip_filter::end() const noexcept {
+  return std::max(handled_.end(), unchecked_.end());
 }
 
 bool skip_filter::skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key) {

@@ -10,6 +10,7 @@
 
 #include <kafka/record.hpp>
 
+#include "client/consume/epoch_probe.hpp"
 #include "client/consume/processed_ranges.hpp"
 
 namespace kafka::client {
@@ -21,24 +22,29 @@ struct fetched;
 ///
 /// What always holds:
 /// - A record is skipped only in the log in which it was handled. A leader epoch has one leader, so two logs with a
-///   record of the same epoch agree up to that record. The first fetched batches must therefore contain the epoch that
-///   the ranges name, and neither offsets nor epochs may fall afterwards.
+///   record of the same epoch agree up to that record. Until a batch has the epoch that the ranges name, the leader
+///   must therefore confirm that its log has that epoch. Neither offsets nor epochs may fall.
 /// - No record is skipped after one with the same key was not.
 class skip_filter {
  public:
   /// For reading that starts at a committed offset with this metadata.
   skip_filter(std::string metadata, std::int64_t offset) : metadata_(std::move(metadata)), begin_(offset) {}
 
-  /// Call this with each fetched set, in order, before its records are passed to skips(). False: the ranges do not
-  /// apply to this log, and the filter must not be used any more.
-  [[nodiscard]] bool accepts(const fetched& set, std::string_view group);
+  enum class verdict : std::uint8_t {
+    accepted,
+    rejected,     ///< The ranges do not apply to this log, and the filter must not be used any more.
+    needs_probe,  ///< Only the leader can tell. Drop the set, and fetch again with probe().
+  };
+  /// Call this with each fetched set, in order, before its records are passed to skips().
+  [[nodiscard]] verdict check(const fetched& set, std::string_view group);
+  [[nodiscard]] epoch_probe probe() const noexcept { return {handled_.leader_epoch, end()}; }
   /// Sets that were accepted are fetched again. The log may have changed by then.
   void fetch_again() noexcept;
   /// Reading goes back to `offset`, after which `handled` is handled. That includes handled() from there on.
   void resume(processed_ranges handled, std::int64_t offset);
 
   /// Whether any record from this offset on may be skipped.
-  [[nodiscard]] bool reaches(std::int64_t offset) const noexcept;
+  [[nodiscard]] bool reaches(std::int64_t offset) const noexcept { return offset < end(); }
   /// Call this for every record as long as reaches() is true, in order.
   [[nodiscard]] bool skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key);
 
@@ -49,6 +55,7 @@ class skip_filter {
 
  private:
   [[nodiscard]] bool parse(const progress_place& where);
+  [[nodiscard]] std::int64_t end() const noexcept;
 
   /// As it was committed with `begin_`. It can be parsed when the id of the topic is known.
   std::string metadata_;

@@ -200,7 +200,11 @@ bool consumer_reader::keep(fetched& result, assigned_partition& where) {
     fetched_.drop(result.partition);
     partitions_.restart(result.partition, where, result.failure);
   }
-  partitions_.learn(where, result);
+  if (auto again = partitions_.learn(where, result)) {
+    fetched_.drop(result.partition);
+    runtime_->post(event::position_sought{std::move(*again)});
+    return false;
+  }
   if (fetched_.is_repeated(result)) return false;
   const bool is_empty = result.batches.empty() && !result.failure;  // only control or compacted batches
   if (is_empty && !fetched_.has_before(result)) return partitions_.pass(where, result);

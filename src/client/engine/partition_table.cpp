@@ -265,7 +265,7 @@ void partition_table::move_through(assigned_partition& one, const fetched& resul
   move(one, to.offset, to.leader_epoch);
 }
 
-void partition_table::learn(assigned_partition& one, const fetched& from) {
+std::optional<fetch_start> partition_table::learn(assigned_partition& one, const fetched& from) {
   if (from.high_watermark >= 0) one.log.end_offset = from.high_watermark;
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
@@ -278,7 +278,16 @@ void partition_table::learn(assigned_partition& one, const fetched& from) {
     one.log.stored = from.from_offset;
     inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
   }
-  if (one.log.filter && !one.log.filter->accepts(from, config_.group_id)) drop_filter(one);
+  if (!one.log.filter) return std::nullopt;
+  const skip_filter::verdict verdict = one.log.filter->check(from, config_.group_id);
+  if (verdict == skip_filter::verdict::needs_probe) {
+    const epoch_probe probe = one.log.filter->probe();
+    fetch_start again = fetch_again(from.partition, one);
+    again.probe = probe;
+    return again;
+  }
+  if (verdict == skip_filter::verdict::rejected) drop_filter(one);
+  return std::nullopt;
 }
 
 std::optional<std::int64_t> partition_table::lag_at(const assigned_partition& one,

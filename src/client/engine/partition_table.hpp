@@ -216,8 +216,9 @@ class partition_table {
   }
   /// Moves the position past all or some of a result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
-  /// Takes the ends of the log from a result, and the first position if there is none yet.
-  void learn(assigned_partition& one, const fetched& from);
+  /// Takes the ends of the log from a result, and the first position if there is none yet. Returns from where to fetch
+  /// again if the result must be dropped, because it does not show which of its records are to be skipped.
+  [[nodiscard]] std::optional<fetch_start> learn(assigned_partition& one, const fetched& from);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
     return lag_at(one, one.at.offset);
   }

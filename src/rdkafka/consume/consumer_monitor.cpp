@@ -21,6 +21,7 @@ const char* fetch_state_of(client::fetch_machine::phase now) {
     case client::fetch_machine::phase::looking_up:
       return "offset-wait";
     case client::fetch_machine::phase::checking:
+    case client::fetch_machine::phase::probing:
       return "validate-epoch-wait";
     case client::fetch_machine::phase::fetching:
       return "active";
