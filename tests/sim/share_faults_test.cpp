@@ -278,26 +278,32 @@ TEST_CASE("acquired records in adjacent ranges arrive once, each with its own de
   CHECK(world.state().start_offset == 4);
 }
 
-TEST_CASE("acquired records with an offset beyond their batch are rejected as corrupt") {
+TEST_CASE("acquired records with an offset beyond their batch are renumbered, or rejected if the batch has gaps") {
+  const bool has_gap = GENERATE(false, true);
   share_world world;
   world.fill(1);
   const std::size_t size = world.partition("t").log.size_bytes();
   world.fill(1);
+  const std::size_t second_end = world.partition("t").log.size_bytes();
+  world.fill(1);
   spoil(world, [&](fetched_share& part) {
     std::vector<std::byte> all(part.records.span().begin(), part.records.span().end());
+    if (has_gap)
+      all.erase(all.begin() + static_cast<std::ptrdiff_t>(size), all.begin() + static_cast<std::ptrdiff_t>(second_end));
     const std::span<std::byte> first(all.data(), size);
     constexpr std::size_t offset_delta_at = 61 + 3;  // after the batch header, length, attributes and timestamp delta
-    first[offset_delta_at] = std::byte{2};           // 1 as a varint
+    first[offset_delta_at] = std::byte{4};           // 2 as a varint
     protocol::record_batch_header header = protocol::read_batch_header(first);
+    if (has_gap) header.last_offset_delta = 1;
     header.crc = protocol::batch_crc(first);
     protocol::write_batch_header(first, header);
     part.records = shared_bytes::copy_of(std::span<const std::byte>(all));
   });
   share_user user(world);
-  CHECK(user.drain() == offsets_from(1, 1));
-  REQUIRE(user.problems.size() == 1);
-  CHECK(user.problems[0] == client_errc::corrupt_batch);
-  CHECK(world.state().start_offset == 2);
+  CHECK(user.drain() == (has_gap ? offsets_from(2, 1) : offsets_from(0, 3)));
+  REQUIRE(user.problems.size() == (has_gap ? 1 : 0));
+  if (has_gap) CHECK(user.problems[0] == client_errc::corrupt_batch);
+  CHECK(world.state().start_offset == 3);
 }
 
 TEST_CASE("acquired records that wait for their dead letter keep their first decision") {

@@ -81,13 +81,19 @@ const std::byte* skip_headers(const std::byte* at, const std::byte* end, std::in
 }  // namespace
 
 record_cursor::record_cursor(const record_batch_header& header, std::span<const std::byte> records,
-                             bool offsets_wrap) noexcept
+                             bool lenient) noexcept
     : at_(records.data()),
       remaining_(header.record_count),
-      offsets_wrap_(offsets_wrap),
+      offsets_wrap_(lenient),
       end_(records.data() + records.size()),
       base_offset_(header.base_offset),
       base_timestamp_(header.base_timestamp) {
+  std::int64_t end_offset = 0;
+  if (!lenient && header.record_count == std::int64_t{header.last_offset_delta} + 1 &&
+      !system::add_overflows(header.base_offset, std::int64_t{header.record_count}, end_offset)) {
+    is_dense_ = true;
+    base_offset_ = end_offset;
+  }
   if (header.timestamp_kind() == timestamp_type::log_append_time) {
     base_timestamp_ = header.max_timestamp;
     timestamp_delta_mask_ = 0;
@@ -161,8 +167,7 @@ const char* record_cursor::read_record(record_ref& out) noexcept {
   if (at) at = read_varint(at, end, bits);
   if (!at) return "a record's timestamp or offset is malformed";
   out.timestamp = plus_timestamp(unzigzag_long(timestamp_bits));
-  if (system::add_overflows(base_offset_, std::int64_t{unzigzag(bits)}, out.offset) && !offsets_wrap_)
-    return "a record's offset overflows 64 bits";
+  if (!next_offset(bits, out.offset) && !offsets_wrap_) return "a record's offset overflows 64 bits";
 
   at = read_delimited(at, end, out.key);
   if (at) at = read_delimited(at, end, out.value);

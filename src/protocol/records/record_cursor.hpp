@@ -29,14 +29,17 @@ struct record_ref {
 
 /// Iterates over the records of one batch in order, and checks each of them. A copy continues from the same record.
 /// Borrows the batch's bytes, and allocates nothing.
+///
+/// If a batch has as many records as offsets, they are numbered in order, whatever their offset deltas say. Kafka
+/// checks only the header of an uncompressed batch, so a faulty producer can write any deltas, and commits based on
+/// those would skip records. A broker that compresses such a batch numbers it in the same way.
 class record_cursor {
  public:
   /// A cursor without records.
   record_cursor() noexcept = default;
-  /// For the decompressed records of a format 2 batch. An offset beyond 64 bits is a failure, or wraps if
-  /// `offsets_wrap`.
-  record_cursor(const record_batch_header& header, std::span<const std::byte> records,
-                bool offsets_wrap = false) noexcept;
+  /// For the decompressed records of a format 2 batch. An offset beyond 64 bits is a failure. With `lenient`, it wraps
+  /// instead, and all offset deltas are trusted.
+  record_cursor(const record_batch_header& header, std::span<const std::byte> records, bool lenient = false) noexcept;
   /// For messages of format 0 and 1: a single one, or the content of a compressed one. `offset_base` is added to each
   /// offset; `log_append_time`, if there is one, replaces the timestamps of format 1.
   [[nodiscard]] static record_cursor over_messages(std::span<const std::byte> messages, std::int64_t offset_base,
@@ -82,6 +85,8 @@ class record_cursor {
                                        bytes_view& out) noexcept;
   /// Reads a key or a value that is known to be there.
   [[nodiscard]] static bytes_view take_checked(const std::byte*& at, std::uint32_t bits) noexcept;
+  /// The offset of the next record, which has the encoded delta `bits`; false if it has wrapped.
+  [[nodiscard]] bool next_offset(std::uint32_t bits, std::int64_t& out) const noexcept;
   // Unsigned: a timestamp delta may wrap, as the writer's subtraction did.
   [[nodiscard]] timestamp_ms plus_timestamp(std::int64_t delta) const noexcept {
     return static_cast<timestamp_ms>(static_cast<std::uint64_t>(base_timestamp_) +
@@ -97,9 +102,10 @@ class record_cursor {
   std::int32_t remaining_ = 0;
   bool messages_ = false;  // format 0 or 1; remaining_ is 0 then
   bool offsets_wrap_ = false;
+  bool is_dense_ = false;  // every offset has a record
   const char* failure_ = nullptr;
   const std::byte* end_ = nullptr;
-  std::int64_t base_offset_ = 0;
+  std::int64_t base_offset_ = 0;            // if is_dense_: the offset after the batch
   std::int64_t base_timestamp_ = 0;         // with log-append time: the timestamp of all
   std::int64_t timestamp_delta_mask_ = -1;  // 0 with log-append time
 };
@@ -138,6 +144,12 @@ KAFKA_ALWAYS_INLINE inline bool record_cursor::take_bytes(const std::byte*& at, 
   return true;
 }
 
+KAFKA_ALWAYS_INLINE inline bool record_cursor::next_offset(std::uint32_t bits, std::int64_t& out) const noexcept {
+  if (!is_dense_) return !system::add_overflows(base_offset_, std::int64_t{unzigzag(bits)}, out);
+  out = base_offset_ - remaining_;
+  return true;
+}
+
 KAFKA_ALWAYS_INLINE inline bool record_cursor::next_quickly(record_ref& out) noexcept {
   constexpr std::ptrdiff_t front_bytes_max = 3 + 1 + 3 + 3 + 3;  // length, attributes, both deltas, key length
   constexpr std::ptrdiff_t back_bytes_max = 3 + 1;               // value length, header count
@@ -153,7 +165,7 @@ KAFKA_ALWAYS_INLINE inline bool record_cursor::next_quickly(record_ref& out) noe
   if (!take(at, timestamp) || !take(at, offset) || !take(at, size)) return false;
   if (!take_bytes(at, end, size, out.key) || end_ - at < back_bytes_max || !take(at, size)) return false;
   if (!take_bytes(at, end, size, out.value) || end - at != 1 || *at != std::byte{0}) return false;
-  if (system::add_overflows(base_offset_, std::int64_t{unzigzag(offset)}, out.offset)) return false;
+  if (!next_offset(offset, out.offset)) return false;
   out.timestamp = plus_timestamp(unzigzag(timestamp));
   out.headers = header_range();
   at_ = end;
@@ -178,8 +190,7 @@ KAFKA_ALWAYS_INLINE inline bool record_cursor::next_checked(std::int64_t& offset
   if (!take(at, bits)) return false;
   timestamp = plus_timestamp(unzigzag(bits));
   if (!take(at, bits)) return false;
-  offset = static_cast<std::int64_t>(static_cast<std::uint64_t>(base_offset_) +
-                                     static_cast<std::uint64_t>(std::int64_t{unzigzag(bits)}));
+  (void)next_offset(bits, offset);
   if (!take(at, bits)) return false;
   key = take_checked(at, bits);
   if (!take(at, bits)) return false;

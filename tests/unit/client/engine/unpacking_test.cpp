@@ -106,12 +106,12 @@ TEST_CASE_METHOD(unpacking_fixture, "decompressed batches that were dropped are 
   REQUIRE(budget->used() == 0);
 }
 
-TEST_CASE("a batch with unordered offsets that is opened in the middle keeps all records from the first wanted one") {
+TEST_CASE("a compacted batch with unordered offsets keeps all records from the first wanted one") {
   buffer_pool pool;
   protocol::record_batch_writer writer(pool);
   for (int index = 0; index < 4; ++index) REQUIRE(writer.append(1000, nullptr, nullptr));
   protocol::sealed_batch sealed;
-  REQUIRE_FALSE(writer.seal({.base_offset = 10}, sealed));
+  REQUIRE_FALSE(writer.seal({.base_offset = 10, .last_offset_delta = 4}, sealed));
   // Each record has one byte for its length, attributes, timestamp, offset, key, value and headers.
   std::string bytes(sealed.bytes().text());
   const auto offset_of = [&](std::size_t index) -> char& {

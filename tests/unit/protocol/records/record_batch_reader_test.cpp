@@ -247,6 +247,27 @@ TEST_CASE("any 32-bit offset delta is read") {
   CHECK(result.records[1].offset == 100 + 2147483647LL);
 }
 
+TEST_CASE("a batch with a record for each offset is numbered in order, whatever its offset deltas are") {
+  using numbers = std::vector<std::int64_t>;
+  const numbers deltas =
+      GENERATE(numbers{0, 0, 0, 0}, numbers{3, 2, 1, 0}, numbers{1, 2, 3, 4}, numbers{0, -200, 1 << 30, 3});
+  std::string records;
+  for (const std::int64_t delta : deltas) records += small_record(delta);
+  const shared_bytes batch = batch_of(header_of(4), records);
+  const outcome result = read_batch(batch);
+  REQUIRE_FALSE(result.failure);
+  for (std::size_t index = 0; index < deltas.size(); ++index) {
+    const std::int64_t expected = 100 + static_cast<std::int64_t>(index);
+    CHECK(result.records.at(index).offset == expected);
+    record_cursor cursor = result.owner.cursor();
+    cursor.skip_checked(index);
+    record_ref record;
+    REQUIRE((cursor.next_checked(record) || cursor.next(record)));
+    CHECK(record.offset == expected);
+    CHECK(read_batch(batch, lenient).records.at(index).offset == 100 + deltas[index]);
+  }
+}
+
 TEST_CASE("a record count below 0, above the range of offsets or above what the bytes can hold is refused") {
   record_batch_header header = header_of(1);
   header.record_count = -1;
