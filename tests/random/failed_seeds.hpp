@@ -39,6 +39,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1232108888},        // run_parallel pauses after it has read ahead past a leader change
     {"group", 1232304645},        // an explicit commit within a poll that spans a truncation
     {"group", 1798770001859},     // run_parallel pauses while its processed ranges span a leader change
+    {"group", 1798794005598},     // a new partition goes to a member that has crashed
 };
 
 }  // namespace kafka::test

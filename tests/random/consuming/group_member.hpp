@@ -82,6 +82,7 @@ class group_member {
   [[nodiscard]] int slot() const { return role_.slot; }
   [[nodiscard]] const consumer_config& config() const { return config_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  [[nodiscard]] bool has_crashed() const { return has_ended_ && !closes_; }
   [[nodiscard]] bool has_failed_to_close() const { return has_failed_to_close_; }
   /// How many errors its polls, loops and commits have reported.
   [[nodiscard]] int reports() const { return reports_; }

@@ -166,8 +166,12 @@ class group_program {
     if (!reaches_end(1min)) return false;
     if (plan_.grows && chance(30)) {
       history_.grow();
-      // A static member that has closed may get the new partition, and keeps it until its session expires.
-      const millis absence = plan_.has_static_members ? members_.back().member->config().session_timeout : 0ms;
+      // A member that has crashed, or a static one that has closed, may get the new partition. It keeps it until its
+      // session expires.
+      const bool may_be_absent =
+          plan_.has_static_members ||
+          std::ranges::any_of(members_, [](const running_member& one) { return one.member->has_crashed(); });
+      const millis absence = may_be_absent ? members_.back().member->config().session_timeout : 0ms;
       // With faults, a request may still wait for its timeout.
       if (!reaches_end(group_plan::metadata_max_age + absence + (cluster_.expects_faults() ? 20s : 3s))) return false;
     }
