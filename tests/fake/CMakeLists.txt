@@ -76,6 +76,7 @@ if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}
 endif()
 kafka_add_test(fake_telemetry SOURCES consumer_overload_test.cpp telemetry_test.cpp)
 kafka_add_test(fake_unpacking SOURCES
+    consumer_offset_deltas_test.cpp
     consumer_unpacking_test.cpp)
 
 if(TARGET kafka-cli)
