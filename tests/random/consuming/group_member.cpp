@@ -15,7 +15,7 @@ group_member::group_member(const group_plan& plan, member_role role) : plan_(pla
   if (plan.has_new_protocol) {
     config_.group_protocol = group_protocol::consumer;
   } else {
-    config_.session_timeout = 6s;
+    config_.session_timeout = group_session_timeout;
     config_.heartbeat_interval = 1s;
     config_.assignors = plan.assignors;
   }

@@ -171,7 +171,7 @@ class group_program {
       const bool may_be_absent =
           plan_.has_static_members ||
           std::ranges::any_of(members_, [](const running_member& one) { return one.member->has_crashed(); });
-      const millis absence = may_be_absent ? members_.back().member->config().session_timeout : 0ms;
+      const millis absence = may_be_absent ? group_session_timeout : 0ms;
       // With faults, a request may still wait for its timeout.
       if (!reaches_end(group_plan::metadata_max_age + absence + (cluster_.expects_faults() ? 20s : 3s))) return false;
     }

@@ -146,7 +146,7 @@ class processor_program {
     if (has_new_protocol_) {
       config.consumer.group_protocol = group_protocol::consumer;
     } else {
-      config.consumer.session_timeout = 6s;
+      config.consumer.session_timeout = group_session_timeout;
       config.consumer.heartbeat_interval = 1s;
     }
     if (has_static_members_) config.consumer.group_instance_id = joined({"slot-", slot});

@@ -42,7 +42,7 @@ fake_cluster_options any_cluster() {
   out.nodes = between(1, 3);
   out.default_replication_factor = static_cast<std::int16_t>(out.nodes);
   out.auto_create_topics = false;
-  out.broker_configs = {{"group.consumer.session.timeout.ms", "6000"},
+  out.broker_configs = {{"group.consumer.session.timeout.ms", std::to_string(group_session_timeout.count())},
                         {"group.consumer.heartbeat.interval.ms", "1000"}};
   note({"a cluster of ", out.nodes});
   return out;

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <optional>
 #include <string>
@@ -11,6 +12,9 @@
 #include "random/frame/program_cluster.hpp"
 
 namespace kafka::test {
+
+/// Of group members, with either protocol.
+inline constexpr std::chrono::milliseconds group_session_timeout{6000};
 
 /// One to three nodes that all have a replica of each partition. Topics are not created automatically.
 [[nodiscard]] fake_cluster_options any_cluster();
