@@ -19,7 +19,7 @@ struct read_limits {
   std::size_t decompressed_bytes_max = 128U << 20U;
   /// Accept what Kafka's own reader accepts, although no valid log contains it: more records than the batch has
   /// offsets, offsets beyond 64 bits (which wrap), bytes in a batch without records, an incomplete message inside a
-  /// compressed one (which is dropped). For tools that must report the same as Kafka.
+  /// compressed one (which is dropped), wrong offset deltas (which are kept). For tools that must agree with Kafka.
   bool lenient = false;
   /// False: the CRC of a format 2 batch is taken to be right.
   bool checks_crc = true;

@@ -31,7 +31,7 @@ struct record_ref {
 /// Borrows the batch's bytes, and allocates nothing.
 ///
 /// If a batch has as many records as offsets, they are numbered in order, whatever their offset deltas say. Kafka
-/// checks only the header of an uncompressed batch, so a faulty producer can write any deltas, and commits based on
+/// does not check the deltas of an uncompressed batch, so a faulty producer can write any, and commits based on
 /// those would skip records. A broker that compresses such a batch numbers it in the same way.
 class record_cursor {
  public:
