@@ -11,7 +11,7 @@ if(HOW STREQUAL "find_package")
   # What was written for version 0.1 compiles with every later one; what was written for a later version may not.
   find_package(asio_kafka 0.1 REQUIRED COMPONENTS ${KIND})
   # As the releases have documented it.
-  foreach(release IN ITEMS "" 0.2 0.3 0.4 0.5)
+  foreach(release IN ITEMS "" 0.2 0.3 0.4 0.5 0.6)
     find_package(asio_kafka ${release} REQUIRED COMPONENTS ${KIND})
   endforeach()
   add_library(plugin MODULE EXCLUDE_FROM_ALL program.cpp)  # ../check reads its commands
