@@ -2,7 +2,7 @@
 
 // records-dump: reads record sets, one a line in the form id<TAB>flags<TAB>hex, on standard input, and prints what is
 // in each as one JSON line: {"id":..,"validBytes":..,"records":[..]}, or {"id":..,"error":".."} if any complete batch
-// of it cannot be read. tests/README.md describes the form.
+// of it cannot be read. ./README.md describes the form.
 #include <charconv>
 #include <cstddef>
 #include <cstdint>

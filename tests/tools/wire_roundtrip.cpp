@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // wire-roundtrip: decodes each message on standard input into its struct, encodes that again and prints the bytes; or
-// prints the struct as JSON; or makes the bytes from JSON. One line in, one line out. tests/README.md describes it.
+// prints the struct as JSON; or makes the bytes from JSON. One line in, one line out. ./README.md describes it.
 #include <charconv>
 #include <cstring>
 #include <exception>
