@@ -11,6 +11,8 @@ PAGE = (SUITE.parent.parent / "docs" / "guarantees.md").read_text(encoding="utf-
 PROMISES = (SUITE / "promises.hpp").read_text(encoding="utf-8")
 # By the name of their constant.
 GUARANTEES = dict(re.findall(r'std::string_view (\w+) = "([a-z-]+)";', PROMISES))
+# The page names a form of sending by its call.
+FORMS = {"`async::producer::try_send` without a callback": ["async_try_send_detached"]}
 
 
 def rows_of(section: str) -> list[list[str]]:
@@ -42,7 +44,7 @@ class PageTest(unittest.TestCase):
             (anchor, way)
             for row in rows_of("Exceptions")
             for anchor in re.findall(r"\(#([a-z-]+)\)", row[0])
-            for way in names_in(row[1])
+            for way in FORMS.get(row[1].strip(), names_in(row[1]))
         }
         self.assertEqual(on_page, in_suite)
 
