@@ -126,6 +126,30 @@ TEST_CASE("the page shows a stall as no throughput, a gap in the latency and a b
   CHECK(values_of(backlog, "c1 dashed", 2500) == std::vector<long>{0, 0, 0, 0, 0, 0, 0, 2400, 0});
 }
 
+TEST_CASE("the page explains an acknowledged rate below the sustained one") {
+  run_result run = healthy_run();
+  const auto explanation = Contains("still on their way");
+  CHECK_THAT(page_of(run), !explanation);
+  kafka::bench::phase& measured = run.phases.back();
+  measured.acknowledged -= 100;
+  CHECK_THAT(page_of(run),
+             Contains("<dd>1,475</dd>") && Contains("below the sustained 1,500 records/s") && explanation);
+
+  SECTION("but not if the gap is too small to be shown") {
+    measured.acknowledged = measured.due - 1;
+  }
+  SECTION("but not if a record never arrived") {
+    ++measured.due;
+  }
+  SECTION("but not flat out") {
+    measured.rate = 0;
+  }
+  SECTION("but not for one of two processes") {
+    run.processes = 2;
+  }
+  CHECK_THAT(page_of(run), !explanation);
+}
+
 TEST_CASE("the page draws no spike for a very short last interval") {
   run_result run = healthy_run();
   run.timeline.push_back({.seconds = 1e-6, .acknowledged = 300});

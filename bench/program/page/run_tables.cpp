@@ -50,6 +50,17 @@ std::string phase_note(const phase& of) {
   return "In the phase " + std::string(to_string(of.kind)) + ", which took " + duration_text(of.seconds) + '.';
 }
 
+/// The verdict names the requested rate, and follows each record to its end. Throughput counts only what happened
+/// during the phase, so it can be lower although the rate was sustained.
+std::string shortfall_note(const run_result& run, const phase& of) {
+  if (of.rate <= 0 || !run.is_complete() || !is_sustained(run, of)) return {};
+  if (of.acknowledged >= of.due || number_text(acknowledged_rate(of)) == number_text(of.rate)) return {};
+  const std::string text = "The acknowledged rate is below the sustained " + number_text(of.rate) +
+                           " records/s because records were still on their way when the " + duration_text(of.seconds) +
+                           " ended. All of them arrived.";
+  return text_element("p", text, "note");
+}
+
 /// A table with a column for each run.
 struct run_columns {
   std::span<const run_result> runs;
@@ -100,7 +111,7 @@ std::string key_figures(const run_result& run) {
         bytes_text(acknowledged_rate(*main) * run.uncompressed_record_bytes / *ratio) + "/s sent");
   }
   add("Generator's CPU", {cores_text(*main)}, bytes_text(static_cast<double>(run.peak_memory_bytes)) + " peak memory");
-  return element("dl", out, "figures") + '\n';
+  return element("dl", out, "figures") + shortfall_note(run, *main) + '\n';
 }
 
 std::string latency_table(const run_result& run) {
