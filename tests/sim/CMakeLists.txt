@@ -1,27 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # The whole client against the fake cluster in virtual time, under faults that a seed decides. KAFKA_SIM_SEEDS says how
 # many seeds, KAFKA_SIM_FIRST where to begin.
-kafka_add_test(sim_client
+kafka_add_test(simulations
   SOURCES
-    admin_sim_test.cpp
-    group_answers_test.cpp
-    group_latency_test.cpp
-    group_scale_test.cpp
-    group_scenarios_test.cpp
-    group_sim_test.cpp
-    group_stalls_test.cpp
-    login_scenarios_test.cpp
-    producer_sim_test.cpp
-    reader_sim_test.cpp
-    transaction_sim_test.cpp
-  LIBS kafka_test_simulation)
-
-# Brokers that reject valid logins for a while.
-kafka_add_test(sim_logins SOURCES login_sim_test.cpp LIBS kafka_test_simulation)
-
-# One client at a time, step by step.
-kafka_add_test(sim_core
-  SOURCES
+    # One client at a time, step by step.
     core_admin_cluster_test.cpp
     core_admin_config_test.cpp
     core_admin_items_test.cpp
@@ -33,6 +15,7 @@ kafka_add_test(sim_core
     core_followers_test.cpp
     core_late_test.cpp
     core_linger_test.cpp
+    core_odd_responses_test.cpp
     core_outcomes_test.cpp
     core_positions_test.cpp
     core_produce_test.cpp
@@ -48,38 +31,41 @@ kafka_add_test(sim_core
     core_transaction_test.cpp
     core_unsent_test.cpp
     epoch_probe_test.cpp
-  LIBS kafka_test_simulation ZLIB::ZLIB)
-
-kafka_add_test(sim_responses SOURCES core_odd_responses_test.cpp LIBS kafka_test_simulation)
-
-# The slow nodes, slow links and outdated addresses that other simulations rely on.
-kafka_add_test(sim_conditions SOURCES slow_cluster_test.cpp LIBS kafka_test_simulation)
-kafka_add_test(sim_metadata SOURCES lagging_broker_test.cpp APART reused_address_test.cpp LIBS kafka_test_simulation)
-kafka_trust_strings(sim_metadata)
-
-# Whether clients keep up under those conditions.
-kafka_add_test(sim_progress
-  SOURCES
+    # Slow nodes, slow links and outdated addresses.
+    lagging_broker_test.cpp
+    reused_address_test.cpp
+    slow_cluster_test.cpp
+    # Groups, and whole clients under random faults.
+    admin_sim_test.cpp
+    group_answers_test.cpp
+    group_latency_test.cpp
+    group_scale_test.cpp
+    group_scenarios_test.cpp
+    group_sim_test.cpp
+    group_stalls_test.cpp
+    parallel_sim_test.cpp
+    producer_sim_test.cpp
+    reader_sim_test.cpp
+    transaction_sim_test.cpp
+    # Logins, and the other exchanges that precede the first request of a connection.
+    gssapi_sim_test.cpp
+    login_scenarios_test.cpp
+    login_sim_test.cpp
+    socks_sim_test.cpp
+    # Flow control, and whether clients keep up.
+    flow_producing_test.cpp
+    flow_reading_test.cpp
     progress_metadata_test.cpp
     progress_producing_test.cpp
     progress_reading_test.cpp
-  LIBS kafka_test_simulation)
-
-# Members that handle records on several threads.
-kafka_add_test(sim_parallel SOURCES parallel_sim_test.cpp LIBS kafka_test_simulation)
-
-kafka_add_test(sim_share SOURCES share_faults_test.cpp share_last_delivery_test.cpp share_queue_test.cpp
-  share_records_test.cpp share_sim_test.cpp
+    thin_link_test.cpp
+    # Share groups and telemetry.
+    share_faults_test.cpp
+    share_last_delivery_test.cpp
+    share_queue_test.cpp
+    share_records_test.cpp
+    share_sim_test.cpp
+    telemetry_sim_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
-
-kafka_add_test(sim_link SOURCES thin_link_test.cpp LIBS kafka_test_simulation)
-
-# Flow control on random links, with a fixed rule as the referee.
-kafka_add_test(sim_flow SOURCES flow_producing_test.cpp flow_reading_test.cpp LIBS kafka_test_simulation)
-
-kafka_add_test(sim_telemetry SOURCES telemetry_sim_test.cpp LIBS kafka_test_simulation)
-
-# The exchanges that precede the first request of a connection.
-kafka_add_test(sim_exchanges SOURCES gssapi_sim_test.cpp socks_sim_test.cpp)
-
-kafka_trust_strings(sim_client sim_conditions sim_core sim_exchanges sim_flow sim_link sim_logins sim_parallel sim_progress sim_responses sim_share sim_telemetry)
+set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 15)
+kafka_trust_strings(simulations)

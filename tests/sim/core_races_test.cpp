@@ -29,9 +29,9 @@ consumer_config settings(random_source& random) {
   return out;
 }
 
-class world : public consumer_fixture {
+class race_world : public consumer_fixture {
  public:
-  explicit world(std::uint64_t seed) : world(seed, random_source(seed)) {}
+  explicit race_world(std::uint64_t seed) : race_world(seed, random_source(seed)) {}
 
   void act() {
     switch (random_.below(12)) {
@@ -85,7 +85,7 @@ class world : public consumer_fixture {
   }
 
  private:
-  world(std::uint64_t, random_source random) : consumer_fixture(settings(random), three_racks()), random_(random) {
+  race_world(std::uint64_t, random_source random) : consumer_fixture(settings(random), three_racks()), random_(random) {
     create_topic("t", 1, 3);
     append();
     go_to(position::at(0), true);
@@ -120,7 +120,7 @@ class world : public consumer_fixture {
 TEST_CASE("no record of a position that was left is ever read, and none of the new one is missed") {
   for (std::uint64_t seed = 1; seed <= 200; ++seed) {
     INFO("seed " << seed);
-    world one(seed);
+    race_world one(seed);
     for (int round = 0; round < 60; ++round) {
       one.act();
       one.pass();

@@ -32,8 +32,8 @@ struct foreign_cluster : test::cluster_fixture {
 };
 
 /// The node leaves, but the others list it and elect no leaders for a while, as they do until its session has expired.
-void replace(test::simulated_network& network, std::int32_t node, foreign_cluster& other,
-             const std::function<void()>& meanwhile) {
+void replace_node(test::simulated_network& network, std::int32_t node, foreign_cluster& other,
+                  const std::function<void()>& meanwhile) {
   fake::cluster& own = network.cluster();
   for (const fake::node_state& one : own.state().nodes()) own.state().hold_metadata(one.id);
   own.stop_node(node);
@@ -61,7 +61,7 @@ TEST_CASE("records stay in their cluster and do not fail when another cluster ta
   self.send("t", "before", 1);
   REQUIRE(self.run_until_completed(1));
   self.client.run_for(500ms);
-  replace(self.client.network(), leaving, other, [&] { self.send("t", "after"); });
+  replace_node(self.client.network(), leaving, other, [&] { self.send("t", "after"); });
   REQUIRE(self.run_until_completed(2, 5s));
   CHECK_FALSE(self.done[1].failure);
   CHECK(self.values("t") == strings{"after"});
@@ -200,7 +200,7 @@ TEST_CASE("a consumer sees neither errors nor records of another cluster at its 
   self.write("t", {"a"});
   self.assign("t", position::oldest());
   REQUIRE(self.run_until_received(1));
-  replace(self.client.network(), leaving, other, [&] { self.write("t", {"b"}); });
+  replace_node(self.client.network(), leaving, other, [&] { self.write("t", {"b"}); });
   REQUIRE(self.run_until_received(2, 5s));
   CHECK(self.received == strings{"a", "b"});
   CHECK(self.failures.empty());
@@ -228,7 +228,7 @@ TEST_CASE("a group member keeps its partitions when another cluster takes over i
   };
   run(10s);
   REQUIRE(member.owned().size() == 1);
-  replace(network, second_node, other, [&] { run(6s); });
+  replace_node(network, second_node, other, [&] { run(6s); });
   run(60s);
   CHECK(member.owned().size() == 1);
   CHECK(member.losses().empty());
@@ -243,7 +243,7 @@ TEST_CASE("a share consumer continues when another cluster takes over its leader
   world.fill(1);
   test::share_user user(world);
   REQUIRE(user.drain(6s).size() == 1);
-  replace(world.network, second_node, other, [&] { world.fill(1); });
+  replace_node(world.network, second_node, other, [&] { world.fill(1); });
   CHECK(user.drain() == std::vector<std::int64_t>{1});
   CHECK_FALSE(user.refusal);
   CHECK_FALSE(other.was_used());
@@ -299,7 +299,7 @@ TEST_CASE("a producer that has lost no connection verifies a broker that it firs
   self.send("t", "a");
   REQUIRE(self.run_until_completed(1));
   self.client.run_for(20s);
-  replace(self.client.network(), second_node, other, [&] { self.send("u", "b"); });
+  replace_node(self.client.network(), second_node, other, [&] { self.send("u", "b"); });
   REQUIRE(self.run_until_completed(2));
   CHECK(self.values("u") == strings{"b"});
   CHECK_FALSE(other.was_used());
