@@ -2,15 +2,33 @@
 if(NOT TARGET kafka-bench)
   return()
 endif()
-kafka_add_test(bench_parts SOURCES arrivals_test.cpp histogram_test.cpp offset_check_test.cpp page_test.cpp
-  payload_test.cpp reading_goal_test.cpp report_test.cpp steady_tally_test.cpp LIBS kafka_bench_parts kafka_boost_json)
-kafka_add_test(bench_run SOURCES disk_budget_test.cpp distribution_test.cpp ledger_test.cpp load_test_test.cpp omb_files_test.cpp
-  rate_search_test.cpp result_file_test.cpp schedule_test.cpp units_test.cpp verdict_test.cpp
-  LIBS kafka_bench_parts kafka_yaml)
+kafka_add_test(bench_parts
+  SOURCES
+    arrivals_test.cpp
+    disk_budget_test.cpp
+    distribution_test.cpp
+    histogram_test.cpp
+    ledger_test.cpp
+    load_test_test.cpp
+    offset_check_test.cpp
+    omb_files_test.cpp
+    page_test.cpp
+    payload_test.cpp
+    rate_search_test.cpp
+    reading_goal_test.cpp
+    report_test.cpp
+    result_file_test.cpp
+    schedule_test.cpp
+    steady_tally_test.cpp
+    units_test.cpp
+    verdict_test.cpp
+  LIBS kafka_bench_parts kafka_boost_json kafka_yaml)
+set_target_properties(bench_parts PROPERTIES UNITY_BUILD_BATCH_SIZE 0)
+kafka_trust_strings(bench_parts)
 # Its figure depends on the time that it gets.
 if(NOT KAFKA_EMULATED)
-  add_test(NAME bench_run/a_search_finds_the_bandwidth COMMAND bench_run "[bandwidth]")
-  set_tests_properties(bench_run/a_search_finds_the_bandwidth PROPERTIES LABELS "bench;slow" RUN_SERIAL ON TIMEOUT 300)
+  add_test(NAME bench_parts/a_search_finds_the_bandwidth COMMAND bench_parts "[bandwidth]")
+  set_tests_properties(bench_parts/a_search_finds_the_bandwidth PROPERTIES LABELS "bench;slow" RUN_SERIAL ON TIMEOUT 300)
 endif()
 
 # kafka-bench from the outside, on the fake cluster; a test for each class, so that they run side by side.

@@ -6,45 +6,47 @@ if(KAFKA_SANITIZE MATCHES "thread")  # the other tests have one thread
   return()
 endif()
 
-kafka_add_test(unit_config
-  SOURCES "${PROJECT_SOURCE_DIR}/tests/unit/client/config/config_table_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/every_setting_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/librdkafka_settings_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/properties_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/provider_files_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/spring_settings_test.cpp"
-          "${PROJECT_SOURCE_DIR}/tests/unit/client/config/value_references_test.cpp"
-  APART
-    "${PROJECT_SOURCE_DIR}/tests/unit/client/config/java_settings_test.cpp"
-    "${PROJECT_SOURCE_DIR}/tests/unit/client/config/file_layout_test.cpp")
-
 if(TARGET kafka_cli_parts)
   kafka_add_test(unit_cli
     SOURCES
       commands/client_files_test.cpp
       commands/consume_plan_test.cpp
-      text/csv_record_test.cpp
+      commands/copy_checks_test.cpp
       commands/demo_records_test.cpp
       commands/followed_topics_test.cpp
+      commands/member_ends_test.cpp
+      commands/offset_reset_plan_test.cpp
+      commands/progress_page_test.cpp
       commands/reading_timer_test.cpp
       commands/reassignment_plan_test.cpp
       commands/record_input_test.cpp
       commands/record_search_test.cpp
+      commands/replica_balance_test.cpp
+      commands/replica_moves_test.cpp
+      commands/setting_test.cpp
       commands/time_order_test.cpp
       commands/verifiable_config_test.cpp
+      commands/verifiable_events_test.cpp
       legacy_words_test.cpp
       options_test.cpp
       other_tools_test.cpp
       session/cluster_options_test.cpp
       session/interrupts_test.cpp
       session/outage_test.cpp
+      session/profiles_test.cpp
       session/progress_test.cpp
       session/rate_limit_test.cpp
       session/reading_range_test.cpp
       session/send_window_test.cpp
       session/topic_choice_test.cpp
       streams_test.cpp
+      schemas/avro_test.cpp
+      schemas/json_validator_test.cpp
+      system/decimal_test.cpp
+      system/portable_regex_test.cpp
+      system/user_files_test.cpp
       text/aligned_table_test.cpp
+      text/csv_record_test.cpp
       text/help_text_test.cpp
       text/iso_time_test.cpp
       text/json_record_test.cpp
@@ -53,7 +55,6 @@ if(TARGET kafka_cli_parts)
       text/moment_test.cpp
       text/name_filter_test.cpp
       text/offsets_file_test.cpp
-      session/profiles_test.cpp
       text/record_filter_test.cpp
       text/record_format_test.cpp
       text/shown_time_test.cpp
@@ -63,22 +64,14 @@ if(TARGET kafka_cli_parts)
       text/unpacking_source_test.cpp
       text/utf8_source_test.cpp
       text/value_program_test.cpp
-      system/decimal_test.cpp
-      system/portable_regex_test.cpp
-      system/user_files_test.cpp
-      commands/replica_balance_test.cpp
-      commands/replica_moves_test.cpp
-    APART commands/member_ends_test.cpp commands/offset_reset_plan_test.cpp commands/setting_test.cpp commands/verifiable_events_test.cpp
     LIBS kafka_cli_parts)
+  set_target_properties(unit_cli PROPERTIES UNITY_BUILD_BATCH_SIZE 31)
   kafka_trust_strings(unit_cli)
   if(WIN32)
     add_executable(responding_program text/responding_program_windows.cpp)
     add_dependencies(unit_cli responding_program)
     target_compile_definitions(unit_cli PRIVATE KAFKA_RESPONDING_PROGRAM="$<TARGET_FILE:responding_program>")
   endif()
-
-  kafka_add_test(unit_cli_copy SOURCES commands/copy_checks_test.cpp commands/progress_page_test.cpp LIBS kafka_cli_parts)
-  kafka_add_test(unit_cli_schemas SOURCES schemas/avro_test.cpp schemas/json_validator_test.cpp LIBS kafka_cli_parts)
 
   # The same source as it is built without the libraries.
   kafka_add_test(unit_cli_without_codecs

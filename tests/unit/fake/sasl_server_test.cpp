@@ -27,7 +27,7 @@ const sasl_accounts accounts{
 };
 
 /// The client's login and the server's, until one of them has an end.
-sasl_server::step log_in(const net::credentials& who, bool is_again = false) {
+sasl_server::step run_login(const net::credentials& who, bool is_again = false) {
   std::unique_ptr<net::sasl_login> client;
   REQUIRE_FALSE(net::make_login(who, "client-nonce", client));
   const auto server = fake::make_sasl_server(who.mechanism, accounts, "server-nonce", is_again);
@@ -67,10 +67,10 @@ TEST_CASE("a user with the correct password authenticates, whatever characters t
     return kafka::test::skip("SCRAM needs OpenSSL");
   }
   CAPTURE(mechanism);
-  CHECK(log_in(user(mechanism, "alice", "secret-1")).user == "alice");
-  CHECK(log_in(user(mechanism, "a=b,c", " ,=\"'\xEF\xAC\x81")).user == "a=b,c");
-  const auto wrong = log_in(user(mechanism, "alice", "secret-2"));
-  const auto unknown = log_in(user(mechanism, "nobody", "secret-1"));
+  CHECK(run_login(user(mechanism, "alice", "secret-1")).user == "alice");
+  CHECK(run_login(user(mechanism, "a=b,c", " ,=\"'\xEF\xAC\x81")).user == "a=b,c");
+  const auto wrong = run_login(user(mechanism, "alice", "secret-2"));
+  const auto unknown = run_login(user(mechanism, "nobody", "secret-1"));
   CHECK(wrong.code == broker_errc::sasl_authentication_failed);
   CHECK(unknown.code == broker_errc::sasl_authentication_failed);
   CHECK(wrong.text == unknown.text);
@@ -82,8 +82,8 @@ TEST_CASE("a user with the correct password authenticates, whatever characters t
 }
 
 TEST_CASE("a token is accepted or rejected by the validator, and a rejection is reported twice") {
-  CHECK(log_in(bearer("good.token")).user == "bob");
-  const auto refusal = log_in(bearer("bad.token"));
+  CHECK(run_login(bearer("good.token")).user == "bob");
+  const auto refusal = run_login(bearer("bad.token"));
   CHECK(refusal.code == broker_errc::sasl_authentication_failed);
   CHECK(refusal.text == R"({"status":"invalid_token"})");
 }

@@ -2,6 +2,7 @@
 #include "group/consumer_member.hpp"
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::group {
 namespace {
@@ -12,7 +13,7 @@ using request = protocol::consumer_group_heartbeat_request;
 using response = protocol::consumer_group_heartbeat_response;
 using partitions = std::vector<std::int32_t>;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 const uuid topic_t{{1}};
 const uuid topic_u{{2}};
 

@@ -3,6 +3,7 @@
 
 #include "group/member_bytes.hpp"
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::group {
 namespace {
@@ -14,7 +15,7 @@ using protocol::join_group_request;
 using protocol::leave_group_request;
 using protocol::sync_group_request;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
 member_settings settings_with(const std::string& assignor_name) {
   member_settings out;
@@ -24,9 +25,9 @@ member_settings settings_with(const std::string& assignor_name) {
 }
 
 /// A member and the script of what its coordinator says.
-class script {
+class classic_script {
  public:
-  explicit script(member_settings settings = settings_with("range")) : self(std::move(settings), 1) {}
+  explicit classic_script(member_settings settings = settings_with("range")) : self(std::move(settings), 1) {}
 
   template <class Request>
   Request expect() {
@@ -93,7 +94,7 @@ class script {
 using partitions = std::vector<std::int32_t>;
 
 TEST_CASE("a member joins only when it is subscribed and polled, by the id that the coordinator gave it") {
-  script group;
+  classic_script group;
   group.expect_silence();
   group.self.subscribe({"t"}, group.now);
   group.expect_silence();
@@ -110,7 +111,7 @@ TEST_CASE("a member joins only when it is subscribed and polled, by the id that 
 }
 
 TEST_CASE("the leader divides what all members subscribe to, once it knows all their topics") {
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
@@ -138,7 +139,7 @@ TEST_CASE("the leader divides what all members subscribe to, once it knows all t
 }
 
 TEST_CASE("a leader calls for another assignment when a topic grows") {
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
@@ -176,10 +177,10 @@ class watching_assignor final : public assignor {
 using reported_topics = std::map<std::string, assignor_topic>;
 
 /// A leader, in a rack or in none, and another member, likewise.
-struct racks_script : script {
+struct racks_script : classic_script {
   explicit racks_script(const std::shared_ptr<watching_assignor>& used, std::optional<std::string> mine,
                         std::optional<std::string> theirs, bool fixed = false)
-      : script(settings(used, mine, fixed)) {
+      : classic_script(settings(used, mine, fixed)) {
     self.subscribe({"t"}, now);
     self.polled(now);
     const auto join = expect<join_group_request>();
@@ -291,8 +292,8 @@ TEST_CASE("a static leader that came back watches the topics of all members from
 }
 
 /// The leader of a cooperative group whose other member had both partitions, and is to give one up.
-struct review_script : script {
-  explicit review_script(bool came_back) : script(settings()) {
+struct review_script : classic_script {
+  explicit review_script(bool came_back) : classic_script(settings()) {
     self.subscribe({"t"}, now);
     self.polled(now);
     std::vector<protocol::join_group_response::member> members(2);
@@ -388,7 +389,7 @@ TEST_CASE("a leader that finds everything given, or may not look, leaves the gro
 TEST_CASE("early heartbeats double their pause up to the interval, and only after the first assignment") {
   member_settings settings = settings_with("range");
   settings.first_heartbeat = 500ms;
-  script group(settings);
+  classic_script group(settings);
   group.join({});
   for (const auto pause : {500ms, 1000ms, 2000ms, 3000ms, 3000ms}) {
     REQUIRE(group.self.deadline() == group.now + pause);
@@ -407,7 +408,7 @@ TEST_CASE("early heartbeats double their pause up to the interval, and only afte
 TEST_CASE("a cooperative follower sends early heartbeats after each assignment") {
   member_settings settings = settings_with("cooperative-sticky");
   settings.first_heartbeat = 500ms;
-  script group(settings);
+  classic_script group(settings);
   for (int round = 0; round < 6; ++round) {
     group.join({0});
     for (const auto pause : {500ms, 1000ms, 2000ms, 3000ms}) {
@@ -422,7 +423,7 @@ TEST_CASE("a cooperative follower sends early heartbeats after each assignment")
 TEST_CASE("early heartbeats slow down to the interval in a group that rebalances endlessly") {
   member_settings settings = settings_with("cooperative-sticky");
   settings.first_heartbeat = 250ms;
-  script group(settings);
+  classic_script group(settings);
   for (const auto pause : {250ms, 250ms, 250ms, 250ms, 500ms, 1000ms, 2000ms, 3000ms, 3000ms}) {
     group.join({0});
     REQUIRE(group.self.deadline() == group.now + pause);
@@ -433,7 +434,7 @@ TEST_CASE("early heartbeats slow down to the interval in a group that rebalances
 }
 
 TEST_CASE("heartbeats keep the interval, and tell of a rebalance") {
-  script group;
+  classic_script group;
   group.join({0, 1});
   REQUIRE(group.news(kind::assigned) == partitions{0, 1});
   group.expect_silence();
@@ -452,7 +453,7 @@ TEST_CASE("heartbeats keep the interval, and tell of a rebalance") {
 }
 
 TEST_CASE("a cooperative member keeps what stays, gives up the rest and joins once more") {
-  script group(settings_with("cooperative-sticky"));
+  classic_script group(settings_with("cooperative-sticky"));
   group.join({0, 1, 2});
   REQUIRE(group.news(kind::assigned) == partitions{0, 1, 2});
   group.now += 3s;
@@ -473,7 +474,7 @@ TEST_CASE("a cooperative member keeps what stays, gives up the rest and joins on
 
 TEST_CASE("a member that the group does not know has lost its partitions, and joins as a new one") {
   const broker_errc code = GENERATE(broker_errc::unknown_member_id, broker_errc::illegal_generation);
-  script group;
+  classic_script group;
   group.join({0, 1});
   REQUIRE(group.news(kind::assigned) == partitions{0, 1});
   group.now += 3s;
@@ -485,7 +486,7 @@ TEST_CASE("a member that the group does not know has lost its partitions, and jo
 }
 
 TEST_CASE("a member that polls too late leaves, loses all partitions, and joins again with the next poll") {
-  script group;
+  classic_script group;
   group.join({0});
   REQUIRE(group.news(kind::assigned) == partitions{0});
   group.now += 5min;
@@ -499,7 +500,7 @@ TEST_CASE("a member that polls too late leaves, loses all partitions, and joins 
 }
 
 TEST_CASE("a coordinator that knows no member, whoever asks, is asked with pauses") {
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   for (int round = 0; round < 6; ++round) {
@@ -511,7 +512,7 @@ TEST_CASE("a coordinator that knows no member, whoever asks, is asked with pause
 }
 
 TEST_CASE("a member that polls too late loses all partitions even while no coordinator is known") {
-  script group;
+  classic_script group;
   group.join({0});
   REQUIRE(group.news(kind::assigned) == partitions{0});
   REQUIRE(group.self.expiry() == start + 5min);
@@ -523,7 +524,7 @@ TEST_CASE("a member that polls too late loses all partitions even while no coord
 TEST_CASE("a fenced member is told so and does not come back") {
   member_settings settings = settings_with("range");
   settings.instance_id = "desk-7";
-  script group(settings);
+  classic_script group(settings);
   group.join({0});
   REQUIRE(group.news(kind::assigned) == partitions{0});
   group.now += 3s;
@@ -539,7 +540,7 @@ TEST_CASE("a fenced member is told so and does not come back") {
 TEST_CASE("no answer that the protocol does not foresee ends a member") {
   const broker_errc code = GENERATE(broker_errc::unknown_server_error, broker_errc::group_authorization_failed,
                                     broker_errc::group_max_size_reached, broker_errc::invalid_fetch_size);
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
@@ -562,7 +563,7 @@ TEST_CASE("no answer that the protocol does not foresee ends a member") {
 }
 
 TEST_CASE("a member keeps its partitions while heartbeats are refused in ways that the protocol does not foresee") {
-  script group;
+  classic_script group;
   group.join({0});
   REQUIRE(group.news(kind::assigned) == partitions{0});
   for (int round = 0; round < 3; ++round) {
@@ -580,7 +581,7 @@ TEST_CASE("a member keeps its partitions while heartbeats are refused in ways th
 }
 
 TEST_CASE("memberships that come to nothing are begun anew with growing pauses, until a heartbeat is answered well") {
-  script group;
+  classic_script group;
   group.join({0});
   for (int round = 0; round < 7; ++round) {
     group.self.on_commit_refused(broker_errc::illegal_generation, group.now);
@@ -600,7 +601,7 @@ TEST_CASE("memberships that come to nothing are begun anew with growing pauses, 
 
 TEST_CASE("a coordinator that always wants a member to have an id is asked with pauses") {
   const std::string id = GENERATE("me", "");
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   for (int round = 0; round < 7; ++round) {
@@ -612,7 +613,7 @@ TEST_CASE("a coordinator that always wants a member to have an id is asked with 
 }
 
 TEST_CASE("a leaving member that the group no longer knows does not join again") {
-  script group;
+  classic_script group;
   group.join({0});
   group.self.subscribe({}, group.now);
   group.now += 3s;
@@ -623,7 +624,7 @@ TEST_CASE("a leaving member that the group no longer knows does not join again")
 }
 
 TEST_CASE("leaving tells the coordinator, unless the place is kept for a static member's return") {
-  script dynamic;
+  classic_script dynamic;
   dynamic.join({0});
   REQUIRE(dynamic.news(kind::assigned) == partitions{0});
   dynamic.self.leave(dynamic.now);
@@ -635,7 +636,7 @@ TEST_CASE("leaving tells the coordinator, unless the place is kept for a static 
 
   member_settings settings = settings_with("range");
   settings.instance_id = "desk-7";
-  script fixed(settings);
+  classic_script fixed(settings);
   fixed.join({0});
   fixed.self.leave(fixed.now);
   fixed.self.revoked(fixed.now);
@@ -644,7 +645,7 @@ TEST_CASE("leaving tells the coordinator, unless the place is kept for a static 
 }
 
 TEST_CASE("a member that leaves while it gives one partition up keeps none of the others") {
-  script group(settings_with("cooperative-sticky"));
+  classic_script group(settings_with("cooperative-sticky"));
   group.join({0, 1});
   group.now += 3s;
   group.expect<heartbeat_request>();
@@ -665,7 +666,7 @@ TEST_CASE("a member that leaves while it gives one partition up keeps none of th
 TEST_CASE("a member that unsubscribes while joining goes as soon as the group has let it in, and is given nothing") {
   const bool while_syncing = GENERATE(false, true);
   INFO("while syncing: " << while_syncing);
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
@@ -693,7 +694,7 @@ TEST_CASE("a member that unsubscribes while joining goes as soon as the group ha
 }
 
 TEST_CASE("a coordinator that moved is asked for anew, and the request sent again after a pause") {
-  script group;
+  classic_script group;
   group.join({0});
   group.now += 3s;
   group.expect<heartbeat_request>();
@@ -722,7 +723,7 @@ class greedy_assignor final : public assignor {
 TEST_CASE("an assignor that gives a partition to two members ends the matter before anybody reads it") {
   member_settings settings = settings_with("range");
   settings.assignors = {std::make_shared<greedy_assignor>()};
-  script group(settings);
+  classic_script group(settings);
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();
@@ -738,7 +739,7 @@ TEST_CASE("an assignor that gives a partition to two members ends the matter bef
 }
 
 TEST_CASE("a rebalance during SyncGroup begins anew") {
-  script group;
+  classic_script group;
   group.self.subscribe({"t"}, group.now);
   group.self.polled(group.now);
   group.expect<join_group_request>();

@@ -2,13 +2,14 @@
 #include "group/offsets.hpp"
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::group {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 const committer who{"g", "me", {}, 3};
 const topic_partition zero{"t", 0};
 const topic_partition one{"t", 1};

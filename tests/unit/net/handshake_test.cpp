@@ -17,7 +17,7 @@ using net::handshake_memory;
 
 namespace {
 
-const std::error_code reset = std::make_error_code(std::errc::connection_reset);
+const std::error_code peer_reset = std::make_error_code(std::errc::connection_reset);
 
 std::int16_t asked_version(const handshake::step& step) {
   REQUIRE(std::holds_alternative<handshake::question>(step));
@@ -170,13 +170,13 @@ TEST_CASE("after two connections that were reset on the newest version the third
   for (int attempt = 0; attempt < 2; ++attempt, now += 1s) {
     handshake greeting("a", "1", memory);
     CHECK(asked_version(greeting.start(now)) == 4);
-    CHECK_FALSE(greeting.lost(reset, now).empty());
+    CHECK_FALSE(greeting.lost(peer_reset, now).empty());
   }
   handshake third("a", "1", memory);
   CHECK(asked_version(third.start(now)) == 0);
   CHECK(
       std::holds_alternative<protocol::api_versions>(third.answered(shared_bytes::copy_of(encoded(spoken(), 0)), now)));
-  CHECK(third.lost(reset, now).empty());
+  CHECK(third.lost(peer_reset, now).empty());
 
   SECTION("which is remembered for a while") {
     handshake fourth("a", "1", memory);
@@ -199,14 +199,14 @@ TEST_CASE("connections that one event reset together count once, and a good one 
   handshake two("a", "1", memory);
   handshake three("a", "1", memory);
   for (handshake* each : {&one, &two, &three}) CHECK(asked_version(each->start(start)) == 4);
-  for (handshake* each : {&one, &two, &three}) (void)each->lost(reset, start + 1s);
+  for (handshake* each : {&one, &two, &three}) (void)each->lost(peer_reset, start + 1s);
   CHECK(memory.resets == 1);
 
   handshake good("a", "1", memory);
   (void)good.start(start + 2s);
   (void)good.answered(shared_bytes::copy_of(encoded(spoken(), 4)), start + 2s);
   CHECK(memory.resets == 0);
-  (void)good.lost(reset, start + 3s);
+  (void)good.lost(peer_reset, start + 3s);
   CHECK(memory.resets == 0);
 }
 
@@ -217,7 +217,7 @@ TEST_CASE("an end in the middle of ApiVersions is explained") {
   CHECK(closed.lost({}, start).find("expects TLS") != std::string_view::npos);
   handshake broken("a", "1", memory);
   (void)broken.start(start);
-  CHECK(broken.lost(reset, start).find("TLS") != std::string_view::npos);
+  CHECK(broken.lost(peer_reset, start).find("TLS") != std::string_view::npos);
   handshake unopened("a", "1", memory);
-  CHECK(unopened.lost(reset, start).empty());
+  CHECK(unopened.lost(peer_reset, start).empty());
 }

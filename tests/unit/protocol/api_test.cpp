@@ -9,7 +9,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-api_versions_response answer(std::vector<api_versions_response::api_version> keys) {
+api_versions_response versions_answer(std::vector<api_versions_response::api_version> keys) {
   api_versions_response out;
   out.api_keys = std::move(keys);
   return out;
@@ -61,14 +61,14 @@ TEST_CASE("no version is chosen where there is no common one") {
 }
 
 TEST_CASE("a version of InitProducerId that Kafka calls unstable is never negotiated") {
-  const api_versions broker(answer({{.api_key = 22, .min_version = 0, .max_version = 6}}));
+  const api_versions broker(versions_answer({{.api_key = 22, .min_version = 0, .max_version = 6}}));
   CHECK(broker.best(api_key::init_producer_id) == 5);
 }
 
 TEST_CASE("a connection knows the versions that its broker listed") {
-  const api_versions broker(answer({{.api_key = 3, .min_version = 0, .max_version = 9},
-                                    {.api_key = 0, .min_version = 0, .max_version = 13},
-                                    {.api_key = 999, .min_version = 0, .max_version = 1}}));
+  const api_versions broker(versions_answer({{.api_key = 3, .min_version = 0, .max_version = 9},
+                                             {.api_key = 0, .min_version = 0, .max_version = 13},
+                                             {.api_key = 999, .min_version = 0, .max_version = 1}}));
   CHECK(broker.best(api_key::metadata) == 9);
   CHECK(broker.best(api_key::produce) == 13);
   CHECK(broker.range(api_key::produce) == version_range{0, 13});
@@ -80,7 +80,7 @@ TEST_CASE("a connection knows the versions that its broker listed") {
 }
 
 TEST_CASE("a cap lowers the version, and may leave none") {
-  const api_versions broker(answer({{.api_key = 0, .min_version = 0, .max_version = 13}}));
+  const api_versions broker(versions_answer({{.api_key = 0, .min_version = 0, .max_version = 13}}));
   CHECK(broker.best(api_key::produce, 11) == 11);
   CHECK(broker.best(api_key::produce, 100) == 13);
   CHECK(broker.best(api_key::produce, 3) == 3);
@@ -88,7 +88,7 @@ TEST_CASE("a cap lowers the version, and may leave none") {
 }
 
 TEST_CASE("a feature of an API is there when the version in use is high enough") {
-  const api_versions broker(answer({{.api_key = 0, .min_version = 0, .max_version = 12}}));
+  const api_versions broker(versions_answer({{.api_key = 0, .min_version = 0, .max_version = 12}}));
   CHECK(broker.at_least(api_key::produce, 12));
   CHECK_FALSE(broker.at_least(api_key::produce, 13));
   CHECK_FALSE(broker.at_least(api_key::fetch, 0));
@@ -96,7 +96,7 @@ TEST_CASE("a feature of an API is there when the version in use is high enough")
 
 TEST_CASE("of two entries for one API the first one counts") {
   const api_versions broker(
-      answer({{.api_key = 3, .min_version = 0, .max_version = 9}, {.api_key = 3, .max_version = 1}}));
+      versions_answer({{.api_key = 3, .min_version = 0, .max_version = 9}, {.api_key = 3, .max_version = 1}}));
   CHECK(broker.best(api_key::metadata) == 9);
 }
 

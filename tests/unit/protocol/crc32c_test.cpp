@@ -14,7 +14,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-std::span<const std::byte> bytes_of(const std::string& text) {
+std::span<const std::byte> crc_input(const std::string& text) {
   return std::as_bytes(std::span(text));
 }
 
@@ -38,9 +38,9 @@ std::vector<crc32c_function> by_hardware() {
 
 TEST_CASE("crc32c gives the check value of its definition, by every way to compute it") {
   const std::string digits = "123456789";
-  CHECK(crc32c(bytes_of(digits)) == 0xE3069283U);
-  CHECK(crc32c_software(bytes_of(digits), 0) == 0xE3069283U);
-  for (const crc32c_function hardware : by_hardware()) CHECK(hardware(bytes_of(digits), 0) == 0xE3069283U);
+  CHECK(crc32c(crc_input(digits)) == 0xE3069283U);
+  CHECK(crc32c_software(crc_input(digits), 0) == 0xE3069283U);
+  for (const crc32c_function hardware : by_hardware()) CHECK(hardware(crc_input(digits), 0) == 0xE3069283U);
   CHECK(crc32c({}) == 0);
 }
 
@@ -51,9 +51,9 @@ TEST_CASE("crc32c gives what Kafka gives for every golden line") {
     const auto fields = kafka::golden::fields_of(line);
     const std::string bytes = kafka::golden::bytes_of_hex(fields.at(0));
     const auto expected = static_cast<std::uint32_t>(std::stoul(fields.at(1), nullptr, 16));
-    CHECK(crc32c(bytes_of(bytes)) == expected);
-    CHECK(crc32c_software(bytes_of(bytes), 0) == expected);
-    for (const crc32c_function hardware : by_hardware()) CHECK(hardware(bytes_of(bytes), 0) == expected);
+    CHECK(crc32c(crc_input(bytes)) == expected);
+    CHECK(crc32c_software(crc_input(bytes), 0) == expected);
+    for (const crc32c_function hardware : by_hardware()) CHECK(hardware(crc_input(bytes), 0) == expected);
   }
 }
 

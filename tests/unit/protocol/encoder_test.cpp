@@ -11,7 +11,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-struct probe {
+struct encoder_probe {
   static constexpr const char* name = "Probe";
   static constexpr api_spec api{.versions = {0, 3}, .flexible_since = 2};
 
@@ -32,7 +32,7 @@ struct probe {
     visit("First", self.first, since(2), tagged(2));
     visit("Second", self.second, since(2), tagged(4));
   }
-  bool operator==(const probe&) const = default;
+  bool operator==(const encoder_probe&) const = default;
 };
 
 std::string hex(const encoded_message& message) {
@@ -41,7 +41,7 @@ std::string hex(const encoded_message& message) {
   return out;
 }
 
-std::string encoded(const probe& message, std::int16_t version) {
+std::string hex_of(const encoder_probe& message, std::int16_t version) {
   encoded_message out;
   const error failure = encode(message, version, out);
   if (failure) return failure.cause();
@@ -56,70 +56,70 @@ unknown_tagged_field unknown(std::uint32_t tag, std::string_view data) {
 }  // namespace
 
 TEST_CASE("a message is written field by field, in the way of its version") {
-  probe message;
+  encoder_probe message;
   message.text = "ab";
-  CHECK(encoded(message, 0) == "00026162");
-  CHECK(encoded(message, 1) == "00026162ffffffff");
-  CHECK(encoded(message, 2) == "036162ffffffff0000");
-  CHECK(encoded(message, 3) == "036162ffffffffffffffff0000");
+  CHECK(hex_of(message, 0) == "00026162");
+  CHECK(hex_of(message, 1) == "00026162ffffffff");
+  CHECK(hex_of(message, 2) == "036162ffffffff0000");
+  CHECK(hex_of(message, 3) == "036162ffffffffffffffff0000");
 }
 
 TEST_CASE("a value that the version cannot carry is an error that names its field") {
-  probe message;
+  encoder_probe message;
   message.needed = 5;
-  CHECK(encoded(message, 0) == "Probe version 0: Needed has a value that this version cannot encode");
-  CHECK(encoded(message, 1) == "000000000005");
+  CHECK(hex_of(message, 0) == "Probe version 0: Needed has a value that this version cannot encode");
+  CHECK(hex_of(message, 1) == "000000000005");
   message.needed = -1;
   message.first = 1;
-  CHECK(encoded(message, 1) == "Probe version 1: First has a value that this version cannot encode");
+  CHECK(hex_of(message, 1) == "Probe version 1: First has a value that this version cannot encode");
   encoded_message out;
   CHECK(encode(message, 1, out) == client_errc::value_not_encodable);
 }
 
 TEST_CASE("an ignorable value that the version cannot carry is left out") {
-  probe message;
+  encoder_probe message;
   message.ignored = 9;
-  CHECK(encoded(message, 2) == "01ffffffff0000");
-  CHECK(encoded(message, 3) == "01ffffffff000000090000");
+  CHECK(hex_of(message, 2) == "01ffffffff0000");
+  CHECK(hex_of(message, 3) == "01ffffffff000000090000");
 }
 
 TEST_CASE("null is an error in versions that do not allow it") {
-  probe message;
+  encoder_probe message;
   message.text.reset();
-  CHECK(encoded(message, 0) == "Probe version 0: Text is null where this version does not allow null");
-  CHECK(encoded(message, 1) == "ffffffffffff");
+  CHECK(hex_of(message, 0) == "Probe version 0: Text is null where this version does not allow null");
+  CHECK(hex_of(message, 1) == "ffffffffffff");
 }
 
 TEST_CASE("a string takes at most 32767 bytes") {
-  probe message;
+  encoder_probe message;
   message.text = std::string(32767, 's');
-  CHECK(encoded(message, 0).size() == 2 * 32769);
+  CHECK(hex_of(message, 0).size() == 2 * 32769);
   message.text->push_back('s');
-  CHECK(encoded(message, 0) == "Probe version 0: Text is longer than 32767 bytes");
-  CHECK(encoded(message, 2) == "Probe version 2: Text is longer than 32767 bytes");
+  CHECK(hex_of(message, 0) == "Probe version 0: Text is longer than 32767 bytes");
+  CHECK(hex_of(message, 2) == "Probe version 2: Text is longer than 32767 bytes");
   message.text = "";
   message.second = std::string(32768, 's');
-  CHECK(encoded(message, 2) == "Probe version 2: Second is longer than 32767 bytes");
+  CHECK(hex_of(message, 2) == "Probe version 2: Second is longer than 32767 bytes");
 }
 
 TEST_CASE("a tagged field with its default is left out, any other written with tag and size") {
-  probe message;
+  encoder_probe message;
   message.first = 7;
-  CHECK(encoded(message, 2) ==
+  CHECK(hex_of(message, 2) ==
         "01ffffffff00010202"
         "0007");
   message.second = "";
-  CHECK(encoded(message, 2) ==
+  CHECK(hex_of(message, 2) ==
         "01ffffffff0002020200070401"
         "01");
 }
 
 TEST_CASE("known and unknown tagged fields are written merged, in order of their tags") {
-  probe message;
+  encoder_probe message;
   message.first = 7;
   message.second = "x";
   message.unknown_tagged_fields = {unknown(0, "a"), unknown(3, ""), unknown(300, "b")};
-  CHECK(encoded(message, 2) ==
+  CHECK(hex_of(message, 2) ==
         "01ffffffff00"
         "05"
         "000161"
@@ -131,9 +131,9 @@ TEST_CASE("known and unknown tagged fields are written merged, in order of their
 
 TEST_CASE("unknown tagged fields must be in order, once each, and other than the known ones") {
   const auto attempt = [](tagged_fields fields) {
-    probe message;
+    encoder_probe message;
     message.unknown_tagged_fields = std::move(fields);
-    return encoded(message, 2);
+    return hex_of(message, 2);
   };
   CHECK(attempt({unknown(5, ""), unknown(6, "")}) == "01ffffffff000205000600");
   CHECK(attempt({unknown(6, ""), unknown(5, "")}).ends_with("are not sorted by tag"));
@@ -144,13 +144,13 @@ TEST_CASE("unknown tagged fields must be in order, once each, and other than the
 }
 
 TEST_CASE("unknown tagged fields are an error in a version without tags, not dropped") {
-  probe message;
+  encoder_probe message;
   message.unknown_tagged_fields = {unknown(9, "z")};
-  CHECK(encoded(message, 1) == "Probe version 1: tagged fields require a flexible version");
+  CHECK(hex_of(message, 1) == "Probe version 1: tagged fields require a flexible version");
 }
 
 TEST_CASE("large byte fields are handed on as they are, small ones copied") {
-  probe message;
+  encoder_probe message;
   message.blob = shared_bytes::copy_of(std::string(1024, 'b'));
   encoded_message out;
   REQUIRE_FALSE(encode(message, 2, out));

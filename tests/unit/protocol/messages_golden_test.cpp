@@ -67,7 +67,7 @@ shared_bytes copy(std::string_view bytes) {
   return shared_bytes::copy_of(bytes);
 }
 
-std::string encoded(const any_message& message, std::int16_t version) {
+std::string golden_encoding(const any_message& message, std::int16_t version) {
   encoded_message out;
   REQUIRE_FALSE(message.encode(version, out));
   const shared_bytes flat = out.flatten();
@@ -104,7 +104,7 @@ TEST_CASE("every message of Kafka's is decoded and encoded to the same bytes") {
     REQUIRE(next.type);
     any_message message(*next.type);
     REQUIRE_FALSE(message.decode(copy(next.bytes), next.version, trailing_bytes::refused));
-    REQUIRE(encoded(message, next.version) == next.bytes);
+    REQUIRE(golden_encoding(message, next.version) == next.bytes);
   }
 }
 
@@ -124,7 +124,7 @@ TEST_CASE("every message of Kafka's, read from that JSON, is encoded to Kafka's 
     REQUIRE(body);
     any_message message(*next.type);
     REQUIRE(tools::read_json(message, next.version, *body).empty());
-    REQUIRE(encoded(message, next.version) == next.bytes);
+    REQUIRE(golden_encoding(message, next.version) == next.bytes);
   }
 }
 
@@ -157,7 +157,7 @@ TEST_CASE("a byte too many is an error where trailing bytes are refused, and ign
     INFO(next.text);
     any_message message(*next.type);
     REQUIRE_FALSE(message.decode(copy(next.bytes + "x"), next.version));
-    REQUIRE(encoded(message, next.version) == next.bytes);
+    REQUIRE(golden_encoding(message, next.version) == next.bytes);
     REQUIRE(message.decode(copy(next.bytes + "x"), next.version, trailing_bytes::refused) ==
             client_errc::malformed_response);
   }

@@ -132,7 +132,7 @@ class schema_dump {
   std::vector<field_facts> facts_;
 };
 
-std::string text_of(const json_value& object, std::string_view name, std::string otherwise = "") {
+std::string text_member(const json_value& object, std::string_view name, std::string otherwise = "") {
   const json_value* member = object.member(name);
   if (!member) return otherwise;
   if (const auto* text = member->get_if<std::string>()) return *text;
@@ -167,12 +167,12 @@ class definition {
  public:
   explicit definition(const std::string& line) : root_(*tools::parse_json(line)) {
     if (const json_value* structs = root_.member("commonStructs")) {
-      for (const auto& entry : *structs->get_if<json_value::array>()) common_[text_of(entry, "name")] = &entry;
+      for (const auto& entry : *structs->get_if<json_value::array>()) common_[text_member(entry, "name")] = &entry;
     }
   }
 
   [[nodiscard]] std::string get(std::string_view name, std::string otherwise = "") const {
-    return text_of(root_, name, std::move(otherwise));
+    return text_member(root_, name, std::move(otherwise));
   }
   [[nodiscard]] std::optional<version_range> versions() const { return range_of(get("validVersions")); }
 
@@ -187,24 +187,24 @@ class definition {
   void list(const json_value& holder, version_range parent, const std::string& path,
             std::vector<field_facts>& out) const {
     for (const json_value& field : *holder.member("fields")->get_if<json_value::array>()) {
-      const auto versions = both(parent, range_of(text_of(field, "versions")));
+      const auto versions = both(parent, range_of(text_member(field, "versions")));
       if (!versions) continue;  // gone before the oldest version that is left
-      std::string type = text_of(field, "type");
+      std::string type = text_member(field, "type");
       const std::string prefix = type.starts_with("[]") ? "[]" : "";
       const std::string element = type.substr(prefix.size());
       const bool is_struct = element[0] >= 'A' && element[0] <= 'Z';
       field_facts facts;
-      facts.path = path + text_of(field, "name");
+      facts.path = path + text_member(field, "name");
       facts.type = prefix + (is_struct ? "struct" : element == "records" ? "bytes" : element);
       facts.versions = *versions;
-      facts.null_in = both(versions, range_of(text_of(field, "nullableVersions", "none")));
+      facts.null_in = both(versions, range_of(text_member(field, "nullableVersions", "none")));
       if (field.member("tag")) {
-        facts.tag = static_cast<std::uint32_t>(std::stoul(text_of(field, "tag")));
-        CHECK(both(parent, range_of(text_of(field, "taggedVersions"))) == versions);
+        facts.tag = static_cast<std::uint32_t>(std::stoul(text_member(field, "tag")));
+        CHECK(both(parent, range_of(text_member(field, "taggedVersions"))) == versions);
       }
       facts.default_text = default_of(field, type, facts.null_in.has_value());
-      facts.ignorable = text_of(field, "ignorable") == "true";
-      facts.never_flexible = text_of(field, "flexibleVersions") == "none";
+      facts.ignorable = text_member(field, "ignorable") == "true";
+      facts.never_flexible = text_member(field, "flexibleVersions") == "none";
       out.push_back(facts);
       if (!is_struct) continue;
       list(field.member("fields") ? field : *common_.at(element), *versions, facts.path + '.', out);
@@ -212,7 +212,7 @@ class definition {
   }
 
   static std::string default_of(const json_value& field, const std::string& type, bool nullable) {
-    const std::string text = text_of(field, "default");
+    const std::string text = text_member(field, "default");
     if (text == "null" || (type == "records" && nullable)) return "null";
     if (type.starts_with("[]") || type == "string" || type == "bytes" || type == "records")
       return text.empty() ? "empty" : text;

@@ -11,7 +11,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-std::vector<std::byte> bytes_of(std::initializer_list<int> values) {
+std::vector<std::byte> byte_list(std::initializer_list<int> values) {
   std::vector<std::byte> bytes;
   for (const int value : values) bytes.push_back(static_cast<std::byte>(value));
   return bytes;
@@ -64,7 +64,7 @@ TEST_CASE("a varint that ends too early is refused and leaves the value alone") 
   std::uint32_t value = 77;
   std::uint64_t wide = 77;
   for (const auto& bytes :
-       {bytes_of({}), bytes_of({0x80}), bytes_of({0xFF, 0xFF}), bytes_of({0x80, 0x80, 0x80, 0x80})}) {
+       {byte_list({}), byte_list({0x80}), byte_list({0xFF, 0xFF}), byte_list({0x80, 0x80, 0x80, 0x80})}) {
     CHECK(read_32(bytes, value) == nullptr);
     CHECK(read_64(bytes, wide) == nullptr);
   }
@@ -74,13 +74,13 @@ TEST_CASE("a varint that ends too early is refused and leaves the value alone") 
 
 TEST_CASE("a varint longer than its type is refused") {
   std::uint32_t value = 77;
-  CHECK(read_32(bytes_of({0x80, 0x80, 0x80, 0x80, 0x80, 0x00}), value) == nullptr);
-  CHECK(read_32(bytes_of({0xFF, 0xFF, 0xFF, 0xFF, 0x1F}), value) == nullptr);
-  CHECK(read_32(bytes_of({0xFF, 0xFF, 0xFF, 0xFF, 0x0F}), value) != nullptr);
+  CHECK(read_32(byte_list({0x80, 0x80, 0x80, 0x80, 0x80, 0x00}), value) == nullptr);
+  CHECK(read_32(byte_list({0xFF, 0xFF, 0xFF, 0xFF, 0x1F}), value) == nullptr);
+  CHECK(read_32(byte_list({0xFF, 0xFF, 0xFF, 0xFF, 0x0F}), value) != nullptr);
   CHECK(value == 0xFFFFFFFFU);
   std::uint64_t wide = 77;
-  CHECK(read_64(bytes_of({0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00}), wide) == nullptr);
-  CHECK(read_64(bytes_of({0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x02}), wide) == nullptr);
-  CHECK(read_64(bytes_of({0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01}), wide) != nullptr);
+  CHECK(read_64(byte_list({0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x80, 0x00}), wide) == nullptr);
+  CHECK(read_64(byte_list({0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x02}), wide) == nullptr);
+  CHECK(read_64(byte_list({0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0xFF, 0x01}), wide) != nullptr);
   CHECK(wide == 0xFFFFFFFFFFFFFFFFU);
 }

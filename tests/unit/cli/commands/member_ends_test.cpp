@@ -7,8 +7,8 @@ using namespace kafka;
 using namespace kafka::cli;
 
 namespace {
-const topic_partition first{"orders", 0};
-const topic_partition second{"orders", 1};
+const topic_partition orders_0{"orders", 0};
+const topic_partition orders_1{"orders", 1};
 
 /// A stable group in which `me` has nothing and `other` has these partitions.
 group_description group_with(std::vector<topic_partition> of_other) {
@@ -21,35 +21,35 @@ group_description group_with(std::vector<topic_partition> of_other) {
 
 TEST_CASE("a member reads up to the end that a partition had when it first got it") {
   member_ends ends;
-  CHECK(ends.unknown({first, second}) == std::vector{first, second});
-  CHECK(ends.note(first, 3, 5));
-  CHECK(ends.note(first, 5, 9));
-  CHECK(ends.unknown({first, second}) == std::vector{second});
-  CHECK_FALSE(ends.passed(first, 4));
-  CHECK(ends.passed(first, 5) == 5);
-  CHECK(ends.passed(first, 7) == 5);
-  CHECK_FALSE(ends.passed(second, 7));
+  CHECK(ends.unknown({orders_0, orders_1}) == std::vector{orders_0, orders_1});
+  CHECK(ends.note(orders_0, 3, 5));
+  CHECK(ends.note(orders_0, 5, 9));
+  CHECK(ends.unknown({orders_0, orders_1}) == std::vector{orders_1});
+  CHECK_FALSE(ends.passed(orders_0, 4));
+  CHECK(ends.passed(orders_0, 5) == 5);
+  CHECK(ends.passed(orders_0, 7) == 5);
+  CHECK_FALSE(ends.passed(orders_1, 7));
 }
 
 TEST_CASE("an end before the position of the member does not count") {
   member_ends ends;
-  CHECK_FALSE(ends.note(first, 10, 5));
-  CHECK(ends.unknown({first}) == std::vector{first});
-  CHECK(ends.note(first, 0, 5));
-  CHECK(ends.note(second, {}, 0));
-  CHECK(ends.passed(second, 0) == 0);
+  CHECK_FALSE(ends.note(orders_0, 10, 5));
+  CHECK(ends.unknown({orders_0}) == std::vector{orders_0});
+  CHECK(ends.note(orders_0, 0, 5));
+  CHECK(ends.note(orders_1, {}, 0));
+  CHECK(ends.passed(orders_1, 0) == 0);
 }
 
 TEST_CASE("a member is left out once others have all partitions in a stable group") {
-  const std::vector wanted{first, second};
-  CHECK(is_left_out(group_with({first, second}), "me", wanted));
-  CHECK_FALSE(is_left_out(group_with({first}), "me", wanted));
-  CHECK_FALSE(is_left_out(group_with({first, second}), "a former member", wanted));
-  CHECK_FALSE(is_left_out(group_with({first, second}), "other", wanted));
-  group_description moving = group_with({first, second});
-  moving.members[0].target = std::vector{second};
+  const std::vector wanted{orders_0, orders_1};
+  CHECK(is_left_out(group_with({orders_0, orders_1}), "me", wanted));
+  CHECK_FALSE(is_left_out(group_with({orders_0}), "me", wanted));
+  CHECK_FALSE(is_left_out(group_with({orders_0, orders_1}), "a former member", wanted));
+  CHECK_FALSE(is_left_out(group_with({orders_0, orders_1}), "other", wanted));
+  group_description moving = group_with({orders_0, orders_1});
+  moving.members[0].target = std::vector{orders_1};
   CHECK_FALSE(is_left_out(moving, "me", wanted));
-  moving = group_with({first, second});
+  moving = group_with({orders_0, orders_1});
   moving.state = group_state::preparing_rebalance;
   CHECK_FALSE(is_left_out(moving, "me", wanted));
 }

@@ -10,12 +10,12 @@ using namespace kafka::cli;
 
 namespace {
 
-constexpr timestamp_ms now = 1'795'498'969'174;
+constexpr timestamp_ms event_time = 1'795'498'969'174;
 
 template <class Append, class... Arguments>
 std::string line_of(Append append, const Arguments&... arguments) {
   std::string out;
-  append(out, now, arguments...);
+  append(out, event_time, arguments...);
   return out;
 }
 

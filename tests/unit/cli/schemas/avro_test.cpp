@@ -17,7 +17,7 @@ std::string avro_of(const std::string& schema, const std::string& json) {
   return out;
 }
 
-std::string json_of(const std::string& schema, const std::string& payload) {
+std::string avro_as_json(const std::string& schema, const std::string& payload) {
   avro_schema types;
   std::string out;
   append_avro_as_json(out, types.add(schema), payload);
@@ -25,7 +25,7 @@ std::string json_of(const std::string& schema, const std::string& payload) {
 }
 
 std::string shown_again(const std::string& schema, const std::string& json) {
-  return json_of(schema, avro_of(schema, json));
+  return avro_as_json(schema, avro_of(schema, json));
 }
 
 std::string logical(const std::string& type, const std::string& name, const std::string& more = {}) {
@@ -94,15 +94,15 @@ TEST_CASE("Avro times are exact at the ends of their range, and numbers beyond t
 }
 
 TEST_CASE("an unknown or invalid logical type is its base type") {
-  CHECK(json_of(logical("long", "light-years"), "\2") == "1");
-  CHECK(json_of(logical("int", "timestamp-millis"), "\2") == "1");
-  CHECK(json_of(logical("bytes", "decimal", R"(,"precision":1,"scale":2)"), "\2a") == R"("YQ==")");
+  CHECK(avro_as_json(logical("long", "light-years"), "\2") == "1");
+  CHECK(avro_as_json(logical("int", "timestamp-millis"), "\2") == "1");
+  CHECK(avro_as_json(logical("bytes", "decimal", R"(,"precision":1,"scale":2)"), "\2a") == R"("YQ==")");
   const std::string id = R"("00112233-4455-6677-8899-aabbccddeeff")";
   CHECK(shown_again(logical("fixed", "uuid", R"(,"name":"U","size":16)"), id) == id);
 }
 
 TEST_CASE("Avro arrays may have several blocks, with or without their sizes") {
-  CHECK(json_of(R"({"type":"array","items":"int"})", "\3\4\2\4\2\6\0"s) == "[1,2,3]");
+  CHECK(avro_as_json(R"({"type":"array","items":"int"})", "\3\4\2\4\2\6\0"s) == "[1,2,3]");
 }
 
 TEST_CASE("a damaged Avro payload is reported") {
@@ -115,7 +115,7 @@ TEST_CASE("a damaged Avro payload is reported") {
                                                 {R"(["null"])", "\2"},
                                                 {R"({"type":"enum","name":"E","symbols":["a"]})", "\1"}}));
   CAPTURE(schema);
-  CHECK_THROWS(json_of(schema, payload));
+  CHECK_THROWS(avro_as_json(schema, payload));
 }
 
 }  // namespace

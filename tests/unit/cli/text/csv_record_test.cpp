@@ -9,9 +9,9 @@ namespace {
 
 using Catch::Matchers::Contains;
 
-class text_source final : public byte_source {
+class csv_source final : public byte_source {
  public:
-  explicit text_source(std::string_view text) : left_(text) {}
+  explicit csv_source(std::string_view text) : left_(text) {}
   std::size_t read(char* to, std::size_t size) override {
     const std::size_t taken = left_.copy(to, size);
     left_.remove_prefix(taken);
@@ -31,7 +31,7 @@ cell_text cell_of(bytes_view of) {
 
 /// Keys (an absent one as "none") and values.
 std::vector<csv_pair> pairs_of(std::string_view text) {
-  text_source source(text);
+  csv_source source(text);
   line_reader lines(source);
   csv_record_reader reader(lines);
   std::vector<csv_pair> out;
@@ -42,7 +42,7 @@ std::vector<csv_pair> pairs_of(std::string_view text) {
 
 /// `line N: ` and what is wrong there; empty if nothing is.
 std::string csv_complaint(std::string_view text) {
-  text_source source(text);
+  csv_source source(text);
   line_reader lines(source);
   csv_record_reader reader(lines);
   try {
@@ -121,7 +121,7 @@ TEST_CASE("headers, timestamp and partition survive a CSV round trip") {
   std::string text;
   append_csv_heading(text);
   append_csv_row(text, shown);
-  text_source source(text);
+  csv_source source(text);
   line_reader lines(source);
   csv_record_reader reader(lines);
   const json_record* read = reader.next();
@@ -168,7 +168,7 @@ TEST_CASE("ambiguous CSV is rejected with its line number") {
 TEST_CASE("a CSV timestamp must be a UTC time or a Unix timestamp, not a spreadsheet format") {
   const auto time_of = [](const std::string& text) {
     const std::string file = "value,timestamp\nv," + text + "\n";
-    text_source source(file);
+    csv_source source(file);
     line_reader lines(source);
     csv_record_reader reader(lines);
     return reader.next()->timestamp;

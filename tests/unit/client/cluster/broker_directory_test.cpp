@@ -2,6 +2,7 @@
 #include "client/cluster/broker_directory.hpp"
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
@@ -9,13 +10,13 @@ namespace {
 using namespace std::chrono_literals;
 using state = broker_directory::state;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
 std::vector<node> two_servers() {
   return {{-1, "a", 1, {}}, {-2, "b", 2, {}}};
 }
 
-struct fixture {
+struct directory_fixture {
   broker_directory directory{{}, two_servers(), 7};
   network_actions out;
 
@@ -25,7 +26,7 @@ struct fixture {
   }
 };
 
-TEST_CASE_METHOD(fixture, "each lane of a node has a connection of its own") {
+TEST_CASE_METHOD(directory_fixture, "each lane of a node has a connection of its own") {
   const connection_id control = connect(-1, lane::control, start);
   const connection_id fetch = connect(-1, lane::fetch, start);
   REQUIRE(control != fetch);
@@ -36,7 +37,7 @@ TEST_CASE_METHOD(fixture, "each lane of a node has a connection of its own") {
   REQUIRE(directory.acquire(-1, lane::fetch, start, out) == state::connecting);
 }
 
-TEST_CASE_METHOD(fixture, "an early connection that fails is only reported if a request has needed it") {
+TEST_CASE_METHOD(directory_fixture, "an early connection that fails is only reported if a request has needed it") {
   directory.learn({{1, "c", 3, {}}}, out);
   directory.connect_early(1, lane::fetch, start, out);
   const bool is_needed = GENERATE(false, true);
@@ -48,7 +49,7 @@ TEST_CASE_METHOD(fixture, "an early connection that fails is only reported if a 
   CHECK(directory.acquire(1, lane::fetch, start, out) == (is_needed ? state::waiting : state::connecting));
 }
 
-TEST_CASE_METHOD(fixture, "an unreachable broker is retried with a backoff of at most one second") {
+TEST_CASE_METHOD(directory_fixture, "an unreachable broker is retried with a backoff of at most one second") {
   steady_time now = start;
   auto pause = 0ms;
   for (int attempt = 0; attempt < 12; ++attempt) {
@@ -63,7 +64,7 @@ TEST_CASE_METHOD(fixture, "an unreachable broker is retried with a backoff of at
   REQUIRE(pause >= 800ms);
 }
 
-TEST_CASE_METHOD(fixture,
+TEST_CASE_METHOD(directory_fixture,
                  "a pending authentication is the reported cause of late requests, unless a connection has failed") {
   const error awaited(client_errc::connect_failed, "no token yet");
   directory.login_awaited(awaited, false, start);
@@ -77,7 +78,7 @@ TEST_CASE_METHOD(fixture,
   CHECK_FALSE(directory.awaits_login());
 }
 
-TEST_CASE_METHOD(fixture, "an outage is logged when it begins, at increasing intervals and when it ends") {
+TEST_CASE_METHOD(directory_fixture, "an outage is logged when it begins, at increasing intervals and when it ends") {
   directory.learn({{1, "a", 1, {}}}, out);
   const std::int32_t server = directory.describe(-1) == "a:1" ? -1 : -2;  // the same broker
   directory.ready(connect(server, lane::fetch, start), {}, out);
@@ -98,7 +99,7 @@ TEST_CASE_METHOD(fixture, "an outage is logged when it begins, at increasing int
   CHECK(lines[6] == action::write_log{log_level::info, "connected to a:1 (id 1) again"});
 }
 
-TEST_CASE_METHOD(fixture, "a closed idle connection is not a failure and may be reopened immediately") {
+TEST_CASE_METHOD(directory_fixture, "a closed idle connection is not a failure and may be reopened immediately") {
   const connection_id made = connect(-1, lane::control, start);
   directory.ready(made, {}, out);
   (void)directory.closed(made, error(client_errc::connection_lost), start, out);
@@ -106,7 +107,7 @@ TEST_CASE_METHOD(fixture, "a closed idle connection is not a failure and may be 
   REQUIRE_FALSE(directory.last_failure());
 }
 
-TEST_CASE_METHOD(fixture, "a not_kafka error is kept when the peer later stops responding") {
+TEST_CASE_METHOD(directory_fixture, "a not_kafka error is kept when the peer later stops responding") {
   steady_time now = start;
   for (const client_errc each : {client_errc::not_kafka, client_errc::request_timed_out}) {
     (void)directory.closed(connect(-1, lane::control, now), error(each), now, out);
@@ -117,7 +118,7 @@ TEST_CASE_METHOD(fixture, "a not_kafka error is kept when the peer later stops r
   REQUIRE(directory.last_failure() == client_errc::connect_failed);
 }
 
-TEST_CASE_METHOD(fixture, "a broker that moved gets a new connection and loses the old one") {
+TEST_CASE_METHOD(directory_fixture, "a broker that moved gets a new connection and loses the old one") {
   directory.update({{1, "x", 1, {}}}, out);
   const connection_id made = connect(1, lane::produce, start);
   directory.ready(made, {}, out);
@@ -129,7 +130,7 @@ TEST_CASE_METHOD(fixture, "a broker that moved gets a new connection and loses t
   REQUIRE(out.open.back().port == 2);
 }
 
-TEST_CASE_METHOD(fixture, "a broker takes over the connection to the bootstrap server at its address") {
+TEST_CASE_METHOD(directory_fixture, "a broker takes over the connection to the bootstrap server at its address") {
   const connection_id made = connect(-1, lane::control, start);
   const auto server = out.open.back();
   directory.ready(made, {}, out);
@@ -143,7 +144,8 @@ TEST_CASE_METHOD(fixture, "a broker takes over the connection to the bootstrap s
   CHECK(directory.acquire(-1, lane::control, start, out) == state::connecting);
 }
 
-TEST_CASE_METHOD(fixture, "a broker gets a connection of its own if the bootstrap server's is not ready or throttled") {
+TEST_CASE_METHOD(directory_fixture,
+                 "a broker gets a connection of its own if the bootstrap server's is not ready or throttled") {
   const connection_id made = connect(-1, lane::control, start);
   const auto server = out.open.back();
   directory.update({{1, server.host, server.port, {}}, {2, server.host, server.port, {}}}, out);
@@ -153,7 +155,8 @@ TEST_CASE_METHOD(fixture, "a broker gets a connection of its own if the bootstra
   CHECK(connect(2, lane::control, start) != made);
 }
 
-TEST_CASE_METHOD(fixture, "a throttled broker gets requests for any broker only if no other broker is available") {
+TEST_CASE_METHOD(directory_fixture,
+                 "a throttled broker gets requests for any broker only if no other broker is available") {
   directory.update({{1, "x", 1, {}}, {2, "y", 1, {}}}, out);
   directory.ready(connect(1, lane::control, start), {}, out);
   REQUIRE(directory.choose(lane::control, start) == 1);
@@ -164,13 +167,13 @@ TEST_CASE_METHOD(fixture, "a throttled broker gets requests for any broker only 
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a metadata response without brokers does not remove known brokers") {
+TEST_CASE_METHOD(directory_fixture, "a metadata response without brokers does not remove known brokers") {
   directory.update({{1, "x", 1, {}}}, out);
   directory.update({}, out);
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture,
+TEST_CASE_METHOD(directory_fixture,
                  "a request for any broker prefers a connected broker, then a known one, then a bootstrap server") {
   REQUIRE(directory.choose(lane::control, start).value() < 0);
   directory.update({{1, "x", 1, {}}, {2, "y", 2, {}}}, out);
@@ -179,13 +182,13 @@ TEST_CASE_METHOD(fixture,
   REQUIRE(directory.choose(lane::control, start) == -2);
 }
 
-TEST_CASE_METHOD(fixture, "the client falls back to the bootstrap servers when all known brokers are gone") {
+TEST_CASE_METHOD(directory_fixture, "the client falls back to the bootstrap servers when all known brokers are gone") {
   directory.update({{1, "x", 1, {}}}, out);
   (void)directory.closed(connect(1, lane::control, start), error(client_errc::connect_failed), start, out);
   REQUIRE(directory.choose(lane::control, start).value() < 0);
 }
 
-TEST_CASE_METHOD(fixture, "a client that must rebootstrap tries the bootstrap servers in turn") {
+TEST_CASE_METHOD(directory_fixture, "a client that must rebootstrap tries the bootstrap servers in turn") {
   const std::int32_t first = directory.choose(lane::control, start).value();
   const connection_id asked = connect(first, lane::control, start);
   directory.ready(asked, {}, out);
@@ -225,7 +228,7 @@ TEST_CASE("without metadata recovery, only the brokers in the metadata are used"
   REQUIRE(directory.choose(lane::control, next) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "when no broker returns metadata, the bootstrap servers are tried first, once") {
+TEST_CASE_METHOD(directory_fixture, "when no broker returns metadata, the bootstrap servers are tried first, once") {
   directory.update({{1, "x", 1, {}}}, out);
   const connection_id made = connect(1, lane::control, start);
   directory.ready(made, {}, out);
@@ -236,7 +239,8 @@ TEST_CASE_METHOD(fixture, "when no broker returns metadata, the bootstrap server
   REQUIRE(directory.choose(lane::control, start) == 1);
 }
 
-TEST_CASE_METHOD(fixture, "no broker is chosen while all are in backoff, and the next retry time is returned") {
+TEST_CASE_METHOD(directory_fixture,
+                 "no broker is chosen while all are in backoff, and the next retry time is returned") {
   for (const std::int32_t id : {-1, -2}) {
     (void)directory.closed(connect(id, lane::control, start), error(client_errc::connect_failed), start, out);
   }
@@ -246,11 +250,11 @@ TEST_CASE_METHOD(fixture, "no broker is chosen while all are in backoff, and the
   REQUIRE(directory.choose(lane::control, next));
 }
 
-TEST_CASE_METHOD(fixture, "a node that is not in the metadata is unknown") {
+TEST_CASE_METHOD(directory_fixture, "a node that is not in the metadata is unknown") {
   REQUIRE(directory.acquire(42, lane::control, start, out) == state::unknown);
 }
 
-TEST_CASE_METHOD(fixture, "a broker that throttles all the time is logged once a minute") {
+TEST_CASE_METHOD(directory_fixture, "a broker that throttles all the time is logged once a minute") {
   directory.update({{1, "a", 1, {}}}, out);
   (void)directory.take_conditions();
   directory.throttled({1, lane::fetch}, start, start + 250ms, out);

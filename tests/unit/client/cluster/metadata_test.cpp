@@ -2,13 +2,14 @@
 #include "client/cluster/metadata.hpp"
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 const uuid first_id{{1}};
 const uuid second_id{{2}};
 

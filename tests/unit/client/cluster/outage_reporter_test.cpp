@@ -3,6 +3,7 @@
 
 #include "client/cluster/stall_clock.hpp"
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
@@ -10,7 +11,7 @@ namespace {
 using namespace std::chrono_literals;
 using subject = outage::subject;
 
-constexpr steady_time start{1h};
+using test::start;
 
 error moved(const std::string& broker) {
   return {broker_errc::not_leader_or_follower, "Fetch to " + broker};

@@ -59,7 +59,7 @@ protocol::fetch_request fetch_at(std::int64_t offset) {
   return out;
 }
 
-protocol::fetch_response fetched(const std::string& records, broker_errc code = broker_errc::none) {
+protocol::fetch_response fetch_answer(const std::string& records, broker_errc code = broker_errc::none) {
   protocol::fetch_response out;
   auto& partition = out.responses.emplace_back().partitions.emplace_back();
   partition.error_code = static_cast<std::int16_t>(code);
@@ -177,7 +177,7 @@ TEST_CASE("long polls at the end of a log follow each other at once, however sho
     request.max_wait_ms = wait;
     for (int attempt = 0; attempt < 50; ++attempt) {
       REQUIRE(self.ask(request) == self.now);
-      self.answer(fetched(""), milliseconds(wait));
+      self.answer(fetch_answer(""), milliseconds(wait));
       request.topics.clear();  // as in a session
       request.session_epoch = attempt + 1;
     }
@@ -188,15 +188,15 @@ TEST_CASE("a fetch that advances is never delayed, but one whose records make no
   asking moving(owner::fetcher);
   for (int offset = 0; offset < 50; ++offset) {
     REQUIRE(moving.ask(fetch_at(offset)) == moving.now);
-    moving.answer(fetched("records"));
+    moving.answer(fetch_answer("records"));
   }
   asking standing(owner::fetcher);
-  check_growing(standing.pauses(fetch_at(5), fetched("records"), 8));
+  check_growing(standing.pauses(fetch_at(5), fetch_answer("records"), 8));
 }
 
 TEST_CASE("fetches back off if they immediately return errors or no records") {
-  check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetched("", broker_errc::offset_out_of_range), 8));
-  check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetched(""), 8));
+  check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetch_answer("", broker_errc::offset_out_of_range), 8));
+  check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetch_answer(""), 8));
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), protocol::fetch_response{}, 8));
 }
 

@@ -25,7 +25,7 @@ options options_of(std::string_view text) {
   return out;
 }
 
-std::string refusal_of(std::string_view text) {
+std::string jaas_refusal(std::string_view text) {
   jaas_entry entry;
   const error why = client::parse_jaas(text, entry);
   CHECK(why == client_errc::invalid_config);
@@ -55,7 +55,7 @@ TEST_CASE("no-break spaces in pasted text are accepted, and typographic quotes g
   CHECK(options_of("x.Module\u00A0required\u00A0 a='b\u00A0c' d=e\u00A0;") == options{{"a", "b\u00A0c"}, {"d", "e"}});
   CHECK(options_of("x.Module required a='\u201Cb\u201D' c=d\u201D;") ==
         options{{"a", "\u201Cb\u201D"}, {"c", "d\u201D"}});
-  CHECK(refusal_of("x.Module required a=\u201Chunter2\u201D;") ==
+  CHECK(jaas_refusal("x.Module required a=\u201Chunter2\u201D;") ==
         "sasl.jaas.config: expected \" or ' instead of the typographic quote at character 21");
 }
 
@@ -72,15 +72,15 @@ TEST_CASE("a JAAS error gives the problem and its position, and echoes none of t
                "x.Module required a=b; /* hunter2", "x.Module required a=b; y.Module required hunter2=c;",
                "x.Module required password=hun/ter2;", "'' required;", "x.Module required password='hunter2\\");
   CAPTURE(text);
-  const std::string why = refusal_of(text);
+  const std::string why = jaas_refusal(text);
   CHECK(why.starts_with("sasl.jaas.config: "));
   CHECK(why.find("at character ") != std::string::npos);
   CHECK(why.find("hunter2") == std::string::npos);
 }
 
 TEST_CASE("a JAAS error names the missing element") {
-  CHECK(refusal_of("x.Module required password='a'") == "sasl.jaas.config: missing final semicolon at character 31");
-  CHECK(refusal_of("x.Module username='a';") ==
+  CHECK(jaas_refusal("x.Module required password='a'") == "sasl.jaas.config: missing final semicolon at character 31");
+  CHECK(jaas_refusal("x.Module username='a';") ==
         "sasl.jaas.config: expected `required` after the login module at character 10");
-  CHECK(refusal_of("x.Module required a='b;") == "sasl.jaas.config: unterminated quote at character 21");
+  CHECK(jaas_refusal("x.Module required a='b;") == "sasl.jaas.config: unterminated quote at character 21");
 }

@@ -16,7 +16,7 @@ struct librdkafka_setting {
   outcome expected;
 };
 
-constexpr librdkafka_setting settings[] = {
+constexpr librdkafka_setting librdkafka_settings[] = {
     {"builtin.features", "pca", "x", outcome::nothing},
     {"client.id", "pca", "x", outcome::effect},
     {"metadata.broker.list", "pca", "x", outcome::effect},
@@ -221,7 +221,7 @@ constexpr librdkafka_setting settings[] = {
 }  // namespace
 
 TEST_CASE("every librdkafka setting takes effect, needs no effect, or is rejected by name, in every file layout") {
-  for (const librdkafka_setting& each : settings) {
+  for (const librdkafka_setting& each : librdkafka_settings) {
     if (each.clients.find('p') != std::string_view::npos)
       CHECK_THAT(surprises<producer_config>(each.name, each.value, each.expected), Catch::Matchers::Equals(""));
     if (each.clients.find('c') != std::string_view::npos)

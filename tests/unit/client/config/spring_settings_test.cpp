@@ -103,7 +103,7 @@ constexpr std::string_view of_framework[] = {
 
 /// Whether the file sets what the property sets.
 template <class Config>
-void check(const std::string& name, const spring_setting& each) {
+void check_spring(const std::string& name, const spring_setting& each) {
   const std::string text = name + "=" + std::string(each.value) + "\n";
   std::map<std::string, std::string> texts{{"file", text}};
   Config loaded;
@@ -132,7 +132,7 @@ void check_spellings(std::string_view before, const spring_setting& each) {
     upper += one == '-' || one == '.' ? '_' : raised;
   }
   for (const std::string& name : {prefix + std::string(each.name), prefix + camel, prefix + snake, upper})
-    check<Config>(name, each);
+    check_spring<Config>(name, each);
 }
 
 }  // namespace
@@ -150,9 +150,9 @@ TEST_CASE("every Spring Boot setting takes effect, in every spelling that Spring
 TEST_CASE("settings for Spring's own classes are ignored, and any other unknown name is reported") {
   for (const std::string_view each : of_framework) {
     const std::string name = "spring.kafka." + std::string(each);
-    check<producer_config>(name, {each, "true"});
-    check<consumer_config>(name, {each, "true"});
-    check<admin_config>(name, {each, "true"});
+    check_spring<producer_config>(name, {each, "true"});
+    check_spring<consumer_config>(name, {each, "true"});
+    check_spring<admin_config>(name, {each, "true"});
   }
   for (const std::string_view wrong :
        {"spring.kafka.bananas", "spring.kafka.consumer.fetchBananas", "spring.kafka.properties[ssl.bananas]",

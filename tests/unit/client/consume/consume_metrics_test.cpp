@@ -2,13 +2,14 @@
 #include "client/consume/consume_metrics.hpp"
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
 record_chunk chunk_of(const std::shared_ptr<const std::string>& topic, std::size_t count, std::size_t fetched_bytes) {
   record_chunk out;

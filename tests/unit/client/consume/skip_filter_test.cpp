@@ -11,7 +11,7 @@
 namespace kafka::client {
 namespace {
 
-using verdict = skip_filter::verdict;
+using skip_verdict = skip_filter::verdict;
 
 fetched probed(fetched set, bool has_epoch) {
   set.has_probed_epoch = has_epoch;
@@ -51,8 +51,8 @@ struct filtered_partition {
 
 TEST_CASE_METHOD(filtered_partition, "ranges apply across a change of leader if the log has their epoch") {
   skip_filter filter = filter_of({{{11, 20}}, 3});
-  REQUIRE(filter.check(set_of(10, {}), "g") == verdict::accepted);
-  REQUIRE(filter.check(set_of(10, {2, 2, 3, 4}), "g") == verdict::accepted);
+  REQUIRE(filter.check(set_of(10, {}), "g") == skip_verdict::accepted);
+  REQUIRE(filter.check(set_of(10, {2, 2, 3, 4}), "g") == skip_verdict::accepted);
   CHECK_FALSE(filter.skips(10, 2, "a"));
   CHECK(filter.skips(11, 2, "b"));
   CHECK(filter.skips(12, 3, "c"));
@@ -62,17 +62,17 @@ TEST_CASE_METHOD(filtered_partition, "ranges apply across a change of leader if 
 TEST_CASE_METHOD(filtered_partition, "ranges need the leader's confirmation for each set until one has their epoch") {
   const processed_ranges handled{{{11, 20}}, 3};
   skip_filter filter(GENERATE(1, 2) == 1 ? test::version_1_text(handled, at(10)) : text_of(handled, at(10)), 10);
-  REQUIRE(filter.check(set_of(10, {2, 2}), "g") == verdict::needs_probe);
+  REQUIRE(filter.check(set_of(10, {2, 2}), "g") == skip_verdict::needs_probe);
   CHECK(filter.probe().epoch() == 3);
   CHECK(filter.probe().reaches(19));
   CHECK_FALSE(filter.probe().reaches(20));
   filter.fetch_again();
-  REQUIRE(filter.check(probed(set_of(10, {2, 2}), true), "g") == verdict::accepted);
+  REQUIRE(filter.check(probed(set_of(10, {2, 2}), true), "g") == skip_verdict::accepted);
   SECTION("the next leader lacks it") {
-    CHECK(filter.check(probed(set_of(12, {2}), false), "g") == verdict::rejected);
+    CHECK(filter.check(probed(set_of(12, {2}), false), "g") == skip_verdict::rejected);
   }
   SECTION("a batch has it") {
-    CHECK(filter.check(probed(set_of(12, {2, 3}), false), "g") == verdict::accepted);
+    CHECK(filter.check(probed(set_of(12, {2, 3}), false), "g") == skip_verdict::accepted);
   }
 }
 
@@ -80,29 +80,29 @@ TEST_CASE_METHOD(filtered_partition, "ranges do not apply to another log") {
   const processed_ranges handled{{{11, 20}}, 3};
   skip_filter filter(GENERATE(1, 2) == 1 ? test::version_1_text(handled, at(10)) : text_of(handled, at(10)), 10);
   SECTION("it lacks their epoch") {
-    CHECK(filter.check(probed(set_of(10, {2, 2, 4}), false), "g") == verdict::rejected);
+    CHECK(filter.check(probed(set_of(10, {2, 2, 4}), false), "g") == skip_verdict::rejected);
   }
   SECTION("it has only later epochs") {
-    CHECK(filter.check(set_of(10, {4}), "g") == verdict::rejected);
+    CHECK(filter.check(set_of(10, {4}), "g") == skip_verdict::rejected);
   }
   SECTION("it was truncated below the committed offset") {
-    CHECK(filter.check(set_of(9, {3, 3}), "g") == verdict::rejected);
+    CHECK(filter.check(set_of(9, {3, 3}), "g") == skip_verdict::rejected);
   }
   SECTION("its topic was recreated") {
     topic = uuid{{2}};
-    CHECK(filter.check(set_of(10, {3, 3}), "g") == verdict::rejected);
+    CHECK(filter.check(set_of(10, {3, 3}), "g") == skip_verdict::rejected);
   }
   SECTION("it changes while it is read") {
-    REQUIRE(filter.check(set_of(10, {3, 3}), "g") == verdict::accepted);
+    REQUIRE(filter.check(set_of(10, {3, 3}), "g") == skip_verdict::accepted);
     SECTION("offsets fall") {
-      CHECK(filter.check(set_of(11, {}), "g") == verdict::rejected);
+      CHECK(filter.check(set_of(11, {}), "g") == skip_verdict::rejected);
     }
     SECTION("epochs fall") {
-      CHECK(filter.check(set_of(12, {2}), "g") == verdict::rejected);
+      CHECK(filter.check(set_of(12, {2}), "g") == skip_verdict::rejected);
     }
     SECTION("before it is fetched again") {
       filter.fetch_again();
-      CHECK(filter.check(probed(set_of(10, {2, 2}), false), "g") == verdict::rejected);
+      CHECK(filter.check(probed(set_of(10, {2, 2}), false), "g") == skip_verdict::rejected);
     }
   }
 }
@@ -110,7 +110,7 @@ TEST_CASE_METHOD(filtered_partition, "ranges do not apply to another log") {
 TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, and not with earlier ones") {
   skip_filter filter = filter_of({{{11, 20}}, 3});
   CHECK(filter.metadata_for(at(10)) == text_of({{{11, 20}}, 3}, at(10)));
-  REQUIRE(filter.check(set_of(10, {3}), "g") == verdict::accepted);
+  REQUIRE(filter.check(set_of(10, {3}), "g") == skip_verdict::accepted);
   CHECK(read_handled(filter.metadata_for(at(15)), at(15)) == processed_ranges{{{15, 20}}, 3});
   CHECK(filter.metadata_for(at(9)).empty());
   filter.resume({{{16, 30}}, 3}, 15);
@@ -119,18 +119,18 @@ TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, a
 
 TEST_CASE_METHOD(filtered_partition, "after going back with unchanged ranges, a truncation still ends the filter") {
   skip_filter filter = filter_of({{{11, 20}, {21, 30}}, 3});
-  REQUIRE(filter.check(set_of(10, {3}), "g") == verdict::accepted);
+  REQUIRE(filter.check(set_of(10, {3}), "g") == skip_verdict::accepted);
   filter.resume(filter.handled(), 20);
   CHECK(read_handled(filter.metadata_for(at(11)), at(11)) == filter.handled());
   filter.fetch_again();
-  CHECK(filter.check(set_of(15, {3}), "g") == verdict::rejected);
+  CHECK(filter.check(set_of(15, {3}), "g") == skip_verdict::rejected);
 }
 
 TEST_CASE_METHOD(
     filtered_partition,
     "with version 1 metadata, a record is skipped and carried over only if no earlier one with its key is delivered") {
   skip_filter filter(test::version_1_text({{{11, 20}}, 3}, at(10)), 10);
-  REQUIRE(filter.check(set_of(10, {3}), "g") == verdict::accepted);
+  REQUIRE(filter.check(set_of(10, {3}), "g") == skip_verdict::accepted);
   for (int pass = 0; pass < 2; ++pass) {
     CHECK_FALSE(filter.skips(10, 3, "a"));
     CHECK(filter.skips(11, 3, "b"));

@@ -20,7 +20,7 @@ using step = diagnosis_step;
 const node bootstrap{-1, "b1", 9093};
 const node advertised{2, "b2", 9093};
 
-security_config with(security_protocol protocol) {
+security_config secured_by(security_protocol protocol) {
   security_config config;
   config.protocol = protocol;
   return config;
@@ -54,7 +54,7 @@ constexpr std::int32_t may_describe = 1 << 8;
 }  // namespace
 
 TEST_CASE("a diagnosis reports the problem and the fix separately") {
-  const auto tls = with(security_protocol::sasl_ssl);
+  const auto tls = secured_by(security_protocol::sasl_ssl);
   struct example {
     step at;
     error why;
@@ -87,7 +87,8 @@ TEST_CASE("a diagnosis reports the problem and the fix separately") {
       {step::api_versions,
        error_parts::mended_by(remedy::protocol, {client_errc::not_kafka, "a TLS alert: the port uses TLS"},
                               "; set security.protocol, or use the plaintext port"),
-       with(security_protocol::sasl_plaintext), "a TLS alert: the port uses TLS", "set security.protocol to SASL_SSL"},
+       secured_by(security_protocol::sasl_plaintext), "a TLS alert: the port uses TLS",
+       "set security.protocol to SASL_SSL"},
       {step::login,
        error_parts::mended_by(remedy::mechanism,
                               refused("PLAIN authentication as alice: this listener supports SCRAM-SHA-512"),
@@ -108,7 +109,7 @@ TEST_CASE("the advice for a listener without SASL is to turn SASL off and keep T
   const error why = error_parts::mended_by(remedy::protocol,
                                            refused("PLAIN authentication as alice: this listener does not use SASL"));
   const auto mend = [&why](security_protocol protocol) {
-    return explain_failure(step::login, bootstrap, why, with(protocol)).mend;
+    return explain_failure(step::login, bootstrap, why, secured_by(protocol)).mend;
   };
   CHECK(mend(security_protocol::sasl_ssl) == "set security.protocol to SSL, or use a port with SASL");
   CHECK(mend(security_protocol::sasl_plaintext) == "set security.protocol to PLAINTEXT, or use a port with SASL");
@@ -116,7 +117,7 @@ TEST_CASE("the advice for a listener without SASL is to turn SASL off and keep T
 
 TEST_CASE("the advice for a missing token names the token endpoint settings") {
   const auto mend = [](const error& why) {
-    const finding found = explain_missing_token(bootstrap, why, with(security_protocol::sasl_ssl));
+    const finding found = explain_missing_token(bootstrap, why, secured_by(security_protocol::sasl_ssl));
     CHECK(found.step == step::login);
     return found.text + " -> " + found.mend;
   };
@@ -133,10 +134,10 @@ TEST_CASE("the advice for a missing token names the token endpoint settings") {
   CHECK_THAT(mend_by(remedy::token_file), Contains("a file with a token"));
   CHECK_THAT(mend({client_errc::connect_failed, "Connection refused"}), Contains("reachable from here"));
   CHECK_THAT(mend({client_errc::malformed_response, "no JSON"}), Contains("issues tokens"));
-  security_config own = with(security_protocol::sasl_ssl);
+  security_config own = secured_by(security_protocol::sasl_ssl);
   own.token_provider = [](const token_request&, const token_answer&) {};
   CHECK(explain_missing_token(bootstrap, lost("x"), own).mend.find("token_provider") != std::string::npos);
-  security_config aws = with(security_protocol::sasl_ssl);
+  security_config aws = secured_by(security_protocol::sasl_ssl);
   aws.mechanism = "AWS_MSK_IAM";
   CHECK(explain_missing_token(bootstrap, refused("x"), aws).mend.find("AWS access keys") != std::string::npos);
 }
@@ -145,7 +146,7 @@ TEST_CASE("every failed step has advice") {
   for (const step at : {step::name, step::tcp, step::tls, step::api_versions, step::login, step::metadata}) {
     for (const node& server : {bootstrap, advertised}) {
       for (const error& why : {lost("x"), refused("x"), error(broker_errc::rebootstrap_required, "x")}) {
-        CHECK_FALSE(explain_failure(at, server, why, with(security_protocol::plaintext)).mend.empty());
+        CHECK_FALSE(explain_failure(at, server, why, secured_by(security_protocol::plaintext)).mend.empty());
       }
     }
   }
@@ -160,9 +161,9 @@ TEST_CASE("the advice for an unreachable advertised address is to change adverti
 }
 
 TEST_CASE("SASL is recommended for a port that requires it, not for one that only closes connections") {
-  const finding found = explain_failure(step::metadata, bootstrap, refused("x"), with(security_protocol::ssl));
+  const finding found = explain_failure(step::metadata, bootstrap, refused("x"), secured_by(security_protocol::ssl));
   CHECK(found.mend == "set security.protocol to SASL_SSL, and set sasl.mechanism");
-  CHECK(explain_failure(step::metadata, bootstrap, lost("x"), with(security_protocol::ssl)).mend ==
+  CHECK(explain_failure(step::metadata, bootstrap, lost("x"), secured_by(security_protocol::ssl)).mend ==
         "check the broker's log");
 }
 
@@ -177,7 +178,7 @@ TEST_CASE("a server check is reported step by step with timings, up to the faile
   visit.failed = step::api_versions;
   visit.failure = error_parts::about("b1:9093", lost("gone"));
   visit.failed_after = microseconds(4);
-  const std::vector<finding> all = explain(visit, with(security_protocol::ssl));
+  const std::vector<finding> all = explain(visit, secured_by(security_protocol::ssl));
   REQUIRE(all.size() == 7);
   CHECK(all[0] == finding{step::name, "b1:9093", verdict::ok, "10.0.0.1, 10.0.0.2", "", microseconds(1)});
   CHECK(all[1] == finding{step::tcp, "b1:9093", verdict::ok, "10.0.0.2", "", microseconds(2)});
@@ -196,7 +197,7 @@ TEST_CASE("a certificate that is not yet valid is reported as such, not by its r
   visit.server = bootstrap;
   visit.certificates = {{"\"CN=b1\" for b1, issued by \"CN=CA\"", 23385, "2090-01-01 00:00 UTC"},
                         {"\"CN=CA\", self-signed", 23385}};
-  const std::vector<finding> all = explain(visit, with(security_protocol::ssl));
+  const std::vector<finding> all = explain(visit, secured_by(security_protocol::ssl));
   REQUIRE(all.size() == 2);
   CHECK(all[0].verdict == verdict::warning);
   CHECK(all[0].text == "\"CN=b1\" for b1, issued by \"CN=CA\", not valid before 2090-01-01 00:00 UTC");
@@ -208,11 +209,11 @@ TEST_CASE("skipped authentication is reported with its reason, and an expiring s
   visit.server = bootstrap;
   visit.login = "PLAIN as alice";
   visit.login_skipped = "not tried";
-  CHECK(explain(visit, with(security_protocol::sasl_ssl)).back().verdict == verdict::skipped);
+  CHECK(explain(visit, secured_by(security_protocol::sasl_ssl)).back().verdict == verdict::skipped);
   visit.login_skipped.clear();
   visit.done[step::login] = microseconds(1);
   visit.session_lifetime = std::chrono::hours(1);
-  CHECK(explain(visit, with(security_protocol::sasl_ssl)).back().text ==
+  CHECK(explain(visit, secured_by(security_protocol::sasl_ssl)).back().text ==
         "PLAIN as alice, re-authentication within 3600 s");
 }
 
@@ -225,7 +226,7 @@ TEST_CASE("unused TLS settings and disabled certificate verification cause warni
   CHECK(explain(visit, forgotten).back().mend == "set security.protocol to SASL_SSL");
   CHECK(explain(visit, {}).back().verdict == verdict::ok);
   visit.done = {{step::tls, microseconds(1)}};
-  security_config trusting = with(security_protocol::ssl);
+  security_config trusting = secured_by(security_protocol::ssl);
   trusting.check_certificate = false;
   CHECK(explain(visit, trusting).back().verdict == verdict::warning);
   CHECK_THAT(explain(visit, trusting).back().mend, Contains("ssl.truststore.location"));

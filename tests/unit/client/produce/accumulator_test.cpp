@@ -6,6 +6,7 @@
 
 #include "protocol/records/record_batch_reader.hpp"
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
@@ -13,9 +14,9 @@ namespace {
 using namespace std::chrono_literals;
 using status = accumulator::append_status;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
-struct fixture {
+struct accumulator_fixture {
   buffer_pool pool;
   producer_config config;
   std::atomic<int> wakes{0};
@@ -27,7 +28,7 @@ status append(accumulator& to, const std::string& value, bool urgent = false, st
   return to.append(to.queue_of("t", partition), {&record, 1}, 1, nullptr, urgent).status;
 }
 
-TEST_CASE_METHOD(fixture, "the strand is woken when a batch opens or closes, not for each record") {
+TEST_CASE_METHOD(accumulator_fixture, "the strand is woken when a batch opens or closes, not for each record") {
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   for (int index = 0; index < 1000; ++index) REQUIRE(append(records, "v") == status::appended);
   REQUIRE(wakes == 1);
@@ -35,7 +36,8 @@ TEST_CASE_METHOD(fixture, "the strand is woken when a batch opens or closes, not
   REQUIRE(records.take_changes().empty());
 }
 
-TEST_CASE_METHOD(fixture, "a new batch wakes the strand at the end of its linger time, an urgent one at once") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a new batch wakes the strand at the end of its linger time, an urgent one at once") {
   std::vector<steady_time> times;
   accumulator records(config, pool,
                       {.wake = [this] { ++wakes; },
@@ -49,7 +51,7 @@ TEST_CASE_METHOD(fixture, "a new batch wakes the strand at the end of its linger
   CHECK(records.take_changes().size() == 1);
 }
 
-TEST_CASE_METHOD(fixture, "the strand finds a batch that has its id even before the append has returned") {
+TEST_CASE_METHOD(accumulator_fixture, "the strand finds a batch that has its id even before the append has returned") {
   config.batch_bytes_max = 1000;
   std::function<void()> on_clock = [] {};
   accumulator records(config, pool, {[this] { ++wakes; }, [&] { return on_clock(), start; }});
@@ -65,7 +67,7 @@ TEST_CASE_METHOD(fixture, "the strand finds a batch that has its id even before 
   CHECK(found == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a full batch is closed and sealed by the thread that filled it") {
+TEST_CASE_METHOD(accumulator_fixture, "a full batch is closed and sealed by the thread that filled it") {
   config.batch_bytes_max = 1000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   for (int index = 0; index < 30; ++index) REQUIRE(append(records, std::string(100, 'x')) == status::appended);
@@ -80,7 +82,7 @@ TEST_CASE_METHOD(fixture, "a full batch is closed and sealed by the thread that 
   REQUIRE(records.take_head(queue, UINT64_MAX, start).ready->sealed_bytes.header().record_count == 30 - taken);
 }
 
-TEST_CASE_METHOD(fixture, "an open batch is given away when it has lingered, is urgent or is flushed") {
+TEST_CASE_METHOD(accumulator_fixture, "an open batch is given away when it has lingered, is urgent or is flushed") {
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   append(records, "v");
   accumulator::queue& queue = records.queue_of("t", 0);
@@ -97,7 +99,7 @@ TEST_CASE_METHOD(fixture, "an open batch is given away when it has lingered, is 
   REQUIRE_FALSE(records.take_head(queue, before, start).ready);
 }
 
-TEST_CASE_METHOD(fixture, "memory is charged by buffer and given back by release") {
+TEST_CASE_METHOD(accumulator_fixture, "memory is charged by buffer and given back by release") {
   config.buffer_memory = 64U << 10U;
   config.batch_bytes_max = 16'000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
@@ -114,7 +116,8 @@ TEST_CASE_METHOD(fixture, "memory is charged by buffer and given back by release
   REQUIRE(append(records, "v") == status::appended);
 }
 
-TEST_CASE_METHOD(fixture, "buffer_memory is never exceeded, however many threads make batches grow at once") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "buffer_memory is never exceeded, however many threads make batches grow at once") {
   config.buffer_memory = 1U << 20U;
   config.batch_bytes_max = 300'000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
@@ -142,7 +145,8 @@ TEST_CASE_METHOD(fixture, "buffer_memory is never exceeded, however many threads
   REQUIRE(most <= config.buffer_memory);
 }
 
-TEST_CASE_METHOD(fixture, "a held-up batch stays open for the linger time, unless a caller waits for its result") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a held-up batch stays open for the linger time, unless a caller waits for its result") {
   config.linger = 60s;
   accumulator records(config, pool, {[] {}, [] { return start; }});
   accumulator::queue& queue = records.queue_of("t", 0);
@@ -156,7 +160,8 @@ TEST_CASE_METHOD(fixture, "a held-up batch stays open for the linger time, unles
   CHECK(closed->last_record_at() == start + 10s);
 }
 
-TEST_CASE_METHOD(fixture, "a thread gets the little room there is while a broker that is away holds the rest") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a thread gets the little room there is while a broker that is away holds the rest") {
   config.buffer_memory = 1U << 20U;
   accumulator records(config, pool, {[] {}, [] { return start; }});
   REQUIRE(append(records, "v") == status::appended);
@@ -179,7 +184,8 @@ TEST_CASE_METHOD(fixture, "a thread gets the little room there is while a broker
   REQUIRE(std::chrono::steady_clock::now() < limit);
 }
 
-TEST_CASE_METHOD(fixture, "a refusal tells how much must be free, and larger buffers wait for more than small ones") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a refusal tells how much must be free, and larger buffers wait for more than small ones") {
   config.buffer_memory = 96U << 10U;
   config.batch_bytes_max = 64U << 10U;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
@@ -199,7 +205,8 @@ TEST_CASE_METHOD(fixture, "a refusal tells how much must be free, and larger buf
   REQUIRE(records.append(records.queue_of("t", 0), {&record, 1}, 1, nullptr, false).count == 1);
 }
 
-TEST_CASE_METHOD(fixture, "where all memory is in batches that linger, whoever needs some makes them leave") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "where all memory is in batches that linger, whoever needs some makes them leave") {
   config.buffer_memory = 64U << 10U;
   config.linger = 1h;
   const std::string half(9'000, 'v');  // takes a buffer of 16 KiB
@@ -232,14 +239,15 @@ TEST_CASE_METHOD(fixture, "where all memory is in batches that linger, whoever n
   REQUIRE(records.take_head(records.queue_of("t", 4), 0, start).ready);
 }
 
-TEST_CASE_METHOD(fixture, "ten thousand partitions with a few bytes each find room in the default memory") {
+TEST_CASE_METHOD(accumulator_fixture, "ten thousand partitions with a few bytes each find room in the default memory") {
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   for (std::int32_t partition = 0; partition < 10'000; ++partition) {
     REQUIRE(append(records, "ten bytes!", false, partition) == status::appended);
   }
 }
 
-TEST_CASE_METHOD(fixture, "a record that the whole memory could not hold is too large, not to be waited for") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a record that the whole memory could not hold is too large, not to be waited for") {
   config.buffer_memory = 50'000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   message record;
@@ -252,7 +260,8 @@ TEST_CASE_METHOD(fixture, "a record that the whole memory could not hold is too 
   REQUIRE(records.buffered_bytes() <= config.buffer_memory);
 }
 
-TEST_CASE_METHOD(fixture, "a record larger than batches become goes in one of its own, at once and in its place") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a record larger than batches become goes in one of its own, at once and in its place") {
   config.batch_bytes_max = 1000;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   for (const std::size_t size : {1U, 5000U, 2U, 3U})
@@ -270,7 +279,7 @@ TEST_CASE_METHOD(fixture, "a record larger than batches become goes in one of it
   REQUIRE(records.take_head(records.queue_of("t", 1), 0, start).ready->record_count() == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a time before 1970 is refused, and the records before it are taken") {
+TEST_CASE_METHOD(accumulator_fixture, "a time before 1970 is refused, and the records before it are taken") {
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   std::vector<message> run(3);
   run[1].timestamp = -2;
@@ -279,7 +288,7 @@ TEST_CASE_METHOD(fixture, "a time before 1970 is refused, and the records before
   REQUIRE(result.count == 1);
 }
 
-TEST_CASE_METHOD(fixture,
+TEST_CASE_METHOD(accumulator_fixture,
                  "a record larger than a request may be is refused and costs nothing, though memory is used up") {
   config.request_bytes_max = 1000;
   config.buffer_memory = 16U << 10U;
@@ -295,7 +304,8 @@ TEST_CASE_METHOD(fixture,
   REQUIRE(records.oldest_batch_id() == records.next_batch_id());
 }
 
-TEST_CASE_METHOD(fixture, "the timeout of a record does not count from a step that began before it was appended") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "the timeout of a record does not count from a step that began before it was appended") {
   steady_time now = start;
   accumulator records(config, pool, {[] {}, [&] { return now; }});
   REQUIRE(append(records, "first") == status::appended);
@@ -306,7 +316,7 @@ TEST_CASE_METHOD(fixture, "the timeout of a record does not count from a step th
   CHECK(taken->last_record_at() == now);
 }
 
-TEST_CASE_METHOD(fixture, "a closed accumulator takes nothing and lets waiting threads go") {
+TEST_CASE_METHOD(accumulator_fixture, "a closed accumulator takes nothing and lets waiting threads go") {
   config.buffer_memory = 16U << 10U;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
   while (append(records, std::string(1000, 'x')) == status::appended) {
@@ -317,7 +327,8 @@ TEST_CASE_METHOD(fixture, "a closed accumulator takes nothing and lets waiting t
   REQUIRE(append(records, "v") == status::closed);
 }
 
-TEST_CASE_METHOD(fixture, "records that many threads append at once are all there, each thread's in order") {
+TEST_CASE_METHOD(accumulator_fixture,
+                 "records that many threads append at once are all there, each thread's in order") {
   config.batch_bytes_max = 10'000;
   config.buffer_memory = 1U << 30U;
   accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});

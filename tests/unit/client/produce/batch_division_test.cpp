@@ -13,7 +13,7 @@ namespace {
 using namespace std::chrono_literals;
 using lines = std::vector<std::string>;
 
-struct fixture {
+struct division_fixture {
   batch_ptr made_with(compression codec, const std::function<void(producer_batch&)>& fill) {
     auto batch = std::make_shared<producer_batch>();
     batch->partition = {"t", 3};
@@ -36,7 +36,7 @@ bool is_even(std::int32_t index) {
   return index % 2 == 0;
 }
 
-TEST_CASE_METHOD(fixture, "a batch is halved in the order of its records") {
+TEST_CASE_METHOD(division_fixture, "a batch is halved in the order of its records") {
   const batch_ptr whole = test::batch_of(pool, lines{"a", "b", "c", "d", "e"});
   const divided_batch parts = divided(*whole, [](std::int32_t index) { return index < 2; });
   REQUIRE(test::values_of(*parts.first) == lines{"a", "b"});
@@ -44,14 +44,14 @@ TEST_CASE_METHOD(fixture, "a batch is halved in the order of its records") {
   REQUIRE(test::values_of(*whole) == lines{"a", "b", "c", "d", "e"});
 }
 
-TEST_CASE_METHOD(fixture, "records that share nothing but their fate keep their order too") {
+TEST_CASE_METHOD(division_fixture, "records that share nothing but their fate keep their order too") {
   const batch_ptr whole = test::batch_of(pool, lines{"0", "1", "2", "3", "4"});
   const divided_batch parts = divided(*whole, is_even);
   REQUIRE(test::values_of(*parts.first) == lines{"0", "2", "4"});
   REQUIRE(test::values_of(*parts.second) == lines{"1", "3"});
 }
 
-TEST_CASE_METHOD(fixture, "a part that would be empty is none") {
+TEST_CASE_METHOD(division_fixture, "a part that would be empty is none") {
   const divided_batch none = divided(*test::batch_of(pool, lines{"a"}), [](std::int32_t) { return false; });
   REQUIRE_FALSE(none.first);
   REQUIRE(test::values_of(*none.second) == lines{"a"});
@@ -60,7 +60,8 @@ TEST_CASE_METHOD(fixture, "a part that would be empty is none") {
   REQUIRE_FALSE(whole.second);
 }
 
-TEST_CASE_METHOD(fixture, "keys, values, headers and timestamps come through every codec, null or empty or not") {
+TEST_CASE_METHOD(division_fixture,
+                 "keys, values, headers and timestamps come through every codec, null or empty or not") {
   for (const auto codec :
        {compression::none, compression::gzip, compression::snappy, compression::lz4, compression::zstd}) {
     if (!protocol::compression_supported(codec)) continue;
@@ -92,7 +93,7 @@ TEST_CASE_METHOD(fixture, "keys, values, headers and timestamps come through eve
   }
 }
 
-TEST_CASE_METHOD(fixture, "callbacks follow their records and know their new places") {
+TEST_CASE_METHOD(division_fixture, "callbacks follow their records and know their new places") {
   std::vector<std::string> reported;
   const batch_ptr whole = made_with(compression::none, [&](producer_batch& batch) {
     for (std::int32_t index = 0; index < 6; ++index) {
@@ -119,7 +120,7 @@ TEST_CASE_METHOD(fixture, "callbacks follow their records and know their new pla
   REQUIRE(reported == lines{"0", "3", "5", "1", "4"});
 }
 
-TEST_CASE_METHOD(fixture, "a part has detached records only if one of them fell to it") {
+TEST_CASE_METHOD(division_fixture, "a part has detached records only if one of them fell to it") {
   const batch_ptr whole = made_with(compression::none, [&](producer_batch& batch) {
     for (std::int32_t index = 0; index < 3; ++index) REQUIRE(batch.writer.append(1, nullptr, "v"));
     batch.waiters.add([](const delivery_result&) {}, 1, 1);
@@ -130,7 +131,7 @@ TEST_CASE_METHOD(fixture, "a part has detached records only if one of them fell 
   REQUIRE_FALSE(parts.second->has_detached);
 }
 
-TEST_CASE_METHOD(fixture, "the user's numbers follow their records") {
+TEST_CASE_METHOD(division_fixture, "the user's numbers follow their records") {
   const batch_ptr whole = test::batch_of(pool, lines{"a", "b", "c", "d"});
   whole->opaques = {10, 11, 12, 13};
   const divided_batch parts = divided(*whole, is_even);
@@ -138,7 +139,7 @@ TEST_CASE_METHOD(fixture, "the user's numbers follow their records") {
   REQUIRE(parts.second->opaques == std::vector<std::uint64_t>{11, 13});
 }
 
-TEST_CASE_METHOD(fixture, "parts are as old as the whole, and begin without a number of the producer's") {
+TEST_CASE_METHOD(division_fixture, "parts are as old as the whole, and begin without a number of the producer's") {
   const batch_ptr whole = test::batch_of(pool, lines{"a", "b"});
   whole->id = 77;
   whole->opened_at = steady_time(5h);
@@ -168,7 +169,7 @@ TEST_CASE_METHOD(fixture, "parts are as old as the whole, and begin without a nu
   }
 }
 
-TEST_CASE_METHOD(fixture, "a full batch can be divided even if its records need more bytes than before") {
+TEST_CASE_METHOD(division_fixture, "a full batch can be divided even if its records need more bytes than before") {
   // Timestamps near the first record's are short; relative to another first record they are long.
   config.batch_bytes_max = 2000;
   const batch_ptr whole = made_with(compression::none, [&](producer_batch& batch) {
@@ -185,7 +186,7 @@ TEST_CASE_METHOD(fixture, "a full batch can be divided even if its records need 
   REQUIRE(test::content_of(*parts.second).back().timestamp == 0);
 }
 
-TEST_CASE_METHOD(fixture, "a batch that cannot be read back is not divided, and keeps its callbacks") {
+TEST_CASE_METHOD(division_fixture, "a batch that cannot be read back is not divided, and keeps its callbacks") {
   const batch_ptr nothing = std::make_shared<producer_batch>();
   nothing->waiters.add([](const delivery_result&) {}, 1, 0);
   divided_batch parts;
@@ -196,7 +197,8 @@ TEST_CASE_METHOD(fixture, "a batch that cannot be read back is not divided, and 
   REQUIRE(records_of(*nothing).empty());
 }
 
-TEST_CASE_METHOD(fixture, "the records of a batch are handed out with its topic and partition, offsets from 0") {
+TEST_CASE_METHOD(division_fixture,
+                 "the records of a batch are handed out with its topic and partition, offsets from 0") {
   const batch_ptr batch = made_with(compression::gzip, [&](producer_batch& made) {
     REQUIRE(made.writer.append(11, "a", "1"));
     REQUIRE(made.writer.append(12, nullptr, nullptr));
@@ -211,7 +213,7 @@ TEST_CASE_METHOD(fixture, "the records of a batch are handed out with its topic 
   REQUIRE_FALSE(content[1].value);
 }
 
-TEST_CASE_METHOD(fixture, "halves of halves of a random batch hold all of its records in order") {
+TEST_CASE_METHOD(division_fixture, "halves of halves of a random batch hold all of its records in order") {
   random_source random(3);
   lines values;
   for (int index = 0; index < 257; ++index)

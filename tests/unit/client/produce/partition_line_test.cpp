@@ -13,8 +13,8 @@ constexpr std::int64_t id = 1000;
 constexpr std::int32_t last_sequence = std::numeric_limits<std::int32_t>::max();
 
 /// A sequenced line with producer id and epoch; batches are numbered in the order in which they were pushed.
-struct fixture {
-  fixture() { line.use(id, 0); }
+struct line_fixture {
+  line_fixture() { line.use(id, 0); }
 
   batch_ptr push(std::int32_t records = 1) {
     batch_ptr batch = test::batch_of(pool, records);
@@ -54,7 +54,7 @@ struct fixture {
 using numbers = std::vector<std::int32_t>;
 using batches = std::vector<batch_ptr>;
 
-TEST_CASE_METHOD(fixture, "until the broker has acknowledged a batch only one may be under way") {
+TEST_CASE_METHOD(line_fixture, "until the broker has acknowledged a batch only one may be under way") {
   push();
   push();
   REQUIRE(send_all().size() == 1);
@@ -65,7 +65,7 @@ TEST_CASE_METHOD(fixture, "until the broker has acknowledged a batch only one ma
   REQUIRE(line.under_way() == 5);
 }
 
-TEST_CASE_METHOD(fixture, "no more batches are under way than the configuration allows") {
+TEST_CASE_METHOD(line_fixture, "no more batches are under way than the configuration allows") {
   under_way(2);
   REQUIRE(line.may_send(3));
   REQUIRE_FALSE(line.may_send(2));
@@ -86,7 +86,7 @@ TEST_CASE("a line without sequences sends several at once from the beginning and
   }
 }
 
-TEST_CASE_METHOD(fixture, "a batch takes as many sequence numbers as it has records, and they are in its bytes") {
+TEST_CASE_METHOD(line_fixture, "a batch takes as many sequence numbers as it has records, and they are in its bytes") {
   push(3);
   line.acknowledged(send_all().at(0));
   push(10);
@@ -101,13 +101,14 @@ TEST_CASE_METHOD(fixture, "a batch takes as many sequence numbers as it has reco
   REQUIRE(header.crc == protocol::batch_crc(sent[1]->sealed_bytes.bytes()));
 }
 
-TEST_CASE_METHOD(fixture, "a batch of a transaction says so in its bytes") {
+TEST_CASE_METHOD(line_fixture, "a batch of a transaction says so in its bytes") {
   const batch_ptr batch = push();
   line.send(*batch, true);
   REQUIRE(protocol::read_batch_header(batch->sealed_bytes.bytes()).is_transactional());
 }
 
-TEST_CASE_METHOD(fixture, "a failure holds everything back until all others are answered, then the line goes again") {
+TEST_CASE_METHOD(line_fixture,
+                 "a failure holds everything back until all others are answered, then the line goes again") {
   const batches sent = under_way(3);
   const batch_ptr waiting = push();
   std::vector<shared_bytes> before;
@@ -127,7 +128,7 @@ TEST_CASE_METHOD(fixture, "a failure holds everything back until all others are 
   }
 }
 
-TEST_CASE_METHOD(fixture, "batches behind a failed one are acknowledged if they were written") {
+TEST_CASE_METHOD(line_fixture, "batches behind a failed one are acknowledged if they were written") {
   const batches sent = under_way(3);
   line.maybe_written(*sent[0]);
   line.acknowledged(sent[1]);
@@ -138,7 +139,7 @@ TEST_CASE_METHOD(fixture, "batches behind a failed one are acknowledged if they 
   REQUIRE(sent[0]->stamp.base_sequence == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a batch that was told before it was sent leaves the line at once and takes no number") {
+TEST_CASE_METHOD(line_fixture, "a batch that was told before it was sent leaves the line at once and takes no number") {
   const batch_ptr first = push();
   const batch_ptr second = push();
   REQUIRE(line.reported(first));
@@ -147,7 +148,7 @@ TEST_CASE_METHOD(fixture, "a batch that was told before it was sent leaves the l
   REQUIRE(second->stamp.base_sequence == 0);
 }
 
-TEST_CASE_METHOD(fixture, "a told batch that turns out to be written changes nothing") {
+TEST_CASE_METHOD(line_fixture, "a told batch that turns out to be written changes nothing") {
   const batches sent = under_way(2);
   REQUIRE_FALSE(line.reported(sent[0]));
   REQUIRE(line.oldest_unreported() == sent[1].get());
@@ -159,7 +160,8 @@ TEST_CASE_METHOD(fixture, "a told batch that turns out to be written changes not
   REQUIRE(sequences(send_all()) == numbers{3});
 }
 
-TEST_CASE_METHOD(fixture, "the numbers of a told batch that was not written go to what follows, under the same epoch") {
+TEST_CASE_METHOD(line_fixture,
+                 "the numbers of a told batch that was not written go to what follows, under the same epoch") {
   const batches sent = under_way(3);
   const batch_ptr waiting = push();
   REQUIRE_FALSE(line.reported(sent[0]));
@@ -173,7 +175,7 @@ TEST_CASE_METHOD(fixture, "the numbers of a told batch that was not written go t
   REQUIRE(sent[1]->sealed_bytes.header().base_sequence == 1);
 }
 
-TEST_CASE_METHOD(fixture, "batches in front of a gap keep their sequence numbers") {
+TEST_CASE_METHOD(line_fixture, "batches in front of a gap keep their sequence numbers") {
   const batches sent = under_way(3);
   REQUIRE_FALSE(line.reported(sent[1]));
   line.maybe_written(*sent[0]);
@@ -187,7 +189,7 @@ TEST_CASE_METHOD(fixture, "batches in front of a gap keep their sequence numbers
   REQUIRE(sequences({sent[0], sent[2]}) == numbers{1, 2});
 }
 
-TEST_CASE_METHOD(fixture, "two holes become one") {
+TEST_CASE_METHOD(line_fixture, "two holes become one") {
   const batches sent = under_way(4);
   (void)line.reported(sent[0]);
   (void)line.reported(sent[2]);
@@ -198,7 +200,7 @@ TEST_CASE_METHOD(fixture, "two holes become one") {
   REQUIRE(sequences({sent[1], sent[3]}) == numbers{1, 2});
 }
 
-TEST_CASE_METHOD(fixture, "a batch behind a hole of which nobody knows cannot take other numbers and is lost") {
+TEST_CASE_METHOD(line_fixture, "a batch behind a hole of which nobody knows cannot take other numbers and is lost") {
   const batches sent = under_way(3);
   (void)line.reported(sent[0]);
   line.not_written(*sent[0]);
@@ -215,7 +217,8 @@ TEST_CASE_METHOD(fixture, "a batch behind a hole of which nobody knows cannot ta
   REQUIRE(sent[2]->stamp == protocol::producer_stamp{id, 1, 0, false});
 }
 
-TEST_CASE_METHOD(fixture, "a told batch of which nobody knows loses the numbers of all, and what is unknown with it") {
+TEST_CASE_METHOD(line_fixture,
+                 "a told batch of which nobody knows loses the numbers of all, and what is unknown with it") {
   const batches sent = under_way(4);
   const batch_ptr waiting = push();
   (void)line.reported(sent[1]);
@@ -235,7 +238,7 @@ TEST_CASE_METHOD(fixture, "a told batch of which nobody knows loses the numbers 
   REQUIRE(sequences({sent[2], waiting}) == numbers{0, 1});
 }
 
-TEST_CASE_METHOD(fixture, "a batch that is told while it waits to be sent again is accounted for at once") {
+TEST_CASE_METHOD(line_fixture, "a batch that is told while it waits to be sent again is accounted for at once") {
   const batches sent = under_way(2);
   line.not_written(*sent[0]);
   line.not_written(*sent[1]);
@@ -247,7 +250,7 @@ TEST_CASE_METHOD(fixture, "a batch that is told while it waits to be sent again 
   REQUIRE(sent[1]->stamp.base_sequence == 1);
 }
 
-TEST_CASE_METHOD(fixture, "numbers that the broker has lost begin anew for what is certainly not written") {
+TEST_CASE_METHOD(line_fixture, "numbers that the broker has lost begin anew for what is certainly not written") {
   const batches sent = under_way(3);
   line.not_written(*sent[0]);
   line.maybe_written(*sent[1]);
@@ -263,7 +266,7 @@ TEST_CASE_METHOD(fixture, "numbers that the broker has lost begin anew for what 
   REQUIRE(sent[0]->stamp == protocol::producer_stamp{id, 1, 0, false});
 }
 
-TEST_CASE_METHOD(fixture, "another epoch is taken over only when no batch in line has a number") {
+TEST_CASE_METHOD(line_fixture, "another epoch is taken over only when no batch in line has a number") {
   const batches sent = under_way(1);
   line.use(id, 1);
   REQUIRE(line.uses(id, 0));
@@ -282,14 +285,14 @@ TEST_CASE_METHOD(fixture, "another epoch is taken over only when no batch in lin
   REQUIRE(next[0]->stamp == protocol::producer_stamp{id, 1, 0, false});
 }
 
-TEST_CASE_METHOD(fixture, "the epoch that it has already may be given again without harm") {
+TEST_CASE_METHOD(line_fixture, "the epoch that it has already may be given again without harm") {
   under_way(2);
   line.use(id, 0);
   push();
   REQUIRE(sequences(send_all()) == numbers{3});
 }
 
-TEST_CASE_METHOD(fixture, "a topic that was made anew begins at 0 under the same epoch, one batch first") {
+TEST_CASE_METHOD(line_fixture, "a topic that was made anew begins at 0 under the same epoch, one batch first") {
   const batches sent = under_way(2);
   line.maybe_written(*sent[0]);
   (void)line.reported(sent[1]);
@@ -307,7 +310,7 @@ TEST_CASE_METHOD(fixture, "a topic that was made anew begins at 0 under the same
   REQUIRE(waiting->stamp.base_sequence == 1);
 }
 
-TEST_CASE_METHOD(fixture, "a topic that was made anew continues the sequence if something was sent by its name") {
+TEST_CASE_METHOD(line_fixture, "a topic that was made anew continues the sequence if something was sent by its name") {
   const batches sent = under_way(2);
   const numbers before = sequences(sent);
   line.sent_by_name();
@@ -323,7 +326,7 @@ TEST_CASE_METHOD(fixture, "a topic that was made anew continues the sequence if 
   REQUIRE(sequences(sent) == before);
 }
 
-TEST_CASE_METHOD(fixture, "the parts of a batch share its numbers, and what is behind keeps its own") {
+TEST_CASE_METHOD(line_fixture, "the parts of a batch share its numbers, and what is behind keeps its own") {
   push();
   line.acknowledged(send_all().at(0));
   const batch_ptr whole = push(5);
@@ -343,7 +346,7 @@ TEST_CASE_METHOD(fixture, "the parts of a batch share its numbers, and what is b
   REQUIRE(protocol::read_batch_header(second->sealed_bytes.bytes()).base_sequence == 3);
 }
 
-TEST_CASE_METHOD(fixture, "behind a batch that has lost some of its records everything takes new numbers") {
+TEST_CASE_METHOD(line_fixture, "behind a batch that has lost some of its records everything takes new numbers") {
   push();
   line.acknowledged(send_all().at(0));
   const batch_ptr whole = push(5);
@@ -358,7 +361,7 @@ TEST_CASE_METHOD(fixture, "behind a batch that has lost some of its records ever
   REQUIRE(sequences({rest, behind}) == numbers{1, 5});
 }
 
-TEST_CASE_METHOD(fixture, "if nobody knows of a batch behind one that has lost records, the numbers are lost") {
+TEST_CASE_METHOD(line_fixture, "if nobody knows of a batch behind one that has lost records, the numbers are lost") {
   push();
   line.acknowledged(send_all().at(0));
   const batch_ptr whole = push(5);
@@ -376,7 +379,7 @@ TEST_CASE_METHOD(fixture, "if nobody knows of a batch behind one that has lost r
   REQUIRE(rest->stamp == protocol::producer_stamp{id, 1, 0, false});
 }
 
-TEST_CASE_METHOD(fixture, "the parts of a batch that never had a number have none") {
+TEST_CASE_METHOD(line_fixture, "the parts of a batch that never had a number have none") {
   const batch_ptr whole = push(4);
   const batch_ptr behind = push();
   const batch_ptr first = test::batch_of(pool, 2);
@@ -420,7 +423,7 @@ TEST_CASE("sequence numbers wrap from the greatest to 0, as Kafka's do") {
   REQUIRE(sequence_after(last_sequence - 2, 10) == 7);
 }
 
-TEST_CASE_METHOD(fixture, "a line goes around the end of the sequence numbers and its broker follows") {
+TEST_CASE_METHOD(line_fixture, "a line goes around the end of the sequence numbers and its broker follows") {
   fake::producer_states broker;
   std::int64_t offset = 0;
   const auto deliver = [&](const batch_ptr& batch) {
@@ -448,7 +451,7 @@ TEST_CASE_METHOD(fixture, "a line goes around the end of the sequence numbers an
   REQUIRE(broker.judge(across->sealed_bytes.header()).known);  // sent again it is known
 }
 
-TEST_CASE_METHOD(fixture, "a line may end exactly at the greatest sequence number") {
+TEST_CASE_METHOD(line_fixture, "a line may end exactly at the greatest sequence number") {
   constexpr std::int32_t many = 1 << 20;
   const batch_ptr large = test::batch_of(pool, many);
   for (int count = 0; count < 2048; ++count) {
@@ -461,7 +464,7 @@ TEST_CASE_METHOD(fixture, "a line may end exactly at the greatest sequence numbe
   REQUIRE(sequences(send_all()) == numbers{0});
 }
 
-TEST_CASE_METHOD(fixture, "two batches that each lost a record take new numbers from the first on") {
+TEST_CASE_METHOD(line_fixture, "two batches that each lost a record take new numbers from the first on") {
   push();
   line.acknowledged(send_all().at(0));
   const batch_ptr one = push(5);

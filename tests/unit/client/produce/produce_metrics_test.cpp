@@ -4,15 +4,16 @@
 #include <thread>
 
 #include "unit/client/produce/batches.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
-struct fixture {
+struct metrics_fixture {
   completed_batch done(const std::string& topic, std::int32_t records, error failure = {}) {
     completed_batch out;
     out.batch = test::batch_of(pool, records);
@@ -31,7 +32,7 @@ struct fixture {
   produce_metrics metrics;
 };
 
-TEST_CASE_METHOD(fixture, "delivered and failed records are counted, for each topic and for all") {
+TEST_CASE_METHOD(metrics_fixture, "delivered and failed records are counted, for each topic and for all") {
   const completed_batch one = done("a", 3);
   const completed_batch two = done("b", 4);
   metrics.count(one);
@@ -50,7 +51,7 @@ TEST_CASE_METHOD(fixture, "delivered and failed records are counted, for each to
   REQUIRE(seen.topics.at("b").bytes_delivered == two.batch->sealed_bytes.size());
 }
 
-TEST_CASE_METHOD(fixture, "the records of a batch that cannot be compressed are counted as failed") {
+TEST_CASE_METHOD(metrics_fixture, "the records of a batch that cannot be compressed are counted as failed") {
   completed_batch bad = done("a", 0, {client_errc::unsupported_feature, ""});
   bad.batch->writer = protocol::record_batch_writer(pool);
   REQUIRE(bad.batch->writer.append(1, "k", "v"));
@@ -62,7 +63,7 @@ TEST_CASE_METHOD(fixture, "the records of a batch that cannot be compressed are 
   REQUIRE(metrics.snapshot().total.records_failed == 2);
 }
 
-TEST_CASE_METHOD(fixture, "what was sent more than once is a retry each further time") {
+TEST_CASE_METHOD(metrics_fixture, "what was sent more than once is a retry each further time") {
   completed_batch good = done("a", 1);
   good.batch->attempts = 4;
   metrics.count(good);
@@ -76,7 +77,7 @@ TEST_CASE_METHOD(fixture, "what was sent more than once is a retry each further 
   REQUIRE(metrics.snapshot().topics.at("a").retries == 4);
 }
 
-TEST_CASE_METHOD(fixture, "sizes and waiting times are of batches that were sent") {
+TEST_CASE_METHOD(metrics_fixture, "sizes and waiting times are of batches that were sent") {
   metrics.count(done("a", 2));
   completed_batch later = done("a", 10);
   later.batch->first_sent_at = start + 25ms;
@@ -96,7 +97,7 @@ TEST_CASE_METHOD(fixture, "sizes and waiting times are of batches that were sent
   REQUIRE(seen.total.records_failed == 100);
 }
 
-TEST_CASE_METHOD(fixture, "requests are counted by broker, with their latencies") {
+TEST_CASE_METHOD(metrics_fixture, "requests are counted by broker, with their latencies") {
   metrics.count(observed_request{1, 1000, 2ms, false});
   metrics.count(observed_request{1, 500, 6ms, true, 250});
   metrics.count(observed_request{3, 0, 1ms, false, 40});
@@ -124,7 +125,8 @@ TEST_CASE("a summary of nothing is all zero, and its mean too") {
   REQUIRE(nothing.max == 7);
 }
 
-TEST_CASE_METHOD(fixture, "an observer is told where a batch went, how long it took and how often it was sent") {
+TEST_CASE_METHOD(metrics_fixture,
+                 "an observer is told where a batch went, how long it took and how often it was sent") {
   completed_batch delivered = done("a", 3);
   delivered.batch->attempts = 2;
   const produce_observation seen = observation_of(delivered);
@@ -140,7 +142,7 @@ TEST_CASE_METHOD(fixture, "an observer is told where a batch went, how long it t
   REQUIRE(seen.failure == nullptr);
 }
 
-TEST_CASE_METHOD(fixture, "a batch that was never sent has waited until its end, and took no time after that") {
+TEST_CASE_METHOD(metrics_fixture, "a batch that was never sent has waited until its end, and took no time after that") {
   completed_batch failed = done("a", 3, {client_errc::timed_out, "too late"});
   failed.batch->attempts = 0;
   failed.batch->node_id = -1;
@@ -153,7 +155,8 @@ TEST_CASE_METHOD(fixture, "a batch that was never sent has waited until its end,
   REQUIRE(*seen.failure == client_errc::timed_out);
 }
 
-TEST_CASE_METHOD(fixture, "failures for any number of missing topics all count, but at most 1000 names are kept") {
+TEST_CASE_METHOD(metrics_fixture,
+                 "failures for any number of missing topics all count, but at most 1000 names are kept") {
   metrics.count_unbatched_failures(std::string(250, 'x'), 1);
   for (int topic = 0; topic != 2000; ++topic) metrics.count_unbatched_failures(std::to_string(topic), 1);
   metrics.count_unbatched_failures("0", 1);
@@ -164,7 +167,7 @@ TEST_CASE_METHOD(fixture, "failures for any number of missing topics all count, 
   CHECK(seen.topics.at("0").records_failed == 2);
 }
 
-TEST_CASE_METHOD(fixture, "a snapshot is whole while others count") {
+TEST_CASE_METHOD(metrics_fixture, "a snapshot is whole while others count") {
   const completed_batch one = done("a", 2);
   std::thread counting([&] {
     for (int count = 0; count < 2000; ++count) metrics.count(one);

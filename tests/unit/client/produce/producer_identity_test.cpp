@@ -4,15 +4,16 @@
 #include <optional>
 
 #include "support/catch.hpp"
+#include "unit/start_time.hpp"
 
 namespace kafka::client {
 namespace {
 
 using namespace std::chrono_literals;
 
-constexpr steady_time start = steady_time(1h);
+using test::start;
 
-struct fixture {
+struct identity_fixture {
   /// What is asked at this time, if anything is.
   std::optional<outgoing> step(steady_time now) {
     std::vector<outgoing> out;
@@ -50,7 +51,7 @@ struct fixture {
   producer_identity identity{connection_config{}, true, 1};
 };
 
-TEST_CASE_METHOD(fixture, "an id is asked for once, of any broker, and without a transactional id") {
+TEST_CASE_METHOD(identity_fixture, "an id is asked for once, of any broker, and without a transactional id") {
   REQUIRE(identity.deadline() <= start);
   const auto asked = step(start);
   REQUIRE(asked);
@@ -72,7 +73,7 @@ TEST_CASE_METHOD(fixture, "an id is asked for once, of any broker, and without a
   REQUIRE_FALSE(step(start + 1h));
 }
 
-TEST_CASE_METHOD(fixture, "replies to others' requests are not taken") {
+TEST_CASE_METHOD(identity_fixture, "replies to others' requests are not taken") {
   REQUIRE_FALSE(answer(0, 1, 0, start));
   const auto asked = step(start);
   REQUIRE_FALSE(answer(asked->id + 1, 1, 0, start));
@@ -82,7 +83,7 @@ TEST_CASE_METHOD(fixture, "replies to others' requests are not taken") {
   REQUIRE(identity.producer_id() == 1);
 }
 
-TEST_CASE_METHOD(fixture, "after a passing failure it is asked again, later each time, until it succeeds") {
+TEST_CASE_METHOD(identity_fixture, "after a passing failure it is asked again, later each time, until it succeeds") {
   steady_time now = start;
   std::chrono::milliseconds waited{0};
   for (int attempt = 0; attempt < 6; ++attempt) {
@@ -116,7 +117,7 @@ TEST_CASE_METHOD(fixture, "after a passing failure it is asked again, later each
   REQUIRE(identity.deadline() - now <= 120ms);
 }
 
-TEST_CASE_METHOD(fixture, "where a broker has no idempotent producers the text says how to go on") {
+TEST_CASE_METHOD(identity_fixture, "where a broker has no idempotent producers the text says how to go on") {
   const auto asked = step(start);
   REQUIRE(fail(asked->id, {client_errc::unsupported_version, "InitProducerId"}, start));
   REQUIRE(identity.refusal() == client_errc::unsupported_version);
@@ -126,7 +127,8 @@ TEST_CASE_METHOD(fixture, "where a broker has no idempotent producers the text s
   REQUIRE(identity.deadline() == never);
 }
 
-TEST_CASE_METHOD(fixture, "a refused id is asked for again when there is something new to send, later each time") {
+TEST_CASE_METHOD(identity_fixture,
+                 "a refused id is asked for again when there is something new to send, later each time") {
   steady_time now = start;
   for (int attempt = 0; attempt < 6; ++attempt) {
     const auto asked = step(now);
@@ -147,7 +149,8 @@ TEST_CASE_METHOD(fixture, "a refused id is asked for again when there is somethi
   REQUIRE_FALSE(identity.refusal());
 }
 
-TEST_CASE_METHOD(fixture, "an answer without an id, or with an error that says nothing of this client, is no refusal") {
+TEST_CASE_METHOD(identity_fixture,
+                 "an answer without an id, or with an error that says nothing of this client, is no refusal") {
   steady_time now = start;
   for (const auto code : {broker_errc::none, broker_errc::unknown_server_error, broker_errc::invalid_request,
                           static_cast<broker_errc>(999)}) {
@@ -163,7 +166,7 @@ TEST_CASE_METHOD(fixture, "an answer without an id, or with an error that says n
   REQUIRE(step(now));
 }
 
-TEST_CASE_METHOD(fixture, "the epoch is counted up without asking") {
+TEST_CASE_METHOD(identity_fixture, "the epoch is counted up without asking") {
   set_up(1000, 0);
   identity.bump();
   REQUIRE(identity.ready());
@@ -172,7 +175,7 @@ TEST_CASE_METHOD(fixture, "the epoch is counted up without asking") {
   REQUIRE_FALSE(step(start + 1h));
 }
 
-TEST_CASE_METHOD(fixture, "after the last epoch comes a new producer id") {
+TEST_CASE_METHOD(identity_fixture, "after the last epoch comes a new producer id") {
   set_up(1000, producer_identity::last_epoch - 1);
   REQUIRE(producer_identity::last_epoch == 32'767);
   identity.bump();

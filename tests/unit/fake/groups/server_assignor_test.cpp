@@ -9,8 +9,8 @@
 namespace kafka::fake {
 namespace {
 
-const uuid first{{1}};
-const uuid second{{2}};
+const uuid first_id{{1}};
+const uuid second_id{{2}};
 
 assignment_question::member member(std::set<uuid> topics, partition_set owned = {}, std::string order = {}) {
   return {.order = std::move(order), .topics = std::move(topics), .owned = std::move(owned)};
@@ -52,8 +52,8 @@ TEST_CASE("the coordinator's assignors are uniform, the default, and range") {
 
 TEST_CASE("uniform gives everybody about the same") {
   assignment_question question;
-  question.partition_counts = {{first, 5}, {second, 3}};
-  for (const char* id : {"a", "b", "c"}) question.members[id] = member({first, second});
+  question.partition_counts = {{first_id, 5}, {second_id, 3}};
+  for (const char* id : {"a", "b", "c"}) question.members[id] = member({first_id, second_id});
   const auto answer = assign_partitions("uniform", question);
   check_complete(question, answer);
   CHECK(answer.at("a").size() == 3);
@@ -63,11 +63,11 @@ TEST_CASE("uniform gives everybody about the same") {
 
 TEST_CASE("uniform moves no more than it must when members come and go") {
   assignment_question question;
-  question.partition_counts = {{first, 12}};
-  for (const char* id : {"a", "b", "c"}) question.members[id] = member({first});
+  question.partition_counts = {{first_id, 12}};
+  for (const char* id : {"a", "b", "c"}) question.members[id] = member({first_id});
   auto answer = assign_partitions("uniform", question);
   for (auto& [id, asked] : question.members) asked.owned = answer.at(id);
-  question.members["d"] = member({first});
+  question.members["d"] = member({first_id});
   answer = assign_partitions("uniform", question);
   check_complete(question, answer);
   for (const auto& [id, has] : answer) CHECK(has.size() == 3);
@@ -113,25 +113,25 @@ TEST_CASE("uniform is complete, even and stable whatever members want") {
 
 TEST_CASE("uniform takes away what a member does not want any more, and what is not there") {
   assignment_question question;
-  question.partition_counts = {{first, 2}};
-  question.members["a"] = member({first}, {{first, 0}, {first, 7}, {second, 0}});
-  question.members["b"] = member({}, {{first, 1}});
+  question.partition_counts = {{first_id, 2}};
+  question.members["a"] = member({first_id}, {{first_id, 0}, {first_id, 7}, {second_id, 0}});
+  question.members["b"] = member({}, {{first_id, 1}});
   const auto answer = assign_partitions("uniform", question);
-  CHECK(answer.at("a") == partition_set{{first, 0}, {first, 1}});
+  CHECK(answer.at("a") == partition_set{{first_id, 0}, {first_id, 1}});
   CHECK(answer.at("b").empty());
 }
 
 TEST_CASE("range gives neighbours, the same of every topic, static members by their instance") {
   assignment_question question;
-  question.partition_counts = {{first, 5}, {second, 4}};
-  question.members["z"] = member({first, second}, {}, "1");
-  question.members["a"] = member({first, second}, {}, "2");
-  question.members["m"] = member({second}, {}, "3");
+  question.partition_counts = {{first_id, 5}, {second_id, 4}};
+  question.members["z"] = member({first_id, second_id}, {}, "1");
+  question.members["a"] = member({first_id, second_id}, {}, "2");
+  question.members["m"] = member({second_id}, {}, "3");
   const auto answer = assign_partitions("range", question);
   check_complete(question, answer);
-  CHECK(answer.at("z") == partition_set{{first, 0}, {first, 1}, {first, 2}, {second, 0}, {second, 1}});
-  CHECK(answer.at("a") == partition_set{{first, 3}, {first, 4}, {second, 2}});
-  CHECK(answer.at("m") == partition_set{{second, 3}});
+  CHECK(answer.at("z") == partition_set{{first_id, 0}, {first_id, 1}, {first_id, 2}, {second_id, 0}, {second_id, 1}});
+  CHECK(answer.at("a") == partition_set{{first_id, 3}, {first_id, 4}, {second_id, 2}});
+  CHECK(answer.at("m") == partition_set{{second_id, 3}});
 }
 
 }  // namespace

@@ -5,10 +5,10 @@ namespace kafka::fake {
 namespace {
 
 using protocol::produce_response;
-using answered_partition = produce_response::partition;
+using produced_partition = produce_response::partition;
 
 /// Sends one batch to topic "t" and gives the answer for its partition.
-answered_partition produce(script& cluster, connection_id client, shared_bytes records, std::int16_t version = 13,
+produced_partition produce(script& cluster, connection_id client, shared_bytes records, std::int16_t version = 13,
                            std::int16_t acks = -1) {
   const topic_state* topic = cluster.core.state().find_topic("t");
   const auto response =

@@ -3,7 +3,8 @@
 
 #include "support/catch.hpp"
 
-using namespace kafka::group;
+using kafka::group::java_bucket;
+using kafka::group::java_hash;
 
 TEST_CASE("strings have Java's hash codes") {
   CHECK(java_hash("") == 0);

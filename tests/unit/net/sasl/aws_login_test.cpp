@@ -22,7 +22,7 @@ namespace {
 
 constexpr std::string_view broker = "b-1.orders.abc123.c2.kafka.eu-west-3.amazonaws.com";
 // 2026-12-22T09:08:07Z
-const std::chrono::system_clock::time_point now{std::chrono::seconds(1797930487)};
+const std::chrono::system_clock::time_point signing_time{std::chrono::seconds(1797930487)};
 
 using variables = std::map<std::string, std::string>;
 
@@ -52,7 +52,7 @@ std::string key_in(const bearer_token& token) {
   return url.substr(at + name.size(), url.find('%', at) - at - name.size());
 }
 
-net::http_answer answer(std::string_view body, std::string_view status = "200 OK") {
+net::http_answer aws_answer(std::string_view body, std::string_view status = "200 OK") {
   net::http_answer out("the AWS service test", true);
   (void)out.received("HTTP/1.1 " + std::string(status) + "\r\nContent-Length: " + std::to_string(body.size()) +
                      "\r\n\r\n" + std::string(body));
@@ -68,18 +68,18 @@ constexpr std::string_view role_answer =
 
 TEST_CASE("a token for Amazon MSK matches the output of Amazon's own signer") {
   // By aws-msk-iam-sasl-signer-python 1.0.2 (Apache-2.0) with the same keys, at the same time.
-  const bearer_token user =
-      net::make_msk_token("us-east-1", {.id = "AKIDEXAMPLE", .key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"}, now);
+  const bearer_token user = net::make_msk_token(
+      "us-east-1", {.id = "AKIDEXAMPLE", .key = "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"}, signing_time);
   CHECK(url_of(user) ==
         "https://kafka.us-east-1.amazonaws.com/?Action=kafka-cluster%3AConnect&X-Amz-Algorithm=AWS4-HMAC-SHA256&"
         "X-Amz-Credential=AKIDEXAMPLE%2F20261222%2Fus-east-1%2Fkafka-cluster%2Faws4_request&"
         "X-Amz-Date=20261222T090807Z&X-Amz-Expires=900&X-Amz-SignedHeaders=host&"
         "X-Amz-Signature=6dcff1e926a095e5effd7a2307f41f115cdd53138936b6378855e35e93e272f4&User-Agent=asio-kafka");
-  CHECK(user.expires == now + 15min);
+  CHECK(user.expires == signing_time + 15min);
   const bearer_token role = net::make_msk_token(
       "eu-central-1",
       {.id = "ASIAEXAMPLE", .key = "another/secret+key", .session_token = "IQoJb3JpZ2luX2Vj//+token/with=signs=="},
-      now);
+      signing_time);
   const std::string url = url_of(role);
   CHECK(url.find("&X-Amz-Security-Token=IQoJb3JpZ2luX2Vj%2F%2F%2Btoken%2Fwith%3Dsigns%3D%3D&") != std::string::npos);
   CHECK(url.find("&X-Amz-Signature=e6160a024af066e3459349b7de54c44ba2ef84d657dfe6971518150e4b92bc37&") !=
@@ -100,12 +100,12 @@ TEST_CASE("the region of a token is that in the broker's name") {
 TEST_CASE("a broker whose name has no region gets that of the environment") {
   const variables keys{{"AWS_ACCESS_KEY_ID", "AKID"}, {"AWS_SECRET_ACCESS_KEY", "secret"}};
   aws_login without = login(keys, {}, "kafka.example.com");
-  CHECK(without.start(now) == step::failed);
+  CHECK(without.start(signing_time) == step::failed);
   CHECK(without.failure().cause().find("set AWS_REGION") != std::string::npos);
   variables with_region = keys;
   with_region["AWS_REGION"] = "sa-east-1";
   aws_login with = login(with_region, {}, "kafka.example.com");
-  REQUIRE(with.start(now) == step::done);
+  REQUIRE(with.start(signing_time) == step::done);
   CHECK(url_of(with.token()).starts_with("https://kafka.sa-east-1.amazonaws.com/?"));
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("keys come from variables first, then from the profile that is named, 
   variables known{{"AWS_SHARED_CREDENTIALS_FILE", credentials.path()}, {"AWS_CONFIG_FILE", config.path()}};
   const auto key = [&](const aws_login_settings& settings = {}) {
     aws_login made = login(known, settings);
-    CHECK(made.start(now) == step::done);
+    CHECK(made.start(signing_time) == step::done);
     return key_in(made.token());
   };
   CHECK(key() == "AKDEFAULT");
@@ -137,12 +137,12 @@ TEST_CASE("the selected profile supplies the region, and its role takes preceden
       "[profile work]\nregion = eu-west-1\naws_access_key_id = AKWORK\naws_secret_access_key = a\n"
       "role_arn = arn:work\nsource_profile = work\nduration_seconds = 1800\n");
   aws_login made = login({{"AWS_CONFIG_FILE", config.path()}, {"AWS_PROFILE", "work"}}, {}, "kafka.example.com");
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   CHECK(made.question().url.host == "sts.eu-west-1.amazonaws.com");
   CHECK_THAT(std::string(made.question().text.reveal()),
              Catch::Matchers::Contains("Action=AssumeRole&DurationSeconds=1800&RoleArn=arn%3Awork&") &&
                  Catch::Matchers::Contains("X-Amz-Credential=AKWORK%2F20261222%2Feu-west-1%2Fsts%2F"));
-  REQUIRE(made.answered(answer(role_answer), now) == step::done);
+  REQUIRE(made.answered(aws_answer(role_answer), signing_time) == step::done);
   CHECK(key_in(made.token()) == "ASIAROLE");
   CHECK(url_of(made.token()).starts_with("https://kafka.eu-west-1.amazonaws.com/?"));
 }
@@ -153,10 +153,10 @@ TEST_CASE("the keys of a source profile take precedence over its role") {
       "[profile base]\nrole_arn = arn:base\nsource_profile = team\n"
       "aws_access_key_id = AKBASE\naws_secret_access_key = a\n");
   aws_login made = login({{"AWS_CONFIG_FILE", config.path()}, {"AWS_PROFILE", "team"}});
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   CHECK_THAT(std::string(made.question().text.reveal()),
              Catch::Matchers::Contains("RoleArn=arn%3Ateam&") && Catch::Matchers::Contains("Credential=AKBASE%2F"));
-  CHECK(made.answered(answer(role_answer), now) == step::done);
+  CHECK(made.answered(aws_answer(role_answer), signing_time) == step::done);
 }
 
 TEST_CASE("credential_source selects the keys that assume a role") {
@@ -168,7 +168,7 @@ TEST_CASE("credential_source selects the keys that assume a role") {
   variables known{{"AWS_CONFIG_FILE", config.path()}};
   const auto begin = [&](const char* profile) {
     aws_login made = login(known, {.profile = profile});
-    if (made.start(now) == step::failed) return made.failure().cause();
+    if (made.start(signing_time) == step::failed) return made.failure().cause();
     return std::string(made.question().text.reveal());
   };
   CHECK_THAT(begin("env"), Catch::Matchers::Contains("AWS_ACCESS_KEY_ID is not set"));
@@ -202,7 +202,7 @@ TEST_CASE("an unsupported profile is rejected with the name of the setting, with
   const scratch_file config("[default]\n" + settings + "\n");
   aws_login made =
       login({{"AWS_CONFIG_FILE", config.path()}, {"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1338/keys"}});
-  REQUIRE(made.start(now) == step::failed);
+  REQUIRE(made.start(signing_time) == step::failed);
   CHECK(made.failure() == client_errc::authentication_failed);
   CHECK_THAT(made.failure().cause(), Catch::Matchers::Contains(named));
 }
@@ -211,7 +211,7 @@ TEST_CASE("a credential process ranks after keys in ~/.aws/credentials and befor
   const scratch_file credentials("[default]\naws_access_key_id = AKFILE\naws_secret_access_key = s\n");
   const scratch_file config("[default]\ncredential_process = /bin/keys\n");
   aws_login made = login({{"AWS_SHARED_CREDENTIALS_FILE", credentials.path()}, {"AWS_CONFIG_FILE", config.path()}});
-  REQUIRE(made.start(now) == step::done);
+  REQUIRE(made.start(signing_time) == step::done);
   CHECK(key_in(made.token()) == "AKFILE");
 }
 
@@ -220,36 +220,37 @@ TEST_CASE("keys are used until they expire, and no longer") {
                   {"AWS_SECRET_ACCESS_KEY", "secret"},
                   {"AWS_CREDENTIAL_EXPIRATION", "2026-12-22T09:10:07+00:00"}};
   aws_login brief = login(known);
-  REQUIRE(brief.start(now) == step::done);
-  CHECK(brief.token().expires == now + 2min);
+  REQUIRE(brief.start(signing_time) == step::done);
+  CHECK(brief.token().expires == signing_time + 2min);
   CHECK_THAT(url_of(brief.token()), Catch::Matchers::Contains("&X-Amz-Expires=120&"));
   known["AWS_CREDENTIAL_EXPIRATION"] = "2026-12-22T09:08:07Z";
   aws_login late = login(known);
-  REQUIRE(late.start(now) == step::failed);
+  REQUIRE(late.start(signing_time) == step::failed);
   CHECK_FALSE(late.failure().retriable());
   CHECK_THAT(late.failure().cause(), Catch::Matchers::Contains("2026-12-22T09:08:07Z (AWS_CREDENTIAL_EXPIRATION)"));
 
   const auto from_service = [](const std::string& expiration) {
     aws_login made = login({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1338/keys"}});
-    REQUIRE(made.start(now) == step::ask);
+    REQUIRE(made.start(signing_time) == step::ask);
     (void)made.answered(
-        answer(R"({"AccessKeyId":"A","SecretAccessKey":"s","Token":"t","Expiration":")" + expiration + "\"}"), now);
+        aws_answer(R"({"AccessKeyId":"A","SecretAccessKey":"s","Token":"t","Expiration":")" + expiration + "\"}"),
+        signing_time);
     return made;
   };
-  CHECK(from_service("2026-12-22T09:13:07Z").token().expires == now + 5min);
-  CHECK(from_service("2026-12-22T15:13:07Z").token().expires == now + 15min);
+  CHECK(from_service("2026-12-22T09:13:07Z").token().expires == signing_time + 5min);
+  CHECK(from_service("2026-12-22T15:13:07Z").token().expires == signing_time + 15min);
   // The service may have new ones soon.
   CHECK(from_service("2026-12-22T09:08:07Z").failure().retriable());
 }
 
 TEST_CASE("without keys the error explains how to supply them, and no server is contacted") {
   aws_login nothing = login({{"HOME", "/nowhere"}});
-  CHECK(nothing.start(now) == step::failed);
+  CHECK(nothing.start(signing_time) == step::failed);
   CHECK(nothing.failure() == client_errc::authentication_failed);
   CHECK(nothing.failure().cause().find("AWS_ACCESS_KEY_ID") != std::string::npos);
   const scratch_file config("[profile sso]\nsso_session = work\nsso_role_name = reader\n");
   aws_login signed_on = login({{"AWS_CONFIG_FILE", config.path()}, {"AWS_PROFILE", "sso"}});
-  CHECK(signed_on.start(now) == step::failed);
+  CHECK(signed_on.start(signing_time) == step::failed);
   CHECK(signed_on.failure().cause().find("export-credentials --profile sso") != std::string::npos);
 }
 
@@ -257,17 +258,17 @@ TEST_CASE("an EKS pod assumes its role with its web identity") {
   const scratch_file identity("eyJ.identity/+\n");
   aws_login pod = login(
       {{"AWS_WEB_IDENTITY_TOKEN_FILE", identity.path()}, {"AWS_ROLE_ARN", "arn:aws:iam::123456789012:role/reader"}});
-  REQUIRE(pod.start(now) == step::ask);
+  REQUIRE(pod.start(signing_time) == step::ask);
   CHECK(pod.question().url.authority() == "sts.eu-west-3.amazonaws.com");
   CHECK(pod.question().text.reveal().starts_with(
       "GET /?Action=AssumeRoleWithWebIdentity&RoleArn=arn%3Aaws%3Aiam%3A%3A123456789012%3Arole%2Freader&"
       "RoleSessionName=asio-kafka&Version=2011-06-15&WebIdentityToken=eyJ.identity%2F%2B HTTP/1.1\r\n"
       "Host: sts.eu-west-3.amazonaws.com\r\n"));
-  REQUIRE(pod.answered(answer(role_answer), now) == step::done);
+  REQUIRE(pod.answered(aws_answer(role_answer), signing_time) == step::done);
   CHECK(key_in(pod.token()) == "ASIAROLE");
   aws_login nowhere =
       login({{"AWS_WEB_IDENTITY_TOKEN_FILE", identity.path()}, {"AWS_ROLE_ARN", "arn:x"}}, {}, "kafka.example.com");
-  CHECK(nowhere.start(now) == step::failed);
+  CHECK(nowhere.start(signing_time) == step::failed);
   CHECK(nowhere.failure().cause().find("set AWS_REGION") != std::string::npos);
   CHECK(url_of(pod.token()).find("X-Amz-Security-Token=role-session&") != std::string::npos);
 }
@@ -278,16 +279,16 @@ TEST_CASE("chained roles are assumed in order, starting with the source profile'
       "[profile team]\nrole_arn = arn:team\nsource_profile = base\nexternal_id = x y\n");
   aws_login made =
       login({{"AWS_CONFIG_FILE", config.path()}}, {.profile = "team", .role = "arn:kafka", .role_session = "billing"});
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   const std::string first(made.question().text.reveal());
   CHECK(first.find("Action=AssumeRole&ExternalId=x%20y&RoleArn=arn%3Ateam&RoleSessionName=asio-kafka&") !=
         std::string::npos);
   CHECK(first.find("X-Amz-Credential=AKBASE%2F20261222%2Feu-west-3%2Fsts%2Faws4_request&") != std::string::npos);
-  REQUIRE(made.answered(answer(role_answer), now) == step::ask);
+  REQUIRE(made.answered(aws_answer(role_answer), signing_time) == step::ask);
   const std::string second(made.question().text.reveal());
   CHECK(second.find("RoleArn=arn%3Akafka&RoleSessionName=billing&") != std::string::npos);
   CHECK(second.find("X-Amz-Credential=ASIAROLE%2F") != std::string::npos);
-  CHECK(made.answered(answer(role_answer), now) == step::done);
+  CHECK(made.answered(aws_answer(role_answer), signing_time) == step::done);
 }
 
 TEST_CASE("profiles that name each other as their source end in an error") {
@@ -295,32 +296,33 @@ TEST_CASE("profiles that name each other as their source end in an error") {
       "[profile a]\nrole_arn = arn:a\nsource_profile = b\n"
       "[profile b]\nrole_arn = arn:b\nsource_profile = a\n");
   aws_login made = login({{"AWS_CONFIG_FILE", config.path()}, {"AWS_PROFILE", "a"}});
-  CHECK(made.start(now) == step::failed);
+  CHECK(made.start(signing_time) == step::failed);
 }
 
 TEST_CASE("a container gets its keys from the service that its variables name") {
   const scratch_file pass("pod-pass\n");
   aws_login made = login({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://169.254.170.23/v1/credentials"},
                           {"AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE", pass.path()}});
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   CHECK(made.question().text.reveal().starts_with("GET /v1/credentials HTTP/1.1\r\nHost: 169.254.170.23\r\n"));
   CHECK(made.question().text.reveal().ends_with("\r\nAuthorization: pod-pass\r\n\r\n"));
-  REQUIRE(made.answered(answer(R"({"AccessKeyId":"ASIAPOD","SecretAccessKey":"s","Token":"t","Expiration":"x"})"),
-                        now) == step::done);
+  REQUIRE(made.answered(aws_answer(R"({"AccessKeyId":"ASIAPOD","SecretAccessKey":"s","Token":"t","Expiration":"x"})"),
+                        signing_time) == step::done);
   CHECK(key_in(made.token()) == "ASIAPOD");
   // The default profile may have nothing but a region, which is used if the broker's name has none.
   const scratch_file config("[default]\nregion = ca-west-1\n");
   aws_login other = login({{"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "/v2/keys"}, {"AWS_CONFIG_FILE", config.path()}},
                           {}, "kafka.example.com");
-  REQUIRE(other.start(now) == step::ask);
+  REQUIRE(other.start(signing_time) == step::ask);
   CHECK(other.question().url.host == "169.254.170.2");
-  REQUIRE(other.answered(answer(R"({"AccessKeyId":"ASIAPOD","SecretAccessKey":"s","Token":"t"})"), now) == step::done);
+  REQUIRE(other.answered(aws_answer(R"({"AccessKeyId":"ASIAPOD","SecretAccessKey":"s","Token":"t"})"), signing_time) ==
+          step::done);
   CHECK(url_of(other.token()).starts_with("https://kafka.ca-west-1."));
   // Anybody on the way could read these keys.
   for (const char* address :
        {"http://keys.example/hunter2", "http://169.254.keys.example/", "http://u:hunter2@127.0.0.1/"}) {
     aws_login open = login({{"AWS_CONTAINER_CREDENTIALS_FULL_URI", address}});
-    CHECK(open.start(now) == step::failed);
+    CHECK(open.start(signing_time) == step::failed);
     CHECK_THAT(open.failure().cause(), Catch::Matchers::StartsWith("AWS_CONTAINER_CREDENTIALS_FULL_URI") &&
                                            !Catch::Matchers::Contains("hunter2"));
   }
@@ -333,26 +335,27 @@ TEST_CASE("a named profile without keys falls back to the container's keys") {
                   {"AWS_CONFIG_FILE", config.path()},
                   {"AWS_PROFILE", "work"}};
   aws_login made = login(known);
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   CHECK(made.question().text.reveal().starts_with("GET /relative "));
   CHECK(made.question().is_direct);
   known["AWS_PROFILE"] = "play";
   aws_login other = login(known);
-  CHECK(other.start(now) == step::failed);
+  CHECK(other.start(signing_time) == step::failed);
   CHECK_THAT(other.failure().cause(), Catch::Matchers::Contains("there is no AWS profile play"));
 }
 
 TEST_CASE("a configured instance metadata service is queried for a session, the role and the keys") {
   aws_login made = login({{"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338"}});
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   CHECK(made.question().text.reveal().starts_with("PUT /latest/api/token HTTP/1.1\r\n"));
-  REQUIRE(made.answered(answer("session-1"), now) == step::ask);
+  REQUIRE(made.answered(aws_answer("session-1"), signing_time) == step::ask);
   CHECK(made.question().text.reveal().starts_with("GET /latest/meta-data/iam/security-credentials/ HTTP/1.1\r\n"));
   CHECK(made.question().text.reveal().ends_with("\r\nX-aws-ec2-metadata-token: session-1\r\n\r\n"));
-  REQUIRE(made.answered(answer("worker\n"), now) == step::ask);
+  REQUIRE(made.answered(aws_answer("worker\n"), signing_time) == step::ask);
   CHECK(
       made.question().text.reveal().starts_with("GET /latest/meta-data/iam/security-credentials/worker HTTP/1.1\r\n"));
-  REQUIRE(made.answered(answer(R"({"AccessKeyId":"ASIAEC2","SecretAccessKey":"s","Token":"t"})"), now) == step::done);
+  REQUIRE(made.answered(aws_answer(R"({"AccessKeyId":"ASIAEC2","SecretAccessKey":"s","Token":"t"})"), signing_time) ==
+          step::done);
   CHECK(key_in(made.token()) == "ASIAEC2");
 }
 
@@ -366,8 +369,9 @@ TEST_CASE("no error echoes the response of an AWS service") {
                                        variables{{"AWS_CONTAINER_CREDENTIALS_FULL_URI", "http://127.0.0.1:1338"}},
                                        variables{{"AWS_ACCESS_KEY_ID", "A"}, {"AWS_SECRET_ACCESS_KEY", "s"}}}) {
         aws_login made = login(service, {.role = "arn:kafka"});
-        step next = made.start(now);
-        for (int times = 0; times != 5 && next == step::ask; ++times) next = made.answered(answer(body, status), now);
+        step next = made.start(signing_time);
+        for (int times = 0; times != 5 && next == step::ask; ++times)
+          next = made.answered(aws_answer(body, status), signing_time);
         CAPTURE(body, status);
         CHECK(next == step::failed);
         CHECK_THAT(made.failure().message(), !Catch::Matchers::Contains("OPENSESAME"));
@@ -379,23 +383,24 @@ TEST_CASE("no error echoes the response of an AWS service") {
 TEST_CASE("a rejection by an AWS service is reported without any key") {
   aws_login made =
       login({{"AWS_ACCESS_KEY_ID", "AKID"}, {"AWS_SECRET_ACCESS_KEY", "top+secret/1"}}, {.role = "arn:kafka"});
-  REQUIRE(made.start(now) == step::ask);
+  REQUIRE(made.start(signing_time) == step::ask);
   SECTION("a final refusal") {
-    CHECK(made.answered(answer("<ErrorResponse><Error><Code>AccessDenied</Code><Message>AKID may not take on arn:kafka "
-                               "with top+secret/1</Message></Error></ErrorResponse>",
-                               "403 Forbidden"),
-                        now) == step::failed);
+    CHECK(made.answered(
+              aws_answer("<ErrorResponse><Error><Code>AccessDenied</Code><Message>AKID may not take on arn:kafka "
+                         "with top+secret/1</Message></Error></ErrorResponse>",
+                         "403 Forbidden"),
+              signing_time) == step::failed);
     CHECK(made.failure() == client_errc::authentication_failed);
     CHECK_THAT(made.failure().cause(),
                Catch::Matchers::StartsWith("the AWS service test returned HTTP 403: AccessDenied (") &&
                    !Catch::Matchers::Contains("arn:kafka"));
   }
   SECTION("a busy service is asked again") {
-    CHECK(made.answered(answer("", "503 Slow Down"), now) == step::failed);
+    CHECK(made.answered(aws_answer("", "503 Slow Down"), signing_time) == step::failed);
     CHECK(made.failure().retriable());
   }
   SECTION("an answer without keys") {
-    CHECK(made.answered(answer("<x/>"), now) == step::failed);
+    CHECK(made.answered(aws_answer("<x/>"), signing_time) == step::failed);
     CHECK(made.failure() == client_errc::malformed_response);
   }
 }

@@ -19,7 +19,8 @@ using net::tls_channel;
 namespace {
 
 /// What the client says of a server with this certificate.
-error refusal_of(const net::made_certificate& certificate, const security_config& config, const std::string& host) {
+error certificate_refusal(const net::made_certificate& certificate, const security_config& config,
+                          const std::string& host) {
   tls_channel client(client_with(config), host);
   tls_channel server(server_with(certificate));
   talk(client, server);
@@ -40,22 +41,25 @@ TEST_CASE("the error for a rejected certificate includes the fix") {
   const auto year = [](int number) { return std::chrono::sys_days(std::chrono::year(number) / 6 / 1); };
   const security_config config = trusting(authority());
   CHECK_THAT(
-      refusal_of(make({.name = "broker", .hosts = {"a.example", "10.0.0.1"}}, &authority()), config, "b.example")
+      certificate_refusal(make({.name = "broker", .hosts = {"a.example", "10.0.0.1"}}, &authority()), config,
+                          "b.example")
           .cause(),
       Contains("is for a.example, 10.0.0.1, not for b.example") && Contains("ssl.endpoint.identification.algorithm"));
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"a.example"}}, &authority()), config, "10.0.0.2").cause(),
-             Contains("is for a.example, not for 10.0.0.2"));
   CHECK_THAT(
-      refusal_of(make({.name = "broker", .hosts = {"b1"}, .valid_until = year(2020)}, &authority()), config, "b1")
-          .cause(),
-      Contains("\"CN=broker\" expired on 2020-06-01 00:00 UTC"));
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}, .valid_from = year(2090)}, &authority()), config, "b1")
+      certificate_refusal(make({.name = "broker", .hosts = {"a.example"}}, &authority()), config, "10.0.0.2").cause(),
+      Contains("is for a.example, not for 10.0.0.2"));
+  CHECK_THAT(certificate_refusal(make({.name = "broker", .hosts = {"b1"}, .valid_until = year(2020)}, &authority()),
+                                 config, "b1")
+                 .cause(),
+             Contains("\"CN=broker\" expired on 2020-06-01 00:00 UTC"));
+  CHECK_THAT(certificate_refusal(make({.name = "broker", .hosts = {"b1"}, .valid_from = year(2090)}, &authority()),
+                                 config, "b1")
                  .cause(),
              Contains("is not valid before 2090-06-01 00:00 UTC, and the system time is 20"));
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}}), config, "b1").cause(),
+  CHECK_THAT(certificate_refusal(make({.name = "broker", .hosts = {"b1"}}), config, "b1").cause(),
              Contains("the certificate of b1 is self-signed") && Contains("add it to ssl.truststore.location"));
   const auto other = make({.name = "Other CA", .is_authority = true});
-  CHECK_THAT(refusal_of(make({.name = "broker", .hosts = {"b1"}}, &other), config, "b1").cause(),
+  CHECK_THAT(certificate_refusal(make({.name = "broker", .hosts = {"b1"}}, &other), config, "b1").cause(),
              Contains("issued by \"CN=Other CA\", which is not trusted") && Contains("ssl.truststore.location"));
 }
 
@@ -63,7 +67,7 @@ TEST_CASE("a root certificate is not trusted merely because the server sends it"
   const auto root = make({.name = "Their CA", .is_authority = true});
   auto own = make({.name = "broker", .hosts = {"b1"}}, &root);
   own.chain_pem += root.chain_pem;
-  CHECK_THAT(refusal_of(own, trusting(authority()), "b1").cause(),
+  CHECK_THAT(certificate_refusal(own, trusting(authority()), "b1").cause(),
              Contains("issued by \"CN=Their CA\", which is not trusted"));
 }
 

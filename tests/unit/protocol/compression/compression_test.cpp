@@ -55,18 +55,18 @@ std::string compressed(compression codec, const std::string& input, int level = 
   return text_of(out.span());
 }
 
-struct outcome {
+struct codec_outcome {
   error failure;
   std::string text;
 };
 
 // From a copy that ends where the input ends, so that a sanitizer sees any read behind it.
-outcome decompressed(compression codec, const std::string& input, std::size_t bytes_max = 16U << 20U,
-                     compression_dialect dialect = compression_dialect::standard) {
+codec_outcome decompressed(compression codec, const std::string& input, std::size_t bytes_max = 16U << 20U,
+                           compression_dialect dialect = compression_dialect::standard) {
   const std::vector<char> tight(input.begin(), input.end());
   buffer_pool pool;
   growable_buffer out(pool);
-  outcome result;
+  codec_outcome result;
   result.failure = decompress(codec, std::as_bytes(std::span(tight)), bytes_max, out, dialect);
   result.text = text_of(out.span());
   return result;
@@ -80,14 +80,14 @@ bool built(compression codec) {
   return false;
 }
 
-std::string big_endian(std::uint32_t value) {
+std::string big_endian_32(std::uint32_t value) {
   std::string bytes;
   for (int shift = 24; shift >= 0; shift -= 8)
     bytes.push_back(static_cast<char>(value >> static_cast<unsigned>(shift)));
   return bytes;
 }
 
-const std::string xerial_header = std::string("\x82SNAPPY\0", 8) + big_endian(1) + big_endian(1);
+const std::string xerial_header = std::string("\x82SNAPPY\0", 8) + big_endian_32(1) + big_endian_32(1);
 
 }  // namespace
 
@@ -99,7 +99,7 @@ TEST_CASE("what a codec compresses it decompresses, at every level and size") {
       for (const std::size_t size : {0U, 1U, 13U, 1000U, 32768U, 32769U, 65536U, 65537U, 300000U}) {
         INFO(to_string(codec) << " level " << level << " size " << size);
         for (const std::string& input : {prose(size), noise(size), std::string(size, '\0')}) {
-          const outcome result = decompressed(codec, compressed(codec, input, level), size);
+          const codec_outcome result = decompressed(codec, compressed(codec, input, level), size);
           REQUIRE_FALSE(result.failure);
           REQUIRE(result.text == input);
         }
@@ -143,7 +143,7 @@ TEST_CASE("decompression stops at its limit, however much the input would give")
       const std::string packed = compressed(codec, input);
       CHECK(decompressed(codec, packed, input.size()).text == input);
       for (const std::size_t limit : {std::size_t{0}, std::size_t{1}, std::size_t{5000}, input.size() - 1}) {
-        const outcome result = decompressed(codec, packed, limit);
+        const codec_outcome result = decompressed(codec, packed, limit);
         CHECK(result.failure == client_errc::limit_exceeded);
         CHECK(result.text.size() <= limit);
       }
@@ -167,7 +167,7 @@ TEST_CASE("input that is cut off anywhere gives an error, or for snappy what cam
     for (const std::string& input : {prose(3000), noise(700), std::string(40000, 'x')}) {
       const std::string packed = compressed(codec, input);
       for (std::size_t size = 0; size < packed.size(); ++size) {
-        const outcome result = decompressed(codec, packed.substr(0, size));
+        const codec_outcome result = decompressed(codec, packed.substr(0, size));
         // Snappy's framing has no end: between two blocks, or before the first, it looks complete.
         if (codec == compression::snappy && !result.failure) {
           REQUIRE(result.text.size() < input.size());
@@ -189,7 +189,7 @@ TEST_CASE("damaged input never gives more than the limit and never reads past it
       std::string damaged = packed;
       for (std::uint64_t flips = 1 + random.below(3); flips != 0; --flips)
         damaged[random.size_below(damaged.size())] ^= static_cast<char>(1U << random.below(8));
-      const outcome result = decompressed(codec, damaged, 10000);
+      const codec_outcome result = decompressed(codec, damaged, 10000);
       CHECK(result.text.size() <= 10000);
       if (result.failure) ++refused;
     }
@@ -273,7 +273,7 @@ TEST_CASE("the wrong frame checksum of old lz4 writers is taken in message forma
   CHECK(decompressed(compression::lz4, packed).failure == client_errc::corrupt_batch);
   CHECK(decompressed(compression::lz4, packed, 1U << 20U, compression_dialect::message_format_0).text == input);
   for (std::size_t size = 0; size < 30; ++size) {
-    const outcome result =
+    const codec_outcome result =
         decompressed(compression::lz4, packed.substr(0, size), 1U << 20U, compression_dialect::message_format_0);
     CHECK(result.failure == client_errc::corrupt_batch);
   }
@@ -286,7 +286,7 @@ TEST_CASE("an lz4 frame that lies about its content size spoils nothing for the 
   std::string liar = packed;
   liar[4] = static_cast<char>(liar[4] | 0x08);  // a content size follows, which the first block's bytes become
   for (int round = 0; round < 2; ++round) {
-    const outcome result = decompressed(compression::lz4, liar, 1U << 20U, compression_dialect::message_format_0);
+    const codec_outcome result = decompressed(compression::lz4, liar, 1U << 20U, compression_dialect::message_format_0);
     CHECK(result.failure == client_errc::corrupt_batch);
     CHECK(decompressed(compression::lz4, packed).text == input);
   }
@@ -308,12 +308,13 @@ TEST_CASE("snappy block lengths are checked against what is there") {
   const auto read = [&](const std::string& blocks) {
     return decompressed(compression::snappy, xerial_header + blocks);
   };
-  CHECK(read(big_endian(static_cast<std::uint32_t>(block.size())) + block).text == "hello");
-  CHECK(read(big_endian(static_cast<std::uint32_t>(block.size()) + 1) + block).failure == client_errc::corrupt_batch);
-  CHECK(read(big_endian(0xFFFFFFFFU) + block).failure == client_errc::corrupt_batch);
-  CHECK(read(big_endian(0) + block).failure == client_errc::corrupt_batch);
+  CHECK(read(big_endian_32(static_cast<std::uint32_t>(block.size())) + block).text == "hello");
+  CHECK(read(big_endian_32(static_cast<std::uint32_t>(block.size()) + 1) + block).failure ==
+        client_errc::corrupt_batch);
+  CHECK(read(big_endian_32(0xFFFFFFFFU) + block).failure == client_errc::corrupt_batch);
+  CHECK(read(big_endian_32(0) + block).failure == client_errc::corrupt_batch);
   CHECK(read(std::string(3, '\0')).failure == client_errc::corrupt_batch);
   // A block that says it is 4 GiB long, and one that says 1 MiB in two bytes.
-  CHECK(read(big_endian(6) + "\xFF\xFF\xFF\xFF\x0Fx").failure == client_errc::limit_exceeded);
-  CHECK(read(big_endian(4) + std::string("\x80\x80\x40x", 4)).failure == client_errc::corrupt_batch);
+  CHECK(read(big_endian_32(6) + "\xFF\xFF\xFF\xFF\x0Fx").failure == client_errc::limit_exceeded);
+  CHECK(read(big_endian_32(4) + std::string("\x80\x80\x40x", 4)).failure == client_errc::corrupt_batch);
 }

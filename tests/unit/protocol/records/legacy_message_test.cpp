@@ -20,7 +20,7 @@ using namespace kafka::protocol;
 
 namespace {
 
-constexpr read_limits lenient{.lenient = true};
+constexpr read_limits leniently{.lenient = true};
 
 std::string big_endian(std::uint64_t value, int bytes) {
   std::string text;
@@ -43,7 +43,7 @@ struct message {
   std::optional<std::string> value = std::nullopt;
 };
 
-std::string bytes_of(const message& from) {
+std::string serialized(const message& from) {
   const std::string body = big_endian(static_cast<std::uint64_t>(from.magic), 1) +
                            big_endian(static_cast<std::uint64_t>(from.attributes), 1) +
                            (from.magic == 0 ? "" : big_endian(static_cast<std::uint64_t>(from.timestamp), 8)) +
@@ -53,7 +53,7 @@ std::string bytes_of(const message& from) {
          body;
 }
 
-std::string compressed(const std::string& input) {
+std::string packed_set(const std::string& input) {
   buffer_pool pool;
   growable_buffer out(pool);
   REQUIRE_FALSE(compress(compression::gzip, 1, std::as_bytes(std::span(input)), out));
@@ -62,19 +62,19 @@ std::string compressed(const std::string& input) {
 
 std::string wrapped(message wrapper, const std::string& inside) {
   wrapper.attributes |= 1;
-  wrapper.value = compressed(inside);
-  return bytes_of(wrapper);
+  wrapper.value = packed_set(inside);
+  return serialized(wrapper);
 }
 
-struct outcome {
+struct legacy_outcome {
   error failure;
   std::vector<record_ref> records;
   std::vector<batch_records> owners;
 };
 
-outcome read(const std::string& set, const read_limits& limits = {}) {
+legacy_outcome read(const std::string& set, const read_limits& limits = {}) {
   static buffer_pool pool;
-  outcome result;
+  legacy_outcome result;
   record_batch_reader reader(shared_bytes::copy_of(set), limits);
   for (batch_step step = reader.next(); step != batch_step::end; step = reader.next()) {
     if (step == batch_step::failed) {
@@ -95,7 +95,7 @@ outcome read(const std::string& set, const read_limits& limits = {}) {
 
 bool gzip_is_built() {
   if (compression_supported(compression::gzip)) return true;
-  CHECK(read(bytes_of({.attributes = 1, .value = "x"})).failure == client_errc::unsupported_feature);
+  CHECK(read(serialized({.attributes = 1, .value = "x"})).failure == client_errc::unsupported_feature);
   kafka::test::skip("this build has no gzip");
   return false;
 }
@@ -103,9 +103,9 @@ bool gzip_is_built() {
 }  // namespace
 
 TEST_CASE("a message alone is a batch of one record") {
-  const std::string old = bytes_of({.offset = 5, .magic = 0, .key = "k", .value = "v"});
-  const std::string dated = bytes_of({.offset = 9, .magic = 1, .timestamp = 123, .value = ""});
-  const outcome result = read(old + dated);
+  const std::string old = serialized({.offset = 5, .magic = 0, .key = "k", .value = "v"});
+  const std::string dated = serialized({.offset = 9, .magic = 1, .timestamp = 123, .value = ""});
+  const legacy_outcome result = read(old + dated);
   REQUIRE_FALSE(result.failure);
   REQUIRE(result.records.size() == 2);
   CHECK(result.records[0].offset == 5);
@@ -125,9 +125,9 @@ TEST_CASE("a message alone is a batch of one record") {
 
 TEST_CASE("a cursor that skips messages inside a compressed one continues with the next message") {
   if (!gzip_is_built()) return;
-  const std::string inside = bytes_of({.offset = 0, .value = "a"}) + bytes_of({.offset = 1, .key = "k"}) +
-                             bytes_of({.offset = 2, .value = "c"});
-  const outcome result = read(wrapped({.offset = 12}, inside));
+  const std::string inside = serialized({.offset = 0, .value = "a"}) + serialized({.offset = 1, .key = "k"}) +
+                             serialized({.offset = 2, .value = "c"});
+  const legacy_outcome result = read(wrapped({.offset = 12}, inside));
   REQUIRE(result.owners.size() == 1);
   record_cursor cursor = result.owners.front().cursor();
   cursor.skip_checked(0);
@@ -143,7 +143,7 @@ TEST_CASE("a cursor that skips messages inside a compressed one continues with t
 }
 
 TEST_CASE("the CRC-32 of a message is checked, also inside a compressed one") {
-  const std::string good = bytes_of({.key = "key", .value = "value"});
+  const std::string good = serialized({.key = "key", .value = "value"});
   for (std::size_t at = 12; at < good.size(); ++at) {
     if (at == 16) continue;  // the format's number
     std::string bad = good;
@@ -155,7 +155,7 @@ TEST_CASE("the CRC-32 of a message is checked, also inside a compressed one") {
 }
 
 TEST_CASE("lengths that leave their message are refused") {
-  std::string bad = bytes_of({.key = "key", .value = "value"});
+  std::string bad = serialized({.key = "key", .value = "value"});
   const auto with_crc = [](std::string text) {
     const auto crc = crc32(0, reinterpret_cast<const Bytef*>(text.data()) + 16, static_cast<uInt>(text.size() - 16));
     return text.replace(12, 4, big_endian(crc, 4));
@@ -166,15 +166,16 @@ TEST_CASE("lengths that leave their message are refused") {
   CHECK(read(with_crc(std::string(bad).replace(33, 4, big_endian(0x7FFFFFFFU, 4)))).failure ==
         client_errc::corrupt_batch);
   // Too short for a timestamp, which only format 1 has.
-  CHECK(read(with_crc(bytes_of({.magic = 0}).replace(16, 1, big_endian(1, 1)))).failure == client_errc::corrupt_batch);
+  CHECK(read(with_crc(serialized({.magic = 0}).replace(16, 1, big_endian(1, 1)))).failure ==
+        client_errc::corrupt_batch);
 }
 
 TEST_CASE("inside a compressed message of format 1 offsets are relative to the last") {
   if (!gzip_is_built()) return;
-  const std::string inside = bytes_of({.offset = 0, .timestamp = 11, .value = "a"}) +
-                             bytes_of({.offset = 1, .timestamp = 12, .value = "b"}) +
-                             bytes_of({.offset = 4, .timestamp = 13, .value = "c"});
-  const outcome result = read(wrapped({.offset = 104, .timestamp = 13}, inside));
+  const std::string inside = serialized({.offset = 0, .timestamp = 11, .value = "a"}) +
+                             serialized({.offset = 1, .timestamp = 12, .value = "b"}) +
+                             serialized({.offset = 4, .timestamp = 13, .value = "c"});
+  const legacy_outcome result = read(wrapped({.offset = 104, .timestamp = 13}, inside));
   REQUIRE_FALSE(result.failure);
   REQUIRE(result.records.size() == 3);
   CHECK(result.records[0].offset == 100);
@@ -183,7 +184,7 @@ TEST_CASE("inside a compressed message of format 1 offsets are relative to the l
   CHECK(result.records[1].timestamp == 12);
 
   // A producer that left the wrapper's offset at 0: the inner ones stand.
-  const outcome unassigned = read(wrapped({.offset = 0}, inside));
+  const legacy_outcome unassigned = read(wrapped({.offset = 0}, inside));
   REQUIRE_FALSE(unassigned.failure);
   CHECK(unassigned.records[2].offset == 4);
   CHECK(read(wrapped({.offset = 3}, inside)).failure == client_errc::corrupt_batch);
@@ -192,8 +193,8 @@ TEST_CASE("inside a compressed message of format 1 offsets are relative to the l
 TEST_CASE("inside a compressed message of format 0 offsets are absolute") {
   if (!gzip_is_built()) return;
   const std::string inside =
-      bytes_of({.offset = 100, .magic = 0, .value = "a"}) + bytes_of({.offset = 104, .magic = 0, .value = "b"});
-  const outcome result = read(wrapped({.offset = 104, .magic = 0}, inside));
+      serialized({.offset = 100, .magic = 0, .value = "a"}) + serialized({.offset = 104, .magic = 0, .value = "b"});
+  const legacy_outcome result = read(wrapped({.offset = 104, .magic = 0}, inside));
   REQUIRE_FALSE(result.failure);
   REQUIRE(result.records.size() == 2);
   CHECK(result.records[0].offset == 100);
@@ -203,9 +204,9 @@ TEST_CASE("inside a compressed message of format 0 offsets are absolute") {
 
 TEST_CASE("a compressed message's log-append time is that of all inside") {
   if (!gzip_is_built()) return;
-  const std::string inside =
-      bytes_of({.offset = 0, .timestamp = 11, .value = "a"}) + bytes_of({.offset = 1, .timestamp = 12, .value = "b"});
-  const outcome result = read(wrapped({.offset = 51, .attributes = 8, .timestamp = 999}, inside));
+  const std::string inside = serialized({.offset = 0, .timestamp = 11, .value = "a"}) +
+                             serialized({.offset = 1, .timestamp = 12, .value = "b"});
+  const legacy_outcome result = read(wrapped({.offset = 51, .attributes = 8, .timestamp = 999}, inside));
   REQUIRE_FALSE(result.failure);
   CHECK(result.records.at(0).timestamp == 999);
   CHECK(result.records.at(1).timestamp == 999);
@@ -213,16 +214,16 @@ TEST_CASE("a compressed message's log-append time is that of all inside") {
 
 TEST_CASE("a compressed message holds messages one level deep, and at least one, and whole ones") {
   if (!gzip_is_built()) return;
-  const std::string one = bytes_of({.offset = 0, .value = "a"});
+  const std::string one = serialized({.offset = 0, .value = "a"});
   CHECK_FALSE(read(wrapped({.offset = 9}, one)).failure);
   CHECK(read(wrapped({.offset = 9}, wrapped({.offset = 0}, one))).failure == client_errc::corrupt_batch);
   CHECK(read(wrapped({.offset = 9}, "")).failure == client_errc::corrupt_batch);
-  CHECK(read(bytes_of({.offset = 9, .attributes = 1})).failure == client_errc::corrupt_batch);
-  CHECK(read(bytes_of({.offset = 9, .attributes = 1, .value = "not gzip"})).failure == client_errc::corrupt_batch);
+  CHECK(read(serialized({.offset = 9, .attributes = 1})).failure == client_errc::corrupt_batch);
+  CHECK(read(serialized({.offset = 9, .attributes = 1, .value = "not gzip"})).failure == client_errc::corrupt_batch);
   for (std::size_t size = 1; size < one.size(); ++size) {
-    const std::string inside = one + bytes_of({.offset = 1, .value = "a"}).substr(0, size);
+    const std::string inside = one + serialized({.offset = 1, .value = "a"}).substr(0, size);
     CHECK(read(wrapped({.offset = 9}, inside)).failure == client_errc::corrupt_batch);
-    const outcome dropped = read(wrapped({.offset = 9}, inside), lenient);
+    const legacy_outcome dropped = read(wrapped({.offset = 9}, inside), leniently);
     CHECK_FALSE(dropped.failure);
     CHECK(dropped.records.at(0).offset == 9);
   }
@@ -230,17 +231,17 @@ TEST_CASE("a compressed message holds messages one level deep, and at least one,
 
 TEST_CASE("a compressed message counts against the same decompression limit") {
   if (!gzip_is_built()) return;
-  const std::string set = wrapped({.offset = 9}, bytes_of({.value = std::string(100000, 'x')}));
+  const std::string set = wrapped({.offset = 9}, serialized({.value = std::string(100000, 'x')}));
   CHECK(read(set, {.decompressed_bytes_max = 100000}).failure == client_errc::limit_exceeded);
   CHECK_FALSE(read(set, {.decompressed_bytes_max = 110000}).failure);
 }
 
 TEST_CASE("zstd and unknown codecs are refused in old formats") {
-  CHECK(read(bytes_of({.attributes = 4, .value = "x"})).failure == client_errc::corrupt_batch);
-  CHECK(read(bytes_of({.attributes = 7, .value = "x"})).failure == client_errc::unsupported_feature);
+  CHECK(read(serialized({.attributes = 4, .value = "x"})).failure == client_errc::corrupt_batch);
+  CHECK(read(serialized({.attributes = 7, .value = "x"})).failure == client_errc::unsupported_feature);
 }
 
 TEST_CASE("offsets beyond 64 bits are refused in old formats") {
-  CHECK(read(bytes_of({.offset = INT64_MAX, .value = "x"})).failure == client_errc::corrupt_batch);
-  CHECK_FALSE(read(bytes_of({.offset = INT64_MAX - 1, .value = "x"})).failure);
+  CHECK(read(serialized({.offset = INT64_MAX, .value = "x"})).failure == client_errc::corrupt_batch);
+  CHECK_FALSE(read(serialized({.offset = INT64_MAX - 1, .value = "x"})).failure);
 }

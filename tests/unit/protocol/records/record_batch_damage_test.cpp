@@ -17,7 +17,7 @@ namespace {
 
 constexpr read_limits small{.decompressed_bytes_max = 4U << 20U};
 
-std::vector<std::string> golden_sets() {
+std::vector<std::string> intact_sets() {
   std::vector<std::string> sets;
   for (const std::string& line : golden::lines_of("records.tsv.gz"))
     sets.push_back(golden::bytes_of_hex(golden::fields_of(line).at(2)));
@@ -65,7 +65,7 @@ totals read_all(const std::string& text) {
 }  // namespace
 
 TEST_CASE("a golden set that is cut off anywhere gives the batches before the cut and no error") {
-  for (const std::string& set : golden_sets()) {
+  for (const std::string& set : intact_sets()) {
     const totals whole = read_all(set);
     const std::size_t stride = set.size() > 4000 ? 97 : 1;
     std::size_t batches = 0;
@@ -82,7 +82,7 @@ TEST_CASE("a golden set that is cut off anywhere gives the batches before the cu
 TEST_CASE("a golden set with flipped bits gives typed errors or other records, never more") {
   random_source random(11);
   std::size_t failures = 0;
-  for (const std::string& set : golden_sets()) {
+  for (const std::string& set : intact_sets()) {
     if (set.empty()) continue;
     for (int round = 0; round < 200; ++round) {
       std::string damaged = set;
@@ -98,7 +98,7 @@ TEST_CASE("damage that a right CRC covers is found by the format's own rules") {
   random_source random(12);
   std::size_t failures = 0;
   std::size_t reads = 0;
-  for (const std::string& set : golden_sets()) {
+  for (const std::string& set : intact_sets()) {
     if (set.size() < batch_overhead || set[16] != 2) continue;
     const record_batch_header first = read_batch_header(std::as_bytes(std::span(set)));
     if (first.size() > set.size()) continue;

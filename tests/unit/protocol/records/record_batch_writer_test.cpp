@@ -30,7 +30,7 @@ std::vector<record_ref> records_of(const shared_bytes& bytes) {
   return records;
 }
 
-record_batch_header header_of(const shared_bytes& bytes) {
+record_batch_header written_header(const shared_bytes& bytes) {
   return read_batch_header(bytes.span());
 }
 
@@ -74,7 +74,7 @@ TEST_CASE("records come out as they were put in") {
   for (const header& each : records[3].headers) read.push_back(each);
   CHECK(read == headers);
 
-  const record_batch_header header = header_of(bytes);
+  const record_batch_header header = written_header(bytes);
   CHECK(header.base_timestamp == 1000);
   CHECK(header.max_timestamp == std::numeric_limits<timestamp_ms>::max());
   CHECK(header.last_offset_delta == 3);
@@ -157,7 +157,7 @@ TEST_CASE("offset deltas must increase and stay within 31 bits") {
   CHECK(writer.append_at(2147483647, 0, nullptr, "c"));
   CHECK_FALSE(writer.append(0, nullptr, "d"));
   const shared_bytes bytes = sealed_bytes(writer, {.base_offset = 10});
-  CHECK(header_of(bytes).next_offset() == 10 + 2147483648LL);
+  CHECK(written_header(bytes).next_offset() == 10 + 2147483648LL);
   const auto records = records_of(bytes);
   REQUIRE(records.size() == 3);
   CHECK(records[0].offset == 15);
@@ -169,7 +169,7 @@ TEST_CASE("a refused first record leaves the base timestamp to the next one") {
   record_batch_writer writer(pool, {.bytes_max = 200});
   CHECK_FALSE(writer.append(111, nullptr, std::string(500, 'x')));
   CHECK(writer.append(222, nullptr, "small"));
-  CHECK(header_of(sealed_bytes(writer)).base_timestamp == 222);
+  CHECK(written_header(sealed_bytes(writer)).base_timestamp == 222);
 }
 
 TEST_CASE("a sealed, default or moved-from writer takes no records") {
@@ -203,21 +203,21 @@ TEST_CASE("stamping changes the producer's fields and the CRC, and nothing else"
     REQUIRE_FALSE(writer.seal({.base_offset = 3}, sealed));
     sealed.stamp({.producer_id = 77, .producer_epoch = 5, .base_sequence = 900, .transactional = true});
     const shared_bytes first = sealed.bytes();
-    CHECK(header_of(first).producer_id == 77);
-    CHECK(header_of(first).is_transactional());
-    CHECK(header_of(first).crc == batch_crc(first));
+    CHECK(written_header(first).producer_id == 77);
+    CHECK(written_header(first).is_transactional());
+    CHECK(written_header(first).crc == batch_crc(first));
     CHECK(records_of(first).size() == 1);
-    CHECK(sealed.header() == header_of(first));
+    CHECK(sealed.header() == written_header(first));
 
     const std::string before(first.text());
     sealed.stamp({.producer_id = 78, .producer_epoch = 0, .base_sequence = 0, .transactional = false});
     const shared_bytes second = sealed.bytes();
     // A socket may still hold the first: it must not change under it.
     CHECK(first.text() == before);
-    CHECK(header_of(second).producer_id == 78);
-    CHECK(header_of(second).base_sequence == 0);
-    CHECK_FALSE(header_of(second).is_transactional());
-    CHECK(header_of(second).crc == batch_crc(second));
+    CHECK(written_header(second).producer_id == 78);
+    CHECK(written_header(second).base_sequence == 0);
+    CHECK_FALSE(written_header(second).is_transactional());
+    CHECK(written_header(second).crc == batch_crc(second));
     CHECK(second.slice(batch_overhead) == first.slice(batch_overhead));
     CHECK(sealed.bytes().data() == second.data());
   }
@@ -256,7 +256,7 @@ TEST_CASE("what does not compress is sent compressed all the same, as Kafka's pr
   const std::size_t size = writer.size();
   const shared_bytes bytes = sealed_bytes(writer, {.codec = compression::lz4});
   CHECK(bytes.size() > size);
-  CHECK(header_of(bytes).codec() == compression::lz4);
+  CHECK(written_header(bytes).codec() == compression::lz4);
 }
 
 TEST_CASE("sealing with an unknown codec is an error that leaves the writer as it was") {
@@ -277,8 +277,8 @@ TEST_CASE("a control batch says commit or abort and the coordinator's epoch") {
     REQUIRE(writer.append_control(5, {type, 1234567}));
     const shared_bytes bytes = sealed_bytes(
         writer, {.producer = {.producer_id = 3, .producer_epoch = 4, .transactional = true}, .control = true});
-    CHECK(header_of(bytes).is_control());
-    CHECK(header_of(bytes).is_transactional());
+    CHECK(written_header(bytes).is_control());
+    CHECK(written_header(bytes).is_transactional());
     const auto records = records_of(bytes);
     CHECK(read_control_record(records.at(0).key, records.at(0).value) == control_record{type, 1234567});
   }
@@ -291,15 +291,15 @@ TEST_CASE("a broker's stamp moves the batch, and with log-append time renews the
   REQUIRE(writer.append(200, "b", "2"));
   const shared_bytes sent = sealed_bytes(writer);
   const shared_bytes moved = stamped_copy(sent, {.base_offset = 5000, .partition_leader_epoch = 9});
-  CHECK(header_of(moved).partition_leader_epoch == 9);
-  CHECK(header_of(moved).crc == header_of(sent).crc);
+  CHECK(written_header(moved).partition_leader_epoch == 9);
+  CHECK(written_header(moved).crc == written_header(sent).crc);
   CHECK(records_of(moved).at(1).offset == 5001);
   CHECK(records_of(moved).at(1).timestamp == 200);
   const shared_bytes appended =
       stamped_copy(sent, {.base_offset = 5000, .partition_leader_epoch = 9, .log_append_time = 777});
   CHECK(records_of(appended).at(0).timestamp == 777);
   CHECK(records_of(appended).at(1).timestamp == 777);
-  CHECK(header_of(appended).timestamp_kind() == timestamp_type::log_append_time);
+  CHECK(written_header(appended).timestamp_kind() == timestamp_type::log_append_time);
 }
 
 TEST_CASE("a batch emptied by compaction keeps its range of offsets") {
@@ -308,7 +308,7 @@ TEST_CASE("a batch emptied by compaction keeps its range of offsets") {
   const shared_bytes bytes =
       sealed_bytes(writer, {.base_offset = 30, .last_offset_delta = 9, .empty_max_timestamp = 12345});
   CHECK(bytes.size() == batch_overhead);
-  CHECK(header_of(bytes).next_offset() == 40);
-  CHECK(header_of(bytes).max_timestamp == 12345);
+  CHECK(written_header(bytes).next_offset() == 40);
+  CHECK(written_header(bytes).max_timestamp == 12345);
   CHECK(records_of(bytes).empty());
 }
