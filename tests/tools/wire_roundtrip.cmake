@@ -13,6 +13,7 @@ endif()
 
 add_executable(wire-roundtrip ${CMAKE_CURRENT_LIST_DIR}/wire_roundtrip.cpp)
 target_link_libraries(wire-roundtrip PRIVATE kafka_message_json)
+target_link_options(wire-roundtrip PRIVATE ${kafka_fast_linker})
 set_target_properties(wire-roundtrip PROPERTIES CXX_EXTENSIONS OFF)
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
