@@ -1,15 +1,41 @@
 # SPDX-License-Identifier: Apache-2.0
 # One file per scenario. Each is built and runs as a test against a fake cluster: `NAME BOOTSTRAP_SERVERS`.
 
-# kafka_example(NAME EXPECT regex | SERVICE class [LIBS lib ...]): EXPECT is what the output must contain. A service runs until
-# it receives a signal, and is tested by the named class in tests/fake/services_test.py.
+# kafka_example_headers(NAME HEADER...): precompiles the usual standard headers and the given ones, which must not be ours (see
+# kafka_precompile_headers).
+function(kafka_example_headers name)
+  file(CONFIGURE OUTPUT precompiled.cpp CONTENT "")
+  add_library(${name} OBJECT EXCLUDE_FROM_ALL "${CMAKE_CURRENT_BINARY_DIR}/precompiled.cpp")
+  set_target_properties(${name} PROPERTIES CXX_EXTENSIONS OFF)
+  target_link_libraries(${name} PRIVATE asio_kafka::client)
+  target_compile_options(${name} PRIVATE ${kafka_test_options})
+  target_precompile_headers(${name} PRIVATE <algorithm> <atomic> <chrono> <functional> <iostream> <map> <memory> <mutex> <optional>
+    <span> <stop_token> <string> <string_view> <system_error> <thread> <utility> <vector> ${ARGN})
+endfunction()
+
+if(KAFKA_BUILD_TESTS AND KAFKA_PCH)
+  kafka_example_headers(kafka_example_pch)
+  kafka_example_headers(kafka_example_asio_pch <boost/asio/any_completion_handler.hpp> <boost/asio/co_spawn.hpp>
+    <boost/asio/io_context.hpp> <boost/asio/steady_timer.hpp> <boost/asio/use_awaitable.hpp>)
+endif()
+
+# kafka_example(NAME [ASIO] EXPECT regex | SERVICE class [LIBS lib ...]): EXPECT is what the output must contain. A service runs until
+# it receives a signal, and is tested by the named class in tests/fake/services_test.py. With ASIO, Asio's headers are precompiled.
 function(kafka_example name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "EXPECT;SERVICE" "LIBS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "ASIO" "EXPECT;SERVICE" "LIBS")
   add_executable(example_${name} ${name}.cpp)
   set_target_properties(example_${name} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(example_${name} PRIVATE asio_kafka::client ${arg_LIBS})
   target_compile_options(example_${name} PRIVATE ${kafka_test_options})
   target_link_options(example_${name} PRIVATE ${kafka_fast_linker})
+  # Other libraries may add options that the headers were not compiled with.
+  if(TARGET kafka_example_pch AND "${arg_LIBS}" MATCHES "^(asio_kafka::fake)?$")
+    if(arg_ASIO)
+      target_precompile_headers(example_${name} REUSE_FROM kafka_example_asio_pch)
+    else()
+      target_precompile_headers(example_${name} REUSE_FROM kafka_example_pch)
+    endif()
+  endif()
   # The tests of services send POSIX signals.
   if(arg_SERVICE AND KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32)
     add_test(NAME examples/${name} COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/services_test.py"
@@ -27,6 +53,7 @@ if(KAFKA_BUILD_TESTS)
   add_executable(with_fake_cluster ${PROJECT_SOURCE_DIR}/tests/support/with_fake_cluster.cpp)
   set_target_properties(with_fake_cluster PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(with_fake_cluster PRIVATE asio_kafka::fake)
+  target_link_options(with_fake_cluster PRIVATE ${kafka_fast_linker})
 endif()
 
 kafka_example(send_and_wait EXPECT "partition 0, offset 0")
@@ -44,19 +71,19 @@ endif()
 kafka_example(read_partition EXPECT "0: apple.*1: pear.*2: plum.*again: pear")
 kafka_example(manage_topics EXPECT "orders: created.*not/a/topic: INVALID_TOPIC.*topic: orders.*partition 2 led by node 1.*ends at 0.*retention.ms=86400000.*0 topics left")
 kafka_example(manage_access EXPECT "allow User:billing from . to read topic orders.*read group billing-.*user billing: consumer_byte_rate=1e.07" LIBS asio_kafka::fake)
-kafka_example(coroutine_relay EXPECT "3 records relayed")
+kafka_example(coroutine_relay ASIO EXPECT "3 records relayed")
 # After shutdown_receive, only Linux still delivers the input that has already arrived.
 set(replies "[1-9][0-9]* replies")
 if(LINUX)
   set(replies "1000 replies")
 endif()
-kafka_example(gateway EXPECT "offset 0.*(producer: closed.*${replies}|${replies}.*producer: closed)")
-kafka_example(pipelined_gateway SERVICE Gateway)
-kafka_example(http_service SERVICE HttpService)
-kafka_example(async_member EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
-kafka_example(async_loop SERVICE Billing)
-kafka_example(time_limit EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
-kafka_example(any_token EXPECT "words created.*offset 0.*poll: cancelled")
+kafka_example(gateway ASIO EXPECT "offset 0.*(producer: closed.*${replies}|${replies}.*producer: closed)")
+kafka_example(pipelined_gateway ASIO SERVICE Gateway)
+kafka_example(http_service ASIO SERVICE HttpService)
+kafka_example(async_member ASIO EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
+kafka_example(async_loop ASIO SERVICE Billing)
+kafka_example(time_limit ASIO EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
+kafka_example(any_token ASIO EXPECT "words created.*offset 0.*poll: cancelled")
 kafka_example(test_with_fake_cluster EXPECT "offset 0 after a retry; the log contains value" LIBS asio_kafka::fake)
 
 # Ways to use a topic as a queue.
@@ -74,8 +101,8 @@ kafka_example(slow_and_fast EXPECT "90 pictures finished before the first of 10 
 
 # Share groups.
 kafka_example(worker_pool EXPECT "1000 pictures resized")
-kafka_example(slow_job EXPECT "locks last 2 s.*converted on attempt 1")
-kafka_example(coroutine_pool EXPECT "500 pages downloaded, 1 retried")
+kafka_example(slow_job ASIO EXPECT "locks last 2 s.*converted on attempt 1")
+kafka_example(coroutine_pool ASIO EXPECT "500 pages downloaded, 1 retried")
 kafka_example(poison_record EXPECT "booked 30.*failed: a sack of gold.*offset=1.*delivery.count=5")
 
 # Monitoring.
@@ -128,7 +155,7 @@ if(KAFKA_HAVE_TLS)
   kafka_example(secured_cluster EXPECT "offset 0" LIBS asio_kafka::fake)
 endif()
 kafka_example(changing_password EXPECT "offset 0.*offset 1" LIBS asio_kafka::fake)
-kafka_example(documented_producing EXPECT
+kafka_example(documented_producing ASIO EXPECT
   "written: offset 0.*written: offset 1.*written: offset 2.*not written: cancelled.*unit: celsius.*trace: null.*3 records read")
 kafka_example(documented_errors EXPECT
   "too large: record_too_large.*topic missing was not found in the metadata.*: retry later.*committed")
