@@ -177,7 +177,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
       dice draw{random_source(seed)};
       random_link link(draw);
       const produce_load load(draw, link, phase_round_trips);
-      INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+      INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
       const fine_time adapting = load.is_file ? fine_time() : 8 * load.round_trip;
       const fine_time lost = load.round_trip * (3 * link.phases.size() + (load.starts_unevenly() ? 2 : 0));
       load_result own = loaded_producer(load, link, {}).run(adapting);

@@ -214,7 +214,7 @@ TEST_CASE("a consumer on a random link is at most 20 percent worse than with the
     dice draw{random_source(seed)};
     random_link link(draw);
     const read_load load(draw, link, 120e6);
-    INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+    INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
     // The first fetches grow in three steps, and each change of the link may cost one more.
     const fine_time lost = load.round_trip * (3 + link.phases.size());
     load_result own = loaded_consumer(load, link, false).run();
@@ -268,7 +268,7 @@ TEST_CASE("a share consumer on a random link is at most 20 percent worse than wi
     dice draw{random_source(seed)};
     random_link link(draw);
     const read_load load(draw, link, 30e6);
-    INFO(again(seed, "sim_flow") << '\n' << link.describe() << '\n' << load.describe());
+    INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
     const fine_time lost = load.round_trip * (2 + link.phases.size());
     load_result own = read_shared(load, link, false);
     load_result referee = read_shared(load, link, true);

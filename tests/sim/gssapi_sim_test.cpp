@@ -68,7 +68,7 @@ TEST_CASE("a GSSAPI login succeeds only with valid tokens, and otherwise fails w
   const std::vector<std::string> requests{"request kafka@host", "", "wrapped \1\0\0\0"s};
   const seeds all(2000);
   for (const std::uint64_t seed : all) {
-    INFO(again(seed, "sim_exchanges"));
+    INFO(again(seed));
     random_source random(seed);
     const bool is_temporary = random.below(2) == 0;
     // A login makes three calls after the first.

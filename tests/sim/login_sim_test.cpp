@@ -113,7 +113,7 @@ TEST_CASE("no record fails while brokers reject a producer's logins for less tha
   const seeds tried(200);
   std::size_t reported = 0;
   for (const std::uint64_t seed : tried) {
-    INFO(again(seed, "sim_logins"));
+    INFO(again(seed));
     accepted_producer self(seed, {});
     for (int episode = 0; episode < 2; ++episode) {
       self.faults.run_episode([&] { self.send_one(); });
@@ -128,7 +128,7 @@ TEST_CASE("no record fails while brokers reject a producer's logins for less tha
 
 TEST_CASE("transactions commit although brokers reject the producer's logins for a while") {
   for (const std::uint64_t seed : seeds(100)) {
-    INFO(again(seed, "sim_logins"));
+    INFO(again(seed));
     accepted_producer self(seed, {.transactional_id = "mover"});
     const auto call = [&](client::transaction_call::any what) {
       self.faults.reject(static_cast<std::int32_t>(self.faults.below(node_count + 1)),
@@ -146,7 +146,7 @@ TEST_CASE("transactions commit although brokers reject the producer's logins for
 
 TEST_CASE("while rejections last, logins are rare, and records fail at their deadline with the reason") {
   for (const std::uint64_t seed : seeds(50)) {
-    INFO(again(seed, "sim_logins"));
+    INFO(again(seed));
     const milliseconds timeout(2000 + random_source(seed).below(40'000));
     accepted_producer self(seed, {.delivery_timeout = timeout});
     for (std::uint64_t left = self.faults.below(6); left > 0; --left) self.send_one();
@@ -183,7 +183,7 @@ void append(cluster_fixture& to, std::int32_t index, instant now) {
 
 TEST_CASE("a consumer reads on and its commits succeed although brokers reject its logins for a while") {
   for (const std::uint64_t seed : seeds(100)) {
-    INFO(again(seed, "sim_logins"));
+    INFO(again(seed));
     consumer_fixture self({.group_id = "g"}, guarded_nodes());
     login_faults faults(seed, self, self.client.network());
     self.client.log_in_with(login_faults::account());
@@ -209,7 +209,7 @@ TEST_CASE("a consumer reads on and its commits succeed although brokers reject i
 
 TEST_CASE("a group member keeps its partitions and processes each record once although its logins are rejected") {
   for (const std::uint64_t seed : seeds(100)) {
-    INFO(again(seed, "sim_logins"));
+    INFO(again(seed));
     cluster_fixture brokers(guarded_nodes());
     simulated_network network(brokers.cluster);
     login_faults faults(seed, brokers, network);

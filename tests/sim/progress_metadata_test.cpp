@@ -89,7 +89,7 @@ class incident_world {
 TEST_CASE("no record fails or stalls while one node reports a leader that has stopped") {
   for (const std::uint64_t seed : seeds(30, {127, 223, 1490, 1520})) {
     incident_world tested(seed);
-    INFO(again(seed, "sim_progress") << '\n' << tested.text());
+    INFO(again(seed) << '\n' << tested.text());
     tested.judge([&] {
       tested.world.cluster.state().hold_metadata(tested.other);
       tested.world.cluster.stop_node(tested.victim);
@@ -101,7 +101,7 @@ TEST_CASE("no record fails or stalls when another node of the cluster takes over
   for (const std::uint64_t seed : seeds(20)) {
     incident_world tested(seed);
     const bool stops = tested.random.below(2) == 0;
-    INFO(again(seed, "sim_progress") << '\n' << tested.text() << (stops ? ", the first one stops" : ""));
+    INFO(again(seed) << '\n' << tested.text() << (stops ? ", the first one stops" : ""));
     tested.judge([&] {
       if (stops) tested.world.cluster.stop_node(tested.victim);
       tested.world.cluster.swap_addresses(tested.victim, tested.other);
@@ -113,7 +113,7 @@ TEST_CASE("no record fails or goes astray when a node of a foreign cluster takes
   for (const std::uint64_t seed : seeds(20)) {
     incident_world tested(seed);
     const bool has_topic = tested.random.below(2) == 0;
-    INFO(again(seed, "sim_progress") << '\n' << tested.text() << (has_topic ? ", with the same topic" : ""));
+    INFO(again(seed) << '\n' << tested.text() << (has_topic ? ", with the same topic" : ""));
     if (has_topic) REQUIRE_FALSE(tested.foreign.state().create_topic({.name = "t", .partitions = 12}, false));
     tested.judge([&] {
       tested.world.cluster.stop_node(tested.victim);

@@ -100,7 +100,7 @@ TEST_CASE("records wait for a few service times and round trips of their own bro
   for (const std::uint64_t seed : seeds(40, {92, 589})) {
     random_source random(seed);
     const steady_load load = draw_load(random);
-    INFO(again(seed, "sim_progress") << '\n' << text_of(load));
+    INFO(again(seed) << '\n' << text_of(load));
     for (const auto& [node, waits] : waits_under(load, random)) {
       INFO("node " << node);
       const milliseconds slack = load.config.linger + 50ms;
@@ -174,8 +174,8 @@ TEST_CASE("the slow one of three brokers gets a small share of the records witho
     const milliseconds service_time = seed % 2 == 0 ? 1000ms : 200ms;
     const std::int32_t partitions = any_of(random, {3, 6, 30});
     const milliseconds round_trip = any_of(random, {0ms, 2ms, 30ms});
-    INFO(again(seed, "sim_progress") << "\nservice time " << service_time.count() << " ms, round trip "
-                                     << round_trip.count() << " ms, " << partitions << " partitions");
+    INFO(again(seed) << "\nservice time " << service_time.count() << " ms, round trip " << round_trip.count() << " ms, "
+                     << partitions << " partitions");
     // There are only 300 random choices, so single seeds are some percent off the mean.
     CHECK(slow_share(service_time, partitions, round_trip, seed) <= (service_time == 200ms ? 20 : 12));
   }
@@ -192,10 +192,9 @@ TEST_CASE("a producer with a full buffer uses nine tenths of a slow link, sends 
     // A full buffer takes longer than the request timeout, and half of the delivery timeout.
     config.buffer_memory = 60 * bandwidth;
     config.batch_bytes_max = std::min(config.buffer_memory / 4, any_of<std::size_t>(random, {16'384, 1'000'000}));
-    INFO(again(seed, "sim_progress") << '\n'
-                                     << bandwidth << " bytes/s, round trip " << round_trip.count() << " ms, "
-                                     << node_count << " nodes, " << partitions << " partitions, batches of "
-                                     << config.batch_bytes_max);
+    INFO(again(seed) << '\n'
+                     << bandwidth << " bytes/s, round trip " << round_trip.count() << " ms, " << node_count
+                     << " nodes, " << partitions << " partitions, batches of " << config.batch_bytes_max);
     progress_world world(node_count, partitions);
     timed_producer producer(world, config);
     producer.client.set_round_trip(round_trip);

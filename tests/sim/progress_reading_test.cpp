@@ -23,11 +23,10 @@ TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads
     // A reader that has seen a fast link must notice the change. A share consumer cannot do that in time: the response
     // that shows the change may take longer than the locks of its records last.
     const bool begins_fast = random.below(3) == 0 && reader_of(seed) != reader_kind::share;
-    INFO(again(seed, "sim_progress") << '\n'
-                                     << name_of(reader_of(seed)) << ", " << bandwidth << " bytes/s, round trip "
-                                     << round_trip.count() << " ms, " << node_count << " nodes, " << partitions
-                                     << " partitions, batches of " << batch_records << " x " << value_bytes
-                                     << (begins_fast ? ", begins fast" : ""));
+    INFO(again(seed) << '\n'
+                     << name_of(reader_of(seed)) << ", " << bandwidth << " bytes/s, round trip " << round_trip.count()
+                     << " ms, " << node_count << " nodes, " << partitions << " partitions, batches of " << batch_records
+                     << " x " << value_bytes << (begins_fast ? ", begins fast" : ""));
     progress_world world(node_count, partitions);
     counting_reader reader(world, reader_of(seed));
     reader.client().set_round_trip(round_trip);
@@ -66,10 +65,9 @@ TEST_CASE("a reader gets each record within a few service times and round trips,
     const std::int32_t partitions = any_of(random, {1, 6, 100});
     const milliseconds round_trip = any_of(random, {0ms, 30ms, 100ms});
     const milliseconds service_time = any_of(random, {50ms, 200ms, 1000ms});
-    INFO(again(seed, "sim_progress") << '\n'
-                                     << name_of(reader_of(seed)) << ", service time " << service_time.count()
-                                     << " ms, round trip " << round_trip.count() << " ms, " << node_count << " nodes, "
-                                     << partitions << " partitions");
+    INFO(again(seed) << '\n'
+                     << name_of(reader_of(seed)) << ", service time " << service_time.count() << " ms, round trip "
+                     << round_trip.count() << " ms, " << node_count << " nodes, " << partitions << " partitions");
     progress_world world(node_count, partitions);
     for (const api_key key : {api_key::fetch, api_key::share_fetch, api_key::share_acknowledge, api_key::offset_commit})
       world.cluster.set_service_time(key, service_time);

@@ -54,13 +54,13 @@ struct seeds {
 };
 
 /// The command that repeats the present test with this seed alone, for INFO.
-inline std::string again(std::uint64_t seed, const std::string& program = "sim_client") {
+inline std::string again(std::uint64_t seed) {
   std::string test;
   for (const char letter : Catch::getResultCapture().getCurrentTestName()) {
     if (letter == ',') test += '\\';  // it would end the name
     test += letter;
   }
-  return "again: KAFKA_SIM_FIRST=" + std::to_string(seed) + " KAFKA_SIM_SEEDS=1 " + program + " \"" + test + "\"";
+  return "again: KAFKA_SIM_FIRST=" + std::to_string(seed) + " KAFKA_SIM_SEEDS=1 simulations \"" + test + "\"";
 }
 
 }  // namespace kafka::test

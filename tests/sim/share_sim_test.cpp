@@ -299,7 +299,7 @@ TEST_CASE(
     "each record of a share group is finished once by an acknowledgement, and each result is reported correctly") {
   const seeds tried(300);
   for (const std::uint64_t seed : tried) {
-    INFO(again(seed, "sim_share"));
+    INFO(again(seed));
     share_run(seed).run();
   }
 }

@@ -83,7 +83,7 @@ socks_result run_socks(const socks_script& script, std::string_view replies, boo
 TEST_CASE("a SOCKS5 exchange succeeds or fails with a typed error, however its replies are split, cut or damaged") {
   const seeds all(2000);
   for (const std::uint64_t seed : all) {
-    INFO(again(seed, "sim_exchanges"));
+    INFO(again(seed));
     random_source random(seed);
     const socks_script script(random);
     const bool hangs = random.below(2) == 0;

@@ -419,7 +419,7 @@ bool disturb(pushing_producer& producer, random_source& random, bool loses_respo
 TEST_CASE("under random faults no delta is pushed twice, none is lost without a lost response, and pushes resume") {
   const seeds all(50);
   for (const std::uint64_t seed : all) {
-    INFO(again(seed, "sim_telemetry"));
+    INFO(again(seed));
     random_source random(seed);
     pushing_producer producer(every(2s), 3, true, seed);
     const uuid id = producer.next_push().instance_id;
