@@ -59,8 +59,4 @@ std::uint32_t crc32c_shift(std::uint32_t crc, std::uint64_t bytes) noexcept {
   return crc;
 }
 
-std::uint32_t crc32c_combine(std::uint32_t crc_of_a, std::uint32_t crc_of_b, std::uint64_t size_of_b) noexcept {
-  return crc32c_shift(crc_of_a, size_of_b) ^ crc_of_b;  // the initial and final inversions cancel out
-}
-
 }  // namespace kafka::protocol

@@ -15,10 +15,6 @@ namespace kafka::protocol {
 /// exclusive or of two CRCs is the exclusive or of the shifted CRCs.
 [[nodiscard]] std::uint32_t crc32c_shift(std::uint32_t crc, std::uint64_t bytes) noexcept;
 
-/// The CRC of A followed by B, from the CRCs of both and the length of B, without reading either.
-[[nodiscard]] std::uint32_t crc32c_combine(std::uint32_t crc_of_a, std::uint32_t crc_of_b,
-                                           std::uint64_t size_of_b) noexcept;
-
 /// The ways to compute it, for tests and benchmarks that compare them.
 using crc32c_function = std::uint32_t (*)(std::span<const std::byte> bytes, std::uint32_t seed) noexcept;
 [[nodiscard]] std::uint32_t crc32c_software(std::span<const std::byte> bytes, std::uint32_t seed) noexcept;

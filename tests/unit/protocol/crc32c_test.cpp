@@ -82,6 +82,6 @@ TEST_CASE("crc32c goes on from a seed, and combines two halves without reading t
     const auto front = std::span(bytes).first(cut);
     const auto back = std::span(bytes).subspan(cut);
     REQUIRE(crc32c(back, crc32c(front)) == whole);
-    REQUIRE(crc32c_combine(crc32c(front), crc32c(back), back.size()) == whole);
+    REQUIRE((crc32c_shift(crc32c(front), back.size()) ^ crc32c(back)) == whole);
   }
 }
