@@ -16,7 +16,6 @@ import shutil
 import subprocess
 import sys
 import tempfile
-from collections.abc import Iterator
 from concurrent.futures import ThreadPoolExecutor
 from functools import cache, cached_property
 from pathlib import Path
@@ -28,8 +27,17 @@ SKIPPED = 77
 CPP = (".cpp", ".hpp")
 # Only Windows compiles these, so a build here has neither their commands nor the system headers that they include.
 WINDOWS_ONLY = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$")
-# How many sources are checked at a time, at most.
-TOGETHER = 20
+# How many sources are checked as one unit, at most. This limits memory, and the work that an unforeseen clash wastes.
+TOGETHER = 70
+# Each program defines one of these, so they are renamed.
+ENTRY_POINTS = ("main", "LLVMFuzzerTestOneInput")
+# A name that is declared at namespace scope, where clang-format does not indent.
+DECLARED = re.compile(r"(?m)^(?!namespace |using namespace |template )[a-z\[][^(={;\n]*? (\w+)(?: final)?(?:[({;\[]| [={:])")
+RENAMES_BOOST = "src/io/private_asio.hpp"
+# These silence false alarms of g++ in some targets.
+FOR_GCC = ("-Wno-array-bounds", "-Wno-maybe-uninitialized", "-Wno-stringop-overflow", "-Wno-subobject-linkage")
+# With these, clang-tidy needs a tenth less time.
+HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1"}
 # Where scripts/setup puts them.
 INSTALLED = CACHE / "linters/bin"
 
@@ -150,17 +158,56 @@ class Build:
             raise Unavailable(f"no source includes {', '.join(sorted(headers))}")
         return sources
 
-    def units_of(self, sources: list[str]) -> Iterator[list[str]]:
-        """Sources of a part that are compiled alike come together, because what they include takes most of the time."""
-        together: dict[tuple[str, ...], list[str]] = {}
-        for name in sources:
-            # What only other configurations compile may define what others do.
-            place = "/".join(name.split("/")[:-1][:2]) if name in self.commands else name
-            together.setdefault((place, *understood(self.command_of(name)[1])), []).append(name)
+    def options_of(self, source: str) -> list[str]:
+        return understood(self.command_of(source)[1])
+
+    def meanings_in(self, source: str) -> dict[str, str]:
+        """The values of the macros that a source uses, and where its names are declared. Sources that disagree would clash."""
+        parts = self.parts_of(source)
+        # What the build compiles together does not clash.
+        unit = str(self.command_of(source)[0])
+        meanings = {key: unit for name in names_in(self.root / source) for key in (name, f"the definition of {name}")}
+        meanings |= {name: "a header" for part in parts - {source} for name in names_in(self.root / part)}
+        if any("#include <boost/" in text_of(self.root / part) for part in parts) or RENAMES_BOOST in parts:
+            meanings["namespace boost"] = "renamed" if RENAMES_BOOST in parts else "as usual"
+        defined = {word[2:].partition("=")[0]: word for word in self.options_of(source) if word.startswith("-D")}
+        return meanings | {macro: defined.get(macro, "") for part in parts for macro in macros_in(self.root / part)}
+
+    def units_of(self, sources: list[str]) -> list[list[str]]:
+        """Related sources come together unless they would clash, because what they include takes most of the time."""
+        units: list[tuple[list[str], dict[str, str]]] = []
+        for source in sources:
+            meanings = {
+                "the folder": "/".join(source.split("/")[:-1][: 2 if source.startswith(("src/", "tests/")) else 1]),
+                # What only other configurations compile may define what others do.
+                "is built": str(source in self.commands),
+                "the options": str(sorted(word for word in self.options_of(source) if not word.startswith(("-DKAFKA_", "-I", "-isystem")))),
+            } | self.meanings_in(source)
+            for members, agreed in units:
+                if len(members) < TOGETHER and all(agreed.get(name, meaning) == meaning for name, meaning in meanings.items()):
+                    members.append(source)
+                    agreed.update(meanings)
+                    break
+            else:
+                units.append(([source], meanings))
         # The longest first, so that no processor waits for the last one.
-        for group in sorted(together.values(), key=len, reverse=True):
-            parts_count = -(-len(group) // TOGETHER)
-            yield from (group[part::parts_count] for part in range(parts_count))
+        return sorted((members for members, _ in units), key=len, reverse=True)
+
+
+@cache
+def text_of(path: Path) -> str:
+    return path.read_text(encoding="utf-8")
+
+
+@cache
+def names_in(path: Path) -> set[str]:
+    """An estimate: a mistake only costs time."""
+    return set(DECLARED.findall(text_of(path))).difference(ENTRY_POINTS, ["final", "operator"])
+
+
+@cache
+def macros_in(path: Path) -> set[str]:
+    return set(re.findall(r"KAFKA_\w+", text_of(path)))
 
 
 @cache
@@ -170,10 +217,22 @@ def understood(command: str) -> list[str]:
     words = iter(shlex.split(command))
     for word in words:
         if word == "-isystem":
-            kept += [word, next(words)]
-        elif word.startswith(("-D", "-I", "-std=", "-W")) and word not in ("-Werror", "-Winvalid-pch"):
+            kept.append(word + next(words))
+        elif word.startswith(("-D", "-I", "-std=", "-W")) and word not in ("-Werror", "-Winvalid-pch", *FOR_GCC):
             kept.append(word)
     return [*kept, "-Wno-unknown-warning-option"]
+
+
+def split_at_errors(root: Path, sources: list[str], output: str) -> tuple[list[str], list[str]]:
+    """The sources that did not compile, and the others. Two halves if the errors name none of them, or all."""
+    broken = set()
+    for error in re.split(r"(?m)^(?=.+:\d+: error: )", output):
+        # An error in a header has notes that name the sources. Of two that clash, the later one leaves.
+        if "[clang-diagnostic-error]" in error:
+            broken.update([source for source in sources if f"{root / source}:" in error][-1:])
+    if len(broken) in (0, len(sources)):
+        broken = set(sources[len(sources) // 2 :])
+    return [source for source in sources if source in broken], [source for source in sources if source not in broken]
 
 
 def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
@@ -190,25 +249,27 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
 
     def entry_of(source: str) -> Path:
         parts = build.parts_of(source)
-        words = [*tools, *understood(build.command_of(source)[1]), *sorted(parts.intersection(wanted))]
+        words = [*tools, *build.options_of(source), *sorted(parts.intersection(wanted))]
         return results.entry(words, [*parts, ".clang-tidy", __file__])
 
     entries = {source: entry_of(source) for source in build.sources_for(wanted)}
 
     def check(sources: list[str]) -> tuple[bool, str]:
         with tempfile.NamedTemporaryFile("w", suffix=".cpp") as unit:
-            # Each program has a main.
-            unit.writelines(f'#undef main\n#define main main_{number}\n#include "{root / source}"\n'
-                            for number, source in enumerate(sources))
+            for number, source in enumerate(sources):
+                unit.writelines(f"#undef {name}\n#define {name} {name}_{number}\n" for name in ENTRY_POINTS)
+                unit.write(f'#include "{root / source}"\n')
             unit.flush()
             # A local name of one source may be another's, and the result must not depend on which sources are cached.
-            merged = ["-Wno-shadow", "-Wno-return-type"]
+            merged = ["-Wno-shadow", "-Wno-return-type", "-ferror-limit=0"]
+            options = dict.fromkeys(word for source in sources for word in build.options_of(source))
             words = [tidy, "--quiet", f"--config-file={root / '.clang-tidy'}", "--header-filter=.*",
-                     f"--line-filter={shown}", unit.name, "--", *understood(build.command_of(sources[0])[1]), *merged]
-            done = subprocess.run(words, cwd=root, capture_output=True, text=True)
+                     f"--line-filter={shown}", unit.name, "--", *options, *merged]
+            done = subprocess.run(words, cwd=root, env=HUGE_PAGES | os.environ, capture_output=True, text=True)
         if len(sources) > 1 and "[clang-diagnostic-error]" in done.stdout:  # perhaps a name that two of them have
-            halves = [check(sources[: len(sources) // 2]), check(sources[len(sources) // 2 :])]
-            return all(right for right, _ in halves), "".join(text for _, text in halves)
+            # After an error, clang omits some warnings, so the other sources are checked again too.
+            again = [check(part) for part in split_at_errors(root, sources, done.stdout)]
+            return all(right for right, _ in again), "".join(text for _, text in again)
         if done.returncode == 0:
             for source in sources:
                 record_pass(entries[source])

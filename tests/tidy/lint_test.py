@@ -1,13 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 """lint.py is shown what it must refuse and what it must let pass, in a small project with a history of its own."""
+import io
 import json
 import os
+import re
 import subprocess
 import sys
 import tempfile
 import unittest
+from contextlib import redirect_stdout
 from pathlib import Path
 from unittest import mock
+
+import lint
 
 LINT = Path(__file__).with_name("lint.py")
 ROOT = LINT.parents[2]
@@ -60,6 +65,58 @@ class Lint(unittest.TestCase):
         command = f"ccache g++ -DX=1 -I{self.root}/src -std=c++20 -Wall -Wno-restrict -Winvalid-pch -include none.hxx -c {unit}"
         self.write("build/release/compile_commands.json",
                    json.dumps([{"directory": str(self.root), "file": str(unit), "command": command}]))
+
+    def compiled_apart(self, **options):
+        """Each src/NAME.cpp is compiled alone, with its options."""
+        self.write("build/release/compile_commands.json", json.dumps([
+            {"directory": str(self.root), "file": f"src/{name}.cpp", "command": f"g++ {words}"} for name, words in options.items()]))
+
+    def units_checked(self):
+        """Runs clang-tidy on what is new. Returns the names of the sources in each of its runs, and the findings."""
+        units, run = [], subprocess.run
+
+        def recording(words, **options):
+            units.append("".join(re.findall(r"(\w+)\.cpp", Path(words[words.index("--") - 1]).read_text())))
+            return run(words, **options)
+
+        names = lint.files_added(self.root, self.since)
+        with mock.patch("subprocess.run", recording), mock.patch("cached.RESULTS", self.cache), redirect_stdout(io.StringIO()) as text:
+            passed = lint.lint_cpp(self.root, names, lint.Build(self.root, self.root / "build/release"))
+        self.assertEqual(passed, not text.getvalue())
+        return sorted(units), text.getvalue()
+
+    def test_sources_that_declare_the_same_name_are_not_tried_together(self):
+        self.write("src/d.hpp", "struct limit {};\n")
+        for name, text in dict(a="int limit = 1;", b="", c="void limit() {}", d='#include "d.hpp"').items():
+            self.write(f"src/{name}.cpp", text + "\nint main() {}\n")
+        self.compiled_apart(a="", b="", c="", d="")
+        self.assertEqual(self.units_checked(), (["ab", "c", "d"], ""))
+
+    def test_a_definition_separates_only_the_sources_that_use_it(self):
+        self.write("src/a.cpp", "")
+        self.write("src/b.cpp", "static_assert(KAFKA_X);\n")
+        self.write("src/c.cpp", "#ifndef KAFKA_X\nint* none = 0;\n#endif\n")
+        self.compiled_apart(a="", b="-DKAFKA_X", c="")
+        units, text = self.units_checked()
+        self.assertEqual(units, ["ab", "c"])
+        self.assertRegex(text, "c.cpp:2:.*modernize-use-nullptr")
+
+    def test_after_an_unforeseen_clash_only_the_later_source_leaves(self):
+        for name, text in dict(a="enum { red };", b="enum { red };", c="", d="int* none = 0;").items():
+            self.write(f"src/{name}.cpp", text + "\n")
+        self.compiled_apart(a="", b="", c="", d="")
+        units, text = self.units_checked()
+        self.assertEqual(units, ["abcd", "acd", "b"])
+        self.assertIn("modernize-use-nullptr", text)
+        self.assertNotIn("redefinition", text)
+
+    def test_each_source_that_does_not_compile_is_reported(self):
+        self.write("src/a.cpp", "int a = missing;\n")
+        self.write("src/b.cpp", "int b = absent;\n")
+        self.compiled_apart(a="", b="")
+        text = self.units_checked()[1]
+        self.assertIn("'missing'", text)
+        self.assertIn("'absent'", text)
 
     def test_only_what_was_added_is_checked(self):
         self.git("mv", "scripts/old", "scripts/moved")
