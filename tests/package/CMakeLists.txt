@@ -24,7 +24,8 @@ endif()
 foreach(kind IN LISTS kinds)
   add_test(NAME package/${kind} COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/check" ${kind}
     "${PROJECT_BINARY_DIR}" "${CMAKE_CXX_COMPILER}" "${CMAKE_BUILD_TYPE}")
-  set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900)
+  # One after the other, so that the second finds the programs of the first in ccache.
+  set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900 RESOURCE_LOCK package_programs)
 endforeach()
 
 # beside_asio(NAME BOOST OPTION...). scripts/setup installs the other versions of Boost.
