@@ -19,6 +19,7 @@
 #include "fake/group_cluster.hpp"
 #include "support/catch.hpp"
 #include "support/coroutine.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -206,9 +207,7 @@ TEST_CASE_METHOD(async_group_fixture, "heartbeats go out while a handler is busy
         return std::count_if(all.begin(), all.end(), [](const auto& one) { return one.key == api_key::heartbeat; });
       };
       const auto before = beats();
-      const auto end = std::chrono::steady_clock::now() + 30s;
-      while (beats() < before + 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-      done.set_value(beats() >= before + 3);
+      done.set_value(test::wait_until([&] { return beats() >= before + 3; }));
     });
     REQUIRE(done.get_future().get());
     reader.async_close(30s, asio::use_future).get();

@@ -10,6 +10,7 @@
 
 #include "fake/group_cluster.hpp"
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -162,9 +163,7 @@ TEST_CASE_METHOD(choice_fixture,
   reader.subscribe({"t"});
   (void)reader.poll(0ms);
   cluster.remove_control(holding);
-  const auto end = std::chrono::steady_clock::now() + 30s;
-  while (!given && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-  REQUIRE(given);  // and no poll has heard of it
+  REQUIRE(test::wait_until([&] { return given.load(); }));  // and no poll has heard of it
   reader.unsubscribe();
   reader.assign({{"t", 0, position::at(0)}});
   REQUIRE(read(reader, 1) == lines{"0/0"});

@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -64,11 +65,7 @@ struct ownership_fixture {
     return out;
   }
   std::int64_t stored() const { return cluster.committed_offset("g", "t", 0).value_or(-1); }
-  static bool until(const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + patience;
-    while (!done() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-    return done();
-  }
+  static bool until(const std::function<bool()>& done) { return test::wait_until(done, patience); }
 
   /// The group counts "first" out; another member reads on and stores that; then "first" is a member again, by itself.
   void lose_and_find_again() {

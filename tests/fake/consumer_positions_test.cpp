@@ -11,6 +11,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -256,10 +257,7 @@ struct unreported_recreation : watched_commits {
     wait_for_fetch();
   }
   void wait_for_fetch() const {
-    const auto end = std::chrono::steady_clock::now() + 30s;
-    const auto is_fetched = [&] { return reader.end_offset_of(first) == 5 && reader.metrics().records_waiting > 0; };
-    while (!is_fetched() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-    REQUIRE(is_fetched());
+    REQUIRE(test::wait_until([&] { return reader.end_offset_of(first) == 5 && reader.metrics().records_waiting > 0; }));
   }
 
   consumer reader = member(offset_reset::earliest);
@@ -371,11 +369,7 @@ TEST_CASE_METHOD(fixture, "a paused partition whose records were dropped skips n
   config.poll_records_max = 1;
   consumer reader(config);
   reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
-  const auto end = std::chrono::steady_clock::now() + 30s;
-  while (reader.metrics().prefetch_bytes_used < 8000 && std::chrono::steady_clock::now() < end) {
-    std::this_thread::yield();
-  }
-  REQUIRE(reader.metrics().prefetch_bytes_used >= 8000);
+  REQUIRE(test::wait_until([&] { return reader.metrics().prefetch_bytes_used >= 8000; }));
   REQUIRE(read(reader, 3).size() == 3);  // the budget counts as full until half of it is free
   reader.pause({first});
   write({"q"}, 1);
@@ -395,9 +389,7 @@ TEST_CASE_METHOD(fixture, "megabytes of a paused partition wait while the others
   for (int index = 0; index < 10; ++index) write({std::string(mib, 'p')}, 0);
   consumer reader(config);
   reader.assign({{"t", 0, position::at(0)}, {"t", 1, position::at(0)}});
-  const auto end = std::chrono::steady_clock::now() + 30s;
-  while (reader.metrics().prefetch_bytes_used < 8 * mib && std::chrono::steady_clock::now() < end)
-    std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return reader.metrics().prefetch_bytes_used >= 8 * mib; }));
   reader.pause({first});
   write({"q"}, 1);
   REQUIRE(read(reader, 1) == strings{"q"});

@@ -17,6 +17,7 @@
 #include "fake/volume.hpp"
 #include "support/catch.hpp"
 #include "support/heap_watch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -185,7 +186,7 @@ TEST_CASE("batches that unfold two hundredfold are opened ahead within what may 
     const std::size_t before = resident_bytes();
     consumer reader(config);
     reader.assign(everything());
-    while (begun == 0 || over < begun) std::this_thread::yield();
+    REQUIRE(test::wait_until([&] { return begun != 0 && over >= begun; }));
     const std::size_t after = resident_bytes();
     INFO("before " << (before >> 10U) << ", ahead of the first poll " << (after >> 10U) << " KiB");
     if (!sanitized) REQUIRE(after < before + config.prefetch_bytes_max + memory_slack);

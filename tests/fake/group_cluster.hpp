@@ -12,6 +12,7 @@
 #include <kafka/fake_cluster.hpp>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 
@@ -61,14 +62,8 @@ struct group_cluster {
   [[nodiscard]] std::int64_t stored(std::int32_t partition = 0) const {
     return cluster.committed_offset("g", "t", partition).value_or(-1);
   }
-  /// Does not call `done` again after it has returned true.
   static bool until(const std::function<bool()>& done, std::chrono::milliseconds patience = std::chrono::seconds(30)) {
-    const auto end = std::chrono::steady_clock::now() + patience;
-    while (!done()) {
-      if (std::chrono::steady_clock::now() >= end) return false;
-      std::this_thread::yield();
-    }
-    return true;
+    return test::wait_until(done, patience);
   }
 
   fake_cluster cluster;

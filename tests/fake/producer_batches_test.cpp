@@ -16,6 +16,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -148,7 +149,7 @@ TEST_CASE("a span with a record that cannot be sent takes those before it, and s
   cluster.create_topic("t", 2);
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 300ms});
   // Connecting may take longer than max_block.
-  while (!sender.try_send({.topic = "t", .value = "first", .partition = 1})) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "first", .partition = 1}); }));
   std::vector<message> records(5);
   for (message& one : records) {
     one.topic = "t";
@@ -192,13 +193,7 @@ TEST_CASE("try_send takes nothing for a topic that is not known yet, and looks i
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
   REQUIRE_FALSE(sender.try_send({.topic = "t", .value = "v"}));
-  const auto until = std::chrono::steady_clock::now() + 30s;
-  bool taken = false;
-  while (!taken && std::chrono::steady_clock::now() < until) {
-    taken = sender.try_send({.topic = "t", .value = "v"});
-    std::this_thread::yield();
-  }
-  REQUIRE(taken);
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "v"}); }));
   REQUIRE_FALSE(sender.flush());
   REQUIRE(values_in(cluster, "t") == std::vector<std::string>{"v"});
 }

@@ -10,6 +10,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -80,7 +81,7 @@ TEST_CASE("a callback may enqueue again, even after a record timed out while wai
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 100ms});
   // Connecting may take longer than max_block.
-  while (!sender.try_send({.topic = "t", .value = "first"})) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "first"}); }));
   std::promise<error> last;
   bool is_inside = false;
   bool was_inside = false;

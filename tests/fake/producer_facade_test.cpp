@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -138,7 +139,7 @@ TEST_CASE("a partition that the topic does not have is refused by number") {
   cluster.create_topic("t", 2);
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 300ms});
   // Connecting may take longer than max_block.
-  while (!sender.try_send({.topic = "t", .value = "first"})) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "first"}); }));
   error failure;
   sender.send({.topic = "t", .value = "v", .partition = 2}, failure);
   REQUIRE(failure == client_errc::invalid_argument);
@@ -181,7 +182,7 @@ TEST_CASE("sending blocks while the buffer is full and fails with buffer_full af
                    .buffer_memory = 100'000,
                    .max_block = 200ms});
   // Connecting may take longer than max_block.
-  while (!sender.try_send({.topic = "t", .value = "first"})) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "first"}); }));
   error failure;
   for (int index = 0; index < 1000 && !failure; ++index) {
     try {
@@ -359,8 +360,8 @@ TEST_CASE("records that close gives up say why they could not be sent") {
   cluster.stop_node(1);
   std::optional<error> reported;
   sender.send({.topic = "t", .value = "w"}, [&](const delivery_result& result) { reported = result.error(); });
-  for (const auto failed = sender.metrics().connections.failed; sender.metrics().connections.failed == failed;)
-    std::this_thread::yield();
+  const auto failed = sender.metrics().connections.failed;
+  REQUIRE(test::wait_until([&] { return sender.metrics().connections.failed != failed; }));
   REQUIRE(sender.close(500ms) == client_errc::timed_out);
   REQUIRE(reported == client_errc::closed);
   CHECK_THAT(reported->cause(), Catch::Matchers::Contains(cluster.bootstrap_servers()));

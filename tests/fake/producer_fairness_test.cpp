@@ -10,6 +10,7 @@
 #include <kafka/producer.hpp>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -54,7 +55,8 @@ TEST_CASE("a record that has waited for buffer space in vain keeps none from lat
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .buffer_memory = 256U << 10U, .max_block = 200ms});
-  while (!sender.try_send({.topic = "t", .value = "first"}, [](const delivery_result&) {})) std::this_thread::yield();
+  REQUIRE(test::wait_until(
+      [&] { return sender.try_send({.topic = "t", .value = "first"}, [](const delivery_result&) {}); }));
   REQUIRE_FALSE(sender.flush());
   std::promise<error> outcome;
   const std::shared_future<error> expired = outcome.get_future().share();

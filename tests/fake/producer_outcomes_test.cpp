@@ -16,6 +16,7 @@
 #include <vector>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -158,7 +159,7 @@ TEST_CASE("a record for a partition that does not exist yet waits for it, howeve
   sender.send({.topic = "t", .value = "v", .partition = 2}, detached);
   REQUIRE_FALSE(sender.flush());
   cluster.add_partitions("t", 4);
-  while (!sender.try_send({.topic = "t", .value = "v", .partition = 3})) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send({.topic = "t", .value = "v", .partition = 3}); }));
   REQUIRE_FALSE(sender.flush());
   REQUIRE(cluster.records("t", 3).size() == 1);
 }

@@ -15,6 +15,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -359,7 +360,7 @@ TEST_CASE("enqueued records that wait for buffer space fail after max_block even
   const std::string value(40'000, 'x');
   const message record{.topic = "t", .value = value};
   cluster.control(api_key::produce, [](fake_request& request) { return request.swallow(); });
-  while (!sender.try_send(record)) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return sender.try_send(record); }));
   // The client's regular checks, one a second, would take a minute for all.
   const auto until = std::chrono::steady_clock::now() + 30s;
   for (int count = 0; count < 60; ++count) {

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -98,7 +99,7 @@ TEST_CASE_METHOD(request_fixture, "on_request reports a request that is in fligh
   {
     producer writer(writing());
     writer.enqueue({.topic = "t"});
-    while (!has_arrived) std::this_thread::yield();
+    REQUIRE(test::wait_until([&] { return has_arrived.load(); }));
   }
   REQUIRE(requests(api_key::produce).size() == 1);
   CHECK(requests(api_key::produce)[0].failure == client_errc::closed);

@@ -12,6 +12,7 @@
 #include <thread>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -220,7 +221,7 @@ TEST_CASE_METHOD(hook_fixture, "try_send does not call on_send while the topic i
   cluster.hold_replication("out", 0);
   const std::string value(5000, 'x');
   const message large{.topic = "out", .value = value};
-  while (!writer.try_send(large)) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return writer.try_send(large); }));
   CHECK(calls == 1);
   int accepted = 1;
   while (writer.try_send(large)) ++accepted;
@@ -235,7 +236,7 @@ TEST_CASE_METHOD(hook_fixture, "try_send does not call on_send while the topic i
 
   cluster.hold_replication("out", 0, false);
   REQUIRE_FALSE(writer.flush());
-  while (!writer.try_send(large)) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return writer.try_send(large); }));
   REQUIRE_FALSE(writer.close());
   CHECK(cluster.end_offset("out", 0) == accepted + 1);
   CHECK(std::cmp_equal(outcomes().size(), calls.load()));

@@ -13,6 +13,7 @@
 #include "fake/job_queue.hpp"
 #include "support/catch.hpp"
 #include "support/coroutine.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka::test {
 namespace {
@@ -96,7 +97,7 @@ TEST_CASE("run skips records whose lock is lost and reports the failed acknowled
       [&](const acquired_record& job) {
         attempts.push_back(job.attempt());
         if (attempts.size() == 2) jobs.cluster.drop_connections(1);
-        while (attempts.size() == 2 && !job.is_lost()) std::this_thread::yield();
+        if (attempts.size() == 2) CHECK(test::wait_until([&] { return job.is_lost(); }));
         if (attempts.size() == 3) worker.stop();
       },
       {}, [&](const error& problem) { problems.push_back(problem); });
@@ -118,10 +119,10 @@ TEST_CASE("failed acknowledgements do not pile up with lost connections while th
     const acquired_records found = worker.poll(30s);
     REQUIRE_FALSE(found.empty());
     jobs.cluster.drop_connections(1);
-    while (!(*found.begin()).is_lost()) std::this_thread::yield();
+    REQUIRE(test::wait_until([&] { return (*found.begin()).is_lost(); }));
     const std::uint64_t before = worker.metrics().failed_decisions;
     (*found.begin()).accept();
-    while (worker.metrics().failed_decisions == before) std::this_thread::yield();
+    REQUIRE(test::wait_until([&] { return worker.metrics().failed_decisions != before; }));
   };
   for (std::size_t count = 0; count < losses; ++count) lose_one();
   const std::size_t kept = worker.flush().size();
@@ -136,9 +137,9 @@ TEST_CASE("close returns an earlier failed acknowledgement unless another call h
   share_consumer worker = jobs.member();
   const acquired_records found = worker.poll(30s);
   jobs.cluster.drop_connections(1);
-  while (!(*found.begin()).is_lost()) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return (*found.begin()).is_lost(); }));
   (*found.begin()).accept();
-  while (worker.metrics().failed_decisions == 0) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return worker.metrics().failed_decisions != 0; }));
   if (flushes) REQUIRE(worker.flush().size() == 1);
   REQUIRE(worker.close().code() == (flushes ? error() : error(client_errc::connection_lost)).code());
 }

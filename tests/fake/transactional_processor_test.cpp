@@ -12,6 +12,7 @@
 
 #include "client/facade/transactional_loop.hpp"
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -51,8 +52,7 @@ struct processing_fixture {
   }
   /// What a slow handler does.
   static void take(std::chrono::milliseconds time) {
-    const auto end = std::chrono::steady_clock::now() + time;
-    while (std::chrono::steady_clock::now() < end) std::this_thread::yield();
+    test::wait_until([] { return false; }, time);
   }
   /// What becomes of a record: one in the partition of the same number.
   static void copy(const record_view& record, transactional_output& output) {
@@ -94,11 +94,7 @@ struct processing_fixture {
     }
     return out;
   }
-  [[nodiscard]] static bool until(const std::function<bool()>& done) {
-    const auto end = std::chrono::steady_clock::now() + 40s;
-    while (!done() && std::chrono::steady_clock::now() < end) std::this_thread::yield();
-    return done();
-  }
+  [[nodiscard]] static bool until(const std::function<bool()>& done) { return test::wait_until(done, 40s); }
   [[nodiscard]] bool all_stored() const {
     return until([this] { return stored() == written; });
   }
@@ -111,7 +107,7 @@ struct processing_fixture {
 struct barrier {
   void wait() {
     reached = true;
-    while (!opened) std::this_thread::yield();
+    test::wait_until([&] { return opened.load(); }, 5min);
   }
   void open() { opened = true; }
 

@@ -15,6 +15,8 @@
 #include <string_view>
 #include <thread>
 
+#include "../support/wait_until.hpp"
+
 namespace {
 
 constexpr std::chrono::minutes patience{1};
@@ -41,12 +43,8 @@ void call(void* plugin, const char* function) {
 }
 
 bool other_threads_end() {
-  const auto deadline = std::chrono::steady_clock::now() + patience;
-  while (std::distance(std::filesystem::directory_iterator("/proc/self/task"), {}) > 1) {
-    if (std::chrono::steady_clock::now() > deadline) return false;
-    std::this_thread::yield();
-  }
-  return true;
+  return kafka::test::wait_until(
+      [] { return std::distance(std::filesystem::directory_iterator("/proc/self/task"), {}) <= 1; }, patience);
 }
 
 int fail(std::string_view why) {

@@ -31,7 +31,7 @@ struct observed_producer {
     client = make_client(RD_KAFKA_PRODUCER, conf);
   }
   bool reports(const std::string& name, std::int64_t value) {
-    return eventually([&] { return rd_kafka_poll(client.get(), 100) > 0 && number_in(latest, name) == value; });
+    return wait_until([&] { return rd_kafka_poll(client.get(), 100) > 0 && number_in(latest, name) == value; });
   }
 
   std::string latest;
@@ -46,7 +46,7 @@ TEST_CASE("a written request counts in outbuf_latency and waitresp_cnt, and no l
   REQUIRE(rd_kafka_flush(producer.client.get(), 30'000) == 0);
   REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, 600'000) == 0);
   REQUIRE(cluster::send(producer.client.get(), "x") == 0);
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     return producer.reports("waitresp_cnt", 1) && number_in(producer.latest, "Produce") == 2 &&
            number_in(producer.latest, "outbuf_cnt") == 0;
   }));
@@ -57,7 +57,7 @@ TEST_CASE("a request that the socket has not taken in full counts in outbuf_cnt 
   const cluster brokers;
   observed_producer producer(brokers);
   const std::string large(900'000, 'x');  // many times the size of the send buffer
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     if (number_in(producer.latest, "msg_cnt", "{") < 4) REQUIRE(cluster::send(producer.client.get(), large) == 0);
     return rd_kafka_poll(producer.client.get(), 100) > 0 && number_in(producer.latest, "outbuf_cnt") > 0;
   }));
@@ -70,7 +70,7 @@ TEST_CASE("an idle producer connects again after its broker has restarted") {
   const cluster brokers;
   observed_producer producer(brokers);
   const auto comes_to = [&](const std::string& state) {
-    return eventually([&] {
+    return wait_until([&] {
       return rd_kafka_poll(producer.client.get(), 100) > 0 &&
              producer.latest.find(R"("state":")" + state) != std::string::npos;
     });

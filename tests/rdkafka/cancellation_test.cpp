@@ -92,7 +92,7 @@ TEST_CASE("a thread that is cancelled in a consumer's interceptor ends after it 
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
   owned<rd_kafka_message_t> message;
   run_cancelled([&] { message.reset(rd_kafka_consumer_poll(client.get(), 0)); });
   REQUIRE(message);
@@ -106,7 +106,7 @@ TEST_CASE("a thread that is cancelled in a queue's event callback ends after it 
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> from(rd_kafka_queue_get_consumer(client.get()));
   const owned<rd_kafka_queue_t> to(rd_kafka_queue_new(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(from.get()) > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(from.get()) > 0; }));
   rd_kafka_queue_cb_event_enable(to.get(), [](rd_kafka_t*, void*) { pthread_testcancel(); }, nullptr);
   run_cancelled([&] { rd_kafka_queue_forward(from.get(), to.get()); });
   CHECK(rd_kafka_queue_length(to.get()) > 0);

@@ -98,7 +98,7 @@ TEST_CASE("a member that polled too late does not rewind the offsets of its empt
   REQUIRE(next_message(late.get())->offset == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(late.get()));
   // The error takes the place of the four messages.
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 1; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 1; }));
   {
     const auto next = brokers.consumer();
     REQUIRE(rd_kafka_subscribe(next.get(), list_of({{-1, 0}}).get()) == 0);

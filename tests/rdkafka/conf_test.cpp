@@ -134,7 +134,7 @@ TEST_CASE("without statistics.unassigned.include, statistics count all messages 
   REQUIRE((sends ? cluster::send(client.get(), "v", 1) : rd_kafka_assign(client.get(), list_of({{0, 0}}).get())) ==
           no_error);
   const auto has = [&](const char* part) { return last.find(part) != std::string::npos; };
-  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100), has(sends ? R"("txmsgs":1)" : R"("rxmsgs":1)"); }));
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100), has(sends ? R"("txmsgs":1)" : R"("rxmsgs":1)"); }));
   CHECK(has(R"("topics":{})") == sends);
   CHECK(has(R"("partition":0)") == !sends);
   CHECK(!has(R"("partition":1)"));
@@ -185,7 +185,7 @@ TEST_CASE("a CA certificate passed in memory replaces those from the properties"
     if (code == RD_KAFKA_RESP_ERR__SSL) *static_cast<std::atomic<bool>*>(flag) = true;
   });
   const auto client = make_client(RD_KAFKA_PRODUCER, conf);
-  CHECK(eventually([&] { return rd_kafka_poll(client.get(), 20) > 0 && is_rejected; }));
+  CHECK(wait_until([&] { return rd_kafka_poll(client.get(), 20) > 0 && is_rejected; }));
 }
 #endif
 

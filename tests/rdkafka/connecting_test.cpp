@@ -88,7 +88,7 @@ TEST_CASE("the address of a name is kept for broker.address.ttl") {
                                                                  {"broker.address.ttl", lifetime},
                                                                  {"reconnect.backoff.ms", "1"},
                                                                  {"log_level", "0"}}));
-  REQUIRE(eventually([&] { return maker.opened >= 3; }));
+  REQUIRE(wait_until([&] { return maker.opened >= 3; }));
   CHECK((lifetime == "0" ? lookups >= 3 : lookups == 1));
 }
 
@@ -99,7 +99,7 @@ TEST_CASE("a resolve callback that waits does not hold up another lookup") {
   std::atomic<bool> was_alone{false};
   maker.on_lookup = [&](const std::string&) {
     ++begun;
-    if (!eventually([&] { return begun > 1; })) was_alone = true;
+    if (!wait_until([&] { return begun > 1; })) was_alone = true;
   };
   const auto client = make_client(RD_KAFKA_PRODUCER, maker.conf({{"bootstrap.servers", brokers.bootstrap_servers()}}));
   CHECK(reach(client.get()) == no_error);  // over a connection of its own
@@ -228,7 +228,7 @@ TEST_CASE("a client authenticates with the most recently set credentials, and lo
   CHECK(reach(client.get(), 300) != no_error);
   CHECK(code_taken(rd_kafka_sasl_set_credentials(client.get(), "ann", nullptr)) == invalid_arg);
   REQUIRE(!rd_kafka_sasl_set_credentials(client.get(), "ann", "sesame"));
-  CHECK(eventually([&] { return reach(client.get()) == no_error; }));
+  CHECK(wait_until([&] { return reach(client.get()) == no_error; }));
   CHECK(leaks == 0);
 }
 

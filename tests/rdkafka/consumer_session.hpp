@@ -72,7 +72,7 @@ inline std::vector<std::int64_t> request_times(const cluster& brokers, std::int1
 /// Polls until the condition holds, and drops the messages.
 template <class Condition>
 bool poll_until(rd_kafka_t* client, Condition condition) {
-  return eventually([&] {
+  return wait_until([&] {
     const owned<rd_kafka_message_t> dropped(rd_kafka_consumer_poll(client, 5));
     return condition();
   });

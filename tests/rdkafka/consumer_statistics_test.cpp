@@ -42,7 +42,7 @@ struct watched_consumer {
     return json.substr(at, json.find_first_of("\",}", at) - at);
   }
   [[nodiscard]] bool comes_to(std::initializer_list<std::string_view> path, std::string_view wanted) const {
-    return eventually([&] { return value(path) == wanted; });
+    return wait_until([&] { return value(path) == wanted; });
   }
 
   owned<rd_kafka_t> client;
@@ -95,7 +95,7 @@ TEST_CASE("the state of the group and the entry of its coordinator follow that b
   CHECK(consumer.value({"GroupCoordinator", "source"}) == "logical");
   CHECK(std::string_view(brokers.address()).ends_with(consumer.value({"GroupCoordinator", "nodename"})));
   REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 2) == 0);
-  CHECK(eventually([&] { return consumer.value({"cgrp", "state"}) != "up"; }));
+  CHECK(wait_until([&] { return consumer.value({"cgrp", "state"}) != "up"; }));
   CHECK(consumer.value({"GroupCoordinator", "state"}) != "UP");
   REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 2) == 0);
   CHECK(consumer.comes_to({"cgrp", "state"}, "up"));
@@ -127,7 +127,7 @@ TEST_CASE("fetching stops at the configured number of waiting messages, and the 
   const watched_consumer consumer(brokers, {{"queued.min.messages", "10"}, {"max.partition.fetch.bytes", "20000"}});
   REQUIRE(rd_kafka_assign(consumer.client.get(), list_of({{0, 0}}).get()) == 0);
   REQUIRE(next_message(consumer.client.get())->offset == 0);
-  REQUIRE(eventually([&] { return std::stol(consumer.value({"fetchq_cnt"})) >= 10; }));
+  REQUIRE(wait_until([&] { return std::stol(consumer.value({"fetchq_cnt"})) >= 10; }));
   brokers.fill(5);
   CHECK(consumer.comes_to({"consumer_lag_stored"}, "1004"));
   CHECK(std::stol(consumer.value({"rx_bytes"})) < 200'000);
@@ -164,7 +164,7 @@ TEST_CASE("a consumer that has caught up frees the memory of its backlog") {
   const std::size_t before = heap_bytes();
   REQUIRE(rd_kafka_assign(client.get(), list_of(all).get()) == 0);
   int count = 0;
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     while (count < partitions * each && owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 100))) ++count;
     return count == partitions * each;
   }));

@@ -15,9 +15,9 @@ TEST_CASE("results and callbacks are served before queued messages") {
   const auto client = brokers.consumer();
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 100; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 100; }));
   rd_kafka_DescribeCluster(client.get(), nullptr, queue.get());
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 101; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 101; }));
   const owned<rd_kafka_event_t> first(rd_kafka_queue_poll(queue.get(), 0));
   REQUIRE(rd_kafka_event_type(first.get()) == RD_KAFKA_EVENT_DESCRIBECLUSTER_RESULT);
 }
@@ -28,7 +28,7 @@ TEST_CASE("a callback that yields gets no further message in the same call") {
   const auto client = brokers.consumer();
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 10; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 10; }));
   const auto yield_at_third = [](rd_kafka_message_t* message, void*) {
     if (message->offset == 2) rd_kafka_yield(nullptr);
   };
@@ -45,7 +45,7 @@ TEST_CASE("the application may call assign some time after it receives the rebal
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
   REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
   owned<rd_kafka_event_t> event;
-  REQUIRE(eventually([&] { return (event.reset(rd_kafka_queue_poll(queue.get(), 100)), event != nullptr); }));
+  REQUIRE(wait_until([&] { return (event.reset(rd_kafka_queue_poll(queue.get(), 100)), event != nullptr); }));
   REQUIRE(rd_kafka_event_type(event.get()) == RD_KAFKA_EVENT_REBALANCE);
   REQUIRE(rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS);
   REQUIRE(rd_kafka_consumer_poll(client.get(), 200) == nullptr);
@@ -79,7 +79,7 @@ TEST_CASE("a pattern subscription includes a new topic as soon as the applicatio
   const cluster brokers;
   const auto client = brokers.consumer();
   const auto comes_to_read = [&](int count) {
-    return eventually([&] {
+    return wait_until([&] {
       const owned<rd_kafka_message_t> ignored(rd_kafka_consumer_poll(client.get(), 10));
       rd_kafka_topic_partition_list_t* all = nullptr;
       return rd_kafka_assignment(client.get(), &all) == 0 && owned<rd_kafka_topic_partition_list_t>(all)->cnt == count;
@@ -136,7 +136,7 @@ TEST_CASE("a queued end-of-partition event is dropped when the partition is reas
   const auto client = brokers.consumer({{"enable.partition.eof", "true"}});
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 11; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 11; }));
   REQUIRE(rd_kafka_assign(client.get(), nullptr) == 0);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 5}}).get()) == 0);
   REQUIRE(next_message(client.get())->offset == 5);
@@ -171,7 +171,7 @@ TEST_CASE("offsets of returned messages are auto-committed without further polls
   REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "^t.*").get()) == 0);
   for (int offset = 0; offset < 3; ++offset) REQUIRE(next_message(client.get())->offset == offset);
   const auto found = list_of({{0, RD_KAFKA_OFFSET_INVALID}});
-  REQUIRE(eventually(
+  REQUIRE(wait_until(
       [&] { return rd_kafka_committed(client.get(), found.get(), 30'000) == 0 && found->elems[0].offset == 3; }));
 }
 
@@ -250,7 +250,7 @@ TEST_CASE("an application that polls only for callbacks gets an error for a miss
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   REQUIRE(rd_kafka_poll_set_consumer(client.get()) == 0);
   REQUIRE(rd_kafka_subscribe(client.get(), list_of({{0, 0}}, "^missing").get()) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100) > 0 && heard != 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100) > 0 && heard != 0; }));
   REQUIRE(heard == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
 }
 

@@ -195,7 +195,7 @@ TEST_CASE("the background callback gets the result of an admin call, and may mak
   });
   const auto client = make_client(RD_KAFKA_PRODUCER, conf);
   describe(client.get());
-  CHECK(eventually([&] { return results == 2; }));
+  CHECK(wait_until([&] { return results == 2; }));
 }
 
 TEST_CASE("the throttle callback receives the broker's throttle time") {
@@ -208,7 +208,7 @@ TEST_CASE("the throttle callback receives the broker's throttle time") {
       conf, [](rd_kafka_t*, const char*, std::int32_t, int time_ms, void* to) { *static_cast<int*>(to) += time_ms; });
   const auto client = make_client(RD_KAFKA_PRODUCER, conf);
   REQUIRE(cluster::send(client.get(), "v") == no_error);
-  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100), heard_ms > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100), heard_ms > 0; }));
   CHECK(heard_ms == 7);
 }
 

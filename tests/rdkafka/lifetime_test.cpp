@@ -94,7 +94,7 @@ TEST_CASE("threads that share a producer and a consumer send and read each messa
         }
         rd_kafka_flush(producer.get(), 30'000);
       });
-      all.emplace_back([&] { eventually(read_one); });
+      all.emplace_back([&] { wait_until(read_one); });
     }
   }
   REQUIRE(reported == threads * each);
@@ -134,10 +134,10 @@ TEST_CASE("members with rebalance callbacks divide a topic, and closing revokes 
   REQUIRE(next_message(first.get())->offset == 0);
   const auto second = member(of_second);
   const auto poll = [](rd_kafka_t* client) { REQUIRE(!owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client, 5))); };
-  REQUIRE(eventually([&] { return poll(first.get()), poll(second.get()), of_first == 1 && of_second == 1; }));
+  REQUIRE(wait_until([&] { return poll(first.get()), poll(second.get()), of_first == 1 && of_second == 1; }));
   REQUIRE(rd_kafka_consumer_close(first.get()) == 0);
   REQUIRE(of_first == 0);
-  REQUIRE(eventually([&] { return poll(second.get()), of_second == 2; }));
+  REQUIRE(wait_until([&] { return poll(second.get()), of_second == 2; }));
   brokers.fill(1);
   REQUIRE(next_message(second.get())->offset == 1);
 }

@@ -169,7 +169,7 @@ TEST_CASE("members of the mock cluster send heartbeats at the set interval, and 
   const auto second = read_as("second");
   CHECK(std::chrono::steady_clock::now() - begin < std::chrono::seconds(30));  // the default is 45 s
   // With the default interval, these would take longer than the wait.
-  CHECK(eventually([&] { return receivers(in, api_key::consumer_group_heartbeat).size() > 20; }));
+  CHECK(wait_until([&] { return receivers(in, api_key::consumer_group_heartbeat).size() > 20; }));
 }
 
 }  // namespace

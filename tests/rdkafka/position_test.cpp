@@ -77,7 +77,7 @@ TEST_CASE("pausing while several threads poll neither skips nor repeats a messag
       }
     };
     const std::array pollers{std::jthread(poll), std::jthread(poll), std::jthread(poll)};
-    REQUIRE(eventually([&] { return total >= count; }));
+    REQUIRE(wait_until([&] { return total >= count; }));
   }
   CHECK(std::count(seen.begin(), seen.end(), 1) == count);
   CHECK(position_in(client.get()) == count);
@@ -87,7 +87,7 @@ TEST_CASE("a pause while a batch is being collected keeps the end-of-partition e
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {{"enable.partition.eof", "true"}});
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 4; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(consumer.queue.get()) == 4; }));
   const std::vector<std::int64_t> offsets = consumer.gather(5, [&] {
     consumer.pause_and_resume();
     brokers.fill(1);
@@ -99,7 +99,7 @@ TEST_CASE("a pause skips nothing when a poll has overtaken a batch that is being
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {});
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
   std::int64_t single = -1;
   std::vector<std::int64_t> offsets = consumer.gather(4, [&] {
     brokers.fill(2);
@@ -115,7 +115,7 @@ TEST_CASE("messages of a batch that is being collected are not committed, and no
   const cluster brokers;
   brokers.fill(3);
   interrupted_consumer consumer(brokers, {});
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(consumer.queue.get()) == 3; }));
   rd_kafka_resp_err_t commit = RD_KAFKA_RESP_ERR__FAIL;
   const std::vector<std::int64_t> offsets = consumer.gather(4, [&] {
     commit = rd_kafka_commit(consumer.client.get(), nullptr, 0);
@@ -200,7 +200,7 @@ TEST_CASE("the position advances past the transaction marker with the last messa
   const auto client = quiet_consumer(brokers, {{"enable.partition.eof", "true"}});
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 3; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 3; }));
   CHECK(position_in(client.get()) == RD_KAFKA_OFFSET_INVALID);
   REQUIRE(next_message(client.get())->offset == 0);
   CHECK(position_in(client.get()) == 1);

@@ -113,7 +113,7 @@ TEST_CASE("the bytes of a message count against the queue until its report is se
   const auto topic = producer.open("t");
   std::string value(600, 'a');
   REQUIRE(producer.send(value) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_outq_len(producer.get()) == 2; }));  // the message and its report
+  REQUIRE(wait_until([&] { return rd_kafka_outq_len(producer.get()) == 2; }));  // the message and its report
   REQUIRE(producer.send(value) == RD_KAFKA_RESP_ERR__QUEUE_FULL);
   int result = -1;
   std::thread blocked([&] {
@@ -190,7 +190,7 @@ TEST_CASE("the legacy delivery callback gets the payload and opaque, and yield e
   char text[] = "ab";
   for (char* const one : {&text[0], &text[1]})
     REQUIRE(rd_kafka_produce(topic.get(), 0, RD_KAFKA_MSG_F_COPY, one, 1, nullptr, 0, &seen) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 100), !seen.empty(); }));
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100), !seen.empty(); }));
   CHECK(seen == "a");
   (void)rd_kafka_poll(client.get(), 30'000);
   CHECK(seen == "ab");

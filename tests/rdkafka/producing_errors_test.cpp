@@ -134,7 +134,7 @@ TEST_CASE("init_transactions returns the coordinator's last error on timeout, an
   const cluster brokers;
   for (int count = 0; count < 200; ++count) push_error(brokers, init_producer_id_api, RD_KAFKA_RESP_ERR_UNKNOWN);
   const transactional_producer producer(brokers);
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     const owned<rd_kafka_error_t> why(rd_kafka_init_transactions(producer.get(), 50));
     REQUIRE(rd_kafka_error_is_retriable(why.get()) == 1);
     return rd_kafka_error_code(why.get()) == RD_KAFKA_RESP_ERR_UNKNOWN;

@@ -133,7 +133,7 @@ TEST_CASE("a batch is sent without lingering once it has batch.num.messages mess
   reports.listen(conf);
   const auto client = make_client(RD_KAFKA_PRODUCER, conf);
   for (int number = 0; number < 10; ++number) REQUIRE(cluster::send(client.get(), "x", 0) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 10), reports.delivered == 10; }));
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 10), reports.delivered == 10; }));
 }
 
 TEST_CASE("an injected broker error is not reported to the application if a retry succeeds") {

@@ -289,7 +289,7 @@ TEST_CASE("messages queued for one partition do not keep delivered messages in m
       if (cluster::send(client.get(), value, partition) != 0) FAIL("a message was rejected");
     }
     if (round % 20 == 0)
-      REQUIRE(eventually([&] { return rd_kafka_poll(client.get(), 1), rd_kafka_outq_len(client.get()) == round; }));
+      REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 1), rd_kafka_outq_len(client.get()) == round; }));
   }
   CHECK(heap_bytes() < before + value.size() * partitions * each / 2);
 }

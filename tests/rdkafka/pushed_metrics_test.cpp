@@ -36,10 +36,10 @@ TEST_CASE("a handle pushes the metrics that the mock cluster requests, and once 
   const struct rd_kafka_metadata* metadata = nullptr;
   REQUIRE(rd_kafka_metadata(client.get(), 1, nullptr, &metadata, 30'000) == RD_KAFKA_RESP_ERR_NO_ERROR);
   rd_kafka_metadata_destroy(metadata);
-  REQUIRE(eventually([&] { return received(in, api_key::push_telemetry) > 0; }));
+  REQUIRE(wait_until([&] { return received(in, api_key::push_telemetry) > 0; }));
   const std::size_t before = received(in, api_key::push_telemetry);
   client.reset();
-  CHECK(eventually([&] { return received(in, api_key::push_telemetry) > before; }));
+  CHECK(wait_until([&] { return received(in, api_key::push_telemetry) > before; }));
   CHECK(received(in, api_key::get_telemetry_subscriptions) == 1);
 }
 

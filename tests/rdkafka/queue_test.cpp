@@ -26,7 +26,7 @@ TEST_CASE("a descriptor is written to when the empty queue gets an element, unti
   const auto written_after_two_events = [&] {
     for (int count = 0; count < 2; ++count)
       REQUIRE(rd_kafka_commit_queue(client.get(), nullptr, queue.get(), nullptr, nullptr) == 0);
-    REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
+    REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
     for (int count = 0; count < 2; ++count) (void)next_event(queue.get());
     std::array<char, 16> text{};
     return read(ends[0], text.data(), text.size() - 1) < 0 ? std::string() : std::string(text.data());
@@ -61,7 +61,7 @@ TEST_CASE("the consumer can be used while the callback of its queue waits for a 
   const std::lock_guard lock(listener.mutex);
   const auto partition = list_of({{0, 0}});
   REQUIRE(rd_kafka_assign(client.get(), partition.get()) == 0);
-  REQUIRE(eventually([&] { return listener.entered == 1; }));
+  REQUIRE(wait_until([&] { return listener.entered == 1; }));
   CHECK(next_message(client.get())->offset == 0);
   CHECK(rd_kafka_offsets_store(client.get(), list_of({{0, 1}}).get()) == 0);
   CHECK(position_in(client.get()) == 1);
@@ -80,7 +80,7 @@ TEST_CASE("the callback of a queue is not called on a thread that commits, and s
   {
     const std::lock_guard lock(listener.mutex);
     REQUIRE(rd_kafka_commit_queue(client.get(), nullptr, queue.get(), nullptr, nullptr) == 0);
-    REQUIRE(eventually([&] { return listener.entered == 1; }));
+    REQUIRE(wait_until([&] { return listener.entered == 1; }));
     switching = std::jthread([&] {
       rd_kafka_queue_cb_event_enable(queue.get(), nullptr, nullptr);
       left_when_off = listener.left;
@@ -102,7 +102,7 @@ TEST_CASE("the log callback may call the consumer") {
   });
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {0, 0}}).get()) == RD_KAFKA_RESP_ERR__INVALID_ARG);
-  REQUIRE(eventually([&] { return protocol != nullptr; }));
+  REQUIRE(wait_until([&] { return protocol != nullptr; }));
   CHECK(std::string_view(protocol.load()) == "NONE");
 }
 
@@ -119,7 +119,7 @@ TEST_CASE("two consumers that share a full queue both continue when it is draine
     REQUIRE(rd_kafka_assign(client, list_of({{partition, 0}}).get()) == 0);
     std::int64_t low = 0;
     std::int64_t high = 0;
-    REQUIRE(eventually(
+    REQUIRE(wait_until(
         [&] { return rd_kafka_get_watermark_offsets(client, "t", partition, &low, &high) == 0 && high == each; }));
   }
   std::array<std::int64_t, 2> next{};
@@ -137,7 +137,7 @@ TEST_CASE("a partition whose queue is not polled does not block the others") {
   const owned<rd_kafka_queue_t> own(rd_kafka_queue_get_partition(client.get(), "t", 0));
   rd_kafka_queue_forward(own.get(), nullptr);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}}).get()) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(own.get()) > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(own.get()) > 0; }));
   brokers.fill(1, 1);
   CHECK(next_message(client.get())->partition == 1);
   for (int offset = 0; offset < 3000; ++offset) {
@@ -156,7 +156,7 @@ TEST_CASE("yielding a queue ends a poll, and makes a batch call return the messa
     CHECK(rd_kafka_consumer_poll(client.get(), -1) == nullptr);
   }
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
   const std::jthread other([&] { rd_kafka_queue_yield(queue.get()); });
   std::array<rd_kafka_message_t*, 5> batch{};
   REQUIRE(rd_kafka_consume_batch_queue(queue.get(), -1, batch.data(), batch.size()) == 2);
@@ -198,7 +198,7 @@ TEST_CASE("an error of a partition reaches the error callback when the consumer'
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 99}}).get()) == 0);
-  CHECK(eventually([&] {
+  CHECK(wait_until([&] {
     return rd_kafka_queue_poll_callback(queue.get(), 20) > 0 && heard == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET;
   }));
 }
@@ -215,7 +215,7 @@ TEST_CASE("messages reach the consume callback when the consumer's queue is serv
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
-  REQUIRE(eventually([&] { return rd_kafka_queue_poll_callback(queue.get(), 20) > 0 && offsets.size() >= 3; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_poll_callback(queue.get(), 20) > 0 && offsets.size() >= 3; }));
   CHECK(offsets == std::vector<std::int64_t>{0, 1, 2});
   CHECK(position_in(client.get()) == 3);
 }
@@ -261,7 +261,7 @@ TEST_CASE("events on the background queue reach the background callback") {
   const auto client = make_client(RD_KAFKA_CONSUMER, conf);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_background(client.get()));
   REQUIRE(rd_kafka_commit_queue(client.get(), list_of({{0, 1}}).get(), queue.get(), nullptr, nullptr) == 0);
-  CHECK(eventually([&] { return heard == RD_KAFKA_EVENT_OFFSET_COMMIT; }));
+  CHECK(wait_until([&] { return heard == RD_KAFKA_EVENT_OFFSET_COMMIT; }));
 }
 
 TEST_CASE("a line of the log is an event with its debug context") {

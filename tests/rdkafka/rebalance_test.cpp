@@ -91,7 +91,7 @@ TEST_CASE("a second member takes half of the partitions, and starts at the offse
   for (int count = 0; count < 6; ++count) (void)next_message(first.handle);
   CHECK(std::string_view(rd_kafka_rebalance_protocol(first.handle)) == (first.is_eager ? "EAGER" : "COOPERATIVE"));
   const group_member second(brokers, protocol);
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     for (rd_kafka_t* const one : {first.handle, second.handle}) REQUIRE(rd_kafka_consumer_poll(one, 5) == nullptr);
     return assignment_size(first.handle) == 1 && assignment_size(second.handle) == 1;
   }));
@@ -110,7 +110,7 @@ TEST_CASE("a partition that stays through a cooperative rebalance loses and repe
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(first.handle));
   std::vector<std::int64_t> next(2, 0);
   ++next.at(static_cast<std::size_t>(next_message(first.handle)->partition));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 99; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 99; }));
   const group_member second(brokers, protocol);
   // No message waits before the question.
   REQUIRE(poll_until(second.handle, [&] { return rd_kafka_queue_length(queue.get()) == 1; }));
@@ -290,7 +290,7 @@ TEST_CASE("close after unsubscribe waits for the pending revocation, and does no
   CHECK(rd_kafka_queue_poll_callback(queue.get(), 100) == 0);
   CHECK(rd_kafka_consumer_closed(member.handle) == 0);
   member.answer(revokes, list_of({{0, 0}}).get());
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     return (void)rd_kafka_queue_poll_callback(queue.get(), 10), rd_kafka_consumer_closed(member.handle) == 1;
   }));
   CHECK(member.changes() == lines{"assign 1", "revoke 1"});
@@ -361,7 +361,7 @@ TEST_CASE("a revocation handled after its topic was recreated commits no offset 
   brokers.fill(8);
   member.answer(revokes, list_of({{0, 0}}).get());
   owned<rd_kafka_message_t> first;
-  REQUIRE(eventually([&] { return first.reset(rd_kafka_consumer_poll(member.handle, 20)), first && first->err == 0; }));
+  REQUIRE(wait_until([&] { return first.reset(rd_kafka_consumer_poll(member.handle, 20)), first && first->err == 0; }));
   CHECK(first->offset == 0);
 }
 
@@ -399,7 +399,7 @@ TEST_CASE("a late poll gets an error, then the loss of the partitions, then a ne
   const group_member member(brokers, "consumer", {{"max.poll.interval.ms", "1000"}, {"enable.auto.commit", "false"}});
   REQUIRE(next_message(member.handle)->offset == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 2; }));
   CHECK(rd_kafka_commit(member.handle, nullptr, 0) == RD_KAFKA_RESP_ERR__ASSIGNMENT_LOST);
   CHECK(owned<rd_kafka_message_t>(rd_kafka_consumer_poll(member.handle, 0))->err ==
         RD_KAFKA_RESP_ERR__MAX_POLL_EXCEEDED);
@@ -505,7 +505,7 @@ TEST_CASE("a fenced member that gets its epoch back commits no transaction until
                                     RD_KAFKA_RESP_ERR_FENCED_MEMBER_EPOCH);
   rd_kafka_mock_start_request_tracking(brokers.brokers.get());
   // The rejected one, the one that joins again, and one that shows that the member has its response.
-  REQUIRE(eventually([&] { return request_times(brokers, consumer_group_heartbeat_api).size() >= 3; }));
+  REQUIRE(wait_until([&] { return request_times(brokers, consumer_group_heartbeat_api).size() >= 3; }));
   CHECK_FALSE(commits_in_transaction(brokers, before));
   REQUIRE(poll_until(member.handle, [&] { return member.changes() == lines{"assign 1", "lost 1", "assign 1"}; }));
   const shared_metadata after = metadata_of(member);
@@ -545,7 +545,7 @@ TEST_CASE("the group's first assignment keeps the offset at which the applicatio
   REQUIRE(rd_kafka_assign(client, list_of({{0, 7}}).get()) == 0);
   REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), -1) == 0);
   std::vector<std::int64_t> offsets;
-  REQUIRE(eventually([&] {
+  REQUIRE(wait_until([&] {
     const owned<rd_kafka_message_t> message(rd_kafka_consumer_poll(client, 5));
     if (message && message->err == 0) offsets.push_back(message->offset);
     return assignment_size(client) == 2;
@@ -560,7 +560,7 @@ TEST_CASE("an assignment whose callback is still queued keeps the offset at whic
   brokers.fill(10);
   const group_member member(brokers, "range");
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
   REQUIRE(rd_kafka_assign(member.handle, list_of({{0, 7}}).get()) == 0);
   CHECK(next_message(member.handle)->offset == 7);
   CHECK(member.changes() == lines{"assign 1"});
@@ -572,7 +572,7 @@ TEST_CASE("the group's first assignment keeps a seek to the beginning, although 
   REQUIRE(rd_kafka_commit(quiet_consumer(brokers).get(), list_of({{0, 5}}).get(), 0) == 0);
   const group_member member(brokers, "range");
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.handle));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) > 0; }));
   REQUIRE(rd_kafka_assign(member.handle, list_of({{0, RD_KAFKA_OFFSET_INVALID}}).get()) == 0);
   const auto start = list_of({{0, RD_KAFKA_OFFSET_BEGINNING}});
   REQUIRE(code_in(rd_kafka_seek_partitions(member.handle, start.get(), 60'000)) == 0);

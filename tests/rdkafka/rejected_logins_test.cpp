@@ -53,7 +53,7 @@ TEST_CASE_METHOD(guarded_brokers,
   const auto client = make_client(RD_KAFKA_PRODUCER, settings);
   const owned<rd_kafka_queue_t> events(rd_kafka_queue_get_main(client.get()));
   const auto next = [&](rd_kafka_event_type_t type, rd_kafka_resp_err_t code) {
-    return eventually([&] {
+    return wait_until([&] {
       const owned<rd_kafka_event_t> one(rd_kafka_queue_poll(events.get(), 100));
       return one && rd_kafka_event_type(one.get()) == type && rd_kafka_event_error(one.get()) == code;
     });

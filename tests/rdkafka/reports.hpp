@@ -71,7 +71,7 @@ struct reporting_producer {
   }
   template <class Condition>
   bool polls_until(Condition condition) {
-    return eventually([&] { return rd_kafka_poll(get(), 20), condition(); });
+    return wait_until([&] { return rd_kafka_poll(get(), 20), condition(); });
   }
 
   std::vector<delivery_report> reports;

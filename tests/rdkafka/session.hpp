@@ -14,6 +14,7 @@
 #include <librdkafka/rdkafka_mock.h>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka::rdkafka_tests {
 
@@ -59,16 +60,7 @@ inline owned<rd_kafka_topic_partition_list_t> list_of(
   return out;
 }
 
-/// Whether it became true within half a minute.
-template <class Condition>
-bool eventually(Condition condition) {
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(30);
-  while (!condition()) {
-    if (std::chrono::steady_clock::now() > end) return false;
-    std::this_thread::yield();
-  }
-  return true;
-}
+using test::wait_until;
 
 /// A cluster with the topic `t`.
 struct cluster {
@@ -109,7 +101,7 @@ struct cluster {
 inline owned<rd_kafka_message_t> next_message(rd_kafka_t* client) {
   owned<rd_kafka_message_t> out;
   REQUIRE(
-      eventually([&] { return (out = owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client, 100))) != nullptr; }));
+      wait_until([&] { return (out = owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client, 100))) != nullptr; }));
   INFO(rd_kafka_err2name(out->err));
   REQUIRE(out->err == RD_KAFKA_RESP_ERR_NO_ERROR);
   return out;

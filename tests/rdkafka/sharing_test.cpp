@@ -111,7 +111,7 @@ TEST_CASE("a share consumer shows its subscription until it unsubscribes, and re
   CHECK(rd_kafka_share_consumer_closed(member.get()) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(in.owner.get()));
   REQUIRE(!rd_kafka_share_consumer_close_queue(member.get(), queue.get()));
-  CHECK(eventually([&] { return rd_kafka_share_consumer_closed(member.get()) == 1; }));
+  CHECK(wait_until([&] { return rd_kafka_share_consumer_closed(member.get()) == 1; }));
   CHECK(rd_kafka_share_unsubscribe(member.get()) == RD_KAFKA_RESP_ERR__STATE);
   CHECK(code_taken(rd_kafka_share_set_log_queue(member.get(), queue.get())) == RD_KAFKA_RESP_ERR__NOT_CONFIGURED);
 }
@@ -135,7 +135,7 @@ TEST_CASE("closing a share consumer that never polled calls the callbacks of its
     REQUIRE(rd_kafka_conf_interceptor_add_on_new(conf, "observer", on_new, &seen) == no_error);
     const auto member = keep(rd_kafka_share_consumer_new(conf, nullptr, 0), rd_kafka_share_destroy);
     const owned<rd_kafka_queue_t> events(rd_kafka_queue_get_main(seen.client));
-    REQUIRE(eventually([&] { return rd_kafka_queue_length(events.get()) > 0; }));
+    REQUIRE(wait_until([&] { return rd_kafka_queue_length(events.get()) > 0; }));
     REQUIRE(!rd_kafka_share_consumer_close(member.get()));
     REQUIRE(seen.calls > 0);
   }
@@ -193,7 +193,7 @@ TEST_CASE("a full share group rejects a member, until the session of one that di
   CHECK(join() == RD_KAFKA_RESP_ERR_GROUP_MAX_SIZE_REACHED);
   REQUIRE(!rd_kafka_share_destroy_flags(first, RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE));
   in.fill(1);
-  CHECK(eventually([&] { return join() == no_error; }));
+  CHECK(wait_until([&] { return join() == no_error; }));
 }
 
 TEST_CASE("a share consumer gets no records while the mock cluster has no session left for it") {
@@ -232,7 +232,7 @@ TEST_CASE("a share consumer authenticates with a token or password that is set l
         expected);
   REQUIRE(!rd_kafka_share_sasl_set_credentials(member.get(), "ann", "right"));
   REQUIRE(rd_kafka_share_subscribe(member.get(), list_of({{0, 0}}).get()) == no_error);
-  CHECK(eventually([&] { return brokers.login_count() > 0; }));
+  CHECK(wait_until([&] { return brokers.login_count() > 0; }));
 }
 
 }  // namespace

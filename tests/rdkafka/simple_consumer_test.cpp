@@ -46,7 +46,7 @@ TEST_CASE("a simple consumer calls back with at most the configured number of me
   const simple_consumer consumer(brokers, {{"consume.callback.max.messages", "3"}});
   REQUIRE(rd_kafka_consume_start(consumer.topic.get(), 0, 0) == 0);
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_partition(consumer.client.get(), "t", 0));
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 5; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 5; }));
   std::vector<std::int64_t> offsets;
   const auto note = [](rd_kafka_message_t* message, void* to) {
     static_cast<decltype(offsets)*>(to)->push_back(message->offset);
@@ -64,7 +64,7 @@ TEST_CASE("partitions that are started into one queue are stopped one by one") {
     brokers.fill(2, partition);
     REQUIRE(rd_kafka_consume_start_queue(consumer.topic.get(), partition, 0, queue.get()) == 0);
   }
-  REQUIRE(eventually([&] { return rd_kafka_queue_length(queue.get()) == 4; }));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 4; }));
   REQUIRE(rd_kafka_consume_stop(consumer.topic.get(), 0) == 0);
   CHECK(rd_kafka_queue_length(queue.get()) == 2);
   CHECK(owned<rd_kafka_message_t>(rd_kafka_consume_queue(queue.get(), 0))->partition == 1);

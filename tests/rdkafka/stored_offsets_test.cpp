@@ -32,7 +32,7 @@ TEST_CASE("a member continues where it was after its topic was unknown for a mom
   rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", RD_KAFKA_RESP_ERR_NO_ERROR);
   brokers.fill(1);
   owned<rd_kafka_message_t> next;
-  REQUIRE(eventually([&] { return next.reset(rd_kafka_consumer_poll(client, 20)), next && next->err == 0; }));
+  REQUIRE(wait_until([&] { return next.reset(rd_kafka_consumer_poll(client, 20)), next && next->err == 0; }));
   CHECK(next->offset == 5);
 }
 
@@ -86,7 +86,7 @@ TEST_CASE("a commit that keeps failing during close is logged although a commit 
   const std::vector errors(1000, RD_KAFKA_RESP_ERR_COORDINATOR_NOT_AVAILABLE);
   rd_kafka_mock_push_request_errors_array(brokers.brokers.get(), offset_commit_api, errors.size(), errors.data());
   REQUIRE(rd_kafka_consumer_close(client.get()) == 0);
-  CHECK(eventually([&] { return is_logged.load(); }));
+  CHECK(wait_until([&] { return is_logged.load(); }));
 }
 
 }  // namespace

@@ -47,10 +47,10 @@ TEST_CASE("a member that moves to a cluster without its offset skips no record, 
     next = owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 100));
     return next && (next->err == no_error || next->err == RD_KAFKA_RESP_ERR__PARTITION_EOF);
   };
-  REQUIRE(eventually(has_message_or_end));
+  REQUIRE(wait_until(has_message_or_end));
   primary.stop_node(1);
   standby.start_node(1);
-  REQUIRE(eventually(has_message_or_end));
+  REQUIRE(wait_until(has_message_or_end));
   CHECK(next->err == no_error);
   CHECK(next->offset == 0);
 }

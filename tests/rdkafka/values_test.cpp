@@ -107,7 +107,7 @@ TEST_CASE("the first fatal error of a client reaches the error callback, and sta
   CHECK(rd_kafka_test_fatal_error(client.get(), invalid_arg, "second") == RD_KAFKA_RESP_ERR__PREV_IN_PROGRESS);
   CHECK(rd_kafka_fatal_error(client.get(), why, sizeof why) == RD_KAFKA_RESP_ERR_INVALID_PRODUCER_EPOCH);
   CHECK(std::string(why).ends_with("first"));
-  CHECK(eventually([&] { return rd_kafka_poll(client.get(), 100), heard == RD_KAFKA_RESP_ERR__FATAL; }));
+  CHECK(wait_until([&] { return rd_kafka_poll(client.get(), 100), heard == RD_KAFKA_RESP_ERR__FATAL; }));
 }
 
 }  // namespace

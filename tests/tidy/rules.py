@@ -191,7 +191,11 @@ _IMPURE = r"src/client/(engine|runtime|async|diagnosis|loops|facade)/|src/base/l
 _ASSERTION = r"src/base/assertion\.hpp$"
 _CODE_WORDS = (
     (r"src/|include/", None, r"\b(dynamic_cast|dynamic_pointer_cast|typeid|get_deleter)\b|\.target<", "the libraries compile without RTTI"),
-    (r"src/|include/|tests/(?!integration/)", None, r"\b(sleep_for|sleep_until|usleep|nanosleep)\b", "time is an argument; nobody sleeps"),
+    (r"src/|include/|tests/(?!integration/)", r"tests/support/wait_until\.hpp|tests/random/world/",
+     r"\b(sleep_for|sleep_until|usleep|nanosleep)\b", "time is an argument; only test::wait_until sleeps"),
+    # The race in thread_test.cpp is shorter than any sleep.
+    (r"tests/", r"tests/unit/system/thread_test\.cpp", r"\bwhile \(.*\)\s*\{?\s*std::this_thread::yield\b",
+     "a test waits with test::wait_until"),
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
     (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
     (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),

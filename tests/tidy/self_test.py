@@ -70,6 +70,7 @@ REFUSED = {
     "banned_words": [
         ("tests/unit/a_test.cpp", "std::this_thread::sleep_for(1s);\n"),
         ("tests/sim/a.cpp", "usleep(1);\n"),
+        ("tests/fake/a_test.cpp", "while (!done()) std::this_thread::yield();\n"),
         ("src/net/a.cpp", "std::this_thread::sleep_until(t);\n"),
         ("src/base/a.cpp", "auto t = std::chrono::steady_clock::now();\n"),
         ("src/client/core.cpp", "auto t = steady_clock::now();\n"),

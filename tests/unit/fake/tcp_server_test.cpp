@@ -12,6 +12,7 @@
 
 #include "support/catch.hpp"
 #include "support/system.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -45,10 +46,7 @@ TEST_CASE("a fake cluster closes a connection that the client resets") {
   const std::size_t without_both_ends = test::open_descriptors() - 2;
   client.set_option(asio::socket_base::linger(true, 0));
   client.close();
-  const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(60);
-  while (test::open_descriptors() > without_both_ends && std::chrono::steady_clock::now() < end)
-    std::this_thread::yield();
-  CHECK(test::open_descriptors() <= without_both_ends);
+  CHECK(test::wait_until([&] { return test::open_descriptors() <= without_both_ends; }, std::chrono::seconds(60)));
 }
 
 }  // namespace

@@ -6,6 +6,7 @@
 
 #include "protocol/records/record_batch_reader.hpp"
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 #include "unit/start_time.hpp"
 
 namespace kafka::client {
@@ -176,7 +177,7 @@ TEST_CASE_METHOD(accumulator_fixture,
     begins = true;
     CHECK(records.wait_for_room(8U << 10U, limit));
   });
-  while (!begins) std::this_thread::yield();
+  REQUIRE(test::wait_until([&] { return begins.load(); }));
   // Gives the thread a chance to block first. On a busy machine, each yield can take a whole time slice.
   for (int turn = 0; turn < 100; ++turn) std::this_thread::yield();
   records.release(*small);
