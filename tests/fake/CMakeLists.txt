@@ -1,56 +1,121 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests over TCP against the fake cluster.
-kafka_add_test(fake_facades SOURCES
+kafka_add_test(fake_async SOURCES
     admin_groups_test.cpp
-    consumer_facade_test.cpp
-    consumer_group_test.cpp
-    consumer_interruption_test.cpp
-    consumer_loops_test.cpp
-    consumer_ownership_test.cpp
-    producer_batches_test.cpp
-    producer_enqueue_test.cpp
-    producer_facade_test.cpp
-    producer_outcomes_test.cpp
-    transactional_processor_test.cpp)
-kafka_add_test(fake_growth SOURCES consumer_growth_test.cpp)
-kafka_add_test(fake_async SOURCES async_arguments_test.cpp async_group_test.cpp async_service_test.cpp async_test.cpp)
-kafka_add_test(fake_positions SOURCES
+    async_test.cpp
+    async_arguments_test.cpp
+    async_backlog_test.cpp
+    async_call_forms_test.cpp
+    async_ends_test.cpp
+    async_group_test.cpp
+    async_order_test.cpp
+    async_poll_test.cpp
+    async_send_cancellation_test.cpp
+    async_service_test.cpp
+    common_callbacks_test.cpp
+    share_callbacks_test.cpp
+    share_consumer_test.cpp
+    share_loop_test.cpp)
+
+kafka_add_test(fake_consumer SOURCES
     consumer_choice_test.cpp
     consumer_compaction_test.cpp
+    consumer_end_test.cpp
+    consumer_facade_test.cpp
+    consumer_failover_test.cpp
+    consumer_markers_test.cpp
     consumer_metrics_test.cpp
+    consumer_moves_test.cpp
+    consumer_offset_deltas_test.cpp
+    consumer_ownership_test.cpp
     consumer_positions_test.cpp
+    consumer_progress_test.cpp
     consumer_racks_test.cpp
     consumer_trouble_test.cpp
+    consumer_unpacking_test.cpp
     consumer_whole_topics_test.cpp)
-# Alone, so that the address sanitizer or valgrind has little to do.
-kafka_add_test(fake_ends SOURCES consumer_end_test.cpp consumer_markers_test.cpp consumer_progress_test.cpp
-    consumer_workers_test.cpp)
-kafka_add_test(fake_waiting SOURCES async_backlog_test.cpp async_call_forms_test.cpp async_ends_test.cpp producer_waiting_test.cpp
+
+# None of these includes Asio.
+kafka_add_test(fake_groups SOURCES
+    consumer_callbacks_test.cpp
+    consumer_group_test.cpp
+    consumer_growth_test.cpp
+    consumer_interruption_test.cpp
+    consumer_loops_test.cpp
+    consumer_offsets_test.cpp
+    consumer_overload_test.cpp
+    consumer_workers_test.cpp
+    processor_callbacks_test.cpp
+    running_handler_test.cpp
+    transactional_processor_test.cpp)
+
+kafka_add_test(fake_producer SOURCES
+    producer_batches_test.cpp
+    producer_callbacks_test.cpp
+    producer_coverage_test.cpp
+    producer_enqueue_test.cpp
+    producer_facade_test.cpp
+    producer_fairness_test.cpp
+    producer_flush_test.cpp
+    producer_outcomes_test.cpp
+    producer_readiness_test.cpp
+    producer_waiting_test.cpp
+    send_hook_test.cpp
     transaction_timeouts_test.cpp)
-kafka_add_test(fake_service SOURCES
+# Replaces zlib's deflate, which works only with the shared library.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")
+  target_sources(fake_producer PRIVATE producer_sealing_test.cpp ../support/held_compression.cpp)
+  target_link_libraries(fake_producer PRIVATE ${CMAKE_DL_LIBS})
+endif()
+
+kafka_add_test(fake_connections SOURCES
+    broker_states_test.cpp
+    closed_connections_test.cpp
+    earlier_releases_test.cpp
+    error_fields_test.cpp
+    metric_list_test.cpp
+    request_metrics_test.cpp
+    telemetry_test.cpp)
+if(KAFKA_HAVE_TLS)
+  target_sources(fake_connections PRIVATE client_security_test.cpp rejected_logins_test.cpp)
+endif()
+
+# Replaces operator new, which hides some errors from the address sanitizer.
+kafka_add_test(fake_memory SOURCES
     async_run_test.cpp
     async_send_all_test.cpp
-    async_send_cancellation_test.cpp
-    producer_readiness_test.cpp
+    batch_callbacks_test.cpp
+    consumer_volume_test.cpp
+    idle_memory_test.cpp
+    producer_volume_test.cpp
     records_use_test.cpp
-  APART ../support/heap_watch.cpp)
-kafka_trust_strings(fake_service)
-kafka_add_test(fake_flush SOURCES producer_flush_test.cpp)
-kafka_add_test(fake_fairness SOURCES producer_fairness_test.cpp)
-kafka_add_test(fake_share SOURCES common_callbacks_test.cpp share_callbacks_test.cpp share_consumer_test.cpp share_loop_test.cpp)
-kafka_trust_strings(fake_async fake_facades fake_positions fake_ends fake_share fake_waiting)
-kafka_add_test(fake_reports SOURCES closed_connections_test.cpp earlier_releases_test.cpp error_fields_test.cpp)
-kafka_add_test(fake_offsets SOURCES consumer_failover_test.cpp consumer_moves_test.cpp consumer_offsets_test.cpp)
-kafka_trust_strings(fake_offsets)
-kafka_add_test(fake_callbacks SOURCES async_poll_test.cpp consumer_callbacks_test.cpp processor_callbacks_test.cpp
-    running_handler_test.cpp)
-kafka_trust_strings(fake_callbacks)
-kafka_add_test(fake_tunnels SOURCES tunnels_test.cpp)
-kafka_add_test(fake_registry SOURCES registry_test.cpp
+    registry_test.cpp
+    relayed_headers_test.cpp
   APART ../support/heap_watch.cpp
   LIBS asio_kafka_registry)
-kafka_add_test(fake_monitoring SOURCES broker_states_test.cpp metric_list_test.cpp request_metrics_test.cpp send_hook_test.cpp)
-kafka_trust_strings(fake_monitoring fake_registry)
+
+# Real sockets, addresses and processes are the subject of these.
+kafka_add_test(fake_system SOURCES
+    fake_cluster_delay_test.cpp
+    fake_cluster_kcat_test.cpp
+    fake_cluster_slow_test.cpp
+    fake_cluster_tcp_test.cpp
+    tunnels_test.cpp)
+if(KAFKA_HAVE_TLS)
+  target_sources(fake_system PRIVATE fake_cluster_tls_test.cpp)
+endif()
+if(NOT KAFKA_SANITIZE)
+  target_sources(fake_system PRIVATE fork_test.cpp)
+endif()
+# Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
+if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
+  target_sources(fake_system PRIVATE scarce_resources_test.cpp)
+  target_link_libraries(fake_system PRIVATE asio_kafka_registry $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS})
+  target_compile_definitions(fake_system PRIVATE KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
+endif()
+
+kafka_trust_strings(fake_async fake_connections fake_consumer fake_groups fake_memory fake_producer)
+
 find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
 if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)
   kafka_add_test(fake_opentelemetry SOURCES opentelemetry_test.cpp ${PROJECT_SOURCE_DIR}/examples/opentelemetry.cpp
@@ -59,42 +124,7 @@ elseif(NOT KAFKA_SANITIZE)
   add_test(NAME fake_opentelemetry/needs_opentelemetry_cpp COMMAND "${CMAKE_COMMAND}" -E false)
   set_tests_properties(fake_opentelemetry/needs_opentelemetry_cpp PROPERTIES LABELS slow DISABLED ON)
 endif()
-if(NOT KAFKA_SANITIZE)
-  kafka_add_test(fake_fork SOURCES fork_test.cpp)
-endif()
-# Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
-if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
-  kafka_add_test(fake_resources SOURCES scarce_resources_test.cpp
-    LIBS asio_kafka_registry $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS}
-    DEFINITIONS KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
-endif()
-kafka_add_test(fake_producer_threads SOURCES async_order_test.cpp producer_callbacks_test.cpp producer_coverage_test.cpp)
-# Replaces zlib's deflate, which works only with the shared library.
-if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")
-  kafka_add_test(fake_sealing SOURCES producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
-    LIBS ${CMAKE_DL_LIBS})
-endif()
-kafka_add_test(fake_telemetry SOURCES consumer_overload_test.cpp telemetry_test.cpp)
-kafka_add_test(fake_unpacking SOURCES
-    consumer_offset_deltas_test.cpp
-    consumer_unpacking_test.cpp)
 
 if(TARGET kafka-cli)
   include(cli.cmake)
 endif()
-kafka_add_test(fake_cluster SOURCES
-    fake_cluster_delay_test.cpp
-    fake_cluster_kcat_test.cpp
-    fake_cluster_slow_test.cpp
-    fake_cluster_tcp_test.cpp)
-if(KAFKA_HAVE_TLS)
-  kafka_add_test(fake_tls SOURCES client_security_test.cpp fake_cluster_tls_test.cpp)
-  kafka_add_test(fake_logins SOURCES rejected_logins_test.cpp)
-endif()
-# Replaces operator new, so it stands alone.
-kafka_add_test(fake_volume SOURCES
-    batch_callbacks_test.cpp
-    consumer_volume_test.cpp
-    idle_memory_test.cpp
-    relayed_headers_test.cpp
-  APART producer_volume_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp)

@@ -22,7 +22,7 @@ using volume::resident_bytes;
 using volume::sanitized;
 
 constexpr std::size_t span_size = 1000;
-constexpr std::int32_t partitions = 4;
+constexpr std::int32_t partition_count = 4;
 
 /// A cluster that forgets what it got: with all of that its memory would grow.
 fake_cluster_options forgetful() {
@@ -44,13 +44,14 @@ std::size_t send(producer& sender, std::span<const message> records, std::size_t
 
 TEST_CASE("ten million records take no allocation each, and the second half no more memory than the first") {
   const volume::other_process cluster(forgetful(), [](fake_cluster& made) {
-    made.create_topic("t", partitions, {.configs = {{"retention.bytes", "8000000"}, {"segment.bytes", "1048576"}}});
+    made.create_topic("t", partition_count,
+                      {.configs = {{"retention.bytes", "8000000"}, {"segment.bytes", "1048576"}}});
   });
   // Of the IO thread: from the first batch told to the last.
   std::optional<support::heap_watch> io_watch;
   std::size_t io_allocations = 0;
   std::size_t delivered = 0;
-  std::array<std::int64_t, partitions> end{};
+  std::array<std::int64_t, partition_count> end{};
   // How full the buffer happens to be would hide what grows.
   producer_config config{.bootstrap_servers = cluster.bootstrap_servers, .buffer_memory = 8U << 20U};
   config.on_delivery = [&](const delivery_batch& batch) {

@@ -5,26 +5,30 @@ if(NOT TARGET asio_kafka_rdkafka)
 endif()
 enable_language(C)
 kafka_add_test(rdkafka_programs SOURCES
+    broker_statistics_test.cpp
     committing_test.cpp
     consumer_statistics_test.cpp
     consuming_test.cpp
-    broker_statistics_test.cpp
     lifetime_test.cpp
     offset_file_test.cpp
     position_test.cpp
+    producing_test.cpp
     producing_calls_test.cpp
     producing_errors_test.cpp
     producing_statistics_test.cpp
-    producing_test.cpp
+    producing_topics_test.cpp
     queue_test.cpp
     rebalance_test.cpp
     settings_test.cpp
     simple_consumer_test.cpp
     stored_offsets_test.cpp
-  APART producing_topics_test.cpp
+    subscribing_test.cpp
   LIBS asio_kafka_rdkafka)
-if(NOT KAFKA_SANITIZE)
-  target_sources(rdkafka_programs PRIVATE cancellation_test.cpp fork_test.cpp)
+set_target_properties(rdkafka_programs PROPERTIES UNITY_BUILD_BATCH_SIZE 24)
+# Replaces zlib's deflate.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
+  target_sources(rdkafka_programs PRIVATE producing_threads_test.cpp ../support/held_compression.cpp)
+  target_link_libraries(rdkafka_programs PRIVATE ${CMAKE_DL_LIBS})
 endif()
 add_library(rdkafka_c_program OBJECT c_program.c)
 set_target_properties(rdkafka_c_program PROPERTIES C_STANDARD 99 C_EXTENSIONS OFF)
@@ -41,19 +45,14 @@ kafka_add_test(rdkafka_functions SOURCES
     interceptors_test.cpp
     metadata_test.cpp
     mock_test.cpp
+    pushed_metrics_test.cpp
+    rejected_logins_test.cpp
     sharing_test.cpp
     values_test.cpp
   LIBS asio_kafka_rdkafka)
-
-# Replaces zlib's deflate.
-if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
-  kafka_add_test(rdkafka_threads SOURCES producing_threads_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp
-    LIBS asio_kafka_rdkafka ${CMAKE_DL_LIBS})
+if(NOT KAFKA_SANITIZE)
+  target_sources(rdkafka_functions PRIVATE cancellation_test.cpp fork_test.cpp)
 endif()
-
-kafka_add_test(rdkafka_changes SOURCES rejected_logins_test.cpp subscribing_test.cpp LIBS asio_kafka_rdkafka)
-
-kafka_add_test(rdkafka_telemetry SOURCES pushed_metrics_test.cpp LIBS asio_kafka_rdkafka)
 
 # Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.
 add_library(rdkafka_test_plugin SHARED plugin.c)
@@ -70,7 +69,7 @@ add_test(NAME rdkafka/headers_library_and_page_name_the_same_functions
 set_tests_properties(rdkafka/headers_library_and_page_name_the_same_functions PROPERTIES LABELS rdkafka)
 add_test(NAME rdkafka/each_function_is_called_by_a_test_or_listed_as_missing
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/called_functions.py" $<TARGET_FILE:asio_kafka_rdkafka>
-    $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions> $<TARGET_FILE:rdkafka_telemetry>)
+    $<TARGET_FILE:rdkafka_programs> $<TARGET_FILE:rdkafka_functions>)
 add_test(NAME rdkafka/the_properties_page_matches_the_code
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/properties_test.py")
 set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_missing

@@ -269,7 +269,7 @@ TEST_CASE("a paused partition of a producer keeps its messages until it is resum
 }
 
 #ifdef __GLIBC__
-std::size_t heap_bytes() {
+std::size_t allocated_bytes() {
   const auto now = mallinfo2();
   return now.uordblks + now.hblkhd;
 }
@@ -282,7 +282,7 @@ TEST_CASE("messages queued for one partition do not keep delivered messages in m
   const auto client = brokers.producer({{"compression.codec", "gzip"}, {"compression.level", "1"}, {"log_level", "0"}});
   REQUIRE(cluster::send(client.get(), "x", 1) == 0);
   REQUIRE(rd_kafka_flush(client.get(), 30'000) == 0);
-  const std::size_t before = heap_bytes();
+  const std::size_t before = allocated_bytes();
   const std::string value(1000, 'a');
   for (int round = 1; round <= each; ++round) {
     for (int partition = 0; partition < partitions; ++partition) {
@@ -291,7 +291,7 @@ TEST_CASE("messages queued for one partition do not keep delivered messages in m
     if (round % 20 == 0)
       REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 1), rd_kafka_outq_len(client.get()) == round; }));
   }
-  CHECK(heap_bytes() < before + value.size() * partitions * each / 2);
+  CHECK(allocated_bytes() < before + value.size() * partitions * each / 2);
 }
 
 TEST_CASE("queued batches of one small message use little memory, and a purge reports each") {
@@ -300,11 +300,11 @@ TEST_CASE("queued batches of one small message use little memory, and a purge re
   REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, -1) == 0);
   reporting_producer producer(brokers, {{"batch.num.messages", "1"}});
   REQUIRE(producer.deliver("x", 1).code == 0);
-  const std::size_t before = heap_bytes();
+  const std::size_t before = allocated_bytes();
   for (std::size_t number = 0; number < count; ++number) {
     if (producer.send("x") != 0) FAIL("a message was rejected");
   }
-  CHECK(heap_bytes() < before + count * 1500);
+  CHECK(allocated_bytes() < before + count * 1500);
   REQUIRE(rd_kafka_purge(producer.get(), RD_KAFKA_PURGE_F_QUEUE) == 0);
   const auto reports = producer.flush();
   CHECK(std::ranges::count(reports, RD_KAFKA_RESP_ERR__PURGE_QUEUE, &delivery_report::code) == count);
