@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# kafka_add_test(NAME SOURCES a_test.cpp ... [APART b_test.cpp ...] [LIBS lib ...] [LABELS label ...] [DEFINITIONS X=1 ...])
+# kafka_add_test(NAME [VIRTUAL_TIME] SOURCES a_test.cpp ... [APART b_test.cpp ...] [LIBS lib ...] [LABELS label ...] [DEFINITIONS X=1 ...])
 #
 # One Catch2 program, linked with the client library and (once it exists) the fake cluster, with src/ and tests/ as
 # include roots; every test case becomes a ctest test "NAME/its sentence". The label is the folder below tests/.
+# With VIRTUAL_TIME, test cases without the tag [real_time] run in virtual time, if the build allows it (tests/support).
 find_package(Catch2 REQUIRED)
 include(Catch)
 
@@ -65,7 +66,7 @@ endif()
 # Up to 16 SOURCES are compiled as one (CMake's unity build): what they share takes seconds to compile, each of them a moment. Their
 # names in anonymous namespaces must therefore differ. The sources after APART are compiled one by one.
 function(kafka_add_test name)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" "" "SOURCES;APART;LIBS;LABELS;DEFINITIONS")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "VIRTUAL_TIME" "" "SOURCES;APART;LIBS;LABELS;DEFINITIONS")
   if(arg_UNPARSED_ARGUMENTS OR NOT arg_SOURCES)
     message(FATAL_ERROR "kafka_add_test(${name}): SOURCES missing, or not understood: ${arg_UNPARSED_ARGUMENTS}")
   endif()
@@ -80,6 +81,9 @@ function(kafka_add_test name)
   target_link_libraries(${name} PRIVATE ${arg_LIBS} kafka_test_main)
   if(TARGET asio_kafka_fake)
     target_link_libraries(${name} PRIVATE asio_kafka_fake)
+  endif()
+  if(arg_VIRTUAL_TIME AND TARGET kafka_test_virtual_time)
+    target_link_libraries(${name} PRIVATE kafka_test_virtual_time kafka_test_world)
   endif()
   target_compile_definitions(${name} PRIVATE ${arg_DEFINITIONS})
   # A local name may be another source's, too.

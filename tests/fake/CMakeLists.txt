@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests over TCP against the fake cluster.
-kafka_add_test(fake_async SOURCES
+kafka_add_test(fake_async VIRTUAL_TIME SOURCES
     admin_groups_test.cpp
     async_test.cpp
     async_arguments_test.cpp
@@ -17,7 +17,7 @@ kafka_add_test(fake_async SOURCES
     share_consumer_test.cpp
     share_loop_test.cpp)
 
-kafka_add_test(fake_consumer SOURCES
+kafka_add_test(fake_consumer VIRTUAL_TIME SOURCES
     consumer_choice_test.cpp
     consumer_compaction_test.cpp
     consumer_end_test.cpp
@@ -36,7 +36,7 @@ kafka_add_test(fake_consumer SOURCES
     consumer_whole_topics_test.cpp)
 
 # None of these includes Asio.
-kafka_add_test(fake_groups SOURCES
+kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     consumer_callbacks_test.cpp
     consumer_group_test.cpp
     consumer_growth_test.cpp
@@ -49,7 +49,7 @@ kafka_add_test(fake_groups SOURCES
     running_handler_test.cpp
     transactional_processor_test.cpp)
 
-kafka_add_test(fake_producer SOURCES
+kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     producer_batches_test.cpp
     producer_callbacks_test.cpp
     producer_coverage_test.cpp
@@ -68,7 +68,7 @@ if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}
   target_link_libraries(fake_producer PRIVATE ${CMAKE_DL_LIBS})
 endif()
 
-kafka_add_test(fake_connections SOURCES
+kafka_add_test(fake_connections VIRTUAL_TIME SOURCES
     broker_states_test.cpp
     closed_connections_test.cpp
     earlier_releases_test.cpp
@@ -81,7 +81,7 @@ if(KAFKA_HAVE_TLS)
 endif()
 
 # Replaces operator new, which hides some errors from the address sanitizer.
-kafka_add_test(fake_memory SOURCES
+kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
     async_run_test.cpp
     async_send_all_test.cpp
     batch_callbacks_test.cpp

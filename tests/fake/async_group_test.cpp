@@ -231,7 +231,8 @@ TEST_CASE_METHOD(async_group_fixture, "a poll that waits longer than max_poll_in
   REQUIRE(std::none_of(all.begin(), all.end(), [](const auto& one) { return one.key == api_key::leave_group; }));
 }
 
-TEST_CASE_METHOD(async_group_fixture, "polls that are cancelled from another thread at any moment lose no record") {
+TEST_CASE_METHOD(async_group_fixture, "polls that are cancelled from another thread at any moment lose no record",
+                 "[real_time]") {
   constexpr int count = 3000;
   asio::thread_pool pool(2);
   std::set<int> seen;

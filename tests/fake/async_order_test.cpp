@@ -49,7 +49,8 @@ TEST_CASE_METHOD(producer_scene, "the handlers of flush and commit and close do 
   CHECK(order == "bse");
 }
 
-TEST_CASE_METHOD(producer_scene, "handlers on one strand keep their order when several threads run the context") {
+TEST_CASE_METHOD(producer_scene, "handlers on one strand keep their order when several threads run the context",
+                 "[real_time]") {
   constexpr int count = 20'000;
   asio::thread_pool pool(4);
   const auto strand = asio::make_strand(pool);

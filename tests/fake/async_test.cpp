@@ -484,7 +484,8 @@ std::vector<int> numbers_in(const fake_cluster& cluster, const std::string& topi
   return out;
 }
 
-TEST_CASE("records of async_send are written in the order of the calls, however many threads run the context") {
+TEST_CASE("records of async_send are written in the order of the calls, however many threads run the context",
+          "[real_time]") {
   fake_cluster cluster;
   asio::io_context context;
   auto work = asio::make_work_guard(context);

@@ -49,7 +49,7 @@ std::vector<finding> failures_of(const fake_cluster& cluster, bool logs_in = fal
   return failed;
 }
 
-TEST_CASE("a record is delivered although its leader closes its first ten connections") {
+TEST_CASE("a record is delivered although its leader closes its first ten connections", "[real_time]") {
   const bool logs_in = GENERATE(false, true);
   fake_cluster cluster = cluster_of(2, logs_in);
   cluster.create_topic("t");
@@ -61,7 +61,7 @@ TEST_CASE("a record is delivered although its leader closes its first ten connec
   CHECK(sender.send("t", "key", "value").offset == 0);
 }
 
-TEST_CASE("a call succeeds although the only bootstrap server closes its first ten connections") {
+TEST_CASE("a call succeeds although the only bootstrap server closes its first ten connections", "[real_time]") {
   const bool logs_in = GENERATE(false, true);
   fake_cluster cluster = cluster_of(1, logs_in);
   close_at(cluster, api_key::metadata, 10);
@@ -71,7 +71,7 @@ TEST_CASE("a call succeeds although the only bootstrap server closes its first t
   CHECK(client.list_topics().empty());
 }
 
-TEST_CASE("missing SASL settings are reported with the mechanisms that the listener offers") {
+TEST_CASE("missing SASL settings are reported with the mechanisms that the listener offers", "[real_time]") {
   const fake_cluster cluster = cluster_of(1, true);
   error failure;
   (void)admin({.bootstrap_servers = cluster.bootstrap_servers()}).list_topics(false, failure);
@@ -85,7 +85,7 @@ TEST_CASE("missing SASL settings are reported with the mechanisms that the liste
   CHECK_THAT(failed[0].mend, Contains("SASL_PLAINTEXT"));
 }
 
-TEST_CASE("diagnose reconnects and retries with an older ApiVersions version, as clients do") {
+TEST_CASE("diagnose reconnects and retries with an older ApiVersions version, as clients do", "[real_time]") {
   const bool logs_in = GENERATE(false, true);
   fake_cluster cluster = cluster_of(2, logs_in);
   cluster.control(api_key::api_versions, [](fake_request& request) {
@@ -95,7 +95,8 @@ TEST_CASE("diagnose reconnects and retries with an older ApiVersions version, as
   CHECK(failures_of(cluster, logs_in).empty());
 }
 
-TEST_CASE("diagnose does not recommend SASL for a port that closes every connection but does not require it") {
+TEST_CASE("diagnose does not recommend SASL for a port that closes every connection but does not require it",
+          "[real_time]") {
   fake_cluster cluster = cluster_of(1, false);
   close_at(cluster, api_key::metadata, fake_cluster::always);
   const std::vector<finding> failed = failures_of(cluster);

@@ -177,7 +177,8 @@ TEST_CASE_METHOD(facade_fixture, "the end offset follows the log") {
 }
 
 TEST_CASE_METHOD(facade_fixture,
-                 "a marker that comes while the records before it are opened is behind them all the same") {
+                 "a marker that comes while the records before it are opened is behind them all the same",
+                 "[real_time]") {
   cluster.create_topic("t");
   {
     producer_config writing{.bootstrap_servers = cluster.bootstrap_servers(), .compression = compression::zstd};

@@ -225,7 +225,8 @@ TEST_CASE_METHOD(unpacking_fixture, "an executor that throws is told to the log,
   REQUIRE(reported.find("unpack_on threw an exception: no room") != std::string::npos);
 }
 
-TEST_CASE_METHOD(unpacking_fixture, "with four threads the order in partitions holds, through seeks and pauses") {
+TEST_CASE_METHOD(unpacking_fixture, "with four threads the order in partitions holds, through seeks and pauses",
+                 "[real_time]") {
   for (std::int32_t partition = 0; partition < partitions; ++partition) {
     write(0, 2000, partition, 200, partition % 2 == 0 ? compression::zstd : compression::lz4);
   }
@@ -269,7 +270,8 @@ TEST_CASE_METHOD(unpacking_fixture, "with four threads the order in partitions h
   pool.join();
 }
 
-TEST_CASE_METHOD(unpacking_fixture, "with four threads what one batch cannot give stops its partition alone") {
+TEST_CASE_METHOD(unpacking_fixture, "with four threads what one batch cannot give stops its partition alone",
+                 "[real_time]") {
   for (std::int32_t partition = 0; partition < partitions; ++partition) write(0, 300, partition);
   write(300, 310, 2, 50'000);
   write(310, 320, 2);
@@ -341,7 +343,7 @@ TEST_CASE_METHOD(unpacking_fixture, "an async_poll waits for the executor, and n
   hand.run_all();
 }
 
-TEST_CASE_METHOD(unpacking_fixture, "an async consumer reads everything in order by a pool of its own") {
+TEST_CASE_METHOD(unpacking_fixture, "an async consumer reads everything in order by a pool of its own", "[real_time]") {
   for (std::int32_t partition = 0; partition < partitions; ++partition) write(0, 1000, partition, 300);
   asio::thread_pool pool(4);
   std::map<std::int32_t, std::int64_t> next;

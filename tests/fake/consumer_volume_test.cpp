@@ -138,15 +138,15 @@ void read_and_measure(consumer& reader, int parts) {
   if (!sanitized) REQUIRE(last < first + memory_slack);
 }
 
-TEST_CASE(
-    "ten million records are read without an allocation each, the second half with no more memory than the first") {
+TEST_CASE("ten million records are read without an allocation each, the second half with no more memory than the first",
+          "[real_time]") {
   const filled_cluster cluster(compression::none);
   consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .prefetch_bytes_max = 8U << 20U});
   reader.assign(everything());
   read_and_measure(reader, 10);
 }
 
-TEST_CASE("packed records that a member of a group reads take no allocation each either") {
+TEST_CASE("packed records that a member of a group reads take no allocation each either", "[real_time]") {
   const filled_cluster cluster(compression::lz4);
   consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g"};
   config.offset_reset = offset_reset::earliest;
@@ -157,7 +157,7 @@ TEST_CASE("packed records that a member of a group reads take no allocation each
   read_and_measure(reader, 6);
 }
 
-TEST_CASE("batches that unfold two hundredfold are opened ahead within what may be prefetched") {
+TEST_CASE("batches that unfold two hundredfold are opened ahead within what may be prefetched", "[real_time]") {
   constexpr std::size_t count = 3000;
   constexpr std::size_t large = 90'000;
   const volume::other_process cluster({}, [](fake_cluster& made) { made.create_topic("t", partitions); });

@@ -14,7 +14,7 @@ using namespace std::chrono_literals;
 
 // Sanitizers keep freed memory. Other systems take released pages only when they run short of memory.
 #if defined(__linux__) && !defined(__SANITIZE_ADDRESS__) && !defined(__SANITIZE_THREAD__)
-TEST_CASE("a producer and a consumer return the memory of a burst to the system") {
+TEST_CASE("a producer and a consumer return the memory of a burst to the system", "[real_time]") {
   constexpr std::int32_t partitions = 24;
   constexpr std::size_t burst = 240;
   const volume::other_process cluster({}, [](fake_cluster& made) { made.create_topic("t", partitions); });

@@ -167,7 +167,7 @@ TEST_CASE("a label name that is invalid or in use is rejected") {
   CHECK_THROWS_WITH(prometheus_text(admin_metrics(), {{"twice", "1"}, {name, "2"}}), Contains("'" + name + "'"));
 }
 
-TEST_CASE("counters never decrease while records are sent and connections are lost") {
+TEST_CASE("counters never decrease while records are sent and connections are lost", "[real_time]") {
   fake_cluster cluster({.nodes = 2, .default_partitions = 2});
   producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .connection = {.reconnect_backoff = {}}});
   std::map<std::string, double> last;

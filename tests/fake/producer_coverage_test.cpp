@@ -97,7 +97,7 @@ TEST_CASE_METHOD(producer_scene, "a record that is sent after its transaction fa
   CHECK(written() == "c");
 }
 
-TEST_CASE_METHOD(producer_scene, "flush and close without time succeed on an idle producer") {
+TEST_CASE_METHOD(producer_scene, "flush and close without time succeed on an idle producer", "[real_time]") {
   config.connection.on_thread_start = [&](std::string_view) { hold.pass(); };
   hold.arm();
   producer sender(config);

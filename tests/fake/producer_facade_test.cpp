@@ -35,7 +35,7 @@ struct last_words {
   }
 };
 
-TEST_CASE("objects that are destroyed with their thread may still send") {
+TEST_CASE("objects that are destroyed with their thread may still send", "[real_time]") {
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .compression = compression::lz4});
@@ -87,7 +87,7 @@ TEST_CASE("null and empty keys, values and headers arrive as they were sent") {
   REQUIRE(written[1].value == "");
 }
 
-TEST_CASE("every callback is called exactly once, by the time flush returns") {
+TEST_CASE("every callback is called exactly once, by the time flush returns", "[real_time]") {
   fake_cluster cluster;
   cluster.create_topic("t", 4);
   producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
@@ -210,7 +210,8 @@ TEST_CASE("blocking calls from inside a callback are refused instead of waiting 
 }
 
 TEST_CASE(
-    "threads that wait for each record and threads that do not share a producer, and callbacks know where they are") {
+    "threads that wait for each record and threads that do not share a producer, and callbacks know where they are",
+    "[real_time]") {
   fake_cluster cluster;
   cluster.create_topic("t");
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .linger = 0ms});

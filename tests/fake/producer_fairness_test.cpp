@@ -17,7 +17,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-TEST_CASE("a large record gets buffer space although another thread keeps the buffer full of small ones") {
+TEST_CASE("a large record gets buffer space although another thread keeps the buffer full of small ones",
+          "[real_time]") {
   const bool blocks = GENERATE(true, false);
   fake_cluster cluster;
   cluster.create_topic("t");

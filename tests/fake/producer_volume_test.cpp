@@ -42,7 +42,8 @@ std::size_t send(producer& sender, std::span<const message> records, std::size_t
   return most;
 }
 
-TEST_CASE("ten million records take no allocation each, and the second half no more memory than the first") {
+TEST_CASE("ten million records take no allocation each, and the second half no more memory than the first",
+          "[real_time]") {
   const volume::other_process cluster(forgetful(), [](fake_cluster& made) {
     made.create_topic("t", partition_count,
                       {.configs = {{"retention.bytes", "8000000"}, {"segment.bytes", "1048576"}}});

@@ -79,7 +79,8 @@ TEST_CASE_METHOD(six_records, "a reference from a loop over acquired records is 
   CHECK(std::ranges::all_of(places, &acquired_record::accept));  // only the first call for a record succeeds
 }
 
-TEST_CASE_METHOD(six_records, "threads that refer to the same record at the same time get the same view") {
+TEST_CASE_METHOD(six_records, "threads that refer to the same record at the same time get the same view",
+                 "[real_time]") {
   const record_view* seen[2] = {};
   {
     const std::jthread other([&] { seen[0] = &*std::next(polled.begin(), 2); });

@@ -71,7 +71,8 @@ TEST_CASE_METHOD(header_relay, "a message keeps the headers of a record after mo
   check_copies();
 }
 
-TEST_CASE_METHOD(header_relay, "threads of run_parallel pass on the headers of one batch at the same time") {
+TEST_CASE_METHOD(header_relay, "threads of run_parallel pass on the headers of one batch at the same time",
+                 "[real_time]") {
   consumer reader(cluster.bootstrap_servers(), "in", "g", offset_reset::earliest);
   std::stop_source stop;
   std::atomic<std::size_t> left = count;

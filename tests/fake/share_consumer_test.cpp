@@ -53,7 +53,7 @@ TEST_CASE("run_parallel gives each free thread one record of a batch, and leaves
   REQUIRE(jobs.state().records.empty());
 }
 
-TEST_CASE("the threads of several members process each record once") {
+TEST_CASE("the threads of several members process each record once", "[real_time]") {
   job_queue jobs(0);
   for (int batch = 0; batch < 100; ++batch) jobs.cluster.append("t", 0, std::vector<fake_record>(200));
   std::vector<std::atomic<int>> seen(20'000);
@@ -75,7 +75,7 @@ TEST_CASE("the threads of several members process each record once") {
   REQUIRE(jobs.state().start_offset == 20'000);
 }
 
-TEST_CASE("if two threads acknowledge the same records, the first acknowledgement wins") {
+TEST_CASE("if two threads acknowledge the same records, the first acknowledgement wins", "[real_time]") {
   const job_queue jobs(500);
   share_consumer worker = jobs.member();
   const acquired_records found = worker.poll(30s);

@@ -1,7 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 # The guarantees of docs/guarantees.md, on every way to send and consume; tests/README.md describes the suite.
-set(world scheduler.cpp sockets.cpp stalls.cpp waits.cpp)
-list(TRANSFORM world PREPEND ../random/world/)
 set(frame cell.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
 set(events
   consuming/misleading_events.cpp
@@ -19,16 +17,15 @@ if(TARGET asio_kafka_rdkafka)
   list(APPEND blocking consuming/rdkafka_ways.cpp sending/rdkafka_forms.cpp)
 endif()
 
-add_executable(guarantees ${world} ${frame} ${events} ${blocking} ${async})
+add_executable(guarantees ${frame} ${events} ${blocking} ${async})
 set_target_properties(guarantees PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_MODE GROUP
   UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
 foreach(group IN ITEMS frame events blocking async)
   set_source_files_properties(${${group}} PROPERTIES UNITY_GROUP ${group})
 endforeach()
-set_source_files_properties(${world} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
 target_compile_options(guarantees PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 target_include_directories(guarantees PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(guarantees PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+target_link_libraries(guarantees PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal kafka_test_world)
 if(TARGET asio_kafka_rdkafka)
   target_link_libraries(guarantees PRIVATE asio_kafka_rdkafka)
   target_compile_definitions(guarantees PRIVATE KAFKA_TEST_RDKAFKA)

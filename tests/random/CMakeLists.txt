@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random programs of public calls; tests/README.md describes them.
-set(world world/codecs.cpp world/heap.cpp world/scheduler.cpp world/sockets.cpp world/stalls.cpp world/waits.cpp)
+set(world world/codecs.cpp world/heap.cpp)
 add_executable(random_programs
   ${world}
   consuming/async_loop_member.cpp
@@ -43,7 +43,7 @@ target_compile_options(random_programs PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-sub
 set_source_files_properties(${world} consuming/processor_program.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
 set_source_files_properties(${world} PROPERTIES COMPILE_OPTIONS -fno-sanitize=all)
 target_include_directories(random_programs PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-target_link_libraries(random_programs PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+target_link_libraries(random_programs PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal kafka_test_world)
 target_link_options(random_programs PRIVATE ${kafka_fast_linker})
 kafka_trust_strings(random_programs)
 
@@ -57,7 +57,7 @@ if(NOT KAFKA_SANITIZE)
   add_executable(level_memory ${world} level_memory.cpp)
   set_target_properties(level_memory PROPERTIES CXX_EXTENSIONS OFF)
   target_include_directories(level_memory PRIVATE "${PROJECT_SOURCE_DIR}/tests")
-  target_link_libraries(level_memory PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal ${CMAKE_DL_LIBS})
+  target_link_libraries(level_memory PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_internal kafka_test_world)
   target_link_options(level_memory PRIVATE ${kafka_fast_linker})
   kafka_trust_strings(level_memory)
   foreach(client IN ITEMS producer classic_member consumer_member share_consumer admin)

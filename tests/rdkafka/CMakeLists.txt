@@ -4,7 +4,7 @@ if(NOT TARGET asio_kafka_rdkafka)
   return()
 endif()
 enable_language(C)
-kafka_add_test(rdkafka_programs SOURCES
+kafka_add_test(rdkafka_programs VIRTUAL_TIME SOURCES
     broker_statistics_test.cpp
     committing_test.cpp
     consumer_statistics_test.cpp
@@ -36,7 +36,7 @@ target_compile_options(rdkafka_c_program PRIVATE -Wall -Wextra -Wpedantic -Werro
 target_link_libraries(rdkafka_c_program PRIVATE asio_kafka_rdkafka)
 target_link_libraries(rdkafka_programs PRIVATE rdkafka_c_program)
 
-kafka_add_test(rdkafka_functions SOURCES
+kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     admin_access_test.cpp
     admin_groups_test.cpp
     admin_topics_test.cpp

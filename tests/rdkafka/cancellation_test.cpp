@@ -23,7 +23,7 @@ void run_cancelled(std::function<void()> call) {
   REQUIRE(pthread_join(thread, nullptr) == 0);
 }
 
-TEST_CASE("a thread that is cancelled while it waits to produce leaves all of the queue to others") {
+TEST_CASE("a thread that is cancelled while it waits to produce leaves all of the queue to others", "[real_time]") {
   const auto client =
       make_client(RD_KAFKA_PRODUCER, conf_of({{"queue.buffering.max.kbytes", "1"}, {"log_level", "0"}}));
   std::string value(600, 'x');
@@ -37,7 +37,7 @@ TEST_CASE("a thread that is cancelled while it waits to produce leaves all of th
   CHECK(send() == 0);
 }
 
-TEST_CASE("a producer still delivers after a thread was cancelled in a flush or a poll") {
+TEST_CASE("a producer still delivers after a thread was cancelled in a flush or a poll", "[real_time]") {
   const cluster brokers;
   const auto client = brokers.producer({{"linger.ms", "60000"}});
   for (int round = 0; round < 20; ++round) {  // only a flush that finds the IO thread idle does the IO itself
@@ -48,7 +48,7 @@ TEST_CASE("a producer still delivers after a thread was cancelled in a flush or 
   }
 }
 
-TEST_CASE("a consumer still reads after a thread was cancelled in a poll") {
+TEST_CASE("a consumer still reads after a thread was cancelled in a poll", "[real_time]") {
   const cluster brokers;
   const auto client = quiet_consumer(brokers);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
@@ -57,7 +57,7 @@ TEST_CASE("a consumer still reads after a thread was cancelled in a poll") {
   CHECK(next_message(client.get())->offset == 0);
 }
 
-TEST_CASE("a thread that is cancelled in a partitioner ends after its message is accepted") {
+TEST_CASE("a thread that is cancelled in a partitioner ends after its message is accepted", "[real_time]") {
   const cluster brokers;
   const auto client = brokers.producer();
   rd_kafka_topic_conf_t* const conf = rd_kafka_topic_conf_new();
@@ -77,7 +77,7 @@ TEST_CASE("a thread that is cancelled in a partitioner ends after its message is
   CHECK(rd_kafka_flush(client.get(), 30'000) == 0);
 }
 
-TEST_CASE("a thread that is cancelled in a consumer's interceptor ends after it has the message") {
+TEST_CASE("a thread that is cancelled in a consumer's interceptor ends after it has the message", "[real_time]") {
   const cluster brokers;
   brokers.fill(1);
   rd_kafka_conf_t* const conf = consumer_conf(brokers);
@@ -99,7 +99,8 @@ TEST_CASE("a thread that is cancelled in a consumer's interceptor ends after it 
   CHECK(message->offset == 0);
 }
 
-TEST_CASE("a thread that is cancelled in a queue's event callback ends after it has forwarded the queue") {
+TEST_CASE("a thread that is cancelled in a queue's event callback ends after it has forwarded the queue",
+          "[real_time]") {
   const cluster brokers;
   brokers.fill(1);
   const auto client = quiet_consumer(brokers);
@@ -113,7 +114,7 @@ TEST_CASE("a thread that is cancelled in a queue's event callback ends after it 
   rd_kafka_queue_forward(from.get(), nullptr);
 }
 
-TEST_CASE("a thread that is cancelled while it destroys a client ends after that") {
+TEST_CASE("a thread that is cancelled while it destroys a client ends after that", "[real_time]") {
   const cluster brokers;
   rd_kafka_t* const client = make_client(GENERATE(RD_KAFKA_PRODUCER, RD_KAFKA_CONSUMER), brokers.conf()).release();
   bool has_returned = false;

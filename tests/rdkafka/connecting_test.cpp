@@ -62,7 +62,8 @@ struct socket_maker {
   std::atomic<int> options_on{-1};
 };
 
-TEST_CASE("callbacks resolve names and open, connect and close sockets, which have the options of the settings") {
+TEST_CASE("callbacks resolve names and open, connect and close sockets, which have the options of the settings",
+          "[real_time]") {
   const std::string is_on = GENERATE("true", "false");
   const fake_cluster brokers;
   socket_maker maker;
@@ -77,7 +78,7 @@ TEST_CASE("callbacks resolve names and open, connect and close sockets, which ha
   CHECK(maker.closed == maker.opened);
 }
 
-TEST_CASE("the address of a name is kept for broker.address.ttl") {
+TEST_CASE("the address of a name is kept for broker.address.ttl", "[real_time]") {
   const std::string lifetime = GENERATE("0", "3600000");
   fake_cluster brokers;
   brokers.stop_node(1);
@@ -92,7 +93,7 @@ TEST_CASE("the address of a name is kept for broker.address.ttl") {
   CHECK((lifetime == "0" ? lookups >= 3 : lookups == 1));
 }
 
-TEST_CASE("a resolve callback that waits does not hold up another lookup") {
+TEST_CASE("a resolve callback that waits does not hold up another lookup", "[real_time]") {
   const fake_cluster brokers;
   socket_maker maker;
   std::atomic<int> begun{0};
@@ -106,7 +107,8 @@ TEST_CASE("a resolve callback that waits does not hold up another lookup") {
   CHECK(!was_alone);
 }
 
-TEST_CASE("with client.dns.lookup, a bootstrap server is replaced by the canonical name of its address") {
+TEST_CASE("with client.dns.lookup, a bootstrap server is replaced by the canonical name of its address",
+          "[real_time]") {
   const fake_cluster brokers;
   socket_maker maker;
   std::atomic<int> of_alias{0};
@@ -377,7 +379,7 @@ TEST_CASE("SASL extensions reach the broker with librdkafka's escape sequences r
   CHECK(reach(client.get()) == no_error);
 }
 
-TEST_CASE("a space before the port of a bootstrap server does not end its address") {
+TEST_CASE("a space before the port of a bootstrap server does not end its address", "[real_time]") {
   const fake_cluster brokers;
   const auto client = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
   const std::string address = "127.0.0.1: " + std::to_string(brokers.port(1));
@@ -385,7 +387,7 @@ TEST_CASE("a space before the port of a bootstrap server does not end its addres
   CHECK(reach(client.get()) == no_error);
 }
 
-TEST_CASE("what follows the port of a bootstrap server is ignored") {
+TEST_CASE("what follows the port of a bootstrap server is ignored", "[real_time]") {
   const fake_cluster brokers;
   const std::string address = "127.0.0.1:" + std::to_string(brokers.port(1)) + GENERATE("\n", "\r\n", "\t", ";");
   CHECK(reach(make_client(RD_KAFKA_PRODUCER, conf_of({{"bootstrap.servers", address}})).get()) == no_error);

@@ -11,7 +11,7 @@ namespace {
 
 using test::result_in_child;
 
-TEST_CASE("a child destroys inherited handles, and the parent's clients continue") {
+TEST_CASE("a child destroys inherited handles, and the parent's clients continue", "[real_time]") {
   cluster brokers;
   auto producer = brokers.producer({{"statistics.interval.ms", "1"}});
   auto consumer = brokers.consumer();
@@ -41,7 +41,7 @@ TEST_CASE("a child destroys inherited handles, and the parent's clients continue
   REQUIRE(rd_kafka_commit(consumer.get(), nullptr, 0) == 0);
 }
 
-TEST_CASE("purge and flush of an inherited producer return at once") {
+TEST_CASE("purge and flush of an inherited producer return at once", "[real_time]") {
   const auto producer = make_client(RD_KAFKA_PRODUCER, conf_of({{"log_level", "0"}}));
   REQUIRE(result_in_child([&] { return rd_kafka_flush(producer.get(), -1) == 0; }) == "true");
   REQUIRE(cluster::send(producer.get(), "parent") == 0);
@@ -51,7 +51,7 @@ TEST_CASE("purge and flush of an inherited producer return at once") {
           }) == "true");
 }
 
-TEST_CASE("an inherited producer rejects messages and transaction calls at once") {
+TEST_CASE("an inherited producer rejects messages and transaction calls at once", "[real_time]") {
   const cluster brokers;
   const auto producer = brokers.producer({{"transactional.id", "x"}});
   REQUIRE(rd_kafka_init_transactions(producer.get(), 30'000) == nullptr);
@@ -64,7 +64,7 @@ TEST_CASE("an inherited producer rejects messages and transaction calls at once"
   REQUIRE(rd_kafka_commit_transaction(producer.get(), 30'000) == nullptr);
 }
 
-TEST_CASE("children that are forked while a client starts can send with clients of their own") {
+TEST_CASE("children that are forked while a client starts can send with clients of their own", "[real_time]") {
   const cluster brokers;
   for (int round = 0; round < 30; ++round) {
     auto producer = brokers.producer();

@@ -9,7 +9,7 @@
 namespace kafka::rdkafka_tests {
 namespace {
 
-TEST_CASE("creating, using and destroying a thousand clients leaks no thread or descriptor") {
+TEST_CASE("creating, using and destroying a thousand clients leaks no thread or descriptor", "[real_time]") {
   const auto descriptors = test::open_descriptors();
   {
     const cluster brokers;
@@ -57,7 +57,7 @@ TEST_CASE("the last broker state reported to an interceptor is down") {
   REQUIRE(last == "DOWN");
 }
 
-TEST_CASE("threads that share a producer and a consumer send and read each message once") {
+TEST_CASE("threads that share a producer and a consumer send and read each message once", "[real_time]") {
   constexpr int threads = 3;
   constexpr int each = 3000;
   const cluster brokers(2);
@@ -142,7 +142,7 @@ TEST_CASE("members with rebalance callbacks divide a topic, and closing revokes 
   REQUIRE(next_message(second.get())->offset == 1);
 }
 
-TEST_CASE("messages can be sent while the sending thread's objects are being destroyed") {
+TEST_CASE("messages can be sent while the sending thread's objects are being destroyed", "[real_time]") {
   const cluster brokers;
   const auto client = brokers.producer();
   struct farewell {
@@ -176,7 +176,7 @@ TEST_CASE("a client outlives a callback that tries to destroy it") {
   }
 }
 
-TEST_CASE("a pending admin call completes with _DESTROY when its client is destroyed immediately") {
+TEST_CASE("a pending admin call completes with _DESTROY when its client is destroyed immediately", "[real_time]") {
   constexpr int clients = 200;
   std::atomic<int> results{0};
   for (int round = 0; round < clients; ++round) {

@@ -55,7 +55,7 @@ struct interrupted_consumer {
   owned<rd_kafka_queue_t> queue;
 };
 
-TEST_CASE("pausing while several threads poll neither skips nor repeats a message") {
+TEST_CASE("pausing while several threads poll neither skips nor repeats a message", "[real_time]") {
   constexpr int count = 20'000;
   const cluster brokers;
   brokers.fill(count);

@@ -151,7 +151,7 @@ TEST_CASE("the defaults of topics can be copied from a client") {
   rd_kafka_topic_conf_destroy(copy);
 }
 
-TEST_CASE("the messages of each thread keep their order while their topic becomes known") {
+TEST_CASE("the messages of each thread keep their order while their topic becomes known", "[real_time]") {
   constexpr int count = 20'000;
   const cluster brokers;
   reporting_producer producer(conf_of({{"enable.idempotence", "true"}}));

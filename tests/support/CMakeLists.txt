@@ -11,3 +11,27 @@ set_target_properties(kafka_test_simulation PROPERTIES CXX_EXTENSIONS OFF UNITY_
 if(KAFKA_PCH)
   target_precompile_headers(kafka_test_simulation REUSE_FROM kafka_test_pch)
 endif()
+
+# Virtual time for a whole process; see world.hpp.
+if(KAFKA_LINUX)
+  set(world waits.cpp scheduler.cpp sockets.cpp stalls.cpp)  # waits.cpp must precede all system headers
+  list(TRANSFORM world PREPEND ../random/world/)
+  add_library(kafka_test_world OBJECT EXCLUDE_FROM_ALL ${world})
+  set_target_properties(kafka_test_world PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON)
+  target_compile_features(kafka_test_world PRIVATE cxx_std_20)
+  target_compile_options(kafka_test_world PRIVATE -fno-sanitize=all)
+  target_include_directories(kafka_test_world PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+  target_link_libraries(kafka_test_world PRIVATE asio_kafka_internal PUBLIC ${CMAKE_DL_LIBS})
+endif()
+
+# For VIRTUAL_TIME of kafka_add_test. The thread sanitizer gets real time, in which threads run in parallel.
+if(KAFKA_LINUX AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING AND NOT KAFKA_SANITIZE MATCHES "thread")
+  include(CheckCXXSymbolExists)
+  check_cxx_symbol_exists(__GLIBC__ cstdlib KAFKA_TEST_GLIBC)
+  check_cxx_symbol_exists(__GLIBCXX__ cstdlib KAFKA_TEST_LIBSTDCXX)
+  if(KAFKA_TEST_GLIBC AND KAFKA_TEST_LIBSTDCXX AND CMAKE_SIZEOF_VOID_P EQUAL 8)
+    add_library(kafka_test_virtual_time OBJECT EXCLUDE_FROM_ALL virtual_time.cpp)
+    set_target_properties(kafka_test_virtual_time PROPERTIES CXX_EXTENSIONS OFF)
+    target_link_libraries(kafka_test_virtual_time PRIVATE kafka_test_main)
+  endif()
+endif()

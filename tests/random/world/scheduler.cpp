@@ -261,15 +261,31 @@ void* run_task(void* started) {
 
 }  // namespace
 
+void* find_replaced(const char* name) {
+#ifdef __GLIBC__
+  // Before glibc 2.36, dlsym finds an obsolete version of the functions for condition variables.
+  // No string function can be called here, because a sanitizer may still be starting.
+  const char* prefix = "pthread_cond_";
+  for (const char* at = name; *prefix != 0 && *at == *prefix; ++at) ++prefix;
+  if (void* current = *prefix == 0 ? ::dlvsym(RTLD_NEXT, name, "GLIBC_2.3.2") : nullptr) return current;
+#endif
+  return ::dlsym(RTLD_NEXT, name);
+}
+
 void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_hang)()) {
   runs_in_parallel = how == threading::parallel;
   random_state = ~seed;
   constexpr std::uint64_t rates[] = {0, 400, 100, 20};
   preempt_one_in = rates[draw_below(4)];
-  clock_limit_ns = limit_ns;
+  clock_limit_ns = elapsed_ns() + limit_ns;
   report_hang = on_hang;
-  self = &tasks[tasks_used++];
+  if (tasks_used == 0) tasks_used = 1;
+  self = &tasks[0];
   self->now = state::ready;
+}
+
+void leave() {
+  self = nullptr;
 }
 
 bool is_parallel() {

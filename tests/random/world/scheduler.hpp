@@ -11,17 +11,19 @@
 #include "random/world/world.hpp"
 
 /// The function that `name` replaces: that of a sanitizer, or of the C library.
-#define KAFKA_REPLACED(name)                                                    \
-  ([] {                                                                         \
-    static void* next_one = nullptr;                                            \
-    if (!__atomic_load_n(&next_one, __ATOMIC_RELAXED))                          \
-      __atomic_store_n(&next_one, ::dlsym(RTLD_NEXT, #name), __ATOMIC_RELAXED); \
-    return reinterpret_cast<decltype(&::name)>(next_one);                       \
+#define KAFKA_REPLACED(name)                                                                   \
+  ([] {                                                                                        \
+    static void* next_one = nullptr;                                                           \
+    if (!__atomic_load_n(&next_one, __ATOMIC_RELAXED))                                         \
+      __atomic_store_n(&next_one, kafka::test::world::find_replaced(#name), __ATOMIC_RELAXED); \
+    return reinterpret_cast<decltype(&::name)>(next_one);                                      \
   }())
 
 namespace kafka::test::world {
 
 constexpr std::int64_t never = INT64_MAX;
+
+[[nodiscard]] void* find_replaced(const char* name);
 
 /// Whether the calling thread is scheduled here. If not, the replaced functions do what they always do.
 [[nodiscard]] bool is_inside();

@@ -13,6 +13,7 @@
 
 #include <cerrno>
 #include <climits>
+#include <csignal>
 #include <cstdarg>
 #include <ctime>
 #include <random>
@@ -39,10 +40,11 @@ std::int64_t deadline_in(int milliseconds) {
 }
 
 /// The real mutex is locked, too, so that the thread sanitizer sees what it orders.
-int lock(pthread_mutex_t* mutex) {
+template <class Mutex>
+int lock(Mutex* mutex, int (*try_lock)(Mutex*)) {
   for (;;) {
     const unsigned ticket = ticket_for(mutex);
-    if (const int result = pthread_mutex_trylock(mutex); result != EBUSY) return result;
+    if (const int result = try_lock(mutex); result != EBUSY) return result;
     wait_on(mutex, ticket, never);
   }
 }
@@ -57,7 +59,7 @@ int wait_for_signal(pthread_cond_t* condition, pthread_mutex_t* mutex, const tim
   const unsigned ticket = ticket_for(condition);
   unlock(mutex);
   const bool signalled = wait_on(condition, ticket, deadline_at(until));
-  lock(mutex);
+  lock(mutex, pthread_mutex_trylock);
   return signalled ? 0 : ETIMEDOUT;
 }
 
@@ -103,10 +105,24 @@ int sched_yield() noexcept {
   return 0;
 }
 
+int nanosleep(const timespec* duration, timespec* left) {
+  if (!is_inside()) return KAFKA_REPLACED(nanosleep)(duration, left);
+  pass_ns(duration->tv_sec * second + duration->tv_nsec);
+  return 0;
+}
+
+/// A thread of kafka-cli waits here. The scheduler does not learn of signals, so this polls.
+int sigwaitinfo(const sigset_t* signals, siginfo_t* details) {
+  if (!is_inside()) return KAFKA_REPLACED(sigwaitinfo)(signals, details);
+  for (const timespec no_wait{0, 0};; pass_ns(10 * millisecond)) {
+    if (const int number = sigtimedwait(signals, details, &no_wait); number > 0) return number;
+  }
+}
+
 int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {
   if (!is_inside()) return KAFKA_REPLACED(pthread_mutex_lock)(mutex);
   maybe_preempt();
-  return lock(mutex);
+  return lock(mutex, pthread_mutex_trylock);
 }
 
 int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
@@ -117,27 +133,44 @@ int pthread_mutex_unlock(pthread_mutex_t* mutex) noexcept {
   return result;
 }
 
-// Outside there is one thread, which has nobody to wait for or to signal.
+int pthread_rwlock_rdlock(pthread_rwlock_t* mutex) noexcept {
+  return is_inside() ? lock(mutex, pthread_rwlock_tryrdlock) : KAFKA_REPLACED(pthread_rwlock_rdlock)(mutex);
+}
+
+int pthread_rwlock_wrlock(pthread_rwlock_t* mutex) noexcept {
+  return is_inside() ? lock(mutex, pthread_rwlock_trywrlock) : KAFKA_REPLACED(pthread_rwlock_wrlock)(mutex);
+}
+
+int pthread_rwlock_unlock(pthread_rwlock_t* mutex) noexcept {
+  const int result = KAFKA_REPLACED(pthread_rwlock_unlock)(mutex);
+  if (is_inside()) wake(mutex, INT_MAX);
+  return result;
+}
 
 int pthread_cond_wait(pthread_cond_t* condition, pthread_mutex_t* mutex) {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_cond_wait)(condition, mutex);
   return wait_for_signal(condition, mutex, nullptr);
 }
 
 int pthread_cond_timedwait(pthread_cond_t* condition, pthread_mutex_t* mutex, const timespec* until) {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_cond_timedwait)(condition, mutex, until);
   return wait_for_signal(condition, mutex, until);
 }
 
-int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t, const timespec* until) {
+int pthread_cond_clockwait(pthread_cond_t* condition, pthread_mutex_t* mutex, clockid_t clock, const timespec* until) {
+  if (!is_inside()) return KAFKA_REPLACED(pthread_cond_clockwait)(condition, mutex, clock, until);
   return wait_for_signal(condition, mutex, until);
 }
 
 int pthread_cond_signal(pthread_cond_t* condition) noexcept {
-  if (is_inside()) wake(condition, 1);
+  if (!is_inside()) return KAFKA_REPLACED(pthread_cond_signal)(condition);
+  wake(condition, 1);
   return 0;
 }
 
 int pthread_cond_broadcast(pthread_cond_t* condition) noexcept {
-  if (is_inside()) wake(condition, INT_MAX);
+  if (!is_inside()) return KAFKA_REPLACED(pthread_cond_broadcast)(condition);
+  wake(condition, INT_MAX);
   return 0;
 }
 
@@ -155,7 +188,8 @@ long syscall(long number, ...) noexcept {
 }
 
 /// Without a timer descriptor, Asio passes its next deadline to epoll_wait.
-int timerfd_create(int, int) noexcept {
+int timerfd_create(int clock, int flags) noexcept {
+  if (!is_inside()) return KAFKA_REPLACED(timerfd_create)(clock, flags);
   errno = ENOSYS;
   return -1;
 }
@@ -180,6 +214,7 @@ int poll(pollfd* watched, nfds_t count, int timeout) {
 #ifdef __GLIBCXX__
 /// Clients seed their jitter and their choice of brokers with this.
 std::random_device::result_type std::random_device::_M_getval() {
+  if (result_type value = 0; !is_inside() && getentropy(&value, sizeof value) == 0) return value;
   return static_cast<result_type>(draw());
 }
 #endif

@@ -13,12 +13,14 @@ enum class threading : std::uint8_t {
 };
 
 /// From now on, the clocks jump when all threads wait, so the machine's load cannot make anything
-/// late. `on_hang` is called if they would wait beyond `limit_ns`, and must end the process. Call this once, while the
-/// process has one thread.
+/// late. `on_hang` is called if they would wait beyond `limit_ns` from now, and must end the process. Only the caller
+/// and the threads that descend from it take part.
 void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_hang)());
+/// Returns the caller of a serial enter() to real time. Threads that are left stand still until it enters again.
+void leave();
 [[nodiscard]] bool is_parallel();
 
-/// Nanoseconds since enter().
+/// Nanoseconds since the first enter().
 [[nodiscard]] std::int64_t elapsed_ns();
 /// Lets the other threads run for this time.
 void pass_ns(std::int64_t duration);
