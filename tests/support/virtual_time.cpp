@@ -36,6 +36,7 @@ class virtual_time : public listener {
     if (!is_virtual_) return;
     const char* const seed = std::getenv("KAFKA_TEST_SEED");
     world::enter(seed ? std::stoull(seed) : 1, world::threading::serial, time_limit.count(), report_hang);
+    world::ensure_preemption();
   }
 
   void testCaseEnded(const Catch::TestCaseStats& result) override {

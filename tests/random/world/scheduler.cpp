@@ -284,6 +284,10 @@ void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_h
   self->now = state::ready;
 }
 
+void ensure_preemption() {
+  if (preempt_one_in == 0) preempt_one_in = 400;
+}
+
 void leave() {
   self = nullptr;
 }

@@ -99,6 +99,11 @@ int pthread_join(pthread_t handle, void** result) {
   return KAFKA_REPLACED(pthread_join)(handle, result);
 }
 
+/// Never times out: the library uses this only for a thread that waits for nothing but the loader's lock.
+int pthread_timedjoin_np(pthread_t handle, void** result, const timespec* until) {
+  return is_inside() ? pthread_join(handle, result) : KAFKA_REPLACED(pthread_timedjoin_np)(handle, result, until);
+}
+
 int sched_yield() noexcept {
   if (!is_inside()) return KAFKA_REPLACED(sched_yield)();
   pass_ns(10'000);
@@ -112,11 +117,17 @@ int nanosleep(const timespec* duration, timespec* left) {
 }
 
 /// A thread of kafka-cli waits here. The scheduler does not learn of signals, so this polls.
-int sigwaitinfo(const sigset_t* signals, siginfo_t* details) {
-  if (!is_inside()) return KAFKA_REPLACED(sigwaitinfo)(signals, details);
+int sigtimedwait(const sigset_t* signals, siginfo_t* details, const timespec* timeout) {
+  if (!is_inside()) return KAFKA_REPLACED(sigtimedwait)(signals, details, timeout);
+  const std::int64_t deadline = timeout ? elapsed_ns() + timeout->tv_sec * second + timeout->tv_nsec : never;
   for (const timespec no_wait{0, 0};; pass_ns(10 * millisecond)) {
-    if (const int number = sigtimedwait(signals, details, &no_wait); number > 0) return number;
+    const int number = KAFKA_REPLACED(sigtimedwait)(signals, details, &no_wait);
+    if (number > 0 || elapsed_ns() >= deadline) return number;
   }
+}
+
+int sigwaitinfo(const sigset_t* signals, siginfo_t* details) {
+  return is_inside() ? sigtimedwait(signals, details, nullptr) : KAFKA_REPLACED(sigwaitinfo)(signals, details);
 }
 
 int pthread_mutex_lock(pthread_mutex_t* mutex) noexcept {

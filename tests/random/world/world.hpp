@@ -18,6 +18,8 @@ enum class threading : std::uint8_t {
 void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_hang)());
 /// Returns the caller of a serial enter() to real time. Threads that are left stand still until it enters again.
 void leave();
+/// With some seeds, a thread runs until it waits. After this call, one that only takes locks cannot starve the others.
+void ensure_preemption();
 [[nodiscard]] bool is_parallel();
 
 /// Nanoseconds since the first enter().
