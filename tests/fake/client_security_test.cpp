@@ -229,7 +229,7 @@ TEST_CASE("a TLS mismatch between client and broker is reported as such") {
   CHECK(reports(open, tls(secured), "plain"));
 }
 
-TEST_CASE("a SASL session is reauthenticated on the same connection while records keep flowing") {
+TEST_CASE("a SASL session is reauthenticated on the same connection while records keep flowing", "[real_time]") {
   fake_cluster cluster = start({.protocol = security_protocol::sasl_plaintext, .session_lifetime = 1100ms});
   cluster.create_topic("t");
   producer out({.bootstrap_servers = cluster.bootstrap_servers(), .connection = over(login("SCRAM-SHA-256"))});

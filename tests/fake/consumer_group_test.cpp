@@ -14,6 +14,7 @@
 
 #include "fake/group_cluster.hpp"
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -224,7 +225,7 @@ TEST_CASE_METHOD(group_fixture, "a loss is told with its reason, to the listener
   CHECK(tells(news, "group g: joined"));
   CHECK(tells(news, "group g: assigned t-0, t-1"));
   SECTION("the user polls too seldom") {
-    REQUIRE(until({}, [&] { return tells(warnings, "group g: lost t-0, t-1: "); }));
+    REQUIRE(test::wait_until([&] { return tells(warnings, "group g: lost t-0, t-1: "); }));
     REQUIRE(tells(warnings, "max.poll.interval.ms"));
     REQUIRE(until({&reader}, [&] { return lost.size() == 2; }));
     REQUIRE(reason == client_errc::timed_out);
@@ -278,7 +279,7 @@ TEST_CASE_METHOD(group_fixture, "what the group has stored cannot be waited for 
     }
     called = true;
   });
-  REQUIRE(until({}, [&] { return called.load(); }));
+  REQUIRE(test::wait_until([&] { return called.load(); }));
   REQUIRE(refused == client_errc::would_deadlock);
 }
 
@@ -300,7 +301,7 @@ TEST_CASE_METHOD(group_fixture, "a commit callback that throws is told to the lo
   REQUIRE(read({&reader}, 2).size() == 2);
   reader.commit_async(throwing);
   const std::string line = "a commit callback threw an exception: no room for the result";
-  REQUIRE(until({}, [&] { return reported() == std::vector{line}; }));
+  REQUIRE(test::wait_until([&] { return reported() == std::vector{line}; }));
   write(2, 4);
   REQUIRE(read({&reader}, 2) == numbers(2, 4));
   REQUIRE_FALSE(reader.close());
@@ -337,7 +338,7 @@ TEST_CASE_METHOD(group_fixture, "the offsets of returned records are committed w
   write(0, 4);
   REQUIRE(read({&reader}, 4).size() == 4);
   const std::jthread watch([&] {
-    (void)until({}, [&] { return stored(0) == 2 && stored(1) == 2; });
+    (void)test::wait_until([&] { return stored(0) == 2 && stored(1) == 2; });
     reader.wakeup();
   });
   REQUIRE(reader.poll(1min).empty());
@@ -417,7 +418,7 @@ TEST_CASE_METHOD(group_fixture,
     consumer first = member(config);
     consumer second = member(config);
     std::size_t seen = 0;
-    REQUIRE(until({}, [&] {
+    REQUIRE(test::wait_until([&] {
       for (consumer* one : {&first, &second}) seen += one->poll(5ms).size();
       return cluster.committed_offset(config.group_id, "t", 0).value_or(-1) == 10 &&
              cluster.committed_offset(config.group_id, "t", 1).value_or(-1) == 10;
@@ -441,7 +442,7 @@ TEST_CASE_METHOD(group_fixture,
   }
   lines seen;
   bool reported = false;
-  REQUIRE(until({}, [&] {
+  REQUIRE(test::wait_until([&] {
     error failure;
     for (const record_view& one : reader.poll(10ms, failure)) seen.insert(one.value().str());
     reported = reported || failure == client_errc::topic_recreated;
@@ -648,7 +649,7 @@ TEST_CASE_METHOD(group_fixture, "a member that changes to a manual assignment se
   writer.begin();
   writer.send_offsets(std::vector<group_offset>{{{"t", 0}, 7, -1, {}, {}}}, reader.group_metadata());
   writer.commit();
-  CHECK(until({}, [&] { return stored() == 7; }));
+  CHECK(test::wait_until([&] { return stored() == 7; }));
 }
 
 TEST_CASE_METHOD(group_fixture, "run stores what its handler is done with, and stops when it is asked to") {

@@ -323,7 +323,8 @@ TEST_CASE_METHOD(workers_fixture,
   REQUIRE(stored() == 3);
 }
 
-TEST_CASE_METHOD(workers_fixture, "a new member gets partitions promptly, and no record is processed twice") {
+TEST_CASE_METHOD(workers_fixture, "a new member gets partitions promptly, and no record is processed twice",
+                 "[real_time]") {
   protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
   CAPTURE(static_cast<int>(protocol));
   cluster.create_topic("u", 4);

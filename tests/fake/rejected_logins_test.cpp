@@ -169,7 +169,8 @@ TEST_CASE_METHOD(guarded_broker, "a call succeeds although another server respon
   CHECK(manager.list_topics() == std::vector<std::string>{"t"});
 }
 
-TEST_CASE_METHOD(guarded_broker, "records flow on when a reauthentication and the next login are rejected") {
+TEST_CASE_METHOD(guarded_broker, "records flow on when a reauthentication and the next login are rejected",
+                 "[real_time]") {
   cluster.set_session_lifetime(1100ms);
   producer sender(settings<producer_config>());
   std::int64_t offset = sender.send("t", "key", "value").offset;

@@ -53,7 +53,8 @@ TEST_CASE("a written request counts in outbuf_latency and waitresp_cnt, and no l
   REQUIRE(producer.written == number_in(producer.latest, "tx"));
 }
 
-TEST_CASE("a request that the socket has not taken in full counts in outbuf_cnt until its connection ends") {
+TEST_CASE("a request that the socket has not taken in full counts in outbuf_cnt until its connection ends",
+          "[real_time]") {
   const cluster brokers;
   observed_producer producer(brokers);
   const std::string large(900'000, 'x');  // many times the size of the send buffer

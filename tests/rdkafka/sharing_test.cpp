@@ -116,7 +116,7 @@ TEST_CASE("a share consumer shows its subscription until it unsubscribes, and re
   CHECK(code_taken(rd_kafka_share_set_log_queue(member.get(), queue.get())) == RD_KAFKA_RESP_ERR__NOT_CONFIGURED);
 }
 
-TEST_CASE("closing a share consumer that never polled calls the callbacks of its queued events") {
+TEST_CASE("closing a share consumer that never polled calls the callbacks of its queued events", "[real_time]") {
   struct observed {
     rd_kafka_t* client = nullptr;
     int calls = 0;

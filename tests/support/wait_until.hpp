@@ -17,7 +17,7 @@ inline bool wait_until(const std::function<bool()>& condition,
     const auto waited = std::chrono::steady_clock::now() - begin;
     if (waited >= timeout) return false;
     // The pauses grow, so that a short wait ends promptly and a long one costs little.
-    std::this_thread::sleep_for(std::clamp<std::chrono::nanoseconds>(waited / 100, 10us, 1ms));
+    std::this_thread::sleep_for(std::clamp<std::chrono::nanoseconds>(waited / 4, 100us, 2ms));
   }
   return true;
 }
