@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests over TCP against the fake cluster.
 kafka_add_test(fake_async VIRTUAL_TIME SOURCES
-    admin_groups_test.cpp
     async_test.cpp
     async_arguments_test.cpp
     async_backlog_test.cpp
@@ -11,11 +10,7 @@ kafka_add_test(fake_async VIRTUAL_TIME SOURCES
     async_order_test.cpp
     async_poll_test.cpp
     async_send_cancellation_test.cpp
-    async_service_test.cpp
-    common_callbacks_test.cpp
-    share_callbacks_test.cpp
-    share_consumer_test.cpp
-    share_loop_test.cpp)
+    async_service_test.cpp)
 
 kafka_add_test(fake_consumer VIRTUAL_TIME SOURCES
     consumer_choice_test.cpp
@@ -68,16 +63,22 @@ if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}
   target_link_libraries(fake_producer PRIVATE ${CMAKE_DL_LIBS})
 endif()
 
-kafka_add_test(fake_connections VIRTUAL_TIME SOURCES
+# The admin client, the share consumer, and what all clients have in common.
+kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
+    admin_groups_test.cpp
     broker_states_test.cpp
     closed_connections_test.cpp
+    common_callbacks_test.cpp
     earlier_releases_test.cpp
     error_fields_test.cpp
     metric_list_test.cpp
     request_metrics_test.cpp
+    share_callbacks_test.cpp
+    share_consumer_test.cpp
+    share_loop_test.cpp
     telemetry_test.cpp)
 if(KAFKA_HAVE_TLS)
-  target_sources(fake_connections PRIVATE client_security_test.cpp rejected_logins_test.cpp)
+  target_sources(fake_clients PRIVATE client_security_test.cpp rejected_logins_test.cpp)
 endif()
 
 # Replaces operator new, which hides some errors from the address sanitizer.
@@ -114,7 +115,7 @@ if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCO
   target_compile_definitions(fake_system PRIVATE KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()
 
-kafka_trust_strings(fake_async fake_connections fake_consumer fake_groups fake_memory fake_producer)
+kafka_trust_strings(fake_async fake_clients fake_consumer fake_groups fake_memory fake_producer)
 
 find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
 if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)
