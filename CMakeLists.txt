@@ -39,14 +39,15 @@ include(kafka_boost_exports)
 include(kafka_programs)
 
 # Warnings are for those who change the code, and they build the tests. Others would only wait for them: a fifteenth of the time.
-if(KAFKA_BUILD_TESTS OR KAFKA_WARN)
+# Sanitizers cause false warnings.
+if((KAFKA_BUILD_TESTS AND NOT KAFKA_SANITIZE) OR KAFKA_WARN)
   target_compile_options(asio_kafka_internal INTERFACE ${KAFKA_WARNINGS})
 endif()
 
 add_subdirectory(src)
 # An archive that no shared library is linked from may do without position-independent code.
 if(DEFINED CMAKE_POSITION_INDEPENDENT_CODE AND NOT (CMAKE_POSITION_INDEPENDENT_CODE OR BUILD_SHARED_LIBS OR KAFKA_BOTH_LIBRARIES))
-  set_target_properties(asio_kafka_client ${KAFKA_CLIENT_PARTS} asio_kafka_fake asio_kafka_registry
+  set_target_properties(asio_kafka_client ${KAFKA_PARTS} asio_kafka_fake asio_kafka_registry
     PROPERTIES POSITION_INDEPENDENT_CODE OFF)
 endif()
 include(kafka_json)

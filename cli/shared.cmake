@@ -26,7 +26,7 @@ target_include_directories(kafka_tool_parts PUBLIC "${PROJECT_SOURCE_DIR}" "${PR
 target_compile_options(kafka_tool_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_compile_definitions(kafka_tool_parts PUBLIC KAFKA_CLI_VERSION="${PROJECT_VERSION}")
-target_link_libraries(kafka_tool_parts PUBLIC asio_kafka_client PRIVATE CLI11::CLI11)
+target_link_libraries(kafka_tool_parts PUBLIC kafka_blocking PRIVATE CLI11::CLI11)
 set_target_properties(kafka_tool_parts PROPERTIES CXX_EXTENSIONS OFF)
 
 # kafka_add_tool(kafka-cli kafka_cli_parts main.cpp): a program of that source and that library.

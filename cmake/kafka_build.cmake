@@ -48,6 +48,7 @@ if(NOT KAFKA_SMALL AND NOT MSVC)
   set(KAFKA_FAST_LEVEL -O2)  # what every record or request passes
   set(KAFKA_COLD_LEVEL -O1)  # what runs rarely, the embedded cluster and kafka-cli: it compiles more quickly than -Os
   set(KAFKA_SMALL_LEVEL -Os)  # what runs rarely, but is linked into every program
+  set(KAFKA_QUICK_LEVEL -Og)  # what no record passes, in a program that links all other objects before it
 endif()
 
 set(KAFKA_SANITIZE "" CACHE STRING "Sanitizers for the whole build: 'address,undefined', 'thread' or 'fuzzer-no-link,...'")
@@ -94,13 +95,16 @@ if(exception_options MATCHES "-fno-exceptions$")
   target_compile_definitions(asio_kafka_internal INTERFACE BOOST_ASIO_NO_EXCEPTIONS)
 endif()
 
-# kafka_add_to_own_unit(TARGET GROUP SOURCE...): for Meson, which would compile CMake's unity files and each of their sources too.
-function(kafka_add_to_own_unit target group)
-  set(unit "${PROJECT_BINARY_DIR}/units/${target}_${group}.cpp")
+# kafka_add_to_own_unit(TARGET GROUP OPTIONS SOURCE...): where CMake's unity files do not serve. They leave out sources with options,
+# and Meson would compile them and each of their sources too. These units follow CMake's, in the build and for the linker.
+function(kafka_add_to_own_unit target group options)
+  set(unit "${PROJECT_BINARY_DIR}/Unity/${target}_${group}.cpp")
   get_property(known GLOBAL PROPERTY "${unit}" SET)
   if(NOT known)
     target_sources(${target} PRIVATE "${unit}")
+    set_property(SOURCE "${unit}" TARGET_DIRECTORY ${target} PROPERTY COMPILE_OPTIONS ${options})
     set_property(GLOBAL APPEND PROPERTY KAFKA_OWN_UNITS "${unit}")
+    set_property(GLOBAL PROPERTY "${unit}" "${KAFKA_ALLOW_SHADOWING}\n")
   endif()
   foreach(source IN LISTS ARGN)
     get_filename_component(source "${source}" ABSOLUTE)
@@ -118,20 +122,28 @@ function(kafka_write_own_units)
 endfunction()
 cmake_language(DEFER CALL kafka_write_own_units)
 
-# kafka_sources(TARGET GROUP NAME SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are compiled as one,
-# so that the templates that they share are compiled once. Several folders may add to a group. Names in anonymous namespaces must
-# differ within a group. Groups whose names begin with "async" are left out if Boost is too old for the asynchronous clients.
+# kafka_sources(TARGET GROUP NAME [LEVEL COLD|QUICK] SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are
+# compiled as one, so that the templates that they share are compiled once, and LEVEL lowers their optimization. Several folders may
+# add to a group. Names in anonymous namespaces must differ within a group. Groups whose names begin with "async" are left out if
+# Boost is too old for the asynchronous clients.
 function(kafka_sources target)
-  cmake_parse_arguments(PARSE_ARGV 1 arg "" GROUP "")
+  cmake_parse_arguments(PARSE_ARGV 1 arg "" "GROUP;LEVEL" "")
   if(arg_GROUP MATCHES "^async" AND NOT KAFKA_HAVE_ASYNC)
     return()
   endif()
-  if(KAFKA_UNITY AND MESON_PS_LOADED)
-    kafka_add_to_own_unit(${target} ${arg_GROUP} ${arg_UNPARSED_ARGUMENTS})
-    return()
+  set(sources ${arg_UNPARSED_ARGUMENTS})
+  if(KAFKA_ACCESS_CHECKS AND CMAKE_CURRENT_SOURCE_DIR MATCHES "/src/(base|net|protocol)$")
+    set(checked ${sources})
+    list(FILTER checked EXCLUDE REGEX "^messages/")
+    list(FILTER sources INCLUDE REGEX "^messages/")
+    kafka_add_to_own_unit(${target} ${arg_GROUP}_checked "${KAFKA_ACCESS_CHECKS}" ${checked})
   endif()
-  target_sources(${target} PRIVATE ${arg_UNPARSED_ARGUMENTS})
-  set_source_files_properties(${arg_UNPARSED_ARGUMENTS} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${arg_GROUP})
+  if(KAFKA_UNITY AND (arg_LEVEL OR MESON_PS_LOADED))
+    kafka_add_to_own_unit(${target} ${arg_GROUP} "$<${KAFKA_OPTIMIZED}:${KAFKA_${arg_LEVEL}_LEVEL}>" ${sources})
+  elseif(sources)
+    target_sources(${target} PRIVATE ${sources})
+    set_source_files_properties(${sources} TARGET_DIRECTORY ${target} PROPERTIES UNITY_GROUP ${arg_GROUP})
+  endif()
 endfunction()
 
 # kafka_compile_together(TARGET): compiles each group of kafka_sources as one. Without KAFKA_UNITY, it precompiles headers instead.

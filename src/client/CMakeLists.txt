@@ -99,7 +99,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/kept_batch.cpp
   loops/poll_in_hand.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
-kafka_sources(asio_kafka_more_fast GROUP async
+kafka_sources(asio_kafka_more_async_fast GROUP async
   async/async_operation.cpp
   facade/async_admin.cpp
   facade/async_consumer.cpp
@@ -206,7 +206,7 @@ kafka_sources(asio_kafka_more_cold GROUP share
   share/share_machine.cpp
   share/share_member.cpp
   share/share_session.cpp)
-kafka_sources(asio_kafka_more_cold GROUP async_share
+kafka_sources(asio_kafka_more_async_cold GROUP async_share
   facade/async_share_consumer.cpp
   facade/async_share_dead_letters.cpp
   facade/async_share_loop.cpp)

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The embedded cluster. Only tcp_server uses Asio, in the private copy, so it has its own group.
-kafka_sources(asio_kafka_fake GROUP tcp_server tcp_server.cpp tcp_server_link.cpp tcp_server_tls.cpp)
-kafka_sources(asio_kafka_fake GROUP cluster
+kafka_sources(asio_kafka_fake_cold GROUP tcp_server tcp_server.cpp tcp_server_link.cpp tcp_server_tls.cpp)
+kafka_sources(asio_kafka_fake_cold GROUP cluster
   access_rules.cpp
   batch_validation.cpp
   broker_settings.cpp
@@ -69,7 +69,7 @@ kafka_sources(asio_kafka_fake GROUP cluster
 
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)
-  kafka_sources(asio_kafka_fake GROUP cluster scram_server.cpp)
+  kafka_sources(asio_kafka_fake_cold GROUP cluster scram_server.cpp)
 else()
-  kafka_sources(asio_kafka_fake GROUP cluster scram_server_off.cpp)
+  kafka_sources(asio_kafka_fake_cold GROUP cluster scram_server_off.cpp)
 endif()

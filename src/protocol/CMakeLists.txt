@@ -29,7 +29,7 @@ kafka_sources(asio_kafka_cold GROUP otlp otlp.cpp)
 kafka_sources(asio_kafka_cold GROUP broker_errors broker_errors.cpp)
 
 # Only a broker, and code that handles any message, needs these.
-kafka_sources(asio_kafka_fake GROUP broker_messages messages/instantiate_broker.cpp)
-kafka_sources(asio_kafka_fake GROUP registry
+kafka_sources(asio_kafka_fake_cold GROUP broker_messages messages/instantiate_broker.cpp)
+kafka_sources(asio_kafka_fake_cold GROUP registry
   registry.cpp
   registry_json.cpp)

@@ -30,19 +30,14 @@ kafka_sources(asio_kafka_rdkafka GROUP messages
   produce/sent_messages.cpp
   produce/transactions.cpp)
 kafka_sources(asio_kafka_rdkafka GROUP client
-  absent.cpp
   client.cpp
   client_functions.cpp
   cluster/brokers.cpp
   cluster/cluster_client.cpp
   cluster/connecting.cpp
-  cluster/logins.cpp
-  cluster/settings.cpp
-  config/certificates.cpp
-  config/conf.cpp
-  config/property_rows.cpp
-  dump.cpp
   events.cpp
+  share/share_consumer.cpp
+  share/share_functions.cpp
   statistics.cpp
   topic_functions.cpp)
 kafka_sources(asio_kafka_rdkafka GROUP system
@@ -51,7 +46,8 @@ kafka_sources(asio_kafka_rdkafka GROUP system
   system/descriptors.cpp
   system/plugin.cpp
   system/system_log.cpp)
-kafka_sources(asio_kafka_rdkafka GROUP admin
+kafka_sources(asio_kafka_rdkafka GROUP rare LEVEL COLD
+  absent.cpp
   admin/access.cpp
   admin/cluster.cpp
   admin/configs.cpp
@@ -60,12 +56,15 @@ kafka_sources(asio_kafka_rdkafka GROUP admin
   admin/metadata.cpp
   admin/offset_queries.cpp
   admin/options.cpp
-  admin/topics.cpp)
-kafka_sources(asio_kafka_rdkafka GROUP mock
+  admin/topics.cpp
+  cluster/logins.cpp
+  cluster/settings.cpp
+  config/certificates.cpp
+  config/conf.cpp
+  config/property_rows.cpp
+  dump.cpp
   mock/mock.cpp
-  mock/mock_functions.cpp
-  share/share_consumer.cpp
-  share/share_functions.cpp)
+  mock/mock_functions.cpp)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1

@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # Alone, so that a program that only reads frames links no network code.
-kafka_sources(asio_kafka_registry GROUP frame schema_frame.cpp)
+kafka_sources(asio_kafka_registry_cold GROUP frame schema_frame.cpp)
 # Alone, so that other programs link nothing that uses the application's Asio.
-kafka_sources(asio_kafka_registry GROUP async async_client.cpp)
-kafka_sources(asio_kafka_registry GROUP registry
+kafka_sources(asio_kafka_registry_async_cold GROUP async async_client.cpp)
+kafka_sources(asio_kafka_registry_cold GROUP registry
   client.cpp
   endpoints.cpp
   engine.cpp

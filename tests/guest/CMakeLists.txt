@@ -25,9 +25,9 @@ guest_test(the_exit_waits_for_a_kerberos_login_that_a_global_destructor_starts g
 
 if(NOT KAFKA_STATIC)  # its objects have no machine code yet
   set(objects "")
-  foreach(library IN ITEMS fast consumer_fast more_fast cold consumer_cold more_cold small fake registry rdkafka)
-    if(TARGET asio_kafka_${library})
-      list(APPEND objects $<TARGET_OBJECTS:asio_kafka_${library}>)
+  foreach(library IN LISTS KAFKA_PARTS ITEMS asio_kafka_rdkafka)
+    if(TARGET ${library})
+      list(APPEND objects $<TARGET_OBJECTS:${library}>)
     endif()
   endforeach()
   guest_test(no_function_has_a_static_variable_that_is_destroyed_at_exit

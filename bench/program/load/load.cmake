@@ -7,7 +7,7 @@ kafka_sources(kafka_bench_parts GROUP generator
   load/schedule.cpp
   load/sender.cpp
   load/worker.cpp)
-kafka_sources(kafka_bench_parts GROUP load_test
+kafka_sources(kafka_bench_parts GROUP load_test LEVEL COLD
   load/client_settings.cpp
   load/cluster_inquiry.cpp
   load/disk_budget.cpp

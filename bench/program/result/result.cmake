@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # What a run measured: its file, its verdict and its reports.
-kafka_sources(kafka_bench_parts GROUP result
+kafka_sources(kafka_bench_parts GROUP common
   result/distribution.cpp
-  result/ledger.cpp
+  result/ledger.cpp)
+kafka_sources(kafka_bench_parts GROUP reports LEVEL COLD
   result/result.cpp
   result/result_file.cpp
   result/summary.cpp
