@@ -59,7 +59,7 @@ kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     transaction_timeouts_test.cpp)
 # Replaces zlib's deflate, which works only with the shared library.
 if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")
-  target_sources(fake_producer PRIVATE producer_sealing_test.cpp ../support/held_compression.cpp)
+  target_sources(fake_producer PRIVATE producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp)
   target_link_libraries(fake_producer PRIVATE ${CMAKE_DL_LIBS})
 endif()
 
@@ -92,7 +92,7 @@ kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
     records_use_test.cpp
     registry_test.cpp
     relayed_headers_test.cpp
-  APART ../support/heap_watch.cpp
+  APART ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp
   LIBS asio_kafka_registry)
 
 # Real sockets, addresses and processes are the subject of these.

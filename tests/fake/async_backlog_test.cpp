@@ -77,7 +77,7 @@ TEST_CASE_METHOD(backlog, "async_send counts and logs a record that has waited f
   CHECK(drop_lines.size() == 1);
 }
 
-TEST_CASE_METHOD(backlog, "async_send delivers a burst far beyond buffer_memory to a healthy cluster") {
+TEST_CASE_METHOD(backlog, "async_send delivers a burst far beyond buffer_memory to a healthy cluster", "[real_time]") {
   const std::string setting = GENERATE("plain", "small buffer", "slow broker", "transaction", "dead bootstrap server");
   const bool runs_meanwhile = GENERATE(false, true);
   const int topics = GENERATE(1, 20);

@@ -66,7 +66,8 @@ TEST_CASE_METHOD(producer_scene, "handlers on one strand keep their order when s
   CHECK(std::ranges::is_sorted(order));
 }
 
-TEST_CASE_METHOD(producer_scene, "a handler that blocks does not delay later handlers on other threads") {
+TEST_CASE_METHOD(producer_scene, "a handler that blocks does not delay later handlers on other threads",
+                 "[real_time]") {
   asio::thread_pool pool(2);
   async::producer sender(pool, config);
   std::promise<error_code> closed;

@@ -56,7 +56,8 @@ TEST_CASE_METHOD(rejecting_scene, "a sender's flush reports its failure once, al
   CHECK_FALSE(sender.close());
 }
 
-TEST_CASE_METHOD(rejecting_scene, "threads whose records fail in one batch all get the failure from flush") {
+TEST_CASE_METHOD(rejecting_scene, "threads whose records fail in one batch all get the failure from flush",
+                 "[real_time]") {
   producer sender(config);
   std::latch have_sent(3);
   const auto write = [&] {

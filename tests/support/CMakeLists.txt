@@ -14,9 +14,11 @@ endif()
 
 # Virtual time for a whole process; see world.hpp.
 if(KAFKA_LINUX)
-  set(world waits.cpp scheduler.cpp sockets.cpp stalls.cpp)  # waits.cpp must precede all system headers
-  list(TRANSFORM world PREPEND ../random/world/)
-  add_library(kafka_test_world OBJECT EXCLUDE_FROM_ALL ${world})
+  add_library(kafka_test_world OBJECT EXCLUDE_FROM_ALL
+    ${PROJECT_SOURCE_DIR}/tests/random/world/waits.cpp  # it must precede all system headers
+    ${PROJECT_SOURCE_DIR}/tests/random/world/scheduler.cpp
+    ${PROJECT_SOURCE_DIR}/tests/random/world/sockets.cpp
+    ${PROJECT_SOURCE_DIR}/tests/random/world/stalls.cpp)
   set_target_properties(kafka_test_world PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON)
   target_compile_features(kafka_test_world PRIVATE cxx_std_20)
   target_compile_options(kafka_test_world PRIVATE -fno-sanitize=all)

@@ -3,7 +3,7 @@ add_compile_options(${KAFKA_ACCESS_CHECKS})  # see cmake/kafka_build.cmake
 # zlib is what the golden files are read with, whatever the library has.
 find_package(ZLIB REQUIRED)
 
-# Messages, the tables of APIs and errors, the registry, and frames.
+# Messages, the tables of APIs and errors, and the registry.
 kafka_add_test(unit_messages
   SOURCES
     api_test.cpp
@@ -14,16 +14,16 @@ kafka_add_test(unit_messages
     printer_test.cpp
     registry_test.cpp
     schema_test.cpp
-    frame_test.cpp
   APART ../../support/heap_watch.cpp
   LIBS kafka_message_json ZLIB::ZLIB)
 kafka_trust_strings(unit_messages)
 
-# Record batches, checksums and compression.
+# Frames, record batches, checksums and compression.
 kafka_add_test(unit_records
   SOURCES
     compression/compression_test.cpp
     crc32c_test.cpp
+    frame_test.cpp
     murmur2_test.cpp
     records/legacy_message_test.cpp
     records/record_batch_damage_test.cpp
