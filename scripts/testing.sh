@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=bash
-# The steps that scripts/test and scripts/lint share.
+# The steps that scripts/test, scripts/lint and scripts/seeds share.
 
 summary='' passed=0 failed=0 skipped=0
 
@@ -20,6 +20,8 @@ find_opentelemetry() {
 
 # configure PRESET OPTION...: every time, so that newly installed packages are found.
 configure() { cmake --preset "$@" -DKAFKA_BUILD_TESTS=ON >/dev/null; }
+
+choose_fresh_seeds() { export KAFKA_SIM_FIRST=${KAFKA_SIM_FIRST:-$(date +%s)000}; }
 
 # time_since SECONDS
 time_since() { printf '%d min %02d s' $(((SECONDS - $1) / 60)) $(((SECONDS - $1) % 60)); }
@@ -41,11 +43,10 @@ show_progress() {
   done
 }
 
-# run_tests NAME CTEST_OPTION...: runs tests of build/NAME and adds them to the summary. Many tests wait for timers and brokers, so
-# there are more of them at a time than processors.
+# run_tests NAME TESTS_PER_PROCESSOR CTEST_OPTION...: runs tests of build/NAME and adds them to the summary.
 run_tests() {
   local name=$1 log=build/$1/ctest.log begin=$SECONDS status=0 good bad left_out details
-  in_build "$name" ctest --test-dir "build/$name" --output-on-failure --no-tests=error --parallel $((2 * $(nproc))) "${@:2}" 2>&1 |
+  in_build "$name" ctest --test-dir "build/$name" --output-on-failure --no-tests=error --parallel $(($2 * $(nproc))) "${@:3}" 2>&1 |
     tee "$log" | show_progress || status=$?
   details=$(
     awk '/^The following tests did not run:/ { kind = "skipped" } /^The following tests FAILED:/ { kind = "FAILED" }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# kafka-cli from the outside; a test for each class of the programs, so that they run side by side. Groups wait most of the
-# time: there each method is a test.
+# kafka-cli from the outside; a test for each class of the programs, so that they run side by side. Some classes wait most of
+# the time: there each method is a test.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 include("${PROJECT_SOURCE_DIR}/tests/support/test_methods.cmake")
 function(add_cli_test name program selected)
@@ -26,7 +26,7 @@ foreach(test IN ITEMS
   string(REPLACE "." ";" words "${test}")
   list(GET words 0 program)
   list(GET words 1 class)
-  if(class MATCHES "^(VerifiableConsumer|Groups)$")
+  if(class MATCHES "^(VerifiableConsumer|Groups|Outages|TimeLimits)$")
     set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${CMAKE_CURRENT_LIST_DIR}/${program}.py")
     test_methods("${CMAKE_CURRENT_LIST_DIR}/${program}.py" ${class} methods)
     foreach(method IN LISTS methods)

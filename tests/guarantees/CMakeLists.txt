@@ -42,7 +42,7 @@ set(parts 4)
 foreach(part RANGE 1 ${parts})
   set(name guarantees/hold_on_every_way_part_${part})
   add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} ${words})
-  set_tests_properties(${name} PROPERTIES LABELS guarantees TIMEOUT 900)
+  set_tests_properties(${name} PROPERTIES LABELS guarantees PROCESSORS 2 TIMEOUT 900)
 endforeach()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

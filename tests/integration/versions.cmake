@@ -75,6 +75,7 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/Faults integration/${integration_newest}/VerifiableProducer
     integration/${integration_newest}/Security
     PROPERTIES LABELS integration SKIP_RETURN_CODE 77 TIMEOUT 900)
+  set_tests_properties(integration/${integration_newest}/Security PROPERTIES COST 200 PROCESSORS 2)
   add_test(integration/${integration_newest}/Telemetry "${integration_python}" -B "${integration_tests}/telemetry_test.py"
     "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-telemetry" ${integration_newest})
   set_tests_properties(integration/${integration_newest}/Telemetry PROPERTIES LABELS integration SKIP_RETURN_CODE 77 TIMEOUT 600)

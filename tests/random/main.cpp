@@ -216,7 +216,9 @@ class runner {
   }
 
   void summarize() {
+    std::uint64_t tried = 0;
     for (auto& [name, total] : totals_) {
+      tried += total.seeds;
       std::printf("%s: %s seeds, %.1f ms of processor time each\n", name.c_str(), std::to_string(total.seeds).c_str(),
                   total.processor_ms / static_cast<double>(total.seeds));
       for (auto& [kind, seeds] : total.failures) {
@@ -226,7 +228,7 @@ class runner {
         std::printf("  %s: %zu, first%s\n", kind.c_str(), seeds.size(), first.c_str());
       }
     }
-    std::printf("%zu seeds failed\n", failed_);
+    std::printf("%s seeds passed, %zu failed\n", std::to_string(tried - failed_).c_str(), failed_);
   }
 
   std::string program_;

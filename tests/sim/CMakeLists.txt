@@ -69,3 +69,11 @@ kafka_add_test(simulations
   LIBS kafka_test_simulation ZLIB::ZLIB)
 set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 15)
 kafka_trust_strings(simulations)
+
+# What scripts/seeds runs.
+if(KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING AND Catch2_VERSION VERSION_LESS 3)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  add_test(NAME simulations/FreshSeeds
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/fresh_seeds_test.py" $<TARGET_FILE:simulations>)
+  set_tests_properties(simulations/FreshSeeds PROPERTIES LABELS sim TIMEOUT 300)
+endif()

@@ -7,7 +7,7 @@
 namespace kafka::test {
 namespace {
 
-TEST_CASE("each item of an admin call has a correct result or a cause, regardless of the other items") {
+TEST_CASE("each item of an admin call has a correct result or a cause, regardless of the other items", "[seeded]") {
   const seeds tried(100, /*once_failed=*/{94006819});
   std::size_t succeeded = 0;
   std::size_t failed = 0;

@@ -167,7 +167,7 @@ class loaded_producer : public producer_fixture {
   load_result result_;
 };
 
-TEST_CASE("a producer on a random link is at most 20 percent worse than with five requests in flight") {
+TEST_CASE("a producer on a random link is at most 20 percent worse than with five requests in flight", "[seeded]") {
   client::produce_rules fixed;
   fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
   referee_record record;

@@ -208,7 +208,7 @@ bool is_late(load_result& own, load_result& referee, fine_time lost) {
   return own.time - lost > 1.2 * referee.time || own.p90() - lost > 1.2 * referee.p90();
 }
 
-TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches") {
+TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches", "[seeded]") {
   referee_record record;
   for (const std::uint64_t seed : seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053})) {
     dice draw{random_source(seed)};
@@ -262,7 +262,7 @@ TEST_CASE_METHOD(consumer_fixture, "a topic whose remote reads time out does not
   CHECK(values_received().size() == 25);
 }
 
-TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches") {
+TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches", "[seeded]") {
   referee_record record;
   for (const std::uint64_t seed : seeds(50, {1231500064, 1231500400, 1231501521, 1231502129})) {
     dice draw{random_source(seed)};

@@ -8,7 +8,8 @@
 namespace kafka::test {
 namespace {
 
-TEST_CASE("members come, go, stand still and die, and every record is processed under one owner at a time") {
+TEST_CASE("members come, go, stand still and die, and every record is processed under one owner at a time",
+          "[seeded]") {
   const group_kind kind = GENERATE(group_kind::eager, group_kind::cooperative, group_kind::consumer);
   const seeds tried(100,
                     /*once_failed=*/{89, 173, 251, 822, 1498, 90002355, 95004094, 771006870, 881404696, 881405279,

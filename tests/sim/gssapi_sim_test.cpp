@@ -64,7 +64,8 @@ error run_gssapi(const system::gss::library& library, const std::vector<std::str
   return {};
 }
 
-TEST_CASE("a GSSAPI login succeeds only with valid tokens, and otherwise fails with a typed error and leaks nothing") {
+TEST_CASE("a GSSAPI login succeeds only with valid tokens, and otherwise fails with a typed error and leaks nothing",
+          "[seeded]") {
   const std::vector<std::string> requests{"request kafka@host", "", "wrapped \1\0\0\0"s};
   const seeds all(2000);
   for (const std::uint64_t seed : all) {

@@ -109,7 +109,7 @@ class accepted_producer : public producer_fixture {
   std::size_t count = 0;
 };
 
-TEST_CASE("no record fails while brokers reject a producer's logins for less than the delivery timeout") {
+TEST_CASE("no record fails while brokers reject a producer's logins for less than the delivery timeout", "[seeded]") {
   const seeds tried(200);
   std::size_t reported = 0;
   for (const std::uint64_t seed : tried) {
@@ -126,7 +126,7 @@ TEST_CASE("no record fails while brokers reject a producer's logins for less tha
   if (tried.count >= 20) CHECK(reported > tried.count / 2);
 }
 
-TEST_CASE("transactions commit although brokers reject the producer's logins for a while") {
+TEST_CASE("transactions commit although brokers reject the producer's logins for a while", "[seeded]") {
   for (const std::uint64_t seed : seeds(100)) {
     INFO(again(seed));
     accepted_producer self(seed, {.transactional_id = "mover"});
@@ -144,7 +144,7 @@ TEST_CASE("transactions commit although brokers reject the producer's logins for
   }
 }
 
-TEST_CASE("while rejections last, logins are rare, and records fail at their deadline with the reason") {
+TEST_CASE("while rejections last, logins are rare, and records fail at their deadline with the reason", "[seeded]") {
   for (const std::uint64_t seed : seeds(50)) {
     INFO(again(seed));
     const milliseconds timeout(2000 + random_source(seed).below(40'000));
@@ -181,7 +181,7 @@ void append(cluster_fixture& to, std::int32_t index, instant now) {
   to.cluster.state().signal(partition.changed);
 }
 
-TEST_CASE("a consumer reads on and its commits succeed although brokers reject its logins for a while") {
+TEST_CASE("a consumer reads on and its commits succeed although brokers reject its logins for a while", "[seeded]") {
   for (const std::uint64_t seed : seeds(100)) {
     INFO(again(seed));
     consumer_fixture self({.group_id = "g"}, guarded_nodes());
@@ -207,7 +207,8 @@ TEST_CASE("a consumer reads on and its commits succeed although brokers reject i
   }
 }
 
-TEST_CASE("a group member keeps its partitions and processes each record once although its logins are rejected") {
+TEST_CASE("a group member keeps its partitions and processes each record once although its logins are rejected",
+          "[seeded]") {
   for (const std::uint64_t seed : seeds(100)) {
     INFO(again(seed));
     cluster_fixture brokers(guarded_nodes());

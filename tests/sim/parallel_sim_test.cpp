@@ -7,7 +7,7 @@
 namespace kafka::test {
 namespace {
 
-TEST_CASE("threads handle every record of a group, each key in order, while members come and go") {
+TEST_CASE("threads handle every record of a group, each key in order, while members come and go", "[seeded]") {
   const group_protocol protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
   using trouble = parallel_world::trouble;
   const trouble level = GENERATE(trouble::none, trouble::crashes, trouble::everything);

@@ -63,7 +63,8 @@ std::string judge(producer_world& world) {
   return {};
 }
 
-TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happens to an idempotent producer") {
+TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happens to an idempotent producer",
+          "[seeded]") {
   const seeds tried(1000, /*once_failed=*/{72001134, 1231601549});
   std::size_t delivered = 0;
   std::size_t failed = 0;
@@ -83,7 +84,8 @@ TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happen
   REQUIRE(delivered > failed);
 }
 
-TEST_CASE("the same holds for records with notes, a topic with its own settings, and librdkafka's retries") {
+TEST_CASE("the same holds for records with notes, a topic with its own settings, and librdkafka's retries",
+          "[seeded]") {
   const seeds tried(200);
   for (const std::uint64_t seed : tried) {
     producer_plan plan(seed);

@@ -86,7 +86,7 @@ class incident_world {
   progress_world world;
 };
 
-TEST_CASE("no record fails or stalls while one node reports a leader that has stopped") {
+TEST_CASE("no record fails or stalls while one node reports a leader that has stopped", "[seeded]") {
   for (const std::uint64_t seed : seeds(30, {127, 223, 1490, 1520})) {
     incident_world tested(seed);
     INFO(again(seed) << '\n' << tested.text());
@@ -97,7 +97,7 @@ TEST_CASE("no record fails or stalls while one node reports a leader that has st
   }
 }
 
-TEST_CASE("no record fails or stalls when another node of the cluster takes over an address") {
+TEST_CASE("no record fails or stalls when another node of the cluster takes over an address", "[seeded]") {
   for (const std::uint64_t seed : seeds(20)) {
     incident_world tested(seed);
     const bool stops = tested.random.below(2) == 0;
@@ -109,7 +109,7 @@ TEST_CASE("no record fails or stalls when another node of the cluster takes over
   }
 }
 
-TEST_CASE("no record fails or goes astray when a node of a foreign cluster takes over an address") {
+TEST_CASE("no record fails or goes astray when a node of a foreign cluster takes over an address", "[seeded]") {
   for (const std::uint64_t seed : seeds(20)) {
     incident_world tested(seed);
     const bool has_topic = tested.random.below(2) == 0;

@@ -96,7 +96,8 @@ std::map<std::int32_t, std::vector<milliseconds>> waits_under(const steady_load&
   return out;
 }
 
-TEST_CASE("records wait for a few service times and round trips of their own broker, whatever the partitions") {
+TEST_CASE("records wait for a few service times and round trips of their own broker, whatever the partitions",
+          "[seeded]") {
   for (const std::uint64_t seed : seeds(40, {92, 589})) {
     random_source random(seed);
     const steady_load load = draw_load(random);
@@ -168,7 +169,7 @@ TEST_CASE("the slow one of three brokers gets no more records without a key than
   CHECK(slow_share(1000ms, 6, 0ms, 1) <= 6);
 }
 
-TEST_CASE("the slow one of three brokers gets a small share of the records without a key") {
+TEST_CASE("the slow one of three brokers gets a small share of the records without a key", "[seeded]") {
   for (const std::uint64_t seed : seeds(2)) {
     random_source random(seed);
     const milliseconds service_time = seed % 2 == 0 ? 1000ms : 200ms;
@@ -181,7 +182,8 @@ TEST_CASE("the slow one of three brokers gets a small share of the records witho
   }
 }
 
-TEST_CASE("a producer with a full buffer uses nine tenths of a slow link, sends nothing twice and loses nothing") {
+TEST_CASE("a producer with a full buffer uses nine tenths of a slow link, sends nothing twice and loses nothing",
+          "[seeded]") {
   for (const std::uint64_t seed : seeds(6)) {
     random_source random(seed);
     const auto bandwidth = any_of<std::size_t>(random, {12'500, 40'000, 125'000});

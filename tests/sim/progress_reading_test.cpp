@@ -11,7 +11,7 @@ reader_kind reader_of(std::uint64_t seed) {
   return static_cast<reader_kind>(seed % 3);
 }
 
-TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads nothing twice") {
+TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads nothing twice", "[seeded]") {
   for (const std::uint64_t seed : seeds(12, {83000705, 83000810})) {
     random_source random(seed);
     const auto bandwidth = any_of<std::size_t>(random, {12'500, 40'000, 125'000});
@@ -58,7 +58,7 @@ TEST_CASE("a reader with a backlog uses nine tenths of a slow link and downloads
   }
 }
 
-TEST_CASE("a reader gets each record within a few service times and round trips, whatever the partitions") {
+TEST_CASE("a reader gets each record within a few service times and round trips, whatever the partitions", "[seeded]") {
   for (const std::uint64_t seed : seeds(12)) {
     random_source random(seed);
     const auto node_count = static_cast<std::int32_t>(1 + random.below(3));

@@ -13,7 +13,8 @@
 namespace kafka::test {
 
 /// Which seeds a simulation tries: KAFKA_SIM_SEEDS of them, from KAFKA_SIM_FIRST on. Unless KAFKA_SIM_SEEDS is set, it
-/// also tries the seeds that once failed, which are listed as in `seeds(1000, {1473, 4416})`.
+/// also tries the seeds that once failed, which are listed as in `seeds(1000, {1473, 4416})`. Give the test the tag
+/// [seeded], by which scripts/seeds finds it.
 struct seeds {
   std::uint64_t first;
   std::uint64_t count;

@@ -295,8 +295,8 @@ class share_run : share_world {
   bool is_calm_ = false;
 };
 
-TEST_CASE(
-    "each record of a share group is finished once by an acknowledgement, and each result is reported correctly") {
+TEST_CASE("each record of a share group is finished once by an acknowledgement, and each result is reported correctly",
+          "[seeded]") {
   const seeds tried(300);
   for (const std::uint64_t seed : tried) {
     INFO(again(seed));

@@ -80,7 +80,8 @@ socks_result run_socks(const socks_script& script, std::string_view replies, boo
   return out;
 }
 
-TEST_CASE("a SOCKS5 exchange succeeds or fails with a typed error, however its replies are split, cut or damaged") {
+TEST_CASE("a SOCKS5 exchange succeeds or fails with a typed error, however its replies are split, cut or damaged",
+          "[seeded]") {
   const seeds all(2000);
   for (const std::uint64_t seed : all) {
     INFO(again(seed));

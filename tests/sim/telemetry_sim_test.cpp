@@ -416,7 +416,8 @@ bool disturb(pushing_producer& producer, random_source& random, bool loses_respo
   }
 }
 
-TEST_CASE("under random faults no delta is pushed twice, none is lost without a lost response, and pushes resume") {
+TEST_CASE("under random faults no delta is pushed twice, none is lost without a lost response, and pushes resume",
+          "[seeded]") {
   const seeds all(50);
   for (const std::uint64_t seed : all) {
     INFO(again(seed));

@@ -301,7 +301,7 @@ class transaction_world : public two_clusters, public producer_fixture {
   std::uint64_t late = 0;  // applied when the client has given the request up and sent it again elsewhere
 };
 
-TEST_CASE("transactions are seen whole or not at all, whatever happens to their producer") {
+TEST_CASE("transactions are seen whole or not at all, whatever happens to their producer", "[seeded]") {
   const seeds tried(1000, /*once_failed=*/{1473, 4416, 6086, 40078622, 1231501648, 1231506039, 1798581649988});
   int committed = 0;
   int aborted = 0;
