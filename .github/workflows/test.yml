@@ -23,13 +23,14 @@ defaults:
 
 jobs:
   linux:
-    name: ${{ matrix.options && format('scripts/test {0}', matrix.options) || '.ci/run' }}
+    name: ${{ startsWith(matrix.options, '--') && 'scripts/test' || '.ci/run' }} ${{ matrix.options }}
     strategy:
       fail-fast: false
       matrix:
-        # .ci/run for each change; the others every night, or on request.
+        # The steps of .ci/run for each change; the options of scripts/test every night, or on request.
         options: >-
-          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') && '[""]' || '[
+          ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') &&
+          '["test", "lint", "slow", "tsan", "asan"]' || '[
           "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
           "--on oldest",
           "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
@@ -51,7 +52,7 @@ jobs:
         if: contains(matrix.options, 'newest') || contains(matrix.options, 'oldest') || contains(matrix.options, 'windows')
         with:
           init-shell: none
-      - run: ${{ matrix.options && format('scripts/test {0}', matrix.options) || '.ci/run' }}
+      - run: ${{ startsWith(matrix.options, '--') && 'scripts/test' || '.ci/run' }} ${{ matrix.options }}
 
   native:
     name: scripts/test --on native (${{ matrix.system }})
