@@ -23,7 +23,6 @@ kafka_add_test(unit_records
   SOURCES
     compression/compression_test.cpp
     crc32c_test.cpp
-    frame_test.cpp
     murmur2_test.cpp
     records/legacy_message_test.cpp
     records/record_batch_damage_test.cpp
@@ -32,6 +31,7 @@ kafka_add_test(unit_records
     records/record_batch_writer_test.cpp
     records/records_iteration_test.cpp
     varint_test.cpp
+  APART frame_test.cpp
   LIBS ZLIB::ZLIB kafka_boost_json)
 kafka_trust_strings(unit_records)
 
