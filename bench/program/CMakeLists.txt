@@ -43,8 +43,7 @@ include(load/load.cmake)
 include(result/result.cmake)
 include(single/codec.cmake)
 kafka_compile_together(kafka_bench_parts)
-target_compile_options(kafka_bench_parts PRIVATE
-  $<$<CONFIG:Release>:${KAFKA_FAST_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
+target_compile_options(kafka_bench_parts PRIVATE $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_link_libraries(kafka_bench_parts PUBLIC kafka_tool_parts PRIVATE asio_kafka_fake kafka_boost_json CLI11::CLI11)
 set_target_properties(kafka_bench_parts PROPERTIES CXX_EXTENSIONS OFF)
 
