@@ -185,7 +185,7 @@ class parallel_member {
             client::open_batch(batch, {set.partition, state->topic, set.from_offset}, pool_, chunks.emplace_back()));
       }
       if (skips) (void)table_.skip_handled(set, chunks, 0);
-      table_.move(*state, set.next_offset, set.next_epoch);
+      table_.move_through(*state, set, {set.next_offset, set.next_epoch});
       for (client::record_chunk& chunk : chunks) dispatch(set.partition, chunk);
     }
     if (removals.empty()) return;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <iterator>
 
+#include "base/assertion.hpp"
 #include "group/own_metadata.hpp"
 
 namespace kafka::client {
@@ -227,6 +228,7 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
              .leader_epoch = to.leader_epoch(),
              .last = position_state::event::moved};
+  note_if_at_end(where, *one);
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
   if (!rest) {
@@ -262,7 +264,9 @@ void partition_table::move_through(assigned_partition& one, const fetched& resul
   if (result.moved_by && one.at.offset != to.offset)
     add_move(
         {result.partition, one.at.offset.value_or(-1), to.offset, result.moved_by.with_partition(result.partition)});
-  move(one, to.offset, to.leader_epoch);
+  one.at.offset = to.offset;
+  one.at.leader_epoch = to.leader_epoch;
+  note_if_at_end(result.partition, one);
 }
 
 std::optional<fetch_start> partition_table::learn(assigned_partition& one, const fetched& from) {
@@ -270,10 +274,11 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
     missing_.erase(from.partition);
-    if (!one.at.offset) move(one, from.from_offset, one.at.leader_epoch);
+    if (!one.at.offset) one.at.offset = from.from_offset;
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
+  note_if_at_end(from.partition, one);
   if (!from.stored_metadata.empty()) {
     one.log.stored = from.from_offset;
     inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
@@ -308,11 +313,18 @@ bool partition_table::pass(assigned_partition& one, const fetched& empty) {
 std::vector<std::pair<topic_partition, std::int64_t>> partition_table::take_new_ends() {
   std::vector<std::pair<topic_partition, std::int64_t>> out;
   has_new_end_ = false;
-  for (auto& [where, one] : states_) {
-    if (!is_at_new_end(one) || has_unprocessed(one)) continue;
-    one.at.reported_end = *one.at.offset;
-    out.emplace_back(where, one.at.reported_end);
-  }
+  std::erase_if(unreported_ends_, [&](const topic_partition& where) {
+    assigned_partition* const one = find(where);
+    if (!one || !is_at_new_end(*one)) return true;
+    if (has_unprocessed(*one)) return false;
+    out.emplace_back(where, *one->at.offset);
+    one->at.reported_end = *one->at.offset;
+    return true;
+  });
+  const auto is_missed = [&](const auto& one) {
+    return is_at_new_end(one.second) && !unreported_ends_.contains(one.first);
+  };
+  KAFKA_ASSERT(std::ranges::none_of(states_, is_missed), "a partition that reaches its end is noted");
   return out;
 }
 

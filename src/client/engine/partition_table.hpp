@@ -210,10 +210,6 @@ class partition_table {
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
   void restart(const topic_partition& where, assigned_partition& one, const error& why);
-  static void move(assigned_partition& one, std::optional<std::int64_t> to, std::int32_t leader_epoch) noexcept {
-    one.at.offset = to;
-    one.at.leader_epoch = leader_epoch;
-  }
   /// Moves the position past all or some of a result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
   /// Takes the ends of the log from a result, and the first position if there is none yet. Returns from where to fetch
@@ -330,6 +326,10 @@ class partition_table {
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
     return lag_of(one) == 0 && one.at.reported_end != *one.at.offset;
   }
+  /// Must follow each change of a position, or of the end of a log, after which both may be known.
+  void note_if_at_end(const topic_partition& where, const assigned_partition& one) {
+    if (config_.on_partition_end && is_at_new_end(one)) unreported_ends_.insert(where);
+  }
   [[nodiscard]] bool is_chosen(const assigned_partition& one) const {
     return !one.paused && (!subscribed_ || subscribed_->contains(*one.topic));
   }
@@ -357,6 +357,8 @@ class partition_table {
   std::set<topic_partition> paused_early_;
   /// The end of a partition was reached without a poll that returned records.
   bool has_new_end_ = false;
+  /// Includes all partitions that are at a new end, so that a poll need not visit the idle ones.
+  std::set<topic_partition> unreported_ends_;
   std::vector<position_move> moves_;
   std::uint64_t moves_count_ = 0;
   std::uint64_t cluster_number_ = 0;

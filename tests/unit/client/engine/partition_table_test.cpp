@@ -10,6 +10,13 @@ namespace {
 struct table_of_member {
   table_of_member() { config.group_id = "g"; }
 
+  static fetched result_of(const topic_partition& where, std::int64_t end) {
+    fetched out;
+    out.partition = where;
+    out.high_watermark = out.last_stable_offset = end;
+    return out;
+  }
+
   consumer_config config;
   partition_table table{config};
   const topic_partition first{"t", 0};
@@ -50,7 +57,7 @@ TEST_CASE_METHOD(table_of_member, "positions of a poll are processed when the ne
   assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
   one.log.end_offset = 20;
   table.on_read(one, {7, 0});
-  partition_table::move(one, 12, 0);
+  table.move_through(one, result_of(first, 20), {12, 0});
   CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 7);
   table.mark_received();
   CHECK(table.offsets_of({first}, progress_stage::received).at(first).offset == 12);
@@ -73,6 +80,41 @@ TEST_CASE_METHOD(table_of_member, "commits leave out only the partitions that me
   CHECK(committed().contains(first));
   table.on_stalls({});
   CHECK(committed().size() == 2);
+}
+
+TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, however it was reached") {
+  using ends = std::vector<std::pair<topic_partition, std::int64_t>>;
+  config.on_partition_end = [](const topic_partition&, std::int64_t) {};
+  REQUIRE(table.subscribe({"t"}));
+  assigned_partition& one = table.add(first, {7, -1, {}, {}}, 1);
+  REQUIRE_FALSE(table.learn(one, result_of(first, 20)));
+  REQUIRE(table.take_new_ends().empty());
+
+  SECTION("by records, when they are processed") {
+    table.on_read(one, {7, 0});
+    table.move_through(one, result_of(first, 20), {20, 0});
+    table.mark_received();
+    CHECK(table.take_new_ends().empty());
+    table.mark_processed();
+    CHECK(table.take_new_ends() == ends{{first, 20}});
+  }
+  SECTION("by a seek") {
+    table.seek(first, position::at(20), nullptr);
+    CHECK(table.take_new_ends() == ends{{first, 20}});
+  }
+  SECTION("by a log that became shorter") {
+    REQUIRE_FALSE(table.learn(one, result_of(first, 7)));
+    CHECK(table.take_new_ends() == ends{{first, 7}});
+  }
+  SECTION("but not if the log has grown since") {
+    table.seek(first, position::at(20), nullptr);
+    REQUIRE_FALSE(table.learn(one, result_of(first, 21)));
+  }
+  SECTION("but not if the partition was revoked since") {
+    table.seek(first, position::at(20), nullptr);
+    table.remove({first});
+  }
+  CHECK(table.take_new_ends().empty());
 }
 
 }  // namespace
