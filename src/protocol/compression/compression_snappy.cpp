@@ -18,7 +18,8 @@ namespace {
 constexpr std::array<unsigned char, 8> magic{0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0};
 constexpr std::size_t header_size = 16;
 constexpr std::uint32_t version = 1;
-constexpr std::size_t xerial_block_size = 32U << 10U;  // like snappy-java
+// Snappy finds repetitions within 64 KiB, so larger blocks gain nothing. Readers accept any size.
+constexpr std::size_t xerial_block_size = 64U << 10U;
 
 // A snappy element of three bytes produces at most 64.
 constexpr std::size_t expansion_max = 22;

@@ -164,7 +164,7 @@ TEST_CASE("decompression does not hold much more memory than its limit") {
 
 TEST_CASE("input that is cut off anywhere gives an error, or for snappy what came before") {
   for (const compression codec : built_codecs()) {
-    for (const std::string& input : {prose(3000), noise(700), std::string(40000, 'x')}) {
+    for (const std::string& input : {prose(3000), noise(700), std::string(70000, 'x')}) {
       const std::string packed = compressed(codec, input);
       for (std::size_t size = 0; size < packed.size(); ++size) {
         const codec_outcome result = decompressed(codec, packed.substr(0, size));
@@ -300,6 +300,12 @@ TEST_CASE("snappy is written in xerial's framing, and read with or without it") 
   const std::string one_block = compressed(compression::snappy, input.substr(0, 1000)).substr(20);
   CHECK(decompressed(compression::snappy, one_block).text == input.substr(0, 1000));
   CHECK(decompressed(compression::snappy, packed + packed).text == input + input);
+}
+
+TEST_CASE("snappy writes 64 KiB as one block") {
+  if (!built(compression::snappy)) return;
+  const std::string packed = compressed(compression::snappy, prose(65536));
+  CHECK(packed.substr(16, 4) == big_endian_32(static_cast<std::uint32_t>(packed.size() - 20)));
 }
 
 TEST_CASE("snappy block lengths are checked against what is there") {
