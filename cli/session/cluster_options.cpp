@@ -201,13 +201,17 @@ bool is_known_key(std::string_view key) {
 }
 
 producer_config make_producer_config(const cluster_options& options, std::chrono::milliseconds default_linger) {
-  return make(options,
-              producer_config{.client_id = options.program, .linger = default_linger, .max_block = options.timeout});
+  return make(options, producer_config{.client_id = options.program,
+                                       .linger = default_linger,
+                                       .max_block = options.timeout,
+                                       .compression_threads = -1});
 }
 
 consumer_config make_consumer_config(const cluster_options& options) {
   // The user chose the start position. If it is outside the log, the command must not silently read elsewhere.
-  return make(options, consumer_config{.client_id = options.program, .offset_reset = consumer_config::reset::none});
+  return make(options, consumer_config{.client_id = options.program,
+                                       .offset_reset = consumer_config::reset::none,
+                                       .compression_threads = -1});
 }
 
 admin_config make_admin_config(const cluster_options& options) {

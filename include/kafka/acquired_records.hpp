@@ -164,6 +164,8 @@ struct share_metrics {
   std::map<std::int32_t, broker_state> broker_states = {};
   /// By node id: the response size that the last completed fetch aimed at, in bytes.
   std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
+  /// See producer_metrics::io_thread_cpu_us.
+  std::uint64_t io_thread_cpu_us = 0;
 };
 
 }  // namespace kafka

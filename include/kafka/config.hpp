@@ -34,9 +34,15 @@ enum class metadata_recovery : std::uint8_t { rebootstrap, none };
 /// The addresses of brokers to which the client connects: all, or only those of IPv4 or IPv6.
 enum class address_family : std::uint8_t { any, v4, v6 };
 
+/// Runs a function, at once or later, for example on a thread pool. Several threads call it, including the client's IO
+/// thread, so it must not block. The function may run after the client was destroyed. To use a Boost.Asio executor,
+/// write `[executor](std::function<void()> work) { boost::asio::post(executor, std::move(work)); }`.
+using work_executor = std::function<void(std::function<void()> work)>;
+
 /// Called by a new thread of a client, to set its name, priority or CPU affinity. `purpose` is `io`, `lookup` (of a
-/// host name; such a thread ends with its result), `kerberos` (likewise, for a ticket) or `worker` (of
-/// consumer::run_parallel). Several threads may call it at once, also after the client was destroyed. Must not throw.
+/// host name; such a thread ends with its result), `kerberos` (likewise, for a ticket), `worker` (of
+/// consumer::run_parallel) or `compression` (such a thread also serves other clients). Several threads may call it at
+/// once, also after the client was destroyed. Must not throw.
 using thread_start_handler = std::function<void(std::string_view purpose)>;
 
 /// How the client connects to brokers. The same for every kind of client.
@@ -193,6 +199,13 @@ struct producer_config {
   bool transactions_optional = false;
   /// Called for every record that is sent, for traces. It may add headers, and can receive the outcome.
   send_hook on_send = {};
+  /// The most threads that compress batches at a time, so that neither sends nor the IO thread do. They start under
+  /// load, end when idle, and are shared by the clients of the process. -1: one for each processor that the CPU
+  /// affinity and the container's quota allow. 0: none.
+  std::int32_t compression_threads = 0;
+  /// If set, all batches are compressed on this executor instead. Records keep their order. They time out if it does
+  /// not run, so do not block all its threads in calls of the producer.
+  work_executor compress_on = {};
 };
 
 /// Where a group starts if it has no committed offset, and where a consumer continues if its position is outside the
@@ -236,11 +249,6 @@ struct position_move {
   error cause = {};
 };
 using position_move_handler = std::function<void(const position_move& move)>;
-
-/// Runs a function, at once or later, for example on a thread pool. Several threads call it, including the client's IO
-/// thread, so it must not block. The function may run after the client was destroyed. To use a Boost.Asio executor,
-/// write `[executor](std::function<void()> work) { boost::asio::post(executor, std::move(work)); }`.
-using work_executor = std::function<void(std::function<void()> work)>;
 
 /// Configuration of kafka::consumer.
 struct consumer_config {
@@ -302,7 +310,7 @@ struct consumer_config {
   /// The largest size of one compressed batch after decompression, in bytes.
   std::size_t decompressed_batch_bytes_max = 128U << 20U;
   /// If set, batches are decompressed on this executor, many at a time, while the application processes earlier
-  /// records. The order of records and errors does not change. Unset: poll decompresses them.
+  /// records. The order of records and errors does not change. Unset: see compression_threads.
   ///
   /// Decompressed batches that wait count towards prefetch_bytes_max with their full size. When they reach half of that
   /// limit, no further batches are decompressed ahead; poll decompresses the rest. A blocking poll that has nothing
@@ -338,6 +346,9 @@ struct consumer_config {
   /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
   /// for a seek, nor for the first position of a partition. Runs where on_partition_end does.
   position_move_handler on_position_moved = {};
+  /// The most threads that decompress batches at a time, before they are polled; see
+  /// producer_config::compression_threads. unpack_on takes precedence.
+  std::int32_t compression_threads = 0;
 };
 
 /// Configuration of kafka::admin.

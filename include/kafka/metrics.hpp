@@ -128,6 +128,9 @@ struct producer_metrics {
   std::string client_id = {};
   /// Empty until a broker has reported it.
   std::string cluster_id = {};
+  /// The CPU time of the client's IO thread. If it grows by nearly a second per second, that thread limits the
+  /// throughput. 0 for an asynchronous client, which has no such thread.
+  std::uint64_t io_thread_cpu_us = 0;
 };
 
 /// What the polls of a consumer have returned since it was created, for one topic or for all.
@@ -216,6 +219,8 @@ struct consumer_metrics {
   /// Fetching stops when prefetch_bytes_used reaches this, and continues at half of it. It grows up to
   /// prefetch_bytes_max if polls run out of records.
   std::uint64_t prefetch_bytes_limit = 0;
+  /// See producer_metrics::io_thread_cpu_us.
+  std::uint64_t io_thread_cpu_us = 0;
 };
 
 /// A snapshot of an admin client. Any thread may take it.

@@ -29,6 +29,7 @@ kafka_sources(asio_kafka_fast GROUP producing
   engine/waiting_records.cpp
   facade/producer.cpp
   produce/accumulator.cpp
+  produce/accumulator_sealing.cpp
   produce/batch_division.cpp
   produce/partition_chooser.cpp
   produce/partition_line.cpp
@@ -122,7 +123,9 @@ kafka_sources(asio_kafka_cold GROUP common
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
   runtime/broker_monitor.cpp
-  runtime/traffic_meter.cpp)
+  runtime/codec_workers.cpp
+  runtime/traffic_meter.cpp
+  runtime/worker_pool.cpp)
 kafka_sources(asio_kafka_more_cold GROUP admin
   admin/access_words.cpp
   admin/acl_operations.cpp
@@ -194,6 +197,7 @@ kafka_sources(asio_kafka_more_fast GROUP share
   loops/share_workers.cpp
   share/acquired_queue.cpp
   share/acquisition.cpp
+  share/opened_batches.cpp
   share/share_lease.cpp
   share/share_ledger.cpp)
 kafka_sources(asio_kafka_more_cold GROUP share

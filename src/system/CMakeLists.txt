@@ -10,6 +10,7 @@ kafka_sources(asio_kafka_cold GROUP system
   memory.cpp
   module.cpp
   number.cpp
+  processors.cpp
   thread.cpp
   thread_exit.cpp
   trust_store.cpp

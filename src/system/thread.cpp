@@ -7,11 +7,15 @@
 #else
 #include <pthread.h>
 #endif
+#ifdef __APPLE__
+#include <mach/mach.h>
+#endif
 
 #include <atomic>
 #include <bit>
 #include <cerrno>
 #include <csignal>
+#include <ctime>
 #include <system_error>
 #include <tuple>
 
@@ -42,6 +46,15 @@ void thread::start(std::unique_ptr<task> work) {
 
 bool thread::is_current() const noexcept {
   return joinable() && ::GetThreadId(std::bit_cast<HANDLE>(handle_)) == ::GetCurrentThreadId();
+}
+
+std::chrono::microseconds thread::processor_time() const noexcept {
+  FILETIME created{};
+  FILETIME ended{};
+  FILETIME kernel{};
+  FILETIME user{};
+  if (!::GetThreadTimes(std::bit_cast<HANDLE>(handle_), &created, &ended, &kernel, &user)) return {};
+  return std::chrono::microseconds((std::bit_cast<std::int64_t>(kernel) + std::bit_cast<std::int64_t>(user)) / 10);
 }
 
 void thread::join() {
@@ -98,6 +111,25 @@ void thread::start(std::unique_ptr<task> work) {
 
 bool thread::is_current() const noexcept {
   return joinable() && ::pthread_equal(std::bit_cast<pthread_t>(handle_), ::pthread_self()) != 0;
+}
+
+std::chrono::microseconds thread::processor_time() const noexcept {
+  if (!joinable()) return {};
+#ifdef __APPLE__
+  thread_basic_info_data_t used{};
+  mach_msg_type_number_t count = THREAD_BASIC_INFO_COUNT;
+  if (::thread_info(::pthread_mach_thread_np(std::bit_cast<pthread_t>(handle_)), THREAD_BASIC_INFO,
+                    reinterpret_cast<thread_info_t>(&used), &count) != KERN_SUCCESS)
+    return {};
+  return std::chrono::seconds(used.user_time.seconds + used.system_time.seconds) +
+         std::chrono::microseconds(used.user_time.microseconds + used.system_time.microseconds);
+#else
+  clockid_t clock{};
+  timespec used{};
+  if (::pthread_getcpuclockid(std::bit_cast<pthread_t>(handle_), &clock) != 0 || ::clock_gettime(clock, &used) != 0)
+    return {};
+  return std::chrono::seconds(used.tv_sec) + std::chrono::microseconds(used.tv_nsec / 1000);
+#endif
 }
 
 void thread::join() {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <concepts>
 #include <cstddef>
 #include <cstdint>
@@ -38,6 +39,8 @@ class thread {
   [[nodiscard]] bool joinable() const noexcept { return handle_ != 0; }
   /// Whether this is the calling thread.
   [[nodiscard]] bool is_current() const noexcept;
+  /// The CPU time of a thread that is running; 0 if the system does not report it. Any thread.
+  [[nodiscard]] std::chrono::microseconds processor_time() const noexcept;
   /// Both need a joinable thread. A thread that joins itself is detached instead.
   void join();
   void detach() noexcept;

@@ -324,6 +324,15 @@ constexpr std::array producer_rows{
         "", "transactions_optional", &producer_config::transactions_optional,
         "With `transactional.id`: the producer uses transactions only if its first call is `init_transactions`.", 0, 0,
         truth},
+    producer_row{"compression.threads",
+                 "compression_threads",
+                 &producer_config::compression_threads,
+                 "The most threads that compress batches at a time. -1: one per available processor.",
+                 -1,
+                 1024,
+                 {},
+                 own},
+    producer_row{"", "compress_on", &producer_config::compress_on, "Compresses batches on threads of the application."},
 };
 
 using consumer_row = config_row<consumer_config>;
@@ -472,6 +481,14 @@ constexpr std::array consumer_rows{
                  own},
     consumer_row{"", "on_position_moved", &consumer_config::on_position_moved,
                  "Called when the consumer has moved a position by itself."},
+    consumer_row{"compression.threads",
+                 "compression_threads",
+                 &consumer_config::compression_threads,
+                 "The most threads that decompress batches at a time. -1: one per available processor.",
+                 -1,
+                 1024,
+                 {},
+                 own},
 };
 
 using admin_row = config_row<admin_config>;

@@ -9,12 +9,10 @@
 namespace kafka::client {
 
 consumer_engine::consumer_engine(consumer_config config, std::shared_ptr<runtime> running, bool helps)
-    : consumer_reader(std::move(config), std::move(running), helps) {
-  if (unpacker_) unpacker_->on_opened([this] { return call_waiter(); });
-}
+    : consumer_reader(std::move(config), std::move(running), helps) {}
 
 consumer_engine::~consumer_engine() {
-  if (unpacker_) unpacker_->on_opened(nullptr);
+  stop_workers();
 }
 
 std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, std::shared_ptr<runtime> running,

@@ -35,9 +35,10 @@ consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime
       helps_(helps),
       runtime_(std::move(running)),
       budget_(std::make_shared<fetch_budget>(config_.prefetch_bytes_max)),
-      unpacker_(config_.unpack_on ? std::make_shared<unpacker>(config_.unpack_on, budget_,
-                                                               config_.prefetch_bytes_max / 2, config_.log)
-                                  : nullptr),
+      workers_(config_),
+      unpacker_(workers_.outlet().post
+                    ? std::make_shared<unpacker>(workers_.outlet(), budget_, config_.prefetch_bytes_max)
+                    : nullptr),
       partitions_(config_),
       fetched_(partitions_, unpacker_) {}
 
@@ -57,7 +58,10 @@ void consumer_reader::start(const core_config& settings, const consumer_rules& r
     if (const auto alive = running.lock()) alive->wake();
   });
   runtime_->sweep(pool_);
-  if (unpacker_) runtime_->sweep(unpacker_->pool());
+  if (unpacker_) {
+    runtime_->sweep(unpacker_->pool());
+    unpacker_->on_opened([this] { wake_waiter(); });
+  }
   runtime_->start(std::move(machine), sink_of(weak_from_this()));
 }
 
@@ -141,6 +145,11 @@ void consumer_reader::take(actions& step) {
   for (action::replace_cluster& replaced : step.new_cluster) enter_cluster(replaced);
   for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
+  // A step follows whenever sets are dropped or no longer wanted. A poll may have been waiting for one of them.
+  if (fetched_.has_had_work()) {
+    open_ahead();
+    wake_waiter();
+  }
   if (has_fetched) after_fetch();
   for (auto& stored : step.commits) take_stored(stored);
   for (auto& [operation, what, failure] : step.look_ups) {
@@ -219,7 +228,7 @@ bool consumer_reader::has_ready() {
 }
 
 void consumer_reader::open_ahead() {
-  if (!unpacker_) return;
+  if (!fetched_.has_had_work()) return;
   for (const auto& one : locked([&] { return fetched_.begin_ahead(); })) unpacker_->post(one);
 }
 
@@ -320,7 +329,7 @@ void consumer_reader::shut_down(std::function<void()> done, steady_time push_by)
     close();
     fetched_.clear();  // batches that nobody has started to open stay closed
   }
-  if (unpacker_) unpacker_->on_opened(nullptr);
+  stop_workers();
   nudge();
   wake_waiter();
   runtime_->shut_down(

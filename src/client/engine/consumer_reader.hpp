@@ -26,6 +26,7 @@
 #include "client/engine/partition_table.hpp"
 #include "client/engine/poll_waiter.hpp"
 #include "client/engine/unpacking.hpp"
+#include "client/runtime/codec_workers.hpp"
 #include "client/runtime/runtime.hpp"
 #include "protocol/records/record_chunk.hpp"
 
@@ -134,6 +135,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
     runtime_->wake();
     runtime_->call(std::move(done));
   }
+  /// No worker uses the consumer or its executor afterwards. Part of shut_down(), and of each derived destructor.
+  void stop_workers() { workers_.stop(); }
   /// Ends everything; after that, polls fail with `closed`. `done` is called on the strand.
   void shut_down(std::function<void()> done, steady_time push_by = without_last_push);
 
@@ -203,6 +206,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   const bool helps_;
   const std::shared_ptr<runtime> runtime_;
   const std::shared_ptr<fetch_budget> budget_;
+  codec_workers workers_;
   /// Null: the polls open all batches.
   const std::shared_ptr<unpacker> unpacker_;
   buffer_pool pool_;

@@ -20,6 +20,12 @@ void cut(record_chunk& whole, std::size_t count, record_chunk& rest) {
   whole.count = count;
 }
 
+std::size_t compressed_bytes_of(const fetched& set) noexcept {
+  std::size_t out = 0;
+  for (const protocol::record_batch& one : set.batches) out += one.header().codec_id() != 0 ? one.bytes().size() : 0;
+  return out;
+}
+
 }  // namespace
 
 fetched_set::fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead)
@@ -145,8 +151,11 @@ bool fetched_queue::is_repeated(const fetched& result) const {
 
 void fetched_queue::add(fetched&& result, const assigned_partition& of) {
   KAFKA_ASSERT(result.version == of.version, "results for an older position are dropped");
-  sets_.emplace_back(std::move(result), of.topic, unpacker_ != nullptr);
+  const bool is_ahead = unpacker_ && unpacker_->workers().takes_fetched(compressed_bytes_of(result));
+  sets_.emplace_back(std::move(result), of.topic, is_ahead);
+  if (!is_ahead) return;
   unbegun_ = true;
+  has_had_work_.store(true, std::memory_order_relaxed);
 }
 
 void fetched_queue::add_failure(const topic_partition& where, std::uint64_t version, error why, bool is_first) {
@@ -160,18 +169,17 @@ void fetched_queue::add_failure(const topic_partition& where, std::uint64_t vers
 
 std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {
   // While a partition waits for its first batch, nothing else of it may be returned.
-  std::vector<const topic_partition*> held_up;
-  return std::find_if(sets_.begin(), sets_.end(), [&](const fetched_set& one) {
-    const assigned_partition* const state = partitions_.current(one.what());
-    if (!state) return true;  // to be dropped
-    if (!partitions_.is_wanted(*state)) return false;
-    const topic_partition& where = one.what().partition;
-    const auto is_same = [&](const topic_partition* other) { return *other == where; };
-    if (!held_up.empty() && std::any_of(held_up.begin(), held_up.end(), is_same)) return false;
-    if (one.is_there(helping)) return true;
-    held_up.push_back(&where);
-    return false;
-  });
+  std::vector<const assigned_partition*> held_up;
+  for (auto one = sets_.begin(); one != sets_.end(); ++one) {
+    const assigned_partition* const state = partitions_.current(one->what());
+    if (!state) return one;  // to be dropped
+    if (!partitions_.is_wanted(*state) || std::ranges::find(held_up, state) != held_up.end()) continue;
+    if (one->is_there(helping)) return one;
+    // The library's workers begin in this order, so the wait is short, and polls return what they would without them.
+    if (!unpacker_->workers().takes_all()) break;
+    held_up.push_back(state);
+  }
+  return sets_.end();
 }
 
 std::optional<fetched_set> fetched_queue::pop(bool helping, bool has_records, bool skips,

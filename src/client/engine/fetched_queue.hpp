@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <deque>
@@ -94,6 +95,8 @@ class fetched_queue {
     sets_.push_front(std::move(rest));
   }
 
+  /// Whether any set has been for the unpacker. Needs no lock.
+  [[nodiscard]] bool has_had_work() const noexcept { return has_had_work_.load(std::memory_order_relaxed); }
   /// Other partitions may be wanted than before, whose batches can be opened ahead.
   void look_again() noexcept { unbegun_ = true; }
   /// What to pass to the unpacker, without the lock, so that it opens sets ahead of the polls.
@@ -117,6 +120,7 @@ class fetched_queue {
   std::deque<fetched_set> sets_;
   /// There may be batches to open ahead that were not started yet.
   bool unbegun_ = false;
+  std::atomic<bool> has_had_work_{false};
   /// The version of the set that a poll is opening; newer ones still come after it. 0: none.
   std::uint64_t opening_ = 0;
 };

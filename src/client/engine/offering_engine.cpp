@@ -86,7 +86,10 @@ void offering_engine::remove_partitions(std::vector<topic_partition> partitions)
 }
 
 void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to) {
-  locked([&] { (void)partitions_.set_suspended(partitions, to == flow::suspended); });
+  locked([&] {
+    (void)partitions_.set_suspended(partitions, to == flow::suspended);
+    fetched_.look_again();
+  });
   runtime_->post(event::partitions_paused{std::move(partitions), to != flow::open});
 }
 

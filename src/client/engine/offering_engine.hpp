@@ -20,15 +20,16 @@ namespace kafka::client {
 class offering_engine final : public consumer_reader {
  public:
   /// `on_offer` is called on the strand when next_offer() may have one, and `after_fetch` after that, in each step
-  /// with fetch results. consumer_config::unpack_on is not supported. Throws kafka::error (invalid_config).
+  /// with fetch results. Throws kafka::error (invalid_config).
   static std::shared_ptr<offering_engine> make(consumer_config config, consumer_rules rules,
                                                std::shared_ptr<runtime> running, std::function<void()> on_offer,
                                                std::function<void()> after_fetch);
   offering_engine(consumer_config config, std::shared_ptr<runtime> running, std::function<void()> on_offer,
                   std::function<void()> after_fetch)
-      : consumer_reader(std::move(config), std::move(running), true),
+      : consumer_reader(std::move(config), std::move(running), false),
         on_offer_(std::move(on_offer)),
         after_fetch_(std::move(after_fetch)) {}
+  ~offering_engine() { stop_workers(); }
 
   // --- the group
 

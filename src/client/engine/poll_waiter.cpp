@@ -49,17 +49,17 @@ void poll_waiter::wakeup() noexcept {
   nudge();
 }
 
-std::function<void()> poll_waiter::call_waiter() {
+void poll_waiter::wake_waiter() {
   std::function<void()> again;
   bool is_awaited = false;
   {
     const std::lock_guard lock(mutex_);
-    if (!closed_ && !woken_ && !has_ready()) return nullptr;
+    if (!closed_ && !woken_ && !has_ready()) return;
     is_awaited = std::exchange(listening_, false);
     again = std::exchange(again_, nullptr);
   }
   if (is_awaited) nudge();
-  return again;
+  if (again) again();
 }
 
 }  // namespace kafka::client

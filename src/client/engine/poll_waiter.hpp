@@ -71,11 +71,8 @@ class poll_waiter {
 
   /// With the lock held: whether a poll has something to return or to do.
   [[nodiscard]] virtual bool has_ready() = 0;
-  /// Wakes who waits if there is something. The caller calls the returned function, without a lock.
-  [[nodiscard]] std::function<void()> call_waiter();
-  void wake_waiter() {
-    if (const auto again = call_waiter()) again();
-  }
+  /// Wakes who waits if there is something. Without the lock.
+  void wake_waiter();
   /// With the lock held: from now on, nobody waits any more. wake_waiter() must follow.
   void close() noexcept { closed_ = true; }
   [[nodiscard]] std::unique_lock<std::mutex> lock() const { return std::unique_lock(mutex_); }

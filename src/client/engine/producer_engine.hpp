@@ -33,6 +33,7 @@
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_metrics.hpp"
+#include "client/runtime/codec_workers.hpp"
 #include "client/runtime/runtime.hpp"
 
 namespace kafka::client {
@@ -196,6 +197,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void take(actions& step);
 
   producer_engine(producer_config config, std::shared_ptr<runtime> running, note_options notes);
+  ~producer_engine() { workers_.stop(); }
 
  private:
   /// A thread that waits inside append().
@@ -343,6 +345,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   const producer_config config_;
   std::shared_ptr<runtime> runtime_;
   buffer_pool pool_;
+  codec_workers workers_;
   accumulator records_;
   pending_calls<error> calls_;
   produce_metrics metrics_;

@@ -309,6 +309,7 @@ void producer_engine::stop_accepting() {
 
 void producer_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
   stop_accepting();
+  workers_.stop();
   records_.await_sealing();  // the core's last step must find every batch
   {
     const std::lock_guard lock(mutex_);

@@ -50,7 +50,9 @@ share_engine::share_engine(consumer_config config, decision_handler on_decided, 
             if (const auto alive = weak.lock()) alive->wake();
           },
           random_seed()),
-      runtime_(std::move(running)) {}
+      runtime_(std::move(running)) {
+  machine_.use(workers_.outlet());
+}
 
 std::shared_ptr<share_engine> share_engine::make(consumer_config config, decision_handler on_decided,
                                                  std::shared_ptr<runtime> running) {
@@ -270,6 +272,7 @@ void share_engine::leave(steady_time until, std::function<void(error)> done) {
 }
 
 void share_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
+  workers_.stop();
   runtime_->shut_down(
       std::move(why),
       [self = shared_from_this(), done = std::move(done)]() mutable {

@@ -11,6 +11,7 @@
 #include "base/process.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/poll_waiter.hpp"
+#include "client/runtime/codec_workers.hpp"
 #include "client/share/acquired_queue.hpp"
 #include "client/share/poll_pace.hpp"
 #include "client/share/share_machine.hpp"
@@ -118,6 +119,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
   const consumer_config config_;
   const decision_handler on_decided_;
+  codec_workers workers_{config_};
   share_machine machine_;
   const std::shared_ptr<runtime> runtime_;
   pending_calls<error> flushes_;

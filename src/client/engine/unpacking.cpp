@@ -4,8 +4,6 @@
 #include <algorithm>
 #include <utility>
 
-#include "client/engine/client_base.hpp"
-
 namespace kafka::client {
 
 namespace {
@@ -14,6 +12,11 @@ std::size_t size_of(const std::vector<protocol::record_batch>& batches) {
   std::size_t out = 0;
   for (const protocol::record_batch& one : batches) out += one.bytes().size();
   return out;
+}
+
+/// Two full batches for each thread keep it busy. More would only leave the processors' caches before they are polled.
+std::size_t bytes_to_occupy(const work_outlet& workers) noexcept {
+  return workers.takes_all() ? SIZE_MAX : (workers.threads + 1) * (std::size_t{2} << 20U);
 }
 
 }  // namespace
@@ -113,6 +116,12 @@ error unpacking::take(std::size_t index, record_chunk& out) {
   return failure ? cannot_open(batch, from_.partition, failure) : error();
 }
 
+unpacker::unpacker(work_outlet workers, std::shared_ptr<fetch_budget> budget, std::size_t prefetch_bytes)
+    : workers_(std::move(workers)),
+      budget_(std::move(budget)),
+      window_(std::min(prefetch_bytes / 2, bytes_to_occupy(workers_))),
+      pool_(workers_.takes_all() ? window_ : prefetch_bytes) {}
+
 void unpacker::charge(std::size_t fetched, std::size_t bytes) noexcept {
   opened_.fetch_add(bytes, std::memory_order_relaxed);
   budget_->charge(bytes);
@@ -127,11 +136,6 @@ void unpacker::release(std::size_t bytes) {
   budget_->release(bytes);
 }
 
-void unpacker::on_opened(listener reported) {
-  const std::lock_guard lock(mutex_);
-  reported_ = std::move(reported);
-}
-
 bool unpacker::has_room(std::size_t bytes) const noexcept {
   const std::size_t waiting = opened_.load(std::memory_order_relaxed) + expected_.load(std::memory_order_relaxed);
   return waiting + bytes * unfolding_.load(std::memory_order_relaxed) <= window_;
@@ -143,21 +147,11 @@ void unpacker::run(const std::weak_ptr<unpacking>& work) {
     if (!wanted || !wanted->claim()) return;
     wanted->run();
   }
-  std::function<void()> after;
-  {
-    const std::lock_guard lock(mutex_);
-    if (reported_) after = reported_();
-  }
-  if (after) after();
+  if (reported_) reported_();
 }
 
 void unpacker::post(const std::shared_ptr<unpacking>& work) {
-  bool handed_over = false;
-  guarded(log_, "unpack_on", [&] {
-    where_([self = shared_from_this(), work = std::weak_ptr(work)] { self->run(work); });
-    handed_over = true;
-  });
-  if (!handed_over) run(work);  // the executor did not take it
+  workers_.post([self = shared_from_this(), work = std::weak_ptr(work)] { self->run(work); });
 }
 
 }  // namespace kafka::client

@@ -6,7 +6,6 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
-#include <mutex>
 #include <string>
 #include <vector>
 
@@ -15,6 +14,7 @@
 #include <kafka/types.hpp>
 
 #include "base/buffer_pool.hpp"
+#include "client/config/work_outlet.hpp"
 #include "client/consume/fetch_budget.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 #include "protocol/records/record_chunk.hpp"
@@ -37,10 +37,10 @@ struct set_origin {
 
 class unpacker;
 
-/// Some consecutive batches of a set, opened by the first thread that claims them: a task on the user's executor, or
+/// Some consecutive batches of a set, opened by the first thread that claims them: a worker, or
 /// the polling thread. The consumer owns it, but a task that has not started does not: batches that are no longer
-/// wanted are never opened. So a seek or a close need not wait for tasks, and a blocking poll that needs the batches
-/// opens them itself. An asynchronous poll does not: the executor is there to keep this work off its strand.
+/// wanted are never opened. So a seek or a close need not wait for such tasks, and a blocking poll that needs the
+/// batches opens them itself. An asynchronous poll does not: the executor is there to keep this work off its strand.
 class unpacking {
  public:
   enum class state : std::uint8_t { waiting, running, done };
@@ -86,21 +86,19 @@ class unpacking {
   std::atomic<state> state_{state::waiting};
 };
 
-/// Opens batches ahead of the polls, on the user's executor (consumer_config::unpack_on). Counts the opened bytes that
+/// Opens batches ahead of the polls, on the consumer's workers. Counts the opened bytes that
 /// wait, against the budget and in a window of their own, since fetched data may grow a hundredfold. How much a batch
 /// grows is known only once it is opened. So tasks are started by the growth of earlier batches, and each batch is
 /// opened only if there is still room then. Thread-safe. Tasks own it, so it outlives the consumer while one runs.
 class unpacker : public std::enable_shared_from_this<unpacker> {
  public:
-  /// `window`: while this many opened bytes wait, no other batch is opened ahead.
-  unpacker(work_executor where, std::shared_ptr<fetch_budget> budget, std::size_t window, log_handler log)
-      : where_(std::move(where)), budget_(std::move(budget)), window_(window), log_(std::move(log)), pool_(window) {}
+  /// `prefetch_bytes`: the limit of the budget.
+  unpacker(work_outlet workers, std::shared_ptr<fetch_budget> budget, std::size_t prefetch_bytes);
 
-  /// Called on the executor's thread after batches were opened. A lock ensures that there is no call after
-  /// on_opened(null) has returned. The function that the listener returns is called without the lock.
-  using listener = std::function<std::function<void()>()>;
-  void on_opened(listener reported);
+  /// `reported` is called on the worker's thread after batches were opened. Set it before the first post().
+  void on_opened(std::function<void()> reported) { reported_ = std::move(reported); }
 
+  [[nodiscard]] const work_outlet& workers() const noexcept { return workers_; }
   /// Whether to start opening this many more fetched bytes.
   [[nodiscard]] bool has_room(std::size_t bytes) const noexcept;
   /// Passes it to the executor. Do not call this under a lock: the executor may run the task at once.
@@ -116,17 +114,16 @@ class unpacker : public std::enable_shared_from_this<unpacker> {
   void charge(std::size_t fetched, std::size_t bytes) noexcept;
   void release(std::size_t bytes);
 
-  const work_executor where_;
+  const work_outlet workers_;
   const std::shared_ptr<fetch_budget> budget_;
+  /// While this many opened bytes wait, no other batch is opened ahead.
   const std::size_t window_;
-  const log_handler log_;
   buffer_pool pool_;
   std::atomic<std::size_t> opened_{0};
   std::atomic<std::size_t> expected_{0};
   /// By which factor batches grew lately. The initial value is typical of text with lz4 or zstd.
   std::atomic<std::size_t> unfolding_{4};
-  std::mutex mutex_;
-  listener reported_;
+  std::function<void()> reported_;
 };
 
 }  // namespace kafka::client

@@ -140,6 +140,7 @@ consumer::~consumer() {
   if (!engine_) return;
   engine_->running().meter().silence();
   engine_->abandon();
+  engine_->stop_workers();
   wake_loop(*engine_);
   if (!engine_->is_leaving()) engine_->shut_down(nullptr);  // otherwise async_close ends it
 }

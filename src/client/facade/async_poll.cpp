@@ -120,7 +120,10 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     engine_->on_ready([weak = weak_from_this()] {
       const auto self = weak.lock();
       const auto engine = self ? self->client_.lock() : nullptr;
-      if (engine) boost::asio::dispatch(strand_of(engine->running()), [self] { self->attempt(); });
+      if (!engine) return;
+      // Never inside a worker's task, for which the consumer's destructor waits: a poll calls listeners.
+      if (engine->running().inside()) return self->attempt();
+      boost::asio::post(strand_of(engine->running()), [self] { self->attempt(); });
     });
   }
 

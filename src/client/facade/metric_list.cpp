@@ -75,6 +75,9 @@ class metric_lister {
     add({names[2], "{connection}", "Attempts to connect that failed."}, counts.failed);
     add({names[3], "{login}", "SASL logins and reauthentications that failed."}, counts.logins_failed);
   }
+  void io_thread(std::string_view name, std::uint64_t microseconds) const {
+    add({name, in_seconds, "The CPU time of the client's IO thread.", microseconds_per_second}, microseconds);
+  }
 
  private:
   void pass_on(const metric_info& info, metric_kind kind, const summary& value, metric_label first,
@@ -151,6 +154,7 @@ void for_each_metric(const producer_metrics& snapshot, const metric_visitor& vis
                   brokers, &broker::small_requests_limit);
   list.per_broker({"kafka_producer_in_flight_limit_bytes", in_bytes, "How many bytes may now be in flight."}, brokers,
                   &broker::in_flight_bytes_limit);
+  list.io_thread("kafka_producer_io_thread_cpu_seconds_total", snapshot.io_thread_cpu_us);
 }
 
 void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit) {
@@ -228,6 +232,7 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
   list.per_broker(
       {"kafka_consumer_fetch_limit_bytes", in_bytes, "The most bytes that the last completed fetch asked for."},
       brokers, &broker::fetch_bytes_limit);
+  list.io_thread("kafka_consumer_io_thread_cpu_seconds_total", snapshot.io_thread_cpu_us);
 }
 
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit) {
@@ -253,6 +258,7 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
     list.add({"kafka_share_consumer_fetch_limit_bytes", in_bytes,
               "The response size that the last completed fetch aimed at."},
              bytes, {"node_id", std::to_string(id)});
+  list.io_thread("kafka_share_consumer_io_thread_cpu_seconds_total", snapshot.io_thread_cpu_us);
 }
 
 void for_each_metric(const admin_metrics& snapshot, const metric_visitor& visit) {

@@ -286,8 +286,7 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
     announce(to);
     throw;
   }
-  // Compression and CRC run here, on the appending thread and outside the lock. The batches keep their places
-  // meanwhile.
+  // Compression and CRC run outside the lock. The batches keep their places meanwhile.
   if (!full.empty()) seal_closed(to, full);
   if (due != never) announce(to, due);
   if (result.status == append_status::no_room) {
@@ -340,41 +339,6 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
   return result;
 }
 
-void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> level) {
-  protocol::record_batch_seal how;
-  how.codec = codec;
-  if (level) how.level = *level;
-  if (batch.keeps_uncompressed) how.uncompressed = &batch.uncompressed;
-  batch.compression_level = level;
-  try {
-    batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
-  } catch (const std::bad_alloc&) {
-    batch.seal_failure = {client_errc::limit_exceeded, "out of memory"};
-  }
-  batch.sealed.store(true, std::memory_order_release);
-}
-
-void accumulator::seal_closed(const queue& of, std::span<const batch_ptr> batches) {
-  for (const batch_ptr& batch : batches) seal(*batch, of.settings_->compression, of.settings_->compression_level);
-  const std::lock_guard lock(mutex_);
-  sealed_.notify_all();
-}
-
-void accumulator::await_sealing() {
-  std::vector<batch_ptr> closed;
-  std::unique_lock moving(purge_mutex_);
-  for (queue* const one : all_queues()) {
-    const std::lock_guard lock(one->mutex_);
-    closed.insert(closed.end(), one->closed_.begin(), one->closed_.end());
-  }
-  std::unique_lock lock(mutex_);
-  moving.unlock();
-  for (const purged_batch& one : purged_.batches) {
-    if (!one.was_open) closed.push_back(one.batch);
-  }
-  for (const batch_ptr& batch : closed) sealed_.wait(lock, [&] { return batch->sealed.load(); });
-}
-
 steady_time accumulator::needed_by(const queue& in) const noexcept {
   if (!in.open_ || !hooks_.wake_by || in.settings_->linger.count() == 0) return steady_time::min();
   return in.open_->opened_at + in.settings_->linger;
@@ -415,9 +379,7 @@ bool accumulator::hurry_if_stuck() {
   if (live_batches_.size() > open_batches_.load(std::memory_order_relaxed)) return false;  // closed ones free memory
   if (hurried_before_.load(std::memory_order_relaxed) >= next_batch_) return false;
   hurried_before_.store(next_batch_, std::memory_order_relaxed);
-  for (const auto& [where, one] : queues_) {
-    if (std::exchange(one->announced_for_, steady_time::min()) == never) changed_.push_back(one.get());
-  }
+  for (const auto& [where, one] : queues_) mark_changed(*one);
   return true;
 }
 
@@ -489,7 +451,10 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
   {
     const std::lock_guard lock(from.mutex_);
     if (!from.closed_.empty()) {
-      if (!from.closed_.front()->sealed.load(std::memory_order_acquire)) return out;  // announced once sealed
+      if (const steady_time until = await_head(from, *from.closed_.front(), now); until > now) {
+        out.sealing_until = until;
+        return out;
+      }
       out.ready = std::move(from.closed_.front());
       out.ready->taken_after_purge = purges_;
       from.closed_.pop_front();
@@ -512,6 +477,12 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
       return out;
     }
     out.has_lingered = due <= now;
+    const steady_time expiry = from.open_->last_record_at() + from.settings_->delivery_timeout;
+    if (now < expiry && offer(from, *from.open_)) {
+      out.offered = close_early(from, now);
+      out.sealing_until = expiry;
+      return out;
+    }
     from.last_size_ = from.open_->writer.size();
     from.last_count_ = from.open_->writer.record_count();
     out.ready = std::exchange(from.open_, nullptr);
@@ -553,6 +524,7 @@ void accumulator::purge(kafka::purge what, const error& why) {
     taken.push_back({from, std::exchange(from->open_, nullptr), true, why});
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
   }
+  for (purged_batch& one : taken) is_at_rest(one);
   // Counted only now, so that it applies to the batches that the strand took meanwhile.
   const std::lock_guard lock(mutex_);
   const std::uint64_t number = ++purges_;
@@ -567,15 +539,14 @@ accumulator::purge_request accumulator::take_purge() {
   std::unique_lock lock(mutex_);
   std::vector<purged_batch>& all = purged_.batches;
   // The sealing thread wakes the strand when it is done.
-  const auto end =
-      std::ranges::find_if(all, [](const purged_batch& one) { return !one.was_open && !one.batch->sealed; });
+  const auto end = std::ranges::find_if_not(all, is_at_rest);
   purge_request out{
       std::exchange(purged_.queued, 0), std::exchange(purged_.in_flight, 0), purged_.why, {all.begin(), end}};
   all.erase(all.begin(), end);
   has_purge_ = !all.empty();
   lock.unlock();
   for (const purged_batch& one : out.batches) {
-    if (one.was_open) seal(*one.batch, compression::none, {});
+    if (one.is_unsealed) seal(*one.batch, compression::none, {});
   }
   return out;
 }

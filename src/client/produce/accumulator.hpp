@@ -16,6 +16,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -25,11 +26,13 @@
 
 #include "base/buffer_pool.hpp"
 #include "base/time.hpp"
+#include "client/config/work_outlet.hpp"
 #include "client/produce/batch_callbacks.hpp"
 #include "client/produce/produce_limits.hpp"
 #include "client/produce/produce_rules.hpp"
 #include "client/produce/produce_status.hpp"
 #include "client/produce/room_claims.hpp"
+#include "client/produce/sealing_budget.hpp"
 #include "client/produce/send_permit.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 #include "system/compiler.hpp"
@@ -37,6 +40,14 @@
 namespace kafka::client {
 
 class accumulator;
+struct sealing_group;
+
+/// Who seals a closed batch.
+enum class sealer : std::uint8_t {
+  its_holder,  ///< The thread that has closed it, or a worker that has begun.
+  any_worker,  ///< It is offered to the workers, and none has begun.
+  strand,      ///< The offer was withdrawn, because the batch fails.
+};
 
 /// Whether a batch was rejected with an error that may_follow_append(). Unlike a request without a response, such an
 /// attempt is over: the batch is in the log or never will be, and the next leader's response shows which.
@@ -90,11 +101,14 @@ struct producer_batch {
   const std::uint64_t* place = nullptr;
   /// A caller waits for one of its records: the batch does not linger.
   bool urgent = false;
+  std::atomic<sealer> sealed_by{sealer::its_holder};
   /// The strand may take the batch. Written once, after everything above.
   std::atomic<bool> sealed{false};
 
   // The following members belong to produce_machine.
 
+  /// See accumulator::seal_together.
+  std::shared_ptr<const sealing_group> group;
   /// The number of the last purge before the batch left its queue. Only later purges apply to it.
   std::uint64_t taken_after_purge = 0;
   /// What the bytes carry; without a producer id, nothing yet.
@@ -171,6 +185,8 @@ class accumulator {
     std::function<void()> room = nullptr;
     /// Like `wake`, but the call may come as late as this. If it is null, `wake` is used.
     std::function<void(steady_time)> wake_by = nullptr;
+    /// No task may run after the accumulator's end.
+    work_outlet workers = {};
   };
 
   accumulator(const producer_config& config, buffer_pool& pool, hooks with, const produce_rules& rules = {});
@@ -291,7 +307,8 @@ class accumulator {
 
   /// Fixes which batches the next step of the strand fails. No record that is appended after this call is in them.
   void purge(kafka::purge what, const error& why = {client_errc::cancelled, "purged"});
-  /// Waits for the batches that other threads are sealing now. These threads run no application code meanwhile.
+  /// Waits for the batches that other threads are sealing now, not for those that wait for a worker. These threads run
+  /// no application code meanwhile.
   void await_sealing();
 
   // --- for the strand
@@ -299,8 +316,8 @@ class accumulator {
   struct purged_batch {
     queue* from = nullptr;
     batch_ptr batch;
-    /// No thread has begun to seal it.
-    bool was_open = false;
+    /// No thread has begun to seal it, and none will.
+    bool is_unsealed = false;
     error why;
   };
   struct purge_request {
@@ -326,8 +343,12 @@ class accumulator {
     steady_time linger_until = never;
     /// The open batch is due, and waits only because it is `queued`.
     bool waits_for_broker = false;
-    /// `ready` was the open batch, and its linger time is over.
+    /// `ready` or `offered` was the open batch, and its linger time is over.
     bool has_lingered = false;
+    /// The open batch, if it was closed for the workers. Pass it to seal_together().
+    batch_ptr offered;
+    /// While the next batch is with the workers: when to ask again, unless the queue is announced before.
+    steady_time sealing_until = never;
   };
   /// How long an open batch waits for more records.
   enum class lingering : std::uint8_t {
@@ -337,10 +358,16 @@ class accumulator {
     queued,   ///< The same, because its broker takes no more; even if somebody waits for it.
   };
   /// Takes the queue's oldest batch if it is sealed. If no batch is closed, takes the open one when its linger time is
-  /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand.
-  /// `service_time`: see open_time().
+  /// over, or when it is urgent or has an id below `flush_before`. The open batch is then sealed here, on the strand,
+  /// or offered to the workers. `service_time`: see open_time().
   [[nodiscard]] head take_head(queue& from, std::uint64_t flush_before, steady_time now,
                                lingering waits = lingering::usual, steady_time::duration service_time = {});
+  struct offered_batch {
+    queue* from = nullptr;
+    batch_ptr batch;
+  };
+  /// Has the workers seal these batches. take_head() returns none of them until all are sealed, or it has expired.
+  void seal_together(std::span<const offered_batch> batches);
   /// For a queue whose earlier batches are held up. Closes the open batch once it is so old that further records would
   /// delay the timeout of its first ones noticeably. Returns when to call it again.
   [[nodiscard]] steady_time close_if_old(queue& of, steady_time now, steady_time::duration service_time = {});
@@ -377,8 +404,6 @@ class accumulator {
   void close_open(queue& in, steady_time now);
   /// With the lock of the queue: closes the open batch, which the caller has to seal, before it is full of bytes.
   [[nodiscard]] batch_ptr close_early(queue& in, steady_time now);
-  /// Seals batches that this thread has closed. Without a lock.
-  void seal_closed(const queue& of, std::span<const batch_ptr> batches);
   [[nodiscard]] append_result rejected() const noexcept {
     return {is_closed() ? append_status::closed : append_status::not_permitted};
   }
@@ -397,6 +422,22 @@ class accumulator {
   [[nodiscard]] steady_time needed_by(const queue& in) const noexcept;
   /// Makes the strand look at the queue, by this time at the latest.
   void announce(queue& changed, steady_time by = steady_time::min());
+  /// With the lock: makes the next step look at the queue. The caller wakes the strand.
+  void mark_changed(queue& changed) {
+    if (std::exchange(changed.announced_for_, steady_time::min()) == never) changed_.push_back(&changed);
+  }
+
+  // accumulator_sealing.cpp
+  /// For a batch that this thread closes: leaves it to the workers, if that is worthwhile. A task must follow.
+  [[nodiscard]] bool offer(const queue& of, producer_batch& batch);
+  /// Seals batches that this thread has closed, or has the workers do so. Without a lock.
+  void seal_closed(queue& of, std::span<const batch_ptr> batches);
+  void post_sealing(queue& of, const batch_ptr& batch, std::shared_ptr<sealing_group> group);
+  void on_task_end(queue& of, sealing_group* group);
+  /// Returns `now` if the strand may take this closed batch, otherwise head::sealing_until. With the lock of the queue.
+  [[nodiscard]] steady_time await_head(const queue& of, producer_batch& batch, steady_time now) const;
+  /// Whether no thread is sealing the batch. No worker begins afterwards.
+  static bool is_at_rest(purged_batch& one) noexcept;
 
   producer_config config_;
   const produce_limits limits_;
@@ -418,6 +459,7 @@ class accumulator {
   std::condition_variable sealed_;
   purge_request purged_;
   room_claims claims_;
+  sealing_budget budget_;
 
   std::atomic<std::size_t> charged_{0};
   std::atomic<bool> closed_{false};

@@ -152,7 +152,17 @@ void produce_machine::end_failed_batches(produce_state& state, steady_time now) 
   if (identity_.producer_id() == ended.producer_id && identity_.epoch() == ended.epoch) identity_.bump();
 }
 
-produce_machine::next_step produce_machine::next_batch(produce_state& state, const metadata& cluster, const plans& out,
+void produce_machine::await_workers(produce_state& state, accumulator::head& head, const metadata& cluster, plans& out,
+                                    steady_time now) {
+  state.wake_at = std::min(
+      {state.wake_at, head.sealing_until, records_.close_if_old(state.queue, now, service_time(state.node_id))});
+  if (!head.offered) return;
+  broker_plan& planned = out[known_leader(state, cluster)];
+  planned.has_lingered = planned.has_lingered || head.has_lingered;
+  planned.offered.push_back({&state.queue, std::move(head.offered)});
+}
+
+produce_machine::next_step produce_machine::next_batch(produce_state& state, const metadata& cluster, plans& out,
                                                        steady_time now, bool ends_linger) {
   using enum accumulator::lingering;
   bool has_lingered = false;
@@ -172,6 +182,7 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
       // A request holds only one batch per partition.
       state.lingers = head.linger_until != never && !is_blocked && !head.waits_for_broker && state.next_request == 0;
       has_lingered = head.has_lingered;
+      if (head.sealing_until != never) await_workers(state, head, cluster, out, now);
       if (!head.ready) return {.batch = nullptr, .waits_for = head.waits_for_broker ? full : -1};
       batch = std::move(head.ready);
       state.line.push(batch);
@@ -369,6 +380,7 @@ void produce_machine::step(metadata& cluster, request_id& next_id, steady_time n
   take_along(cluster, now, requests);
   identity_.step(next_id, now, out);
   for (auto& [node_id, planned] : requests) {
+    if (!planned.offered.empty()) records_.seal_together(planned.offered);
     for (request_plan& plan : planned.requests) send(node_id, std::move(plan), cluster, next_id++, now, out);
   }
   schedule_waiting(now);

@@ -147,6 +147,8 @@ class produce_machine {
     produce_flow::amount all;
     /// One of the batches is sent because its linger time is over.
     bool has_lingered = false;
+    /// For a request of a later step.
+    std::vector<accumulator::offered_batch> offered;
   };
   using plans = std::map<std::int32_t, broker_plan>;
   struct broker_load {
@@ -184,8 +186,11 @@ class produce_machine {
   /// sent.
   [[nodiscard]] const error* hopeless(const producer_batch& batch);
   void on_batch_failed(const error& why);
-  [[nodiscard]] next_step next_batch(produce_state& state, const metadata& cluster, const plans& out, steady_time now,
+  [[nodiscard]] next_step next_batch(produce_state& state, const metadata& cluster, plans& out, steady_time now,
                                      bool ends_linger);
+  /// For a partition whose next batch is with the workers, or goes there at the end of this step.
+  void await_workers(produce_state& state, accumulator::head& head, const metadata& cluster, plans& out,
+                     steady_time now);
   [[nodiscard]] bool may_send(produce_state& state, const producer_batch& batch, steady_time now);
   [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);

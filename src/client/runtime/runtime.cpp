@@ -106,6 +106,7 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   const traffic_meter& meter() const override { return meter_; }
+  void measure(const system::thread& io_thread) noexcept { meter_.measure(io_thread); }
 
   bool inside() const override { return strand_->inside(); }
   io::executor& strand() const override { return *strand_; }
@@ -308,6 +309,7 @@ class threaded_runtime final : public runtime {
         return alive && alive->is_quiet(runtime_loop::patience);
       });
     });
+    driver_->measure(thread_);
   }
 
   ~threaded_runtime() override {

@@ -16,6 +16,7 @@
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/network_actions.hpp"
 #include "client/runtime/broker_monitor.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::client {
 
@@ -26,6 +27,8 @@ class traffic_meter {
   /// `monitor` must outlive this.
   traffic_meter(std::string client_id, request_observer on_request, log_handler log, const broker_monitor& monitor);
 
+  /// Before any snapshot. The thread must outlive the last one.
+  void measure(const system::thread& io_thread) noexcept { io_thread_ = &io_thread; }
   /// Before the actions are carried out.
   void on_step(const network_actions& step, const broker_directory& brokers);
   /// Before the core gets the event.
@@ -43,7 +46,8 @@ class traffic_meter {
     const std::lock_guard lock(mutex_);
     return counts_;
   }
-  /// Returns the snapshot with its connections, its client id and, if it has them, its cluster id and broker states.
+  /// Returns the snapshot with its connections, its client id and, if it has them, its cluster id, broker states and
+  /// CPU time.
   template <class Metrics>
   [[nodiscard]] Metrics added_to(Metrics snapshot) const {
     if constexpr (requires { snapshot.broker_states; }) {
@@ -52,6 +56,9 @@ class traffic_meter {
       for (const auto& [id, state] : monitor_.states(std::chrono::steady_clock::now())) {
         if (const auto found = snapshot.brokers.find(id); found != snapshot.brokers.end()) found->second.state = state;
       }
+    }
+    if constexpr (requires { snapshot.io_thread_cpu_us; }) {
+      if (io_thread_) snapshot.io_thread_cpu_us = static_cast<std::uint64_t>(io_thread_->processor_time().count());
     }
     const std::lock_guard lock(mutex_);
     snapshot.connections = counts_;
@@ -86,6 +93,7 @@ class traffic_meter {
   const request_observer on_request_;
   const log_handler log_;
   const broker_monitor& monitor_;
+  const system::thread* io_thread_ = nullptr;
   std::vector<link> links_;
   /// Empty without an observer.
   std::vector<open_request> requests_;

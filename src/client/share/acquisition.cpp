@@ -39,7 +39,7 @@ class acquisition_reader {
  public:
   acquisition_reader(std::span<acquired_range> ranges, acquisition& out) : ranges_(ranges), out_(out) {}
 
-  void read(const shared_bytes& records, protocol::read_limits limits, buffer_pool& pool) {
+  void read(const shared_bytes& records, protocol::read_limits limits, const opened_batches& opened) {
     protocol::record_batch_reader batches(records, limits);
     error corrupt;
     for (auto step = batches.next(); step != protocol::batch_step::end; step = batches.next()) {
@@ -52,7 +52,7 @@ class acquisition_reader {
       // The last offset in a corrupt batch's header may be wrong, so the next batch determines its end.
       if (corrupt) give_up(batch.base_offset(), std::exchange(corrupt, {}));
       if (has_below(batch.next_offset()) && !batch.header().is_control()) {
-        if (const error bad = lease_records(batch, pool)) give_up(batch.next_offset(), bad);
+        if (const error bad = lease_records(batch, opened)) give_up(batch.next_offset(), bad);
       }
       answer_below(batch.next_offset(), acknowledged::gap);
       if (ranges_.empty()) return;
@@ -95,9 +95,9 @@ class acquisition_reader {
                                              (is_final ? " are rejected" : " are released")));
   }
 
-  error lease_records(const protocol::record_batch& batch, buffer_pool& pool) {
+  error lease_records(const protocol::record_batch& batch, const opened_batches& opened) {
     record_chunk chunk;
-    if (error bad = batch.open(pool, chunk.data)) return bad;
+    if (error bad = opened.open(batch, chunk.data)) return bad;
     chunk.topic = out_.from->topic;
     chunk.partition = out_.from->key.second;
     chunk.leader_epoch = batch.header().partition_leader_epoch;
@@ -136,12 +136,12 @@ class acquisition_reader {
 
 acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
                              std::shared_ptr<const share_lease::origin> from, protocol::read_limits limits,
-                             buffer_pool& pool) {
+                             const opened_batches& opened) {
   acquisition out;
   out.from = std::move(from);
   std::ranges::sort(fetched.acquired_records, {}, &acquired_range::first_offset);
   if (are_possible(fetched.acquired_records)) {
-    acquisition_reader(joined(fetched.acquired_records), out).read(fetched.records, limits, pool);
+    acquisition_reader(joined(fetched.acquired_records), out).read(fetched.records, limits, opened);
   } else {
     out.problems.emplace_back(client_errc::malformed_response, "the acquired ranges overlap or are invalid");
   }

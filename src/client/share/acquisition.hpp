@@ -4,6 +4,7 @@
 #include <memory>
 #include <vector>
 
+#include "client/share/opened_batches.hpp"
 #include "client/share/share_lease.hpp"
 #include "protocol/messages/share_records.hpp"
 
@@ -29,6 +30,6 @@ struct acquisition {
 /// Decompresses and validates the batches. They may also contain records that this member has not acquired.
 [[nodiscard]] acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
                                            std::shared_ptr<const share_lease::origin> from,
-                                           protocol::read_limits limits, buffer_pool& pool);
+                                           protocol::read_limits limits, const opened_batches& opened);
 
 }  // namespace kafka::client

@@ -12,6 +12,7 @@
 
 #include "base/backoff.hpp"
 #include "client/cluster/wire.hpp"
+#include "client/config/work_outlet.hpp"
 #include "client/share/share_lease.hpp"
 
 namespace kafka::client {
@@ -60,6 +61,7 @@ struct share_context {
   bool needs_limit = false;
   /// Copied from the last demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
+  work_outlet workers = {};
 
   /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {

@@ -24,6 +24,8 @@ class share_machine final : public attached_machine {
 
   ~share_machine() override { mark_closed(); }
 
+  /// Before the first step.
+  void use(work_outlet workers) noexcept { context_.workers = std::move(workers); }
   /// Turns off automatic renewal, for applications that rely on the expiry of locks.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
   /// See share_link::letter_attempts. Any thread.

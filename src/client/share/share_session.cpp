@@ -302,6 +302,7 @@ void share_session::measure(const share_fetch_response& response, const response
 
 void share_session::on_records(share_fetch_response& response, const reply& answer) {
   measure(response, answer.timing);
+  const opened_batches opened(response, {context_.config.decompressed_batch_bytes_max}, pool_, context_.workers);
   bool has_acquired = false;
   bool has_failed = false;
   const std::size_t chunks = context_.out.records.size();
@@ -312,7 +313,7 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       has_failed = has_failed || one.error_code != 0;
       if (one.error_code == 0 && !one.acquired_records.empty()) {
         has_acquired = true;
-        acquire(key, one, answer);
+        acquire(key, one, opened, answer);
       } else if (const auto found = partitions_.find(key); one.error_code != 0 && found != partitions_.end()) {
         found->second.failure = context_.error_of(one.error_code, one.error_message, api_key::share_fetch, answer);
         found->second.retry_at = context_.after_failure(found->second.failures);
@@ -344,7 +345,8 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
   if (is_unreadable) fetch_at_ = context_.now + context_.config.connection.retry_backoff_max;
 }
 
-void share_session::acquire(const share_key& key, share_fetch_response::partition& fetched, const reply& answer) {
+void share_session::acquire(const share_key& key, share_fetch_response::partition& fetched,
+                            const opened_batches& opened, const reply& answer) {
   const auto name = context_.names.find(key.first);
   if (name == context_.names.end() || key.second < 0) {
     return context_.report(
@@ -353,7 +355,7 @@ void share_session::acquire(const share_key& key, share_fetch_response::partitio
   }
   acquisition read = read_acquisition(
       fetched, std::make_shared<share_lease::origin>(share_lease::origin{key, name->second, context_.link}),
-      {context_.config.decompressed_batch_bytes_max}, pool_);
+      {context_.config.decompressed_batch_bytes_max}, opened);
   for (const error& problem : read.problems)
     context_.report(problem.with_context("ShareFetch of " + to_string(read.from->partition()) + " to " + answer.broker)
                         .with_partition(read.from->partition()),

@@ -86,7 +86,8 @@ class share_session {
   void on_refusal(const error& why);
   void on_records(protocol::share_fetch_response& response, const reply& answer);
   void measure(const protocol::share_fetch_response& response, const response_timing& timing);
-  void acquire(const share_key& key, protocol::share_fetch_response::partition& fetched, const reply& answer);
+  void acquire(const share_key& key, protocol::share_fetch_response::partition& fetched, const opened_batches& opened,
+               const reply& answer);
 
   share_context& context_;
   buffer_pool& pool_;

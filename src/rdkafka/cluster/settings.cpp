@@ -265,6 +265,7 @@ producer_config producer_settings(rd_kafka_t& client) {
   if (!is_idempotent(texts)) config.in_flight_max = in_flight_default;
   if (texts.is_set("max.in.flight")) config.in_flight_max = count_of(texts, "max.in.flight");
   config.retries = count_of(texts, "retries");
+  config.compression_threads = count_of(texts, "compression.threads");
   config.transactional_id = texts.get("transactional.id");
   config.transaction_timeout = time_of(texts, "transaction.timeout.ms");
   config.allow_auto_create_topics = !texts.is_set("allow.auto.create.topics") || texts.flag("allow.auto.create.topics");
@@ -316,6 +317,7 @@ consumer_config consumer_settings(rd_kafka_t& client) {
   }
   config.max_poll_interval = time_of(texts, "max.poll.interval.ms");
   config.client_rack = texts.get("client.rack");
+  config.compression_threads = count_of(texts, "compression.threads");
   config.read_committed = texts.get("isolation.level") == "read_committed";
   config.allow_auto_create_topics = texts.flag("allow.auto.create.topics");
   config.auto_commit = config.commit_first_position = config.new_partitions_from_start = false;

@@ -202,6 +202,7 @@ constexpr property_row rows[] = {
     {"queue.buffering.backpressure.threshold", scope::client, kind::number, "1", 1, 1000000, "", ""},
     {"compression.codec", scope::client, kind::word, "none", 0, 0, "none, gzip, snappy, lz4, zstd", ""},
     {"compression.type", scope::client, kind::word, "none", 0, 0, "none, gzip, snappy, lz4, zstd", "compression.codec"},
+    {"compression.threads", scope::client, kind::number, "-1", -1, 1024, "", ""},
     {"batch.num.messages", scope::client, kind::number, "10000", 1, 1000000, "", ""},
     {"batch.size", scope::client, kind::number, "1000000", 1, 2147483647, "", ""},
     {"delivery.report.only.error", scope::client, kind::flag, "false", 0, 0, "", ""},

@@ -74,8 +74,8 @@ TEST_CASE_METHOD(queue_of_member, "a set that a poll held while others were open
   result.batches.push_back(reader.batch());
   fetched_set held(std::move(result), table.find(where)->topic, true);
 
-  fetched_queue ahead(
-      table, std::make_shared<unpacker>(nullptr, std::make_shared<fetch_budget>(1U << 20U), 1U << 19U, nullptr));
+  fetched_queue ahead(table,
+                      std::make_shared<unpacker>(work_outlet(), std::make_shared<fetch_budget>(1U << 20U), 1U << 20U));
   CHECK(ahead.begin_ahead().empty());
   ahead.put_back(std::move(held));
   CHECK(ahead.begin_ahead().size() == 1);

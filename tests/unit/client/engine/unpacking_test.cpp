@@ -30,8 +30,8 @@ struct unpacking_fixture {
   }
   std::shared_ptr<unpacker> make(std::size_t limit) {
     budget = std::make_shared<fetch_budget>(limit);
-    return std::make_shared<unpacker>([this](std::function<void()> work) { waiting.push_back(std::move(work)); },
-                                      budget, limit / 2, log_handler());
+    return std::make_shared<unpacker>(
+        work_outlet{[this](std::function<void()> work) { waiting.push_back(std::move(work)); }}, budget, limit);
   }
   std::shared_ptr<unpacking> begin(const std::shared_ptr<unpacker>& with, std::vector<protocol::record_batch> which,
                                    std::size_t first, bool is_next) {

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstddef>
+#include <cstdint>
+
+#include "base/time.hpp"
+#include "client/produce/produce_rules.hpp"
+
+namespace kafka::client {
+
+/// Decides which batches a producer with workers still compresses on the thread that closes them: those that take
+/// little longer than a hand-over would, as long as they add up to a small part of the time. Pure.
+class sealing_budget {
+ public:
+  /// `is_only`: the producer has no other batch. Its sender then probably waits for it, so nothing runs in parallel.
+  [[nodiscard]] bool take(const topic_settings& how, std::size_t bytes, bool is_only, steady_time now) noexcept {
+    const std::chrono::nanoseconds cost = setup_cost + cost_per_byte(how) * static_cast<std::int64_t>(bytes);
+    if (cost > batch_cost_max) return false;
+    if (is_only) return true;
+    if (now >= period_end_) {
+      period_end_ = now + period;
+      spent_ = {};
+    }
+    spent_ += cost;
+    return spent_ <= period / 4;
+  }
+
+ private:
+  static constexpr std::chrono::microseconds setup_cost{5};
+  static constexpr std::chrono::microseconds batch_cost_max{200};
+  static constexpr std::chrono::microseconds period{10'000};
+
+  /// Rough figures for text on a slow processor. A measured time would include every preemption.
+  [[nodiscard]] static std::chrono::nanoseconds cost_per_byte(const topic_settings& how) noexcept {
+    using std::chrono::nanoseconds;
+    const std::int32_t level = how.compression_level.value_or(0);
+    if (how.compression == compression::gzip) return nanoseconds(30);
+    if (how.compression == compression::zstd) return nanoseconds(level > 3 ? level * level : 7);
+    return nanoseconds(how.compression == compression::lz4 && level > 2 ? 30 : 2);
+  }
+
+  steady_time period_end_{};
+  std::chrono::nanoseconds spent_{};
+};
+
+}  // namespace kafka::client

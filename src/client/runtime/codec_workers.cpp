@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/runtime/codec_workers.hpp"
+
+#include <algorithm>
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <utility>
+
+#include "client/runtime/guarded.hpp"
+#include "client/runtime/worker_pool.hpp"
+#include "system/processors.hpp"
+
+namespace kafka::client {
+
+/// What the tasks of a client share with it.
+class codec_workers::link {
+ public:
+  /// Null after stop(). A client takes the pool only when it has work, which may be in a child process.
+  [[nodiscard]] std::shared_ptr<worker_pool> pool() {
+    const std::lock_guard lock(mutex_);
+    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared();
+    return pool_;
+  }
+
+  void run(const std::function<void()>& task) {
+    {
+      const std::lock_guard lock(mutex_);
+      if (is_stopped_) return;
+      ++running_;
+    }
+    const visit mine(*this);
+    task();
+  }
+
+  void stop() {
+    std::shared_ptr<worker_pool> last;  // joins its threads without the lock
+    std::unique_lock lock(mutex_);
+    is_stopped_ = true;
+    // A task may release the last owner of its client.
+    ended_.wait(lock, [this] { return running_ == (current == this ? 1U : 0U); });
+    last.swap(pool_);
+  }
+
+ private:
+  /// A task that this thread is running.
+  struct visit {
+    explicit visit(link& client) : of(client), outer(std::exchange(current, &client)) {}
+    visit(const visit&) = delete;
+    visit& operator=(const visit&) = delete;
+    ~visit() {
+      current = outer;
+      const std::lock_guard lock(of.mutex_);
+      --of.running_;
+      of.ended_.notify_all();
+    }
+
+    link& of;
+    const link* outer;
+  };
+  // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
+  static inline constinit thread_local const link* current = nullptr;
+
+  std::mutex mutex_;
+  std::condition_variable ended_;
+  std::shared_ptr<worker_pool> pool_;
+  std::size_t running_ = 0;
+  bool is_stopped_ = false;
+};
+
+codec_workers::codec_workers(const producer_config& config)
+    : codec_workers(config.compression_threads, config.compress_on, "compress_on", config.connection, config.log) {}
+
+codec_workers::codec_workers(const consumer_config& config)
+    : codec_workers(config.compression_threads, config.unpack_on, "unpack_on", config.connection, config.log) {}
+
+codec_workers::codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
+                             const connection_config& connection, const log_handler& log) {
+  if (!own && threads == 0) return;
+  link_ = std::make_shared<link>();
+  std::shared_ptr<worker_pool::task_queue> queue;
+  if (!own) {
+    // The thread that happens to start a worker may be bound to a single processor.
+    const system::processor_set processors;
+    outlet_.threads = threads > 0 ? static_cast<std::size_t>(threads)
+                                  : std::min(processors.size(), system::processor_quota().value_or(SIZE_MAX));
+    queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, [processors, hook = connection.on_thread_start] {
+      processors.adopt();
+      if (hook) guarded({}, "on_thread_start", [&] { hook("compression"); });
+    });
+  }
+  outlet_.post = [client = link_, queue, own, own_name,
+                  log = own ? log : log_handler()](const std::function<void()>& task) {
+    bool is_taken = false;
+    guarded(log, own_name, [&] {
+      std::function<void()> checked = [client, task] { client->run(task); };
+      if (own) {
+        own(std::move(checked));
+        is_taken = true;
+      } else if (const auto pool = client->pool()) {
+        is_taken = pool->post(queue, checked);
+      }
+    });
+    if (!is_taken) client->run(task);
+  };
+}
+
+void codec_workers::stop() {
+  if (link_) link_->stop();
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <cstdint>
+#include <memory>
+
+#include <kafka/config.hpp>
+
+#include "client/config/work_outlet.hpp"
+
+namespace kafka::client {
+
+/// Where one client compresses or decompresses batches: on the application's executor, on the process's worker_pool,
+/// or on neither. Thread-safe.
+class codec_workers {
+ public:
+  explicit codec_workers(const producer_config& config);
+  explicit codec_workers(const consumer_config& config);
+  codec_workers(const codec_workers&) = delete;
+  codec_workers& operator=(const codec_workers&) = delete;
+  ~codec_workers() { stop(); }
+
+  [[nodiscard]] const work_outlet& outlet() const noexcept { return outlet_; }
+  /// Waits for the tasks that other threads are running. No task begins afterwards, so tasks may refer to the client.
+  void stop();
+
+ private:
+  class link;
+
+  codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
+                const connection_config& connection, const log_handler& log);
+
+  std::shared_ptr<link> link_;
+  work_outlet outlet_;
+};
+
+}  // namespace kafka::client
