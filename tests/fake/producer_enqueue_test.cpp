@@ -235,5 +235,20 @@ TEST_CASE("a record that cannot be sent is also reported by the non-throwing ove
   REQUIRE(cluster.records("t", 0).size() == 2);
 }
 
+TEST_CASE("send and try_send after enqueue do not overtake the records that still wait") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .max_block = 2s});
+  sender.send({.topic = "t", .value = "first"});
+  // The missing partition holds up the topic's enqueued records.
+  sender.enqueue({.topic = "t", .value = "fails", .partition = 1});
+  CHECK(sender.send({.topic = "t", .value = "unrelated"}).offset == 1);
+  sender.enqueue({.topic = "t", .value = "enqueued"});
+  CHECK_FALSE(sender.try_send({.topic = "t", .value = "tried"}));
+  CHECK(sender.flush(500ms) == client_errc::timed_out);
+  CHECK(sender.send({.topic = "t", .value = "sent"}).offset == 3);
+  CHECK(sender.close() == client_errc::invalid_argument);
+}
+
 }  // namespace
 }  // namespace kafka

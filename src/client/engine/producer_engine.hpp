@@ -84,6 +84,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     std::size_t count = 0;
     /// With needs_room: how much memory must be free for the next record.
     std::size_t wanted_bytes = 0;
+    /// With needs_room: set instead if this thread's earlier records for that partition have to be appended first.
+    const topic_partition* held_for = nullptr;
   };
   /// See transaction_admission::permit.
   [[nodiscard]] send_permit admit() const noexcept { return admission_.permit(); }
@@ -268,6 +270,9 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// Ends the claim of a record that no longer waits for room, and lets the records after it try again.
   void drop_claim(std::uint64_t& place);
   bool wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since, steady_time until);
+  bool wait_for_own_records(const blocked_sender& sender, const topic_partition& where, steady_time until);
+  /// Whether a record that this thread appended now could overtake one that it has enqueued.
+  [[nodiscard]] bool would_overtake(std::string_view topic, std::optional<std::int32_t> partition) const;
   [[nodiscard]] bool must_wait(std::string_view topic) const;
   /// append_admitted for a caller that cannot take an exception of the user's partitioner.
   [[nodiscard]] taken append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,

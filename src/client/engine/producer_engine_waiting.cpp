@@ -69,13 +69,15 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
   while (last.status == engine_status::needs_topic || last.status == engine_status::needs_room) {
     records = records.subspan(last.count);
     if (until == steady_time{} || last.count > 0) until = after(config_.max_block);
-    if (last.count > 0 || last.status == engine_status::needs_topic) drop_claim(sender.permit.place);
+    if (last.count > 0 || last.status == engine_status::needs_topic || last.held_for) drop_claim(sender.permit.place);
     bool may_succeed = false;
     if (last.status == engine_status::needs_topic) {
       const std::string_view topic = records.front().topic;
       if (std::exchange(wanted, topic) != topic) since = std::chrono::steady_clock::now();
       want(topic, until);
       may_succeed = wait_for_view(sender, seen, since, until);
+    } else if (last.held_for) {
+      may_succeed = wait_for_own_records(sender, *last.held_for, until);
     } else {
       records_.claim_room(sender.permit.place, last.wanted_bytes);
       may_succeed = records_.wait_for_room(last.wanted_bytes, until, &sender.is_interrupted, sender.permit.place) ||
@@ -102,6 +104,19 @@ bool producer_engine::wait_for_view(const blocked_sender& sender, std::uint64_t 
   return changed_.wait_until(lock, until, [&] {
     return routes_.version() != seen || sender.is_interrupted || (refused_at_ && *refused_at_ >= since);
   });
+}
+
+bool producer_engine::wait_for_own_records(const blocked_sender& sender, const topic_partition& where,
+                                           steady_time until) {
+  std::unique_lock lock(mutex_);
+  return changed_.wait_until(lock, until, [&] {
+    return sender.is_interrupted || !waiting_.has_from(topic_routes::this_sender(), where.topic, where.partition);
+  });
+}
+
+bool producer_engine::would_overtake(std::string_view topic, std::optional<std::int32_t> partition) const {
+  const std::lock_guard lock(mutex_);
+  return waiting_.has_from(topic_routes::this_sender(), topic, partition);
 }
 
 void producer_engine::interrupt_blocked(const error& why) {
@@ -297,7 +312,7 @@ void producer_engine::append_waiting(lock_type& lock) {
     record->permit.place = place_;
     lock.unlock();  // the partitioner is the user's
     error failure;
-    const auto [status, count, wanted_bytes] =
+    const auto [status, count, wanted_bytes, held_for] =
         append_enqueued(record->permit, record->kept.record, record->done, record->since, failure);
     if (status != engine_status::needs_room) drop_claim(place_);
     lock.lock();
@@ -383,6 +398,7 @@ void producer_engine::advance_waiting(bool has_delivered) {
   }
   has_waiting_ = !waiting_.empty() || !deferred_.empty() || drops_.due_at() != never;
   lock.unlock();
+  changed_.notify_all();  // for wait_for_own_records
   if (!dropped.empty()) config_.log(log_level::error, dropped);
   for (const auto& [then, is_due] : ready) then(is_due);
 }

@@ -44,7 +44,13 @@ std::size_t memory_of(const waiting_record& record) noexcept {
 
 bool waiting_records::is_missing(std::string_view topic) const {
   const auto found = topics_.find(topic);
-  return found != topics_.end() && !ready_.contains(*found->second.begin());
+  return found != topics_.end() && !ready_.contains(*found->second.turns.begin());
+}
+
+bool waiting_records::has_from(sender_id sender, std::string_view topic, std::optional<std::int32_t> partition) const {
+  const auto found = topics_.find(topic);
+  return found != topics_.end() &&
+         (found->second.counts.contains({sender, std::nullopt}) || found->second.counts.contains({sender, partition}));
 }
 
 void waiting_records::add(record_ptr record) {
@@ -55,7 +61,8 @@ void waiting_records::add(record_ptr record) {
     ready_.insert(turn);
     due_.emplace(record->until, turn);
   }
-  topic->second.insert(topic->second.end(), turn);
+  topic->second.turns.insert(topic->second.turns.end(), turn);
+  ++topic->second.counts[{record->permit.sender, record->kept.record.partition}];
   bytes_ += memory_of(*record);
   by_turn_.emplace_hint(by_turn_.end(), turn, std::move(record));
 }
@@ -66,14 +73,16 @@ waiting_records::record_ptr waiting_records::remove(std::uint64_t turn) {
   record_ptr record = std::move(node.mapped());
   bytes_ -= memory_of(*record);
   const auto topic = topics_.find(record->kept.record.topic);
-  const bool was_first = *topic->second.begin() == turn;
-  topic->second.erase(turn);
+  const bool was_first = *topic->second.turns.begin() == turn;
+  topic->second.turns.erase(turn);
+  const auto count = topic->second.counts.find({record->permit.sender, record->kept.record.partition});
+  if (--count->second == 0) topic->second.counts.erase(count);
   ready_.erase(turn);
   if (was_first) due_.erase({record->until, turn});
-  if (topic->second.empty()) {
+  if (topic->second.turns.empty()) {
     topics_.erase(topic);
   } else if (was_first) {
-    const std::uint64_t first = *topic->second.begin();
+    const std::uint64_t first = *topic->second.turns.begin();
     ready_.insert(first);
     due_.emplace(by_turn_.at(first)->until, first);
   }
@@ -89,7 +98,7 @@ std::vector<waiting_records::record_ptr> waiting_records::remove_all() {
 }
 
 void waiting_records::retry_missing() {
-  for (const auto& [topic, turns] : topics_) ready_.insert(*turns.begin());
+  for (const auto& [name, topic] : topics_) ready_.insert(*topic.turns.begin());
 }
 
 }  // namespace kafka::client

@@ -84,6 +84,8 @@ class waiting_records {
   /// The oldest record that is worth trying; null if there is none.
   [[nodiscard]] record_ptr next() const { return ready_.empty() ? nullptr : by_turn_.at(*ready_.begin()); }
   [[nodiscard]] bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
+  /// Whether a record of this sender waits that may go to this partition.
+  [[nodiscard]] bool has_from(sender_id sender, std::string_view topic, std::optional<std::int32_t> partition) const;
   /// Whether the records of the topic wait for its metadata, and not for room.
   [[nodiscard]] bool is_missing(std::string_view topic) const;
 
@@ -99,8 +101,14 @@ class waiting_records {
   void retry_missing();
 
  private:
+  struct of_topic {
+    std::set<std::uint64_t> turns;  // never none
+    /// The number of records by their sender and the partition that they name.
+    std::map<std::pair<sender_id, std::optional<std::int32_t>>, std::size_t> counts;
+  };
+
   std::map<std::uint64_t, record_ptr> by_turn_;
-  std::map<std::string, std::set<std::uint64_t>, std::less<>> topics_;  // the turns of each; never none
+  std::map<std::string, of_topic, std::less<>> topics_;
   std::set<std::uint64_t> ready_;                        // the first turns of topics that are not missing
   std::set<std::pair<steady_time, std::uint64_t>> due_;  // `until` and turn of the first of each topic
   std::size_t bytes_ = 0;
