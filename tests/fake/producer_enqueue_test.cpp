@@ -250,5 +250,18 @@ TEST_CASE("send and try_send after enqueue do not overtake the records that stil
   CHECK(sender.close() == client_errc::invalid_argument);
 }
 
+TEST_CASE("a record that no transaction has admitted is reported by the next flush, also after a commit") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "writer"});
+  sender.init_transactions();
+  sender.enqueue({.topic = "t", .value = "outside"});
+  sender.begin();
+  sender.enqueue({.topic = "t", .value = "inside"});
+  sender.commit();
+  CHECK(sender.flush() == client_errc::invalid_state);
+  CHECK_FALSE(sender.flush());
+}
+
 }  // namespace
 }  // namespace kafka

@@ -293,7 +293,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void fail_transaction(const error& why);
   /// The same, and reports that on the strand for records whose calls have returned.
   void fail_records(std::span<failed_record> records, const error& why);
-  void report_failed(std::span<failed_record> records, const error& why);
+  /// `is_stray`: see unreported_failures::add.
+  void report_failed(std::span<failed_record> records, const error& why, bool is_stray = false);
   void fail_record(waiting_record& record, const error& why);
   void interrupt_blocked(const error& why);
   /// Fails all records that wait, and all blocked senders.

@@ -194,7 +194,7 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
   if (!admission_.admits(permit)) {
     if (!failure) failure = admission_.rejection();
     if (admission_.was_begun_here()) fail_transaction(failure);
-    report_failed({&failed, 1}, failure);
+    report_failed({&failed, 1}, failure, !admission_.was_begun_here());
     return 0;
   }
   if (!failure) failure = admission_.failure();
@@ -252,10 +252,10 @@ void producer_engine::fail_record(waiting_record& record, const error& why) {
   fail_records({&failed, 1}, why);
 }
 
-void producer_engine::report_failed(std::span<failed_record> records, const error& why) {
+void producer_engine::report_failed(std::span<failed_record> records, const error& why, bool is_stray) {
   std::vector<delivery_callback> callbacks;
   for (failed_record& one : records) {
-    if (one.is_detached) failures_.add({&one.sender, 1}, 1, why);
+    if (one.is_detached) failures_.add({&one.sender, 1}, 1, why, is_stray);
     if (one.done) callbacks.push_back(std::move(one.done));
   }
   if (callbacks.empty()) return;

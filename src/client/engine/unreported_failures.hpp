@@ -29,58 +29,72 @@ class unreported_failures {
   };
   [[nodiscard]] reader begin_flush(sender_id sender) const noexcept { return {sender, reports_}; }
 
-  void add(std::span<const sender_id> senders, std::uint64_t records, const error& why) {
-    if (!first_) first_ = why;
+  /// `is_stray`: no transaction has admitted the records, so none decides their outcome.
+  void add(std::span<const sender_id> senders, std::uint64_t records, const error& why, bool is_stray = false) {
+    first_.add(why, is_stray);
     if (why != client_errc::cancelled) records_ += records;
-    for (const sender_id sender : senders) {
-      if (error& own = by_sender_[sender]; !own) own = why;
-    }
+    if (is_stray) stray_records_ += records;
+    for (const sender_id sender : senders) by_sender_[sender].add(why, is_stray);
     while (by_sender_.size() > senders_max) {
       auto oldest = by_sender_.extract(by_sender_.begin());
-      if (!oldest.mapped()) continue;
-      forgotten_ = std::move(oldest.mapped());
+      if (!oldest.mapped().any) continue;
+      forgotten_.any = std::move(oldest.mapped().any);
+      if (oldest.mapped().stray) forgotten_.stray = std::move(oldest.mapped().stray);
       if (oldest.key() > last_forgotten_) last_forgotten_ = oldest.key();
     }
   }
 
   /// The result of a flush whose records all have their outcomes.
   [[nodiscard]] error take(reader flush) {
-    if (first_) {
+    if (first_.any) {
       reported_ = std::exchange(first_, {});
-      records_ = 0;
+      records_ = stray_records_ = 0;
       ++reports_;
     }
     if (error own = take_own(flush.sender)) return own;
-    return reports_ != flush.reports_before ? reported_ : error();
+    return reports_ != flush.reports_before ? reported_.any : error();
   }
   /// The first failure among this sender's records that it has not been told of.
   [[nodiscard]] error take_own(sender_id sender) {
     if (sender == no_sender) return {};
     if (sender > last_forgotten_) {
       auto own = by_sender_.extract(sender);
-      return own ? std::move(own.mapped()) : error();
+      return own ? std::move(own.mapped().any) : error();
     }
     // Its failure may have been forgotten, and success must be certain. The empty entry says that it has been told.
-    return std::exchange(by_sender_.try_emplace(sender, forgotten_).first->second, {});
+    return std::exchange(by_sender_.try_emplace(sender, forgotten_).first->second, {}).any;
   }
 
   /// For the end of a transaction, which decides the outcome of all its records.
   void clear() {
-    first_ = reported_ = forgotten_ = {};
-    records_ = 0;
-    by_sender_.clear();
+    for (first_failure* const one : {&first_, &reported_, &forgotten_}) one->any = one->stray;
+    for (auto& [sender, own] : by_sender_) own.any = own.stray;
+    records_ = stray_records_;
+    if (forgotten_.any) return;
+    std::erase_if(by_sender_, [](const auto& own) { return !own.second.any; });
     last_forgotten_ = no_sender;
   }
   /// How many records have failed since the last flush, except those that the application has cancelled.
   [[nodiscard]] std::uint64_t records() const noexcept { return records_; }
 
  private:
-  error first_;  // since the last flush
+  struct first_failure {
+    void add(const error& why, bool is_stray) {
+      if (!any) any = why;
+      if (is_stray && !stray) stray = why;
+    }
+
+    error any;
+    error stray;
+  };
+
+  first_failure first_;  // since the last flush
   std::uint64_t records_ = 0;
-  error reported_;  // by the last flush that found one
+  std::uint64_t stray_records_ = 0;
+  first_failure reported_;  // by the last flush that found one
   std::uint64_t reports_ = 0;
-  std::map<sender_id, error> by_sender_;
-  error forgotten_;
+  std::map<sender_id, first_failure> by_sender_;
+  first_failure forgotten_;
   sender_id last_forgotten_ = no_sender;
 };
 
