@@ -265,5 +265,17 @@ TEST_CASE("all records are delivered with an infinite timeout") {
   REQUIRE(cluster.records("t", 0).size() == 101);
 }
 
+TEST_CASE("a producer shares no id with a new one after its cluster is set up again under the same id") {
+  std::optional<fake_cluster> cluster(fake_cluster_options{.cluster_id = "same"});
+  cluster->create_topic("t");
+  const producer_config config{.bootstrap_servers = cluster->bootstrap_servers()};
+  producer old_one(config);
+  old_one.send({.topic = "t", .value = "first cluster"});
+  cluster.emplace(fake_cluster_options{.port = cluster->port(1), .seed = 7, .cluster_id = "same"});
+  cluster->create_topic("t");
+  CHECK(producer(config).send({.topic = "t", .value = "new producer"}).offset == 0);
+  CHECK(old_one.send({.topic = "t", .value = "old producer"}).offset == 1);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -79,6 +79,7 @@ void produce_machine::on_new_cluster(metadata& cluster, steady_time now) {
   moved_at_ = now;
   if (!sequenced_) return;
   identity_.abandon();
+  topic_ids_.clear();
   for (auto& [queue, state] : states_) state->has_moved = true;
   disturb_all_ = true;
   cluster.invalidate();
@@ -197,8 +198,16 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
   }
 }
 
+void produce_machine::renew_identity_for(const std::string& topic, const uuid& id) {
+  if (!sequenced_ || transaction_ || id.is_zero()) return;  // a coordinator rejects an id that it has not assigned
+  const uuid before = std::exchange(topic_ids_[topic], id);
+  if (!before.is_zero() && before != id && std::exchange(renewed_in_, view_version_) != view_version_)
+    identity_.abandon();
+}
+
 void produce_machine::follow_topic(produce_state& state, const uuid& id) {
   const uuid before = std::exchange(state.topic_id, id);
+  if (before != id) renew_identity_for(state.queue.partition().topic, id);
   const bool is_other = !before.is_zero() && !id.is_zero() && before != id;
   const bool has_moved = std::exchange(state.has_moved, false);
   if (!is_other && !has_moved) return;
@@ -299,8 +308,8 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
     if (!may_send(state, *batch, now)) break;
     const partition_view* leader = leader_for(state, batch, cluster, now);
     state.rests = leader != nullptr;
-    if (!leader && batch->reported) continue;       // given up; the next ones will be too
-    if (leader && state.line.is_stuck()) continue;  // the topic has another log
+    if (!leader && batch->reported) continue;  // given up; the next ones will be too
+    if (leader && (state.line.is_stuck() || (sequenced_ && !identity_.ready()))) continue;  // the topic has another log
     if (!leader || !state.line.may_send(config_.in_flight_max)) break;
     if (state.line.under_way() > 0 && leader->leader != state.node_id) break;  // batches could overtake each other
     // One batch per turn: the other partitions fill a request before this one begins the next.

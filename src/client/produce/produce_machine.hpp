@@ -195,7 +195,10 @@ class produce_machine {
   [[nodiscard]] const partition_view* leader_for(produce_state& state, const batch_ptr& batch, metadata& cluster,
                                                  steady_time now);
   /// Tells the line if the topic's log is not the one that its numbers belong to.
-  static void follow_topic(produce_state& state, const uuid& id);
+  void follow_topic(produce_state& state, const uuid& id);
+  /// A cluster that is set up again under its old id shows that only by new topic ids, and assigns its producer ids
+  /// again. So a recreated topic gets no records under an id from before.
+  void renew_identity_for(const std::string& topic, const uuid& id);
   void add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now, broker_plan& out);
   [[nodiscard]] outgoing make_request(const request_plan& plan, const produce_flow& flow, const metadata& cluster,
                                       steady_time now);
@@ -273,6 +276,9 @@ class produce_machine {
   bool disturb_all_ = false;
   /// The version of the view in the last step.
   std::uint64_t view_version_ = 0;
+  /// The ids of the topics that batches were sent to, and the version of the view in which one of them last changed.
+  std::unordered_map<std::string, uuid> topic_ids_;
+  std::uint64_t renewed_in_ = 0;
   /// When the client last moved to another cluster. Older metadata may describe the one that it has left.
   steady_time moved_at_{};
   /// Batches with ids below this waited for a producer id when brokers last refused one.
