@@ -148,5 +148,21 @@ TEST_CASE("a daemon uses an asynchronous producer that was made before its fork,
 }
 #endif
 
+TEST_CASE("a child starts workers of its own while those of the parent are alive") {
+  const fake_cluster cluster;
+  const producer_config config{
+      .bootstrap_servers = cluster.bootstrap_servers(), .compression = compression::zstd, .compression_threads = 2};
+  const std::string value(200'000, 'x');
+  producer sender(config);
+  sender.send({.topic = "t", .value = value});
+
+  REQUIRE(result_in_child([&] {
+            sender = producer(config);
+            return sender.send({.topic = "t", .value = value}).offset == 1 && !sender.close();
+          }) == "true");
+
+  REQUIRE(sender.send({.topic = "t", .value = value}).offset == 2);
+}
+
 }  // namespace
 }  // namespace kafka::test

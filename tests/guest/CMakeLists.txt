@@ -53,6 +53,13 @@ if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD
     "${CMAKE_CURRENT_SOURCE_DIR}/linked_parts.py" $<TARGET_FILE:guest_only_producer> $<TARGET_FILE:guest_only_consumer>)
 endif()
 
+if(NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC)
+  guest_program(workers_without_threads asio_kafka_fake ${CMAKE_DL_LIBS})
+  guest_test(clients_compress_by_themselves_if_no_worker_can_start guest_workers_without_threads)
+endif()
+
+add_executable(guest_with_fake_cluster ../support/with_fake_cluster.cpp)
+target_link_libraries(guest_with_fake_cluster PRIVATE asio_kafka_internal asio_kafka_fake)
 guest_program(plugin_host Threads::Threads ${CMAKE_DL_LIBS})
 set_target_properties(guest_plugin_host PROPERTIES ENABLE_EXPORTS ON)
 foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
@@ -66,6 +73,8 @@ foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
     guest_test(a_plugin_with_the_${kind}_can_be_unloaded_during_a_name_lookup guest_plugin_host
       $<TARGET_FILE:guest_plugin_${kind}> ${kind})
     guest_test(a_plugin_with_the_${kind}_is_unloaded_after_a_name_lookup guest_plugin_host $<TARGET_FILE:guest_plugin_${kind}> idle)
+    guest_test(a_plugin_with_the_${kind}_is_unloaded_after_it_has_used_workers guest_with_fake_cluster
+      $<TARGET_FILE:guest_plugin_host> $<TARGET_FILE:guest_plugin_${kind}> workers)
     guest_test(a_plugin_with_the_${kind}_and_a_global_client_can_be_unloaded guest_plugin_host
       $<TARGET_FILE:guest_plugin_${kind}> global)
   endif()

@@ -45,6 +45,13 @@ extern "C" void use_plugin() {
   last.is_wanted = true;
 }
 
+/// Leaves a client whose worker has just compressed a batch.
+extern "C" void compress_in_plugin(const char* brokers) {
+  producer.emplace(kafka::producer_config{
+      .bootstrap_servers = brokers, .compression = kafka::compression::zstd, .compression_threads = 2});
+  producer->send({.topic = "log", .value = std::string(200'000, 'x')});
+}
+
 extern "C" void stop_plugin() {
   producer.reset();
 }

@@ -2,6 +2,7 @@
 // plugin_host PLUGIN static_library|shared_library: unloads a plugin while its client's name lookup is in progress, and
 // then lets the lookup end.
 // plugin_host PLUGIN idle: unloads it after the lookup.
+// plugin_host PLUGIN workers BROKERS: unloads it after its client has used a worker.
 // plugin_host PLUGIN global: unloads it while its global client exists.
 #include <dlfcn.h>
 #include <netdb.h>
@@ -38,8 +39,9 @@ bool wait_for(const bool& flag) {
 }
 
 /// On a thread that ends, because the thread-local objects of a plugin keep it loaded.
-void call(void* plugin, const char* function) {
-  std::thread(reinterpret_cast<void (*)()>(dlsym(plugin, function))).join();
+template <class... Arguments>
+void call(void* plugin, const char* function, Arguments... arguments) {
+  std::thread(reinterpret_cast<void (*)(Arguments...)>(dlsym(plugin, function)), arguments...).join();
 }
 
 bool other_threads_end() {
@@ -62,13 +64,14 @@ extern "C" int getaddrinfo(const char*, const char*, const addrinfo*, addrinfo**
 }
 
 int main(int argc, char** argv) {
-  if (argc != 3) return 2;
+  if (argc < 3) return 2;
   void* const plugin = dlopen(argv[1], RTLD_NOW);
   if (!plugin) return fail(dlerror());
   const std::string_view how = argv[2];
-  if (how == "idle") {
+  if (how == "idle" || how == "workers") {
     set(may_respond);
-    call(plugin, "use_plugin");
+    argc == 4 ? call<const char*>(plugin, "compress_in_plugin", argv[3]) : call(plugin, "use_plugin");
+    call(plugin, "stop_plugin");
     dlclose(plugin);
     return dlopen(argv[1], RTLD_NOW | RTLD_NOLOAD) ? fail("the plugin was not unloaded") : 0;
   }

@@ -72,5 +72,17 @@ TEST_CASE("a flush or commit without a timeout fails inside a delivery callback 
   CHECK(code_of(rd_kafka_commit_transaction(sender.get(), -1)) == 0);
 }
 
+TEST_CASE("a produce call that fills a large batch returns while a worker compresses it") {
+  const cluster brokers;
+  reporting_producer sender(brokers, {{"compression.type", "gzip"}, {"batch.num.messages", "1"}});
+  sender.deliver();
+  test::in_compression().arm();
+  REQUIRE(sender.send(std::string(100'000, 'x')) == 0);
+  REQUIRE(test::in_compression().wait_until_held());
+  CHECK(rd_kafka_flush(sender.get(), 100) == RD_KAFKA_RESP_ERR__TIMED_OUT);
+  test::in_compression().release();
+  CHECK(sender.flush().at(0).offset == 1);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

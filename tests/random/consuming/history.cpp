@@ -7,6 +7,7 @@
 #include <kafka/consumer.hpp>
 
 #include "random/frame/faults.hpp"
+#include "random/frame/workers.hpp"
 
 namespace kafka::test {
 
@@ -147,6 +148,7 @@ consumer_config any_consumer(const program_cluster& cluster, const std::string& 
   out.offset_reset = offset_reset::earliest;
   out.read_committed = true;
   out.log = log_as(name);
+  choose_workers(out.compression_threads, out.unpack_on);
   note({name, ": partition_fetch_bytes_max ", out.partition_fetch_bytes_max, ", prefetch_bytes_max ",
         out.prefetch_bytes_max, ", poll_records_max ", out.poll_records_max, ", request_timeout ",
         out.connection.request_timeout});

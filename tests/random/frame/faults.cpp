@@ -199,7 +199,7 @@ int number_in(std::string_view value) {
 
 std::vector<topic_partition> create_partitions(fake_cluster& cluster, const std::string& topic, int count) {
   try {
-    cluster.create_topic(topic, count);
+    cluster.create_topic(topic, count, {.configs = {{"compression.type", one_of({"producer", "snappy"})}}});
   } catch (const std::invalid_argument&) {
     return {};  // a node is stopped
   }

@@ -6,6 +6,7 @@
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
 #include "random/frame/injection.hpp"
+#include "random/frame/workers.hpp"
 #include "random/producing/sender.hpp"
 #include "random/producing/sending_threads.hpp"
 
@@ -26,6 +27,11 @@ producer_config any_producer(const program_cluster& cluster, bool is_transaction
   out.retries = one_of({1, 3, out.retries, out.retries});
   out.compression = one_of({compression::none, compression::snappy});
   if (chance(15)) out.compression = one_of({compression::gzip, compression::lz4, compression::zstd});
+  choose_workers(out.compression_threads, out.compress_on);
+  if (out.compression_threads > 0) {  // only with so slow a level do they get small batches
+    out.compression = compression::zstd;
+    out.compression_level = 22;
+  }
   out.request_bytes_max = 8000;
   if (is_transactional) {
     out.transactional_id = "writer";

@@ -4,6 +4,7 @@ kafka_add_test(unit_system SOURCES
   compiler_test.cpp
   file_test.cpp
   number_test.cpp
+  processors_test.cpp
   socket_test.cpp
   thread_test.cpp
   wakeup_flag_test.cpp)
