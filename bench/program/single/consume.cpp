@@ -27,6 +27,7 @@
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/reading_goal.hpp"
 #include "bench/program/single/report.hpp"
+#include "bench/program/single/thread_times.hpp"
 #include "cli/system/stop_sources.hpp"
 
 namespace kafka::bench {
@@ -46,6 +47,7 @@ struct consume_options {
   std::size_t unpack_threads = 0;
   double timeout_seconds = 30;
   bool json = false;
+  bool thread_times = false;
 };
 
 constexpr const char* check_help =
@@ -81,6 +83,8 @@ void add_options(CLI::App& app, consume_options& options) {
                  "Read as a member of this share group and accept each record individually")
       ->needs("--records")
       ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
+  app.add_flag("--thread-times", options.thread_times, "Also report the CPU time of the busiest thread")
+      ->excludes("--threads", "--share-group");
 }
 
 consumer_config make_config(const consume_options& options, const CLI::App& app) {
@@ -242,6 +246,7 @@ int run(const consume_options& options, const consumer_config& config, const sto
   }
   report measured{.benchmark = "consume", .outcome = "read"};
   std::list<reader> readers;
+  const auto busiest = options.thread_times ? std::make_optional<busiest_thread>() : std::nullopt;
   const process_usage before = process_usage::now();
   const auto began = steady_clock::now();
   for (const std::vector<assignment>& share : shares) readers.emplace_back(shared, config).begin(share);
@@ -258,6 +263,7 @@ int run(const consume_options& options, const consumer_config& config, const sto
     read(readers.front());
   }
   measured.used = process_usage::now() - before;
+  if (busiest) measured.busiest_thread_seconds = busiest->seconds();
   shared.progress.update(shared.goal.admitted(), steady_clock::now());
   measured.records = shared.goal.admitted();
   measured.interrupted = static_cast<bool>(signals);

@@ -21,6 +21,7 @@
 #include "bench/program/single/producer_options.hpp"
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/report.hpp"
+#include "bench/program/single/thread_times.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -31,6 +32,7 @@ struct produce_options : producer_options {
   std::size_t threads = 1;
   std::size_t span = 64;
   std::string partitions_key = "none";
+  bool thread_times = false;
 };
 
 std::uint64_t nanoseconds(steady_clock::time_point time) {
@@ -113,6 +115,7 @@ class load {
 
   // Returns when all records are acknowledged or have failed.
   void send(std::uint64_t records, std::size_t threads) {
+    longest_ = {};
     std::vector<std::jthread> others;
     for (std::size_t index = 1; index < threads; ++index)
       others.emplace_back([this, index, share = records / threads] { send_share(index, share); });
@@ -123,6 +126,7 @@ class load {
   }
 
   [[nodiscard]] std::size_t record_bytes() const noexcept { return values_.size() + keys_.size(); }
+  [[nodiscard]] double longest_send_seconds() const noexcept { return longest_.seconds(); }
   [[nodiscard]] std::string failure() const {
     const std::lock_guard lock(mutex_);
     return failure_;
@@ -143,7 +147,9 @@ class load {
           if (keys_.size() != 0) span[index].key = key.next();
           span[index].opaque = now;
         }
-        if (count == 1)
+        if (options_.thread_times)
+          send_timed(std::span(span).first(count));
+        else if (count == 1)
           to_.send(span.front(), detached);
         else
           to_.send(std::span(span).first(count));
@@ -152,6 +158,11 @@ class load {
     } catch (const error& failure) {
       refuse(failure);
     }
+  }
+
+  void send_timed(std::span<const message> records) {
+    const std::size_t accepted = longest_.time([&] { return to_.try_send(records); });
+    if (accepted < records.size()) to_.send(records.subspan(accepted));
   }
 
   void refuse(const error& why) {
@@ -167,6 +178,7 @@ class load {
   const outcomes& reported_;
   const payload values_;
   const payload keys_;
+  longest_call longest_;  // used only if one thread sends
   mutable std::mutex mutex_;
   std::string failure_;
   std::atomic<bool> stopped_{false};
@@ -182,9 +194,14 @@ report run(const produce_options& options, outcomes& reported, producer& sender,
   const bool warm = work.failure().empty() && reported.error().empty() && !stop.stop_requested();
   if (!warm) sender.close(std::chrono::milliseconds(0));
   reported.begin(&progress);
+  const auto busiest = options.thread_times ? std::make_optional<busiest_thread>() : std::nullopt;
   const process_usage before = process_usage::now();
   if (warm) work.send(options.records, options.threads);
   measured.used = process_usage::now() - before;
+  if (busiest) {
+    measured.busiest_thread_seconds = busiest->seconds();
+    measured.longest_send_seconds = work.longest_send_seconds();
+  }
   // After this, no more outcomes are reported.
   sender.close(std::chrono::milliseconds(0));
   measured.records = reported.acknowledged();
@@ -213,6 +230,9 @@ int produce(int argc, char** argv) {
   app.add_option("--span", options.span, "Number of records passed to each send call")
       ->capture_default_str()
       ->transform(as_count(1, 1e6));
+  app.add_flag("--thread-times", options.thread_times,
+               "Send with try_send, and also report the CPU time of its longest call and of the busiest thread")
+      ->excludes("--threads");
   if (const auto code = parse(app, argc, argv)) return *code;
   options.cluster.select(app, true, false);
 

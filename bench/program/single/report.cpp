@@ -66,6 +66,8 @@ std::string json_line(const report& measured) {
   }
   if (measured.first_record_ms) line["first_record_ms"] = rounded(*measured.first_record_ms, 1e3);
   if (measured.checksum) line["checksum"] = *measured.checksum;
+  if (measured.busiest_thread_seconds) line["busiest_thread_seconds"] = rounded(*measured.busiest_thread_seconds, 1e6);
+  if (measured.longest_send_seconds) line["longest_send_us"] = rounded(*measured.longest_send_seconds * 1e6, 10);
   if (!measured.error.empty()) line["error"] = measured.error;
   if (measured.interrupted) line["interrupted"] = true;
   return boost::json::serialize(line);
@@ -89,6 +91,8 @@ std::string table(const report& measured) {
   row("MB/s", "%.1f", derived.megabytes_per_second);
   row("CPU seconds", "%.3f user, %.3f system", measured.used.cpu_user_seconds, measured.used.cpu_system_seconds);
   row("CPU s/million records", "%.4f", derived.cpu_per_million);
+  if (measured.busiest_thread_seconds) row("busiest thread, CPU s", "%.3f", *measured.busiest_thread_seconds);
+  if (measured.longest_send_seconds) row("longest send, CPU us", "%.0f", *measured.longest_send_seconds * 1e6);
   row("peak memory, MiB", "%.1f", static_cast<double>(resident_memory::now().peak_kib) / 1024);
   if (measured.latencies) {
     const histogram& latencies = *measured.latencies;

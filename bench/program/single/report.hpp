@@ -30,6 +30,9 @@ struct report {
   std::string error = {};
   /// A signal ended the benchmark. Records that it did not get to are not counted as failed.
   bool interrupted = false;
+  /// CPU times, with --thread-times.
+  std::optional<double> busiest_thread_seconds = {};
+  std::optional<double> longest_send_seconds = {};
 };
 
 /// The results as one line of JSON, without a line feed.

@@ -3,7 +3,9 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
+#include <string>
 
 namespace kafka::bench {
 
@@ -16,6 +18,8 @@ struct cpu_time {
 [[nodiscard]] cpu_time process_cpu_time();
 /// User and system time of the calling thread.
 [[nodiscard]] double thread_cpu_seconds();
+/// User and system time of each living thread, by its id. Empty except on Linux.
+[[nodiscard]] std::map<std::string, double> cpu_seconds_by_thread();
 
 /// The peak resident memory of the process, in KiB.
 [[nodiscard]] std::int64_t peak_rss_kib();

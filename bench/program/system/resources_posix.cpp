@@ -3,6 +3,9 @@
 
 #include <algorithm>
 #include <ctime>
+#include <filesystem>
+#include <fstream>
+#include <system_error>
 
 #include "bench/program/system/resources.hpp"
 
@@ -30,6 +33,17 @@ double thread_cpu_seconds() {
   timespec used{};
   ::clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
   return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
+}
+
+std::map<std::string, double> cpu_seconds_by_thread() {
+  std::map<std::string, double> threads;
+  std::error_code failure;
+  for (std::filesystem::directory_iterator at("/proc/self/task", failure), end; !failure && at != end;
+       at.increment(failure)) {
+    std::ifstream statistics(at->path() / "schedstat");
+    if (double nanoseconds = 0; statistics >> nanoseconds) threads[at->path().filename().string()] = nanoseconds / 1e9;
+  }
+  return threads;
 }
 
 std::int64_t peak_rss_kib() {

@@ -26,6 +26,10 @@ double thread_cpu_seconds() {
   return seconds_of(user) + seconds_of(system);
 }
 
+std::map<std::string, double> cpu_seconds_by_thread() {
+  return {};
+}
+
 std::int64_t peak_rss_kib() {
   PROCESS_MEMORY_COUNTERS used{};
   ::GetProcessMemoryInfo(::GetCurrentProcess(), &used, sizeof used);
