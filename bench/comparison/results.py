@@ -12,7 +12,7 @@ BASELINE = "baseline"  # another build of asio-kafka
 BASELINE_LIBRARY = "baseline.so.1"  # the librdkafka.so.1 of that build
 PEERS = ("librdkafka", "franz-go")
 JAVA = "java"
-MORE_IS_BETTER = {"records_per_second", "link_percent"}
+MORE_IS_BETTER = {"records_per_second", "link_percent", "measured_mb_per_second", "computed_ceiling_mb_per_second"}
 
 Figures = dict[str, float]
 # For each client, the figures of each round.
@@ -80,16 +80,16 @@ def judged(results: Results, target: Target) -> dict[str, Any] | None:
 
 
 def summary(job: str, about: str, results: Results, targets: Iterable[Target]) -> Summary:
-    """The ratios are those of asio-kafka, or of its librdkafka.so.1 if only that ran."""
-    figures = list(next(iter(results.values()))[0])
+    """The ratios are those of asio-kafka, or of its librdkafka.so.1 if only that ran. A peer may lack some figures."""
     out: Summary = {"job": job, "about": about, "clients": {
         client: {figure: {"median": median(results, client, figure), "least": min(each[figure] for each in rounds),
-                          "most": max(each[figure] for each in rounds)} for figure in figures}
+                          "most": max(each[figure] for each in rounds)} for figure in rounds[0]}
         for client, rounds in results.items()}}
     subject = OURS if OURS in results else LIBRARY
-    peers = [client for client in results if client not in (OURS, LIBRARY, BASELINE, BASELINE_LIBRARY)]
+    peers = [client for client in results if client in (*PEERS, JAVA)]
     if subject in results and peers:
-        ratios = {figure: compared(results, figure, peers, subject) for figure in figures}
+        ratios = {figure: compared(results, figure, others, subject) for figure in results[subject][0]
+                  if (others := [peer for peer in peers if figure in results[peer][0]])}
         out["ratios"] = {figure: {"to": peer, "ratio": ratio} for figure, (peer, ratio) in ratios.items() if ratio is not None}
     out["targets"] = [verdict for target in targets if target.job == job and (verdict := judged(results, target))]
     return out

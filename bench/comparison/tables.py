@@ -57,6 +57,15 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("flush-each", "{}: time per record, µs", ["us_per_record"]),
     ],
 }
+# The figures of the production jobs: a heading for a terminal, and the title of a Markdown table.
+PRODUCTION = {
+    "cpu_seconds_per_gb": ("CPU s/GB", "CPU seconds per GB"),
+    "measured_mb_per_second": ("measured MB/s", "Measured throughput, MB/s"),
+    "busiest_thread_percent": ("busiest thread, %", "The busiest thread's share of the CPU time, %"),
+    "computed_ceiling_mb_per_second": ("computed ceiling, MB/s", "Ceiling computed from the busiest thread, MB/s"),
+    "longest_send_ms": ("longest send, ms", "Longest non-blocking send, CPU ms"),
+    "peak_rss_mib": ("peak MiB", "Peak memory, MiB"),
+}
 
 
 def shown(value: float) -> str:
@@ -70,6 +79,8 @@ def conditions(run: dict[str, Any]) -> str:
     machine, load = run["machine"], run["load_average"]
     parts = [f"{broker}: medians of {runs} rounds (least-most); " for broker, runs in
              ((run["broker"], run["runs"]), ("service jobs on embedded clusters", run["service_runs"])) if runs]
+    if runs := run.get("production_runs"):
+        parts.append(f"six embedded brokers with TLS: {f'medians of {runs} rounds' if runs > 1 else 'one round'}; ")
     if run.get("bad_days"):
         parts.append("bad days: one round; ")
     if links := run.get("links"):
@@ -87,10 +98,25 @@ def verdict_text(target: dict[str, Any]) -> str:
     return f"{'met' if target['met'] else 'MISSED'}: {target['figure']}{whose} is {value}, wanted {target['wanted']}"
 
 
-def plain(result: Summary) -> str:
-    """All figures of a job with their ranges, and its targets."""
+def is_production(result: Summary) -> bool:
+    return "cpu_seconds_per_gb" in next(iter(result["clients"].values()))
+
+
+def line_per_client(result: Summary) -> list[str]:
+    def cell(each: dict[str, float] | None) -> str:
+        if not each:
+            return ""
+        return shown(each["median"]) + (f" ({shown(each['least'])}-{shown(each['most'])})" if each["least"] < each["most"] else "")
+
+    rows = [["", *(heading for heading, _ in PRODUCTION.values())],
+            *([client, *(cell(figures.get(figure)) for figure in PRODUCTION)] for client, figures in result["clients"].items())]
+    first, *widths = (max(map(len, column)) for column in zip(*rows))
+    return [f"  {name:{first}}" + "".join(text.rjust(width + 3) for text, width in zip(cells, widths)) for name, *cells in rows]
+
+
+def line_per_figure(result: Summary) -> list[str]:
     clients = result["clients"]
-    lines = [f"{result['job']}: {result['about']}", f"  {'':32}" + "".join(f"{client:>28}" for client in clients) + "   ours : better peer"]
+    lines = [f"  {'':32}" + "".join(f"{client:>28}" for client in clients) + "   ours : better peer"]
     for figure in next(iter(clients.values())):
         line = f"  {figure:32}"
         for figures in clients.values():
@@ -99,12 +125,18 @@ def plain(result: Summary) -> str:
         if ratio := result.get("ratios", {}).get(figure):
             line += f"   {ratio['ratio']:.3f} of {ratio['to']}"
         lines.append(line)
-    return "\n".join([*lines, *(f"  {verdict_text(target)}" for target in result["targets"]), ""])
+    return lines
+
+
+def plain(result: Summary) -> str:
+    """All figures of a job with their ranges, and its targets."""
+    lines = line_per_client(result) if is_production(result) else line_per_figure(result)
+    return "\n".join([f"{result['job']}: {result['about']}", *lines, *(f"  {verdict_text(target)}" for target in result["targets"]), ""])
 
 
 def medians(result: Summary, client: str, figures: Iterable[str]) -> str:
     found = result["clients"].get(client)
-    return " / ".join(shown(found[figure]["median"]) for figure in figures) if found else ""
+    return " / ".join(shown(found[figure]["median"]) for figure in figures if figure in found) if found else ""
 
 
 def ratios(result: Summary, figures: Sequence[str]) -> str:
@@ -131,6 +163,17 @@ def flat_out_row(result: Summary) -> list[str]:
             f"{ours[THROUGHPUT]['median'] / 1e6:.1f}" if ours else "", ratios(result, [THROUGHPUT])]
 
 
+def production_tables(results: Sequence[Summary]) -> str:
+    clients = list(dict.fromkeys(client for result in results for client in result["clients"]))
+    headings = [HEADINGS.get(name, name) + (f", workers: {workers}" if workers else "")
+                for name, _, workers in (client.partition("/") for client in clients)]
+    text = ""
+    for figure, (_, title) in PRODUCTION.items():
+        rows = [[result["about"], *(medians(result, client, [figure]) for client in clients)] for result in results]
+        text += grid(title, ["", *headings], [row for row in rows if any(row[1:])])
+    return text
+
+
 def markdown(run: dict[str, Any]) -> str:
     results = run["results"]
     clients = [HEADINGS.get(client, client) for client in COLUMNS]
@@ -141,4 +184,5 @@ def markdown(run: dict[str, Any]) -> str:
                      [[label.format(result["about"]), *(medians(result, client, figures) for client in COLUMNS),
                        ratios(result, figures)]
                       for job, label, figures in rows for result in results if result["job"].startswith(job)])
+    text += production_tables([result for result in results if is_production(result)])
     return text + conditions(run).replace(" (least-most)", "") + "\n"

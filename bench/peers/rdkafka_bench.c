@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /* librdkafka doing what kafka-bench produce, latency and consume do; one line of JSON with the same fields.
  * usage: rdkafka_bench produce|latency --brokers B --topic T --records N --warm-up N --size S --payload FILE
- *                      [--span N] [--borrow] [--keys] [--first-ack] [-X key=value]...
+ *                      [--span N] [--borrow] [--keys] [--first-ack] [--thread-times] [-X key=value]...
  *        rdkafka_bench consume --brokers B --topic T --records N [--group G] [--partitions N] [--span N] [--callback]
- *                      [-X key=value]... */
+ *                      [--look-up] [--thread-times] [-X key=value]... */
+#define _GNU_SOURCE
+#include <dlfcn.h>
+#include <glob.h>
 #include <rdkafka.h>
 #include <stdint.h>
 #include <stdio.h>
@@ -12,7 +15,7 @@
 #include <sys/resource.h>
 #include <time.h>
 
-enum { sample_every = 1000, samples_most = 1 << 20, key_size = 8, key_count = 4096 };
+enum { sample_every = 1000, samples_most = 1 << 20, key_size = 8, key_count = 4096, threads_most = 1024 };
 
 /* Unlike getrusage's, this peak does not include the memory of the parent process. */
 static long peak_rss_kib(void) {
@@ -28,7 +31,7 @@ static struct {
   const char *brokers, *topic, *payload;
   const char* group;
   long records, warm_up, size, span, partitions;
-  int latency, consume, callback, first_ack, borrow, keys;
+  int latency, consume, callback, first_ack, borrow, keys, look_up, thread_times;
 } options = {.records = 1000000, .warm_up = 1000, .size = 100, .span = 1000, .partitions = 1};
 
 static rd_kafka_t* producer;
@@ -46,6 +49,43 @@ static int64_t nanoseconds(void) {
   struct timespec now;
   clock_gettime(CLOCK_MONOTONIC, &now);
   return now.tv_sec * 1000000000LL + now.tv_nsec;
+}
+
+static int64_t thread_nanoseconds(void) {
+  struct timespec used;
+  clock_gettime(CLOCK_THREAD_CPUTIME_ID, &used);
+  return used.tv_sec * 1000000000LL + used.tv_nsec;
+}
+
+struct thread_times {
+  int count;
+  struct { long id, nanoseconds; } of[threads_most];
+};
+static struct thread_times threads_before, threads_after;
+static int64_t longest_send;
+
+static void read_thread_times(struct thread_times* times) {
+  glob_t found;
+  if (!options.thread_times || glob("/proc/self/task/*/schedstat", 0, NULL, &found) != 0) return;
+  for (size_t i = 0; i < found.gl_pathc && times->count < threads_most; ++i) {
+    FILE* file = fopen(found.gl_pathv[i], "r");
+    if (!file) continue;
+    sscanf(found.gl_pathv[i], "/proc/self/task/%ld", &times->of[times->count].id);
+    if (fscanf(file, "%ld", &times->of[times->count].nanoseconds) == 1) ++times->count;
+    fclose(file);
+  }
+  globfree(&found);
+}
+
+static double busiest_thread_seconds(void) {
+  long most = 0;
+  for (int i = 0; i < threads_after.count; ++i) {
+    long used = threads_after.of[i].nanoseconds;
+    for (int j = 0; j < threads_before.count; ++j)
+      if (threads_before.of[j].id == threads_after.of[i].id) used -= threads_before.of[j].nanoseconds;
+    if (used > most) most = used;
+  }
+  return (double)most / 1e9;
 }
 
 static void die(const char* what, const char* why) {
@@ -136,6 +176,38 @@ static void produce(rd_kafka_topic_t* topic, long records) {
   free(batch);
 }
 
+/* Whether the queue had room. The call is timed as by longest_call in kafka-bench's thread_times.hpp. */
+static int try_produce(rd_kafka_topic_t* topic, long index) {
+  static int64_t read_at, cpu;
+  const int64_t began = nanoseconds();
+  if (began - read_at > 100000) {
+    read_at = began;
+    cpu = thread_nanoseconds();
+  }
+  const int refused = rd_kafka_produce(topic, RD_KAFKA_PARTITION_UA, options.borrow ? 0 : RD_KAFKA_MSG_F_COPY,
+                                       values + index % value_count * options.size, (size_t)options.size,
+                                       options.keys ? keys[index % key_count] : NULL, options.keys ? key_size : 0,
+                                       index % sample_every ? NULL : (void*)(intptr_t)began);
+  const int64_t elapsed = nanoseconds() - began;
+  if (elapsed > longest_send) {
+    const int64_t used = thread_nanoseconds() - cpu;
+    if (used > longest_send) longest_send = used < elapsed ? used : elapsed;
+  }
+  if (refused && rd_kafka_last_error() != RD_KAFKA_RESP_ERR__QUEUE_FULL)
+    die("produce", rd_kafka_err2str(rd_kafka_last_error()));
+  return !refused;
+}
+
+/* One call for each record, as most applications make. */
+static void produce_timed(rd_kafka_topic_t* topic, long records) {
+  longest_send = 0;
+  for (long i = 0; i < records; ++i) {
+    while (!try_produce(topic, i)) rd_kafka_poll(producer, 100);
+    if (i % 64 == 0) rd_kafka_poll(producer, 0);
+  }
+  while (acknowledged + failed < records) rd_kafka_poll(producer, 100);
+}
+
 static void one_by_one(rd_kafka_topic_t* topic, long records) {
   for (long i = 0; i < records && failed == 0; ++i) {
     const long wanted = acknowledged + failed + 1;
@@ -150,7 +222,7 @@ static void one_by_one(rd_kafka_topic_t* topic, long records) {
 
 static void work(rd_kafka_topic_t* topic, long records) {
   acknowledged = failed = sample_count = 0;
-  options.latency ? one_by_one(topic, records) : produce(topic, records);
+  (options.latency ? one_by_one : options.thread_times ? produce_timed : produce)(topic, records);
 }
 
 /* What kafka-bench consume does with a record: counts it and its bytes, and looks at its value's last byte. */
@@ -173,6 +245,15 @@ static void on_message(rd_kafka_message_t* message, void* opaque) {
   look_at(message);
 }
 
+/* If a partition is assigned before its leader is known, librdkafka waits for half a second. */
+static void look_up(rd_kafka_t* consumer) {
+  const struct rd_kafka_metadata* found;
+  rd_kafka_topic_t* topic = rd_kafka_topic_new(consumer, options.topic, NULL);
+  const rd_kafka_resp_err_t error = rd_kafka_metadata(consumer, 0, topic, &found, 30000);
+  if (error) die("metadata", rd_kafka_err2str(error));
+  rd_kafka_metadata_destroy(found);
+}
+
 /* A group's member, or (without a group) partitions assigned by hand; records come in batches, or (by hand only) one by one
  * to a callback of the simple consumer. Returns the client, which is to be closed. */
 static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
@@ -182,6 +263,7 @@ static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
   set(conf, "auto.offset.reset", "earliest");
   rd_kafka_t* consumer = rd_kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof why);
   if (!consumer) die("rd_kafka_new", why);
+  if (options.look_up) look_up(consumer);
   rd_kafka_queue_t* queue;
   rd_kafka_resp_err_t error = RD_KAFKA_RESP_ERR_NO_ERROR;
   if (options.callback) {
@@ -212,7 +294,8 @@ static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
       if (rd_kafka_consume_callback_queue(queue, 100, on_message, NULL) < 0)
         die("consume", rd_kafka_err2str(rd_kafka_last_error()));
     } else {
-      const ssize_t found = rd_kafka_consume_batch_queue(queue, 100, batch, (size_t)options.span);
+      const long left = options.records - consumed.records;
+      const ssize_t found = rd_kafka_consume_batch_queue(queue, 100, batch, (size_t)(left < options.span ? left : options.span));
       if (found < 0) die("consume", rd_kafka_err2str(rd_kafka_last_error()));
       for (ssize_t i = 0; i < found; ++i) {
         look_at(batch[i]);
@@ -237,6 +320,15 @@ static double percentile(double share) {
 
 static double seconds(struct timeval time) { return (double)time.tv_sec + (double)time.tv_usec / 1e6; }
 
+static void end_line(void) {
+  Dl_info library;
+  if (options.thread_times) printf(",\"busiest_thread_seconds\":%.6f", busiest_thread_seconds());
+  if (longest_send) printf(",\"longest_send_us\":%.1f", (double)longest_send / 1e3);
+  if (dladdr(dlsym(RTLD_DEFAULT, "rd_kafka_new"), &library)) printf(",\"library\":\"%s\"", library.dli_fname);
+  puts("}");
+  fflush(stdout);
+}
+
 static void print_consumed(const struct rusage* before, const struct rusage* after, int64_t begin, double elapsed) {
   const double user = seconds(after->ru_utime) - seconds(before->ru_utime);
   const double system = seconds(after->ru_stime) - seconds(before->ru_stime);
@@ -244,11 +336,11 @@ static void print_consumed(const struct rusage* before, const struct rusage* aft
   printf("{\"benchmark\":\"consume\",\"records\":%ld,\"failed\":0,\"bytes\":%ld,\"seconds\":%.6f,\"records_per_second\":%.0f,"
          "\"megabytes_per_second\":%.3f,\"cpu_user_seconds\":%.6f,\"cpu_system_seconds\":%.6f,"
          "\"cpu_seconds_per_million_records\":%.5f,\"peak_rss_kib\":%ld,\"first_record_ms\":%.3f,\"checksum\":%llu,"
-         "\"version\":\"%s\"}\n",
+         "\"version\":\"%s\"",
          consumed.records, consumed.bytes, elapsed, records / elapsed, (double)consumed.bytes / 1e6 / elapsed, user, system,
          (user + system) / records * 1e6, peak_rss_kib(), (double)(consumed.first_at - begin) / 1e6,
          (unsigned long long)consumed.checksum, rd_kafka_version_str());
-  fflush(stdout);
+  end_line();
 }
 
 static void print(const struct rusage* before, const struct rusage* after, double elapsed) {
@@ -259,12 +351,12 @@ static void print(const struct rusage* before, const struct rusage* after, doubl
   printf("{\"benchmark\":\"%s\",\"records\":%ld,\"failed\":%ld,\"bytes\":%ld,\"seconds\":%.6f,"
          "\"records_per_second\":%.0f,\"megabytes_per_second\":%.3f,\"cpu_user_seconds\":%.6f,"
          "\"cpu_system_seconds\":%.6f,\"cpu_seconds_per_million_records\":%.5f,\"peak_rss_kib\":%ld,"
-         "\"latency_us\":{\"p50\":%.1f,\"p95\":%.1f,\"p99\":%.1f,\"p999\":%.1f,\"max\":%.1f},\"version\":\"%s\"}\n",
+         "\"latency_us\":{\"p50\":%.1f,\"p95\":%.1f,\"p99\":%.1f,\"p999\":%.1f,\"max\":%.1f},\"version\":\"%s\"",
          options.latency ? "latency" : "produce", acknowledged, failed, acknowledged * options.size, elapsed,
          records / elapsed, records * (double)options.size / 1e6 / elapsed, user, system,
          records > 0 ? (user + system) / records * 1e6 : 0, peak_rss_kib(), percentile(0.5), percentile(0.95),
          percentile(0.99), percentile(0.999), percentile(1), rd_kafka_version_str());
-  fflush(stdout);
+  end_line();
 }
 
 static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
@@ -277,6 +369,8 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
     if (strcmp(name, "--borrow") == 0) { options.borrow = 1; continue; }
     if (strcmp(name, "--keys") == 0) { options.keys = 1; continue; }
     if (strcmp(name, "--callback") == 0) { options.callback = 1; continue; }
+    if (strcmp(name, "--look-up") == 0) { options.look_up = 1; continue; }
+    if (strcmp(name, "--thread-times") == 0) { options.thread_times = 1; continue; }
     if (++i == argc) die(name, "needs a value");
     char* value = argv[i];
     if (strcmp(name, "--brokers") == 0) options.brokers = value;
@@ -307,11 +401,13 @@ int main(int argc, char** argv) {
   set(conf, "bootstrap.servers", options.brokers);
   struct rusage before, after;
   if (options.consume) {
+    read_thread_times(&threads_before);
     getrusage(RUSAGE_SELF, &before);
     const int64_t began = nanoseconds();
     rd_kafka_t* consumer = consume(conf);
     const double taken = (double)(nanoseconds() - began) / 1e9;
     getrusage(RUSAGE_SELF, &after);
+    read_thread_times(&threads_after);
     print_consumed(&before, &after, began, taken);
     if (!options.callback) rd_kafka_consumer_close(consumer);
     return 0;
@@ -326,11 +422,13 @@ int main(int argc, char** argv) {
 
   work(topic, options.warm_up);
   if (failed) die("warm-up", failure);
+  read_thread_times(&threads_before);
   getrusage(RUSAGE_SELF, &before);
   const int64_t begin = nanoseconds();
   work(topic, options.records);
   const double elapsed = (double)(nanoseconds() - begin) / 1e9;
   getrusage(RUSAGE_SELF, &after);
+  read_thread_times(&threads_after);
   print(&before, &after, elapsed);
   if (failed || acknowledged != options.records) die("records failed", failure);
   rd_kafka_topic_destroy(topic);

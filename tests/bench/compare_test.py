@@ -18,7 +18,7 @@ from xml.etree import ElementTree
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
-from comparison import links, tables  # noqa: E402
+from comparison import links, production, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
 from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
@@ -215,6 +215,36 @@ class Links(unittest.TestCase):
         self.assertEqual(sum(line.startswith("| ") for line in tables.markdown(run).splitlines()), 1 + len(ours))
 
 
+class Production(unittest.TestCase):
+    def test_values_are_json_objects_of_the_given_size(self) -> None:
+        for size in (1000, 100_000):
+            pool = production.orders(size)
+            self.assertEqual(len({json.loads(pool[at:at + size])["id"] for at in range(0, len(pool), size)}), production.POOL_BYTES // size)
+
+    def test_the_share_and_the_ceiling_follow_from_the_busiest_thread(self) -> None:
+        printed = {"records": 500_000, "seconds": 4, "cpu_user_seconds": 4, "cpu_system_seconds": 1, "busiest_thread_seconds": 2,
+                   "longest_send_us": 500, "peak_rss_kib": 2048}
+        self.assertEqual(production.figures_of(printed, 1000), dict(zip(tables.PRODUCTION, (10, 125, 40, 250, 0.5, 2))))
+
+    def test_clients_with_workers_have_targets_and_are_no_peers_and_a_peer_may_lack_figures(self) -> None:
+        job = production.JOBS["send-zstd-1"]
+        results = {client: [dict.fromkeys(tables.PRODUCTION, value)] for client, value in
+                   ((OURS, 2), (f"{OURS}/auto", 1), (f"{OURS}/8", 8), ("librdkafka", 4))}
+        result = summary(job.name, job.about, {"franz-go": [{"cpu_seconds_per_gb": 5}]} | results, production.targets(job))
+        self.assertEqual({each["to"] for each in result["ratios"].values()}, {"librdkafka"})
+        self.assertEqual([(each.get("ratio"), each["met"]) for each in result["targets"]], [(0.25, False), (2, True), (0.5, True), (None, True)])
+        self.assertIn("MISSED: measured_mb_per_second of asio-kafka/auto", tables.plain(result))
+        self.assertEqual(tables.markdown(run_with(result)).count("franz-go"), 1)
+
+    def test_a_short_run_of_the_jobs_that_match_a_pattern_has_every_figure(self) -> None:
+        done = compare("--clients", OURS, "--jobs", "*-zstd-24", "--workers", "default", "--scale", "0.05", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        sent, read = (each["clients"][OURS] for each in json.loads(done.stdout)["results"])
+        self.assertEqual(set(sent), set(tables.PRODUCTION))
+        self.assertEqual(set(sent) - set(read), {"longest_send_ms"})
+        self.assertGreater(min(each["median"] for each in (*sent.values(), *read.values())), 0)
+
+
 class Runs(unittest.TestCase):
     def test_a_saved_run_of_the_service_jobs_gives_the_same_tables_and_a_chart(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -255,6 +285,7 @@ class Runs(unittest.TestCase):
     def test_invalid_options_exit_with_two(self):
         for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
                         ("--jobs", "bad-days", "--tls"), ("--jobs", "steady", "--clients", "java"),
+                        ("--jobs", "production", "--tls"), ("--jobs", "nothing-*"), ("--workers", "many"), ("--scale", "0"),
                         ("--jobs", "links", "--tls"), ("--jobs", "links", "--bulk-records", "1"), ("--baseline", str(BENCH / "peers"))):
             self.assertEqual(compare(*options).returncode, 2, options)
 

@@ -118,7 +118,7 @@ func consume(o options) {
 		"cpu_user_seconds":                user,
 		"cpu_system_seconds":              system,
 		"cpu_seconds_per_million_records": (user + system) / float64(records) * 1e6,
-		"peak_rss_kib":                    after.Maxrss,
+		"peak_rss_kib":                    statusKib("VmHWM:"),
 		"first_record_ms":                 float64(first.Microseconds()) / 1e3,
 		"checksum":                        checksum,
 		"version":                         version(),

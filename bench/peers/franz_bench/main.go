@@ -33,6 +33,7 @@ type options struct {
 	records, warmUp          int
 	size, buffered, inFlight int
 	batchBytes               int
+	bufferedBytes            int
 	linger                   time.Duration
 	idempotence, compression string
 	acks                     string
@@ -199,11 +200,12 @@ func parse(arguments []string) options {
 	flags.IntVar(&o.warmUp, "warm-up", 1000, "how many are acknowledged before that")
 	flags.IntVar(&o.size, "size", 100, "bytes of a value")
 	flags.IntVar(&o.buffered, "buffered", 200_000, "records that may wait")
+	flags.IntVar(&o.bufferedBytes, "buffered-bytes", 0, "bytes that may wait; 0: no limit")
 	flags.IntVar(&o.inFlight, "in-flight", 5, "requests in flight; with idempotence always 5")
 	flags.IntVar(&o.batchBytes, "batch-bytes", 1_000_000, "most bytes of a batch")
 	flags.DurationVar(&o.linger, "linger", 20*time.Millisecond, "how long a batch waits")
 	flags.StringVar(&o.idempotence, "idempotence", "on", "on or off")
-	flags.StringVar(&o.compression, "compression", "none", "none, lz4 or zstd")
+	flags.StringVar(&o.compression, "compression", "none", "none, gzip, snappy, lz4 or zstd")
 	flags.StringVar(&o.acks, "acks", "all", "all or 1")
 	flags.IntVar(&o.gogc, "gogc", 800, "how much garbage is collected at once")
 	flags.BoolVar(&o.withKeys, "keys", false, "records have keys, which choose their partitions")
@@ -234,9 +236,9 @@ func (o options) connection() []kgo.Opt {
 
 func (o options) client() *kgo.Client {
 	settings := append(o.connection(), kgo.ProducerLinger(o.linger), kgo.MaxBufferedRecords(o.buffered),
-		kgo.ProducerBatchMaxBytes(int32(o.batchBytes)))
+		kgo.MaxBufferedBytes(o.bufferedBytes), kgo.ProducerBatchMaxBytes(int32(o.batchBytes)))
 	codec := map[string]kgo.CompressionCodec{"none": kgo.NoCompression(), "lz4": kgo.Lz4Compression(),
-		"zstd": kgo.ZstdCompression()}[o.compression]
+		"gzip": kgo.GzipCompression(), "snappy": kgo.SnappyCompression(), "zstd": kgo.ZstdCompression()}[o.compression]
 	settings = append(settings, kgo.ProducerBatchCompression(codec))
 	if o.idempotence == "off" {
 		settings = append(settings, kgo.DisableIdempotentWrite(), kgo.MaxProduceRequestsInflightPerBroker(o.inFlight))
