@@ -49,6 +49,7 @@ if(KAFKA_HAVE_TLS)
     tls/pem_text.cpp
     tls/pkcs12.cpp
     tls/revocation_lists.cpp
+    tls/system_bundle.cpp
     tls/tls_context.cpp
     tls/tls_failure.cpp
     tls/tls_source.cpp

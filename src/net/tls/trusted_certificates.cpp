@@ -14,6 +14,7 @@
 
 #include "base/error_parts.hpp"
 #include "net/tls/key_files.hpp"
+#include "net/tls/system_bundle.hpp"
 #include "system/file.hpp"
 #include "system/trust_store.hpp"
 
@@ -85,14 +86,14 @@ error trust_system_store(X509_STORE& store) {
 
 /// OpenSSL's own functions report success even if there are no certificates.
 error trust_system(SSL_CTX& context) {
+  X509_STORE& store = *SSL_CTX_get_cert_store(&context);
   const char* const named_file = std::getenv(X509_get_default_cert_file_env());
   const char* const named_folder = std::getenv(X509_get_default_cert_dir_env());
-  if (system::has_trust_store && !named_file && !named_folder)
-    return trust_system_store(*SSL_CTX_get_cert_store(&context));
+  if (system::has_trust_store && !named_file && !named_folder) return trust_system_store(store);
   const auto built_in = [](const char* path) { return system::has_trust_store ? "" : path; };
   const std::string file = named_file ? named_file : built_in(X509_get_default_cert_file());
   const std::string folder = named_folder ? named_folder : built_in(X509_get_default_cert_dir());
-  bool found = SSL_CTX_load_verify_locations(&context, file.c_str(), nullptr) == 1;
+  bool found = add_system_bundle(store, file);
   if (!found && named_file) {
     ERR_clear_error();
     return error(client_errc::invalid_config, std::string(X509_get_default_cert_file_env()) + " points to " + file +
@@ -107,7 +108,7 @@ error trust_system(SSL_CTX& context) {
   std::string looked_at = file + ", " + folder;
   for (const char* const bundle : system::trusted_bundles()) {
     if (found) break;
-    found = SSL_CTX_load_verify_locations(&context, bundle, nullptr) == 1;
+    found = add_system_bundle(store, bundle);
     looked_at += std::string(", ") + bundle;
   }
   for (const char* const each : system::trusted_directories()) {

@@ -37,6 +37,7 @@ if(KAFKA_HAVE_TLS)
     tls/certificates_test.cpp
     tls/key_files_test.cpp
     tls/revocation_lists_test.cpp
+    tls/system_bundle_test.cpp
     tls/tls_channel_test.cpp
     tls/tls_connection_test.cpp
     tls/tls_source_test.cpp)

@@ -11,6 +11,7 @@
 #include "net/tls/key_files.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
+#include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
 
 using namespace kafka;
@@ -94,6 +95,26 @@ TEST_CASE_METHOD(revocation_fixture, "a revoked certificate is rejected with the
   const auto context = with(list_of(authority(), {&bad}, {.is_der = GENERATE(false, true)}));
   CHECK(rejection(context, good).empty());
   CHECK_THAT(rejection(context, bad), Contains("\"CN=bad\" was revoked on 2001-01-01 00:00 UTC (ssl.crl.location)"));
+}
+
+TEST_CASE_METHOD(revocation_fixture, "clients that share the system bundle have their own revocation lists") {
+  const test::scoped_variable bundle("SSL_CERT_FILE", files.write("bundle", authority().chain_pem).c_str());
+  config = {};
+  const auto before = client_with({});
+  CHECK_THAT(rejection(with(list_of(authority(), {&bad})), bad), Contains("was revoked"));
+  CHECK(rejection(before, bad).empty());
+  CHECK(rejection(client_with({}), bad).empty());
+  CHECK(rejection(with(list_of(authority(), {})), bad).empty());
+}
+
+TEST_CASE_METHOD(revocation_fixture,
+                 "a revocation list in the system bundle applies to each client that checks lists") {
+  const std::string path = files.write("bundle", authority().chain_pem + list_of(authority(), {&bad}));
+  const test::scoped_variable bundle("SSL_CERT_FILE", path.c_str());
+  config = {};
+  CHECK(rejection(client_with({}), bad).empty());
+  const certificate other = make({.name = "Other CA", .is_authority = true});
+  CHECK_THAT(rejection(with(list_of(other, {})), bad), Contains("was revoked"));
 }
 
 TEST_CASE_METHOD(revocation_fixture, "a certificate is rejected if the list of its issuer cannot be used") {
