@@ -110,7 +110,8 @@ def client_options(client: str, job: Job, ca: str) -> list[str]:
         return ["-ca", ca, "-gogc", "100", *own]
     options = ["--thread-times", *properties("security.protocol=SSL", f"ssl.ca.location={ca}", "ssl.curves.list=X25519:P-256")]
     if job.sends:
-        options += ["--span", "1", *properties("enable.idempotence=true", "linger.ms=5", f"compression.type={job.codec}")]
+        # Idempotence is each client's default. With it, librdkafka's threads spin when the brokers are behind.
+        options += ["--span", "1", *properties("acks=all", "linger.ms=5", f"compression.type={job.codec}")]
     if client in (OURS, BASELINE):
         return [*options, "--json", *(["--partitions-key", "random", *properties(f"buffer.memory={QUEUE_BYTES}")] if job.sends else [])]
     if job.sends:
