@@ -12,6 +12,7 @@
 #include "fake/log/records.hpp"
 #include "fake/mirror.hpp"
 #include "fake/tcp_server.hpp"
+#include "protocol/compression/compression.hpp"
 
 namespace kafka {
 
@@ -54,6 +55,20 @@ fake::time_range checked_latency(std::chrono::milliseconds least, std::chrono::m
   if (least.count() < 0 || most > std::chrono::hours(1)) unknown("the latency must be between zero and one hour");
   if (least > most) unknown("the least latency must not be above the highest");
   return {least, most};
+}
+
+/// The topic's compression.type, if this build has that codec.
+compression codec_of(const fake::topic_state& topic) {
+  constexpr std::pair<std::string_view, compression> codecs[] = {{"gzip", compression::gzip},
+                                                                 {"snappy", compression::snappy},
+                                                                 {"lz4", compression::lz4},
+                                                                 {"zstd", compression::zstd}};
+  const auto type = topic.configs.find("compression.type");
+  if (type == topic.configs.end()) return compression::none;
+  for (const auto& [name, codec] : codecs) {
+    if (type->second == name && protocol::compression_supported(codec)) return codec;
+  }
+  return compression::none;
 }
 
 }  // namespace
@@ -197,8 +212,9 @@ std::int64_t fake_cluster::append(std::string_view topic, std::int32_t partition
   return impl_->on_thread([&](fake::cluster& core, instant now) {
     fake::partition_state& into = partition_or_throw(core, topic, partition);
     if (records.empty()) return into.log.end_offset();
-    const shared_bytes batch = fake::make_batch(records, now.wall, core.state().buffers());
-    return core.state().append(topic_or_throw(core, topic), into, batch, now);
+    fake::topic_state& its_topic = topic_or_throw(core, topic);
+    const shared_bytes batch = fake::make_batch(records, now.wall, core.state().buffers(), codec_of(its_topic));
+    return core.state().append(its_topic, into, batch, now);
   });
 }
 

@@ -25,7 +25,8 @@ fake_record copy_of(const protocol::record_ref& record) {
 
 }  // namespace
 
-shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, buffer_pool& buffers) {
+shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, buffer_pool& buffers,
+                        compression codec) {
   protocol::record_batch_writer writer(buffers, {.bytes_max = 1U << 30U, .base_timestamp = {}});
   std::vector<protocol::record_header> headers;
   for (const auto& record : records) {
@@ -36,8 +37,10 @@ shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, 
       throw std::invalid_argument("fake cluster: these records do not fit into a batch");
     }
   }
+  protocol::record_batch_seal seal;
+  seal.codec = codec;
   protocol::sealed_batch batch;
-  if (const error failure = writer.seal({}, batch)) throw std::invalid_argument(failure.message());
+  if (const error failure = writer.seal(seal, batch)) throw std::invalid_argument(failure.message());
   return batch.bytes();
 }
 

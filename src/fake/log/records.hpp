@@ -14,8 +14,9 @@
 
 namespace kafka::fake {
 
-/// One uncompressed batch of these records, without a producer; a timestamp of -1 becomes `now`.
-[[nodiscard]] shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, buffer_pool& buffers);
+/// One batch of these records, without a producer; a timestamp of -1 becomes `now`.
+[[nodiscard]] shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, buffer_pool& buffers,
+                                      compression codec = compression::none);
 
 /// The control batch that ends a transaction of this producer.
 [[nodiscard]] shared_bytes make_marker(protocol::producer_stamp producer, bool committed, wall_time now,
