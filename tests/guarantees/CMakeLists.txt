@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The guarantees of docs/guarantees.md, on every way to send and consume; tests/README.md describes the suite.
-set(frame cell.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
+set(frame cell.cpp combinations.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
 set(events
   consuming/misleading_events.cpp
   consuming/moving_events.cpp

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// A cell is a scenario with one way, one mode and one event. It runs in a process of its own, in virtual time.
+// A cell is a scenario with one way, one mode, one or two events, and its variants. It runs in a process of its own, in
+// virtual time.
 #pragma once
 
 #include <chrono>
@@ -11,20 +12,36 @@
 
 #include <kafka/log.hpp>
 
+#include "guarantees/variants.hpp"
+
 namespace kafka::test {
 
 using namespace std::chrono_literals;
 using millis = std::chrono::milliseconds;
+
+/// An event that can follow a cell's first one, and the variants that it allows.
+struct sequel {
+  std::string_view event;
+  unsigned allowed;
+};
 
 struct cell {
   std::string_view scenario;
   std::string_view way;
   std::string_view mode;
   std::string_view event;
+  /// The variants with which the cell can run.
+  unsigned allowed;
+  /// Those with which its event meets every way and mode.
+  unsigned usual;
+  std::function<std::vector<sequel>()> sequels;
   /// Ends the process.
-  std::function<void()> run;
+  std::function<void(const cell& self)> run;
+  unsigned variants = usual;
+  std::string_view second_event = {};
 };
 
+/// Each way, mode and event, with the usual variants.
 [[nodiscard]] std::vector<cell> consuming_cells();
 [[nodiscard]] std::vector<cell> sending_cells();
 

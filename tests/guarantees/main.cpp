@@ -16,18 +16,23 @@
 #include <system_error>
 
 #include "guarantees/cell.hpp"
+#include "guarantees/combinations.hpp"
 #include "guarantees/promises.hpp"
 #include "random/world/world.hpp"
 
 namespace kafka::test {
 namespace {
 
-constexpr const char* usage = R"(usage: guarantees [--list | --trace] [--seed N] [--part K N] [WORD...]
+constexpr const char* usage =
+    R"(usage: guarantees [--list | --trace] [--seed N] [--part K N] [--then EVENT] [--fresh SECONDS] [WORD...]
 Runs the cells whose scenario, way, mode and event include all WORDs. A WORD may list alternatives with commas.
+The WORDs `usual` and `varied` select by the variants. A variant's name, such as 3.9, applies it to the usual cells.
 --list    prints the names of the cells instead
 --trace   prints what happens in each cell
 --seed N  lets the threads take their turns in another order
 --part    runs the K-th of N parts, counted from 1; the cells of a way are in the same part
+--then    adds a second event to the usual cells
+--fresh   for this long, lets the seeds from N on each draw a cell, its variants and a second event
 )";
 
 constexpr std::chrono::nanoseconds virtual_time_max = 2h;
@@ -42,28 +47,49 @@ struct options {
   std::uint64_t seed = 1;
   std::size_t part = 1;
   std::size_t parts = 1;
+  unsigned variants = 0;
+  std::string_view second_event;
+  std::chrono::seconds fresh_time{};
+
+  [[nodiscard]] bool varies_cells() const { return variants != 0 || !second_event.empty() || fresh_time > 0s; }
 };
 
 bool has_item(std::string_view list, std::string_view item) {
   return (',' + std::string(list) + ',').find(',' + std::string(item) + ',') != std::string::npos;
 }
 
-/// Whether one of the alternatives in `word` is a part of the cell's name.
+std::vector<std::string_view> names_of_variants(unsigned variants) {
+  std::vector<std::string_view> out;
+  for (; variants != 0; variants &= variants - 1) out.push_back(variant_names[std::countr_zero(variants)]);
+  return out;
+}
+
+/// Whether one of the alternatives in `word` describes the cell.
 bool matches(const cell& one, std::string_view word) {
-  return std::ranges::any_of(std::initializer_list{one.scenario, one.way, one.mode, one.event},
-                             [&](std::string_view name) { return has_item(word, name); });
+  std::vector<std::string_view> names = names_of_variants(one.variants);
+  names.insert(names.end(), {one.scenario, one.way, one.mode, one.event, one.second_event,
+                             one.variants == one.usual ? "usual" : "varied"});
+  return std::ranges::any_of(names, [&](std::string_view name) { return has_item(word, name); });
 }
 
 std::vector<cell> chosen_cells(const options& given) {
-  std::vector<cell> all = consuming_cells();
-  std::ranges::move(sending_cells(), std::back_inserter(all));
+  std::vector<cell> all;
+  for (const std::vector<cell>& usual : {consuming_cells(), sending_cells()}) {
+    all.insert(all.end(), usual.begin(), usual.end());
+    if (!given.varies_cells()) std::ranges::move(pairwise_cells(usual), std::back_inserter(all));
+  }
   std::map<std::string_view, std::size_t> way_numbers;
   for (const cell& one : all) way_numbers.try_emplace(one.way, way_numbers.size());
   std::erase_if(all, [&](const cell& one) {
     return way_numbers[one.way] % given.parts != given.part - 1 ||
            !std::ranges::all_of(given.words, [&](std::string_view word) { return matches(one, word); });
   });
-  return all;
+  std::vector<cell> out;
+  for (cell& one : all) {
+    if (auto varied = varied_cell(std::move(one), given.variants, given.second_event))
+      out.push_back(std::move(*varied));
+  }
+  return out;
 }
 
 [[noreturn]] void run_in_child(const cell& one, std::uint64_t seed) {
@@ -80,7 +106,7 @@ std::vector<cell> chosen_cells(const options& given) {
     broken("the cell", "it does not end");
     end_cell();
   });
-  one.run();
+  one.run(one);
   ::_exit(1);
 }
 
@@ -127,8 +153,12 @@ const exception* exception_for(const cell& one, std::string_view broken_guarante
   return nullptr;
 }
 
+/// The arguments that select only this cell.
 std::string name_of(const cell& one) {
-  return text(one.scenario, ' ', one.way, ' ', one.mode, ' ', one.event);
+  std::string out = text(one.scenario, ' ', one.way, ' ', one.mode, ' ', one.event);
+  if (!one.second_event.empty()) out += text(" --then ", one.second_event);
+  for (const std::string_view name : names_of_variants(one.variants & ~one.usual)) out += text(' ', name);
+  return one.variants == one.usual ? out + " usual" : out;
 }
 
 /// Prints the exceptions of these cells' ways that no cell has needed, and returns their number.
@@ -142,33 +172,48 @@ std::size_t report_unneeded(const std::vector<cell>& cells, const std::set<const
   return count;
 }
 
+/// Prints the broken guarantees that are no exceptions, and adds the others to `needed`.
+bool passes(const cell& one, std::string_view program, const options& given, std::set<const exception*>& needed) {
+  const std::string trace = trace_of(one, given.seed);
+  if (given.traces) std::cout << "--- " << name_of(one) << '\n' << trace;
+  bool has_failed = false;
+  for (const auto& [name, reason] : verdicts_in(trace)) {
+    if (const exception* known = exception_for(one, name)) {
+      needed.insert(known);
+    } else {
+      std::cout << "FAILED " << name_of(one) << ": " << name << ": " << reason << '\n';
+      has_failed = true;
+    }
+  }
+  if (has_failed)
+    std::cout << "  again: " << program << " --trace --seed " << given.seed << ' ' << name_of(one) << '\n';
+  return !has_failed;
+}
+
+bool run_fresh_seeds(const std::vector<cell>& cells, std::string_view program, options given) {
+  std::set<const exception*> needed;
+  std::size_t passed = 0, failed = 0;
+  const auto end = std::chrono::steady_clock::now() + given.fresh_time;
+  for (; std::chrono::steady_clock::now() < end; ++given.seed)
+    ++(passes(drawn_cell(cells, given.variants, given.seed), program, given, needed) ? passed : failed);
+  std::cout << passed << " seeds passed, " << failed << " failed\n";
+  return failed == 0;
+}
+
 bool run_cells(std::string_view program, const options& given) {
   const std::vector<cell> cells = chosen_cells(given);
+  if (cells.empty()) throw std::invalid_argument("no cell matches");
   if (given.lists) {
     for (const cell& one : cells) std::cout << name_of(one) << '\n';
-    return !cells.empty();
+    return true;
   }
+  if (given.fresh_time > 0s) return run_fresh_seeds(cells, program, given);
   std::set<const exception*> needed;
   std::size_t failed = 0;
-  for (const cell& one : cells) {
-    const std::string trace = trace_of(one, given.seed);
-    if (given.traces) std::cout << "--- " << name_of(one) << '\n' << trace;
-    bool has_failed = false;
-    for (const auto& [name, reason] : verdicts_in(trace)) {
-      if (const exception* known = exception_for(one, name)) {
-        needed.insert(known);
-      } else {
-        std::cout << "FAILED " << name_of(one) << ": " << name << ": " << reason << '\n';
-        has_failed = true;
-      }
-    }
-    if (has_failed)
-      std::cout << "  again: " << program << " --trace --seed " << given.seed << ' ' << name_of(one) << '\n';
-    failed += has_failed;
-  }
+  for (const cell& one : cells) failed += !passes(one, program, given, needed);
   std::cout << failed << " of " << cells.size() << " cells failed\n";
-  if (given.words.empty()) failed += report_unneeded(cells, needed);
-  return !cells.empty() && failed == 0;
+  if (given.words.empty() && !given.varies_cells()) failed += report_unneeded(cells, needed);
+  return failed == 0;
 }
 
 bool parse(const std::vector<std::string_view>& arguments, options& into) {
@@ -183,6 +228,13 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
     } else if (arguments[at] == "--part") {
       into.part = number();
       into.parts = number();
+    } else if (arguments[at] == "--then" && at + 1 < arguments.size()) {
+      into.second_event = arguments[++at];
+    } else if (arguments[at] == "--fresh") {
+      into.fresh_time = std::chrono::seconds(number());
+      if (into.fresh_time <= 0s) return false;
+    } else if (const auto* name = std::ranges::find(variant_names, arguments[at]); name != std::end(variant_names)) {
+      into.variants = changed(into.variants, 1U << static_cast<unsigned>(name - variant_names));
     } else if (arguments[at].starts_with('-')) {
       return false;
     } else {

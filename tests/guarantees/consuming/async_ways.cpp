@@ -31,17 +31,17 @@ class async_reader : public reader {
   void subscribe(const std::vector<std::string>& topics) override {
     call([&] { client_.subscribe(topics); });
   }
-  void assign(const std::vector<topic_partition>& partitions) override {
-    std::vector<assignment> list;
-    list.reserve(partitions.size());
-    for (const topic_partition& one : partitions) list.push_back({one.topic, one.partition});
-    call([&] { client_.assign(list); });
+  void subscribe_matching(const std::string& pattern) override {
+    call([&] { client_.subscribe_matching(pattern); });
+  }
+  void assign(const std::vector<assignment>& partitions) override {
+    call([&] { client_.assign(partitions); });
   }
   void assign_topics(const std::vector<std::string>& topics) override {
     call([&] { client_.assign_topics(topics); });
   }
-  void seek(const topic_partition& partition, std::int64_t to) override {
-    call([&] { client_.seek(partition, position::at(to)); });
+  void seek(const topic_partition& partition, position to) override {
+    call([&] { client_.seek(partition, to); });
   }
   void pause(const topic_partition& partition) override {
     call([&] { client_.pause({partition}); });
@@ -61,6 +61,11 @@ class async_reader : public reader {
   void commit_async(const commit_callback& done) override {
     const auto failure = std::make_shared<error>();
     call([&] { client_.async_commit(*failure, completion{[failure, done] { done(*failure); }}); });
+  }
+  error commit_retained(const record& kept) override {
+    error failure;
+    await([&](const auto& finish) { client_.async_commit(kept, failure, completion{finish}); });
+    return failure;
   }
   void query_offsets(const topic_partition& partition, millis timeout) override {
     await([&](const auto& finish) { client_.async_committed({partition}, timeout, completion{finish}); });

@@ -29,14 +29,10 @@ class blocking_reader : public reader {
   consumer_metrics metrics() override { return client_.metrics(); }
   error close() override { return client_.close(); }
   void subscribe(const std::vector<std::string>& topics) override { client_.subscribe(topics); }
-  void assign(const std::vector<topic_partition>& partitions) override {
-    std::vector<assignment> list;
-    list.reserve(partitions.size());
-    for (const topic_partition& one : partitions) list.push_back({one.topic, one.partition});
-    client_.assign(std::move(list));
-  }
+  void subscribe_matching(const std::string& pattern) override { client_.subscribe_matching(pattern); }
+  void assign(const std::vector<assignment>& partitions) override { client_.assign(partitions); }
   void assign_topics(const std::vector<std::string>& topics) override { client_.assign_topics(topics); }
-  void seek(const topic_partition& partition, std::int64_t to) override { client_.seek(partition, position::at(to)); }
+  void seek(const topic_partition& partition, position to) override { client_.seek(partition, to); }
   void pause(const topic_partition& partition) override { client_.pause({partition}); }
   void resume(const topic_partition& partition) override { client_.resume({partition}); }
   error commit() override {
@@ -45,6 +41,11 @@ class blocking_reader : public reader {
     return failure;
   }
   void commit_async(const commit_callback& done) override { client_.commit_async(done); }
+  error commit_retained(const record& kept) override {
+    error failure;
+    client_.commit(kept, failure);
+    return failure;
+  }
   void query_offsets(const topic_partition& partition, millis timeout) override {
     try {
       (void)client_.committed({partition}, timeout);

@@ -17,12 +17,21 @@ constexpr std::ptrdiff_t batch_records_max = 10;
 
 }  // namespace
 
-journal::journal(fake_cluster& cluster, bool is_parallel) : is_parallel_(is_parallel) {
+journal::journal(fake_cluster& cluster, bool is_parallel, fake_topic_options topics)
+    : is_parallel_(is_parallel), topic_options_(std::move(topics)) {
   move_to(cluster);
 }
 
 void journal::move_to(fake_cluster& cluster) {
+  std::map<topic_partition, std::vector<fake_record>> copies;
+  std::unique_lock lock(mutex_);
+  for (const auto& [partition, log] : logs_) copies.try_emplace(partition);
+  lock.unlock();
+  for (auto& [partition, records] : copies) records = cluster.records(partition.topic, partition.partition);
+  lock.lock();
+  for (auto& [partition, log] : logs_) renumber(log, copies[partition]);
   cluster_ = &cluster;
+  lock.unlock();
   for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit}) {
     cluster.control(key, [this](fake_request& request) {
       check_commits();
@@ -31,16 +40,30 @@ void journal::move_to(fake_cluster& cluster) {
   }
 }
 
+void journal::renumber(partition_log& log, const std::vector<fake_record>& copies) {
+  if (copies.size() == log.entries.size() && (copies.empty() || copies.front().offset == 0)) return;
+  partition_log copied;
+  auto original = log.entries.begin();
+  for (const fake_record& copy : copies) {
+    original = std::ranges::find(original, log.entries.end(), *copy.value, &entry::value);
+    copied.entries.resize(static_cast<std::size_t>(copy.offset), {.value = {}, .is_excused = true});
+    copied.entries.push_back(*original);
+  }
+  copied.is_replaced = true;
+  advance(copied);
+  log = std::move(copied);
+}
+
 void journal::grow(const std::string& topic, std::int32_t partitions) {
   note(text(topic, " gets ", partitions, " partitions"));
   if (cluster().topic_id(topic)) {
     cluster().add_partitions(topic, partitions);
   } else {
-    cluster().create_topic(topic, partitions);
+    cluster().create_topic(topic, partitions, topic_options_);
   }
   const std::lock_guard lock(mutex_);
   for (std::int32_t index = 0; index < partitions; ++index)
-    logs_[{topic, index}].is_replaced = std::ranges::count(deleted_topics_, topic) > 0;
+    logs_[{topic, index}].is_replaced |= std::ranges::count(deleted_topics_, topic) > 0;
 }
 
 void journal::delete_topic(const std::string& topic) {
@@ -53,23 +76,68 @@ void journal::delete_topic(const std::string& topic) {
   cluster().delete_topic(topic);
 }
 
-void journal::append(const topic_partition& partition, int count) {
-  std::vector<fake_record> batch;
-  {
-    const std::lock_guard lock(mutex_);
-    std::vector<entry>& entries = logs_.at(partition).entries;
-    for (int number = 0; number < count; ++number) {
-      const std::string value = partition.topic + '-' + std::to_string(partition.partition) + '@' +
-                                std::to_string(entries.size()) + '#' + std::to_string(++appended_);
-      batch.push_back({.key = std::to_string(entries.size() % key_count), .value = value});
-      entries.push_back({value});
-    }
-  }
-  for (auto first = batch.begin(); first != batch.end();) {
-    const auto last = std::ranges::next(first, batch_records_max, batch.end());
+journal::entry& journal::add_entry(const topic_partition& partition) {
+  std::vector<entry>& entries = logs_.at(partition).entries;
+  entries.push_back({partition.topic + '-' + std::to_string(partition.partition) + '@' +
+                         std::to_string(entries.size()) + '#' + std::to_string(++appended_),
+                     std::to_string(entries.size() % key_count)});
+  return entries.back();
+}
+
+void journal::write(const topic_partition& partition, const std::vector<fake_record>& records) const {
+  for (auto first = records.begin(); first != records.end();) {
+    const auto last = std::ranges::next(first, batch_records_max, records.end());
     cluster().append(partition.topic, partition.partition, {first, last});
     first = last;
   }
+}
+
+void journal::append(const topic_partition& partition, int count, timestamp_ms time) {
+  std::vector<fake_record> records;
+  for (const std::lock_guard lock(mutex_); count > 0; --count) {
+    const entry& added = add_entry(partition);
+    records.push_back({.timestamp = time, .key = added.key, .value = added.value});
+  }
+  write(partition, records);
+}
+
+void journal::append_aborted(const std::vector<topic_partition>& partitions, int count, producer& writer) {
+  writer.begin();
+  for (const topic_partition& partition : partitions) {
+    for (int number = 1; number <= count; ++number) {
+      std::unique_lock lock(mutex_);
+      entry& added = add_entry(partition);
+      added.is_excused = added.is_aborted = true;
+      const std::string value = added.value;
+      advance(logs_.at(partition));
+      lock.unlock();
+      if (number < count)
+        writer.send({.topic = partition.topic, .value = value, .partition = partition.partition}, detached);
+    }
+  }
+  if (const error failure = writer.flush()) throw failure;
+  writer.abort();
+  for (const topic_partition& partition : partitions) {
+    while (cluster().end_offset(partition.topic, partition.partition) < end_of(partition)) pass(5ms);
+  }
+}
+
+void journal::append_compacted(const topic_partition& partition, std::string_view layout) {
+  // Compaction neither changes the newest batch nor looks at its keys. The record before it replaces the removed ones.
+  const std::size_t replacement = layout.size() - 2;
+  std::vector<fake_record> records;
+  for (const std::lock_guard lock(mutex_); const char kind : layout) {
+    entry& added = add_entry(partition);
+    added.is_excused = kind == '-';
+    added.key = std::to_string(added.is_excused ? replacement : records.size());
+    records.push_back({.key = added.key, .value = added.value});
+  }
+  write(partition, {records.begin(), records.end() - 1});
+  write(partition, {records.back()});
+  cluster().compact(partition.topic, partition.partition);
+  if (std::ssize(cluster().records(partition.topic, partition.partition)) + std::ranges::count(layout, '-') !=
+      std::ssize(layout))
+    throw std::logic_error("compaction has not left the intended gaps");
 }
 
 void journal::append_to_all(int count) {
@@ -132,7 +200,7 @@ void journal::declare_past() {
 
 void journal::allow_repeats(std::size_t count) {
   const std::lock_guard lock(mutex_);
-  repeats_max_ = std::max(repeats_max_, count);
+  repeats_max_ += std::min(count, SIZE_MAX - repeats_max_);
 }
 
 void journal::allow_rewinds() {
@@ -142,7 +210,7 @@ void journal::allow_rewinds() {
 
 void journal::advance(partition_log& log) {
   while (log.progress < log.entries.size() &&
-         (log.entries[log.progress].is_processed || log.entries[log.progress].is_excused))
+         (log.entries[log.progress].times_processed > 0 || log.entries[log.progress].is_excused))
     ++log.progress;
 }
 
@@ -152,25 +220,32 @@ void journal::begin(const topic_partition& partition, std::int64_t offset) {
 }
 
 void journal::finish(const topic_partition& partition, std::int64_t offset, std::string_view value) {
+  const fake_cluster* const asked = cluster_;
   const std::int64_t committed_now = committed(partition).value_or(-1);
   const std::lock_guard lock(mutex_);
   const auto found = logs_.find(partition);
   if (found == logs_.end()) return;
   partition_log& log = found->second;
-  const auto at = static_cast<std::size_t>(offset);
-  if (at >= log.entries.size() || log.entries[at].value != value) return;  // it was fetched before its deletion
+  if (offset >= std::ssize(log.entries) || log.entries[static_cast<std::size_t>(offset)].value != value) {
+    // It was fetched before its deletion, or before a failover.
+    const auto copy = std::ranges::find(log.entries, value, &entry::value);
+    if (copy == log.entries.end() || !log.is_replaced) return;
+    offset = copy - log.entries.begin();
+  }
 
+  const auto at = static_cast<std::size_t>(offset);
   entry& record = log.entries[at];
+  if (record.is_aborted) broken(guarantee::all_or_nothing, text(value, " belongs to an aborted transaction"));
   if (record.is_past) broken(guarantee::latest_skips_the_past, text(value, " was written before the first start"));
-  if (std::exchange(record.is_processed, true)) {
+  if (++record.times_processed > 1) {
     if (++repeats_ > repeats_max_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
     return;
   }
-  if (committed_now > offset && !record.is_excused && !log.is_truncated)
+  if (committed_now > offset && asked == cluster_ && !record.is_excused && !log.is_truncated)
     broken(guarantee::commits_follow_processing, text(committed_now, " is committed while ", value, " is processed"));
   if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
     broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
-  std::size_t& highest = log.highest_processed[is_parallel_ ? at % key_count : 0];
+  std::size_t& highest = log.highest_processed[is_parallel_ ? record.key : ""];
   if (at < highest && !record.is_excused)
     broken(guarantee::processed_in_order, text(value, " is processed after offset ", highest));
   highest = std::max(highest, at);
@@ -192,6 +267,11 @@ std::vector<std::int64_t> journal::begun(const topic_partition& partition) const
   return logs_.at(partition).begun;
 }
 
+int journal::times_processed(const topic_partition& partition, std::int64_t offset) const {
+  const std::lock_guard lock(mutex_);
+  return logs_.at(partition).entries.at(static_cast<std::size_t>(offset)).times_processed;
+}
+
 std::optional<std::int64_t> journal::committed(const topic_partition& partition) const {
   try {
     return cluster().committed_offset(group_name, partition.topic, partition.partition);
@@ -210,8 +290,12 @@ std::string journal::unprocessed() const {
 
 std::string journal::uncommitted() const {
   for (const topic_partition& partition : expected_partitions()) {
-    if (const std::int64_t offset = committed(partition).value_or(-1); offset != end_of(partition))
-      return text(partition, " is committed up to ", offset, " of ", end_of(partition));
+    const std::int64_t offset = committed(partition).value_or(-1);
+    const std::lock_guard lock(mutex_);
+    const std::vector<entry>& entries = logs_.at(partition).entries;
+    if (offset < 0 || offset > std::ssize(entries) ||
+        !std::ranges::all_of(entries.begin() + offset, entries.end(), &entry::is_aborted))
+      return text(partition, " is committed up to ", offset, " of ", entries.size());
   }
   return {};
 }

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <kafka/fake_cluster.hpp>
+#include <kafka/producer.hpp>
 
 namespace kafka::test {
 
@@ -21,18 +22,22 @@ constexpr const char* group_name = "group";
 class journal {
  public:
   /// `is_parallel`: only records with the same key must be processed in order.
-  journal(fake_cluster& cluster, bool is_parallel);
+  journal(fake_cluster& cluster, bool is_parallel, fake_topic_options topics);
 
   // --- what happens to the topics
 
-  /// From now on, the topics are in this cluster, at the same offsets.
+  /// From now on, the topics are in this cluster, which has copies of their records.
   void move_to(fake_cluster& cluster);
   [[nodiscard]] fake_cluster& cluster() const { return *cluster_; }
   /// Creates the topic, or adds partitions to it.
   void grow(const std::string& topic, std::int32_t partitions);
   void delete_topic(const std::string& topic);
-  void append(const topic_partition& partition, int count);
+  void append(const topic_partition& partition, int count, timestamp_ms time = -1);
   void append_to_all(int count);
+  /// Fills `count` offsets of each partition with a transaction of `writer` and the marker that aborts it.
+  void append_aborted(const std::vector<topic_partition>& partitions, int count, producer& writer);
+  /// Fills an empty partition with a record for each character, and lets compaction remove those with a '-'.
+  void append_compacted(const topic_partition& partition, std::string_view layout);
   /// Lets `node` become the leader with a log that ends at `end`.
   void truncate(const topic_partition& partition, std::int32_t node, std::int64_t end);
   [[nodiscard]] std::vector<topic_partition> partitions_of(const std::vector<std::string>& topics) const;
@@ -42,11 +47,12 @@ class journal {
 
   /// The topics whose records must be processed.
   void expect_topics(std::vector<std::string> topics);
+  [[nodiscard]] std::vector<topic_partition> expected_partitions() const;
   /// The records before `offset` need not be processed.
   void excuse_before(const topic_partition& partition, std::int64_t offset);
   /// The records that exist now must not be processed.
   void declare_past();
-  /// This many records may be processed again.
+  /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
 
@@ -62,6 +68,8 @@ class journal {
   [[nodiscard]] std::int64_t progress_of(const topic_partition& partition) const;
   /// The offsets of the records that were begun, in that order.
   [[nodiscard]] std::vector<std::int64_t> begun(const topic_partition& partition) const;
+  /// How often the record that is now at this offset was processed, in any cluster.
+  [[nodiscard]] int times_processed(const topic_partition& partition, std::int64_t offset) const;
   /// Each of these describes the first expected partition that is behind, or is empty.
   [[nodiscard]] std::string unprocessed() const;
   [[nodiscard]] std::string uncommitted() const;
@@ -76,15 +84,17 @@ class journal {
   struct entry {
     /// Unique, also among deleted records.
     std::string value;
-    bool is_processed = false;
+    std::string key = {};
+    int times_processed = 0;
     bool is_excused = false;
     bool is_past = false;
+    bool is_aborted = false;
   };
   struct partition_log {
     std::vector<entry> entries;
     std::size_t progress = 0;
     /// By key, if only the records of a key are ordered.
-    std::map<std::size_t, std::size_t> highest_processed;
+    std::map<std::string, std::size_t> highest_processed;
     std::vector<std::int64_t> begun;
     std::int64_t committed = -1;
     std::int64_t reported_end = -1;
@@ -94,11 +104,15 @@ class journal {
   };
 
   [[nodiscard]] std::optional<std::int64_t> committed(const topic_partition& partition) const;
-  [[nodiscard]] std::vector<topic_partition> expected_partitions() const;
+  void write(const topic_partition& partition, const std::vector<fake_record>& records) const;
+  /// The next record of the log, which this adds. Requires the lock.
+  entry& add_entry(const topic_partition& partition);
+  static void renumber(partition_log& log, const std::vector<fake_record>& copies);
   static void advance(partition_log& log);
 
   std::atomic<fake_cluster*> cluster_ = nullptr;
   bool is_parallel_;
+  fake_topic_options topic_options_;
   /// Never held during a call of the cluster, whose thread takes it too.
   mutable std::mutex mutex_;
   std::map<topic_partition, partition_log> logs_;

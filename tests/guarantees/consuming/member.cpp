@@ -10,7 +10,7 @@ namespace kafka::test {
 namespace {
 
 constexpr millis processing_time = 10ms;
-constexpr millis action_time_max = 3min;
+constexpr millis action_time_max = 12min;
 
 std::string names_of(const std::vector<topic_partition>& partitions) {
   std::string out;
@@ -20,9 +20,9 @@ std::string names_of(const std::vector<topic_partition>& partitions) {
 
 }  // namespace
 
-member::member(journal& records, const way& how, const mode& assigned_by, consumer_config config,
+member::member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
                producer_config output, const std::vector<std::string>& topics)
-    : journal_(records), mode_(assigned_by), name_(config.client_id) {
+    : journal_(records), mode_(assigned_by), uses_pattern_(uses_pattern), name_(config.client_id) {
   note(name_ + " starts");
   listen(config);
   const millis poll_timeout = config.fetch_wait_max;
@@ -42,11 +42,18 @@ void member::listen(consumer_config& config) {
   };
   config.on_rebalance.on_assigned = [this](const std::vector<topic_partition>& partitions) {
     note(text(name_, " gets", names_of(partitions)));
-    const std::lock_guard lock(mutex_);
-    assignments_.insert(assignments_.end(), partitions.begin(), partitions.end());
+    for (const topic_partition& partition : partitions) {
+      std::unique_lock lock(mutex_);
+      assignments_.push_back(partition);
+      owned_.insert(partition);
+      const auto action = on_assigned_.extract(partition);
+      lock.unlock();
+      if (action) action.mapped()();
+    }
   };
   config.on_rebalance.on_revoked = [this](const std::vector<topic_partition>& partitions) {
     note(text(name_, " gives up", names_of(partitions)));
+    disown(partitions);
     std::unique_lock lock(mutex_);
     const std::function<void()> action = on_revoked_;
     lock.unlock();
@@ -54,7 +61,13 @@ void member::listen(consumer_config& config) {
   };
   config.on_rebalance.on_lost = [this](const std::vector<topic_partition>& partitions) {
     note(text(name_, " loses", names_of(partitions)));
+    disown(partitions);
   };
+}
+
+void member::disown(const std::vector<topic_partition>& partitions) {
+  const std::lock_guard lock(mutex_);
+  for (const topic_partition& partition : partitions) owned_.erase(partition);
 }
 
 void member::run() {
@@ -73,9 +86,16 @@ void member::run() {
 }
 
 void member::read(const std::vector<std::string>& topics) {
+  if (uses_pattern_ && !topics.empty()) {
+    std::string pattern;
+    for (const std::string& topic : topics) pattern += '|' + topic;
+    return reader_->subscribe_matching(pattern.substr(1));
+  }
   if (mode_.traits & subscribes) return reader_->subscribe(topics);
   if (mode_.traits & assigns_topics) return reader_->assign_topics(topics);
-  reader_->assign(journal_.partitions_of(topics));
+  std::vector<assignment> partitions;
+  for (const topic_partition& one : journal_.partitions_of(topics)) partitions.push_back({one.topic, one.partition});
+  reader_->assign(partitions);
 }
 
 void member::close() {
@@ -100,6 +120,13 @@ void member::process(const topic_partition& partition, std::int64_t offset, std:
   note(name_ + " has processed " + std::string(value));
 }
 
+void member::process(const record_view& next) {
+  const topic_partition partition{std::string(next.topic()), next.partition()};
+  process(partition, next.offset(), next.value());
+  const std::lock_guard lock(mutex_);
+  if (record& kept = retained_[partition]; next.offset() >= kept.offset) kept = next.retain();
+}
+
 void member::take_turn() {
   perform(in_turn_);
 }
@@ -118,7 +145,14 @@ bool member::hand_over(std::function<void()>& slot, const std::function<void()>&
     const std::lock_guard lock(mutex_);
     slot = action;
   }
-  return pass_until([this] { return is_action_over_.load(); }, action_time_max);
+  for (millis wait = 4s; wait < action_time_max; wait *= 2) {
+    if (pass_until([this] { return is_action_over_.load(); }, wait)) return true;
+    std::unique_lock lock(mutex_);
+    const bool has_begun = !slot;
+    lock.unlock();
+    if (!has_begun) journal_.append_to_all(1);  // other members may have taken the earlier records
+  }
+  return false;
 }
 
 void member::perform(std::function<void()>& slot) {
@@ -140,6 +174,21 @@ void member::perform(std::function<void()>& slot) {
 void member::on_revoked(std::function<void()> action) {
   const std::lock_guard lock(mutex_);
   on_revoked_ = std::move(action);
+}
+
+void member::on_next_assignment(const topic_partition& partition, std::function<void()> action) {
+  const std::lock_guard lock(mutex_);
+  on_assigned_[partition] = std::move(action);
+}
+
+std::set<topic_partition> member::owned() const {
+  const std::lock_guard lock(mutex_);
+  return owned_;
+}
+
+record member::retained(const topic_partition& partition) const {
+  const std::lock_guard lock(mutex_);
+  return retained_.at(partition);
 }
 
 std::vector<position_move> member::moves() const {

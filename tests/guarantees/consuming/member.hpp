@@ -3,8 +3,10 @@
 
 #include <atomic>
 #include <functional>
+#include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -23,8 +25,8 @@ struct processing_failure : std::runtime_error {
 /// cell ends.
 class member : public application {
  public:
-  member(journal& records, const way& how, const mode& assigned_by, consumer_config config, producer_config output,
-         const std::vector<std::string>& topics);
+  member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
+         producer_config output, const std::vector<std::string>& topics);
 
   // --- for the scenario's thread
 
@@ -33,15 +35,22 @@ class member : public application {
   /// The same for the next turn.
   [[nodiscard]] bool in_turn(const std::function<void()>& action);
   void on_revoked(std::function<void()> action);
+  /// Lets `action` run in the listener when the group next assigns this partition.
+  void on_next_assignment(const topic_partition& partition, std::function<void()> action);
   /// Ends the loop, and closes the client. False if that does not end.
   [[nodiscard]] bool stop();
   /// From now on, no record is finished.
   void freeze() { is_frozen_ = true; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
+  [[nodiscard]] bool is_running() const { return !is_stopping_ && !is_frozen_; }
   [[nodiscard]] const std::string& name() const { return name_; }
   [[nodiscard]] std::vector<position_move> moves() const;
   /// How many times the group has assigned this partition.
   [[nodiscard]] int assignments_of(const topic_partition& partition) const;
+  /// The partitions that it has, according to its listener.
+  [[nodiscard]] std::set<topic_partition> owned() const;
+  /// The record with the highest offset that it has processed in this partition.
+  [[nodiscard]] record retained(const topic_partition& partition) const;
 
   // --- for actions
 
@@ -51,17 +60,20 @@ class member : public application {
   void close();
 
   void process(const topic_partition& partition, std::int64_t offset, std::string_view value) override;
+  void process(const record_view& next) override;
   void take_turn() override;
   [[nodiscard]] bool is_stopping() const override { return is_stopping_; }
 
  private:
   void listen(consumer_config& config);
+  void disown(const std::vector<topic_partition>& partitions);
   void run();
   bool hand_over(std::function<void()>& slot, const std::function<void()>& action);
   void perform(std::function<void()>& slot);
 
   journal& journal_;
   const mode& mode_;
+  bool uses_pattern_;
   std::string name_;
   std::unique_ptr<reader> reader_;
   std::atomic<bool> is_stopping_ = false;
@@ -76,6 +88,9 @@ class member : public application {
   std::function<void()> on_revoked_;
   std::vector<position_move> moves_;
   std::vector<topic_partition> assignments_;
+  std::map<topic_partition, std::function<void()>> on_assigned_;
+  std::set<topic_partition> owned_;
+  std::map<topic_partition, record> retained_;
 };
 
 }  // namespace kafka::test

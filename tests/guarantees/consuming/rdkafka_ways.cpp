@@ -26,6 +26,7 @@ rdkafka_properties properties_of(const consumer_config& config, bool stores) {
                          {"enable.partition.eof", "true"},
                          {"enable.auto.offset.store", stores ? "false" : "true"}};
   if (!config.client_rack.empty()) out["client.rack"] = config.client_rack;
+  if (!config.group_instance_id.empty()) out["group.instance.id"] = config.group_instance_id;
   if (config.group_protocol == group_protocol::consumer) {
     out["group.protocol"] = "consumer";
   } else {
@@ -62,12 +63,23 @@ class rdkafka_reader : public reader {
       rd_kafka_topic_partition_list_add(list.get(), topic.c_str(), RD_KAFKA_PARTITION_UA);
     check(rd_kafka_subscribe(client_, list.get()));
   }
-  void assign(const std::vector<topic_partition>& partitions) override {
-    check(rd_kafka_assign(client_, list_of(partitions).get()));
+  void subscribe_matching(const std::string& pattern) override { subscribe({"^(" + pattern + ")$"}); }
+  void assign(const std::vector<assignment>& partitions) override {
+    const partition_list list = list_of({});
+    for (const assignment& one : partitions) {
+      auto* added = rd_kafka_topic_partition_list_add(list.get(), one.topic.c_str(), one.partition);
+      if (one.from.what() == position::kind::absolute) added->offset = one.from.value();
+    }
+    check(rd_kafka_assign(client_, list.get()));
   }
-  void seek(const topic_partition& partition, std::int64_t to) override {
+  void seek(const topic_partition& partition, position to) override {
+    if (offered_) {
+      return check(
+          rd_kafka_topic_partition_list_set_offset(offered_, partition.topic.c_str(), partition.partition, to.value()));
+    }
     const partition_list list = list_of({partition});
-    list->elems[0].offset = to;
+    list->elems[0].offset = to.value();
+    if (to.what() == position::kind::timestamp) check(rd_kafka_offsets_for_times(client_, list.get(), 10'000));
     check(rd_kafka_error_code(rd_kafka_seek_partitions(client_, list.get(), 10'000)));
     check(list->elems[0].err);
   }
@@ -109,14 +121,16 @@ class rdkafka_reader : public reader {
         });
   }
 
-  void rebalance(bool adds, const rd_kafka_topic_partition_list_t& list) {
+  void rebalance(bool adds, rd_kafka_topic_partition_list_t& list) {
     std::vector<topic_partition> partitions;
     partitions.reserve(static_cast<std::size_t>(list.cnt));
     for (int at = 0; at < list.cnt; ++at) partitions.push_back({list.elems[at].topic, list.elems[at].partition});
     const rebalance_listener& listener = setup_.consumer.on_rebalance;
+    offered_ = adds ? &list : nullptr;
     (adds                                ? listener.on_assigned
      : rd_kafka_assignment_lost(client_) ? listener.on_lost
                                          : listener.on_revoked)(partitions);
+    offered_ = nullptr;
     if (std::string_view(rd_kafka_rebalance_protocol(client_)) != "COOPERATIVE") {
       rd_kafka_assign(client_, adds ? &list : nullptr);
     } else if (rd_kafka_error_t* failure =
@@ -142,6 +156,8 @@ class rdkafka_reader : public reader {
   reader_setup setup_;
   bool stores_;
   commit_callback on_commit_;
+  /// In the rebalance callback, an application seeks by setting offsets in this list.
+  rd_kafka_topic_partition_list_t* offered_ = nullptr;
   rd_kafka_t* client_;
 };
 

@@ -31,13 +31,14 @@ void unsubscribe_and_return(stage& on) {
   if (!on.has(subscribes) || on.has(has_handler)) allow_repeats_of_turn(on);
   on.in_turn([&] {
     on.app().read({});
-    on.app().read({"orders", "refunds"});
+    on.app().read(on.topics());
   });
 }
 
 // --- it commits
 
 void commit_in_turn(stage& on) {
+  on.focus_on({"orders", 0});
   on.in_turn([&] {
     if (const error failure = on.app().client().commit()) broken(guarantee::commits_keep_up, failure.message());
   });
@@ -45,9 +46,9 @@ void commit_in_turn(stage& on) {
 
 /// The callback runs while the following records are processed.
 void repeat_commit_in_callback(stage& on) {
-  on.cluster.set_service_time(api_key::offset_commit, 15ms);
+  on.cluster().set_service_time(api_key::offset_commit, 15ms);
   on.in_turn([&] {
-    on.cluster.control(
+    on.cluster().control(
         api_key::offset_commit, [](fake_request& request) { return request.fail(broker_errc::unknown_server_error); },
         1);
     reader& client = on.app().client();
@@ -58,7 +59,7 @@ void repeat_commit_in_callback(stage& on) {
 /// The coordinator is slow to apply a commit, and the application does not wait as long for its queries.
 void query_during_commit(stage& on) {
   on.in_turn([&] {
-    on.cluster.control(api_key::offset_commit, [](fake_request& request) { return request.delay(1s); }, 1);
+    on.cluster().control(api_key::offset_commit, [](fake_request& request) { return request.delay(1s); }, 1);
     on.app().client().commit_async([](const error&) {});
     pass(5ms);
     on.app().client().query_offsets({"returns", 0}, 50ms);
@@ -98,8 +99,7 @@ void crash(stage& on) {
   on.records.allow_repeats();
   on.while_processing([&] {
     pass(on.times.auto_commit_interval + 100ms);
-    on.disconnect();
-    on.app().freeze();
+    on.crash();
   });
   on.start();
 }
@@ -159,15 +159,15 @@ void fence(stage& on) {
     const auto lose_response = [name = on.app().name()](fake_request& request) {
       return request.client_id() == name ? request.apply_then_drop() : request.pass();
     };
-    const auto losses = {on.cluster.control(api_key::heartbeat, lose_response),
-                         on.cluster.control(api_key::consumer_group_heartbeat, lose_response)};
+    const auto losses = {on.cluster().control(api_key::heartbeat, lose_response),
+                         on.cluster().control(api_key::consumer_group_heartbeat, lose_response)};
     for (int round = 0; round < 2; ++round) {
       consumer visitor(on.config);
       visitor.subscribe({std::string(output_topic)});
       for (int polls = 0; polls < 4; ++polls, pass(500ms)) (void)visitor.poll(0ms);
       (void)visitor.close(1s);
     }
-    for (const fake_cluster::control_id loss : losses) on.cluster.remove_control(loss);
+    for (const fake_cluster::control_id loss : losses) on.cluster().remove_control(loss);
     pass(3s);
   });
 }
@@ -176,49 +176,52 @@ void fence(stage& on) {
 
 void drop_connections(stage& on) {
   for (int round = 0; round < 3; ++round, pass(130ms)) {
-    on.cluster.drop_connections(1);
-    on.cluster.drop_connections(2);
+    on.cluster().drop_connections(1);
+    on.cluster().drop_connections(2);
   }
 }
 
 void restart_brokers(stage& on) {
   for (const std::int32_t node : {1, 2}) {
-    on.cluster.stop_node(node);
+    on.cluster().stop_node(node);
     on.records.append_to_all(10);
     pass(1s);
-    on.cluster.start_node(node);
+    on.cluster().start_node(node);
     pass(500ms);
   }
 }
 
 void move_coordinator(stage& on) {
   for (const std::int32_t node : {1, 2}) {
-    on.cluster.set_coordinator(group_name, node, 700ms);
+    on.cluster().set_coordinator(group_name, node, 700ms);
     supply_records(on);
   }
 }
 
 /// One partition has no leader for a while.
 void lose_leader(stage& on) {
+  on.focus_on({"orders", 0});
   on.catch_up();
-  on.cluster.set_replicas("refunds", 0, {2});
-  on.cluster.stop_node(2);
+  on.cluster().set_replicas("refunds", 0, {2});
+  on.cluster().stop_node(2);
   pass(3s);
-  on.records.expect_topics({"orders"});
+  const std::vector<std::string> topics = on.topics();
+  on.expect({"orders"});
   on.records.append_to_all(25);
   on.await(guarantee::partitions_are_independent, [&] { return on.records.unprocessed(); }, 3s);
-  on.cluster.start_node(2);
-  on.records.expect_topics({"orders", "refunds"});
+  on.cluster().start_node(2);
+  on.expect(topics);
 }
 
 void lose_commit_responses(stage& on) {
   for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit, api_key::end_txn})
-    on.cluster.control(key, [](fake_request& request) { return request.apply_then_drop(); }, 2);
+    on.cluster().control(key, [](fake_request& request) { return request.apply_then_drop(); }, 2);
 }
 
 void add_partition(stage& on) {
-  on.records.grow("orders", 3);
-  on.records.append({"orders", 2}, 10);
+  const auto added = static_cast<std::int32_t>(on.records.partitions_of({"orders"}).size());
+  on.records.grow("orders", added + 1);
+  on.records.append({"orders", added}, 10);
 }
 
 /// Deletes the topic while the application has records of it. Its transaction may be aborted.
@@ -255,19 +258,54 @@ void recreate_topic_and_restart(stage& on) {
 }
 
 void recreate_paused_topic(stage& on) {
+  on.focus_on({"orders", 0});
   on.in_turn([&] { on.app().client().pause({"orders", 0}); });
   recreate_topic(on);
   pass(on.times.metadata_max_age + 1s);
   on.in_turn([&] { on.app().client().resume({"orders", 0}); });
 }
 
+/// No fetch tells the application of the new topic, and it must not leave the old offset to its successor.
+void recreate_paused_topic_and_restart(stage& on) {
+  const topic_partition paused{"refunds", 0};
+  on.focus_on(paused);
+  on.catch_up();
+  on.in_turn([&] { on.app().client().pause(paused); });
+  pass(2s);
+  const auto old_end = static_cast<int>(on.records.end_of(paused));
+  on.records.delete_topic(paused.topic);
+  on.records.grow(paused.topic, 1);
+  on.records.append(paused, old_end + 10);
+  pass(on.times.auto_commit_interval + 3s);
+  restart(on);
+}
+
+/// The members have joined one by one, so the coordinator divides the new topic differently, and they learn of that at
+/// different times.
+void recreate_shared_topic(stage& on) {
+  on.records.grow("orders", 6);
+  std::vector<member*> neighbours;
+  while (neighbours.size() < 2) {
+    pass(on.times.heartbeat_interval * 7 / 3);
+    neighbours.push_back(&on.start_neighbour());
+    on.settle();
+  }
+  pass(3 * on.times.heartbeat_interval);
+  delete_topic(on);
+  on.records.grow("orders", 6);
+  on.records.append_to_all(40);
+  on.catch_up();
+  for (member* one : neighbours) on.stop(*one);
+}
+
 /// No fetch has shown which topic the position belongs to.
 void recreate_topic_after_seek(stage& on) {
+  on.focus_on({"orders", 0});
   on.records.allow_repeats();
   on.records.allow_rewinds();
   on.in_turn([&] { on.app().client().pause({"orders", 0}); });
   pass(2s);  // librdkafka.so.1 goes on fetching during a short pause
-  on.in_turn([&] { on.app().client().seek({"orders", 0}, 3); });
+  on.in_turn([&] { on.app().client().seek({"orders", 0}, position::at(3)); });
   recreate_paused_topic(on);
 }
 
@@ -308,7 +346,7 @@ void recreate_topic_with_backlog(stage& on) {
 template <void (*Event)(stage&)>
 void with_slow_commits(stage& on) {
   for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit})
-    on.cluster.set_service_time(key, 300ms);
+    on.cluster().set_service_time(key, 300ms);
   pass(150ms);
   Event(on);
 }
@@ -324,7 +362,7 @@ constexpr timing sleepy{.heartbeat_interval = 60s,
 
 constexpr event reading_table[] = {
     {"nothing", [](stage&) {}},
-    {"add_topic", add_topic, steers},
+    {"add_topic", add_topic, steers, adds_logs},
     {"drop_topic", drop_topic_and_return, steers},
     {"unsubscribe", unsubscribe_and_return, steers},
     {"commit", commit_in_turn, commits},
@@ -340,27 +378,30 @@ constexpr event reading_table[] = {
     {"neighbour", neighbour_comes_and_goes, subscribes},
     {"restart_in_rebalance", restart_during_rebalance, subscribes},
     {"overstay", overstay, subscribes},
-    {"fence", fence, subscribes, patient},
+    {"fence", fence, subscribes, comes_first, patient},
     {"drop_connections", drop_connections},
     {"restart_brokers", restart_brokers},
     {"move_coordinator", move_coordinator},
     {"lose_commit_responses", lose_commit_responses},
-    {"add_partition", add_partition, follows_topics},
-    {"delete_topic", delete_topic_and_go_on},
+    {"add_partition", add_partition, follows_topics, adds_logs},
+    {"delete_topic", delete_topic_and_go_on, 0, comes_last},
     {"lose_leader", lose_leader},
-    {"delete_topic_for_an_hour", delete_idle_topic_and_wait_an_hour, is_default_mode, sleepy},
-    {"recreate_topic", recreate_topic},
-    {"recreate_topic_later", recreate_topic_later},
-    {"recreate_with_backlog", recreate_topic_with_backlog},
-    {"recreate_and_restart", recreate_topic_and_restart},
-    {"recreate_paused", recreate_paused_topic, steers},
-    {"recreate_after_seek", recreate_topic_after_seek, steers},
-    {"recreate_before_poll", recreate_topic_before_first_poll, steers},
-    {"recreate_smaller", recreate_smaller_topic},
+    {"delete_topic_for_an_hour", delete_idle_topic_and_wait_an_hour, is_default_mode, comes_first | comes_last, sleepy,
+     0, default_settings},
+    {"recreate_topic", recreate_topic, 0, adds_logs},
+    {"recreate_topic_later", recreate_topic_later, 0, adds_logs},
+    {"recreate_with_backlog", recreate_topic_with_backlog, 0, adds_logs},
+    {"recreate_and_restart", recreate_topic_and_restart, 0, adds_logs},
+    {"recreate_paused", recreate_paused_topic, steers, adds_logs},
+    {"recreate_paused_and_restart", recreate_paused_topic_and_restart, steers, adds_logs, rare_metadata, kafka_3_9},
+    {"recreate_shared", recreate_shared_topic, subscribes, adds_logs, {.heartbeat_interval = 1s}, 0, three_members},
+    {"recreate_after_seek", recreate_topic_after_seek, steers, adds_logs},
+    {"recreate_before_poll", recreate_topic_before_first_poll, steers, adds_logs},
+    {"recreate_smaller", recreate_smaller_topic, 0, adds_logs | comes_last},
     {"slow_commits_drop_topic", with_slow_commits<drop_topic_and_return>, steers},
     {"slow_commits_restart", with_slow_commits<restart>},
     {"slow_commits_neighbour", with_slow_commits<neighbour_comes_and_goes>, subscribes},
-    {"slow_commits_recreate", with_slow_commits<recreate_topic>},
+    {"slow_commits_recreate", with_slow_commits<recreate_topic>, 0, adds_logs},
 };
 
 }  // namespace

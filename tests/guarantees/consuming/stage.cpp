@@ -1,20 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "guarantees/consuming/stage.hpp"
 
+#include <algorithm>
+
 #include <kafka/consumer.hpp>
 
 #include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
+#include "guarantees/workers.hpp"
 
 namespace kafka::test {
 namespace {
 
-fake_cluster_options cluster_options(const timing& times, bool has_login = false) {
+/// The first offsets of aborted and compacted input. Consumers get no record where there is a '-'.
+constexpr std::string_view gaps = "rrrrr-----rrrrrr----rrrr---rrr";
+static_assert(gaps.size() == stage::first_records);
+
+timing default_timing(group_protocol protocol) {
+  const consumer_config defaults;
+  return {.heartbeat_interval = protocol == group_protocol::classic ? defaults.heartbeat_interval : 5s,
+          .session_timeout = defaults.session_timeout,
+          .max_poll_interval = defaults.max_poll_interval,
+          .auto_commit_interval = defaults.auto_commit_interval,
+          .fetch_wait_max = defaults.fetch_wait_max,
+          .metadata_max_age = defaults.connection.metadata_max_age,
+          .retry_backoff_max = defaults.connection.retry_backoff_max};
+}
+
+fake_topic_options input_options(unsigned variants) {
+  return {.configs = {{"compression.type", variants & workers ? input_codec : "producer"}}};
+}
+
+fake_cluster_options cluster_options(unsigned variants, const timing& times, bool has_login = false) {
   return {.nodes = 2,
+          .broker_version = broker_version_in(variants),
           .auto_create_topics = false,
           .default_replication_factor = 2,
           .broker_configs = {{"group.consumer.heartbeat.interval.ms", text(times.heartbeat_interval.count())},
                              {"group.consumer.session.timeout.ms", text(times.session_timeout.count())},
+                             {"group.initial.rebalance.delay.ms", variants & default_settings ? "3000" : "0"},
                              {"replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"}},
           .racks = {"far", stage::rack_of_second_node},
           .recorded_requests_max = 1,
@@ -23,14 +47,16 @@ fake_cluster_options cluster_options(const timing& times, bool has_login = false
 
 }  // namespace
 
-stage::stage(const way& how, const mode& assigned_by, const timing& given, bool has_login)
-    : times(given),
-      cluster(cluster_options(given, has_login)),
-      records(cluster, how.traits & is_parallel),
+stage::stage(const way& how, const mode& assigned_by, unsigned variants, const timing& given, bool has_login)
+    : times(variants & default_settings ? default_timing(assigned_by.protocol) : given),
+      first_cluster(cluster_options(variants, times, has_login)),
+      records(first_cluster, how.traits & is_parallel, input_options(variants)),
       completeness(guarantee::at_least_once),
       way_(how),
-      mode_(assigned_by) {
-  config.bootstrap_servers = cluster.bootstrap_servers();
+      mode_(assigned_by),
+      variants_(variants),
+      instances_(has(three_members) ? 3 : 1) {
+  config.bootstrap_servers = cluster().bootstrap_servers();
   config.connection.metadata_max_age = times.metadata_max_age;
   config.connection.retry_backoff_max = times.retry_backoff_max;
   config.connection.security = client_security(has_login);
@@ -44,37 +70,112 @@ stage::stage(const way& how, const mode& assigned_by, const timing& given, bool 
   config.max_poll_interval = times.max_poll_interval;
   config.auto_commit_interval = times.auto_commit_interval;
   config.fetch_wait_max = times.fetch_wait_max;
-  config.poll_records_max = 10;
+  if (!has(default_settings)) config.poll_records_max = 10;
+  if (has(workers)) use_workers(config);
+  config.read_committed = has(aborted_input);
   config.offset_reset = offset_reset::earliest;
 
-  cluster.create_topic(output_topic);
+  cluster().create_topic(output_topic);
   records.grow("orders", 2);
   records.grow("refunds", 1);
   records.grow("returns", 1);
-  for (const topic_partition& partition : records.partitions_of({"orders", "refunds", "returns"}))
-    records.append(partition, first_records);
-  records.expect_topics(topics_);
+  if (has(three_members)) records.grow("parcels", 3);
+  if (has(three_members) && has(transacts)) records.allow_repeats();  // a rebalance may abort a transaction
+  write_first_records();
+  expect({"orders", "refunds"});
 }
 
-member& stage::start(const std::string& transactional_id) {
+void stage::write_first_records() {
+  const std::vector<topic_partition> all = records.partitions_of({"orders", "refunds", "returns", "parcels"});
+  if (!has(aborted_input)) {
+    for (const topic_partition& partition : all)
+      has(compacted_input) ? records.append_compacted(partition, gaps) : records.append(partition, first_records);
+    return;
+  }
+  producer writer = transactional_writer();
+  for (std::string_view rest = gaps; !rest.empty();) {
+    const std::size_t count = std::min(rest.find_first_not_of(rest.front()), rest.size());
+    if (rest.front() == '-') {
+      records.append_aborted(all, static_cast<int>(count), writer);
+    } else {
+      for (const topic_partition& partition : all) records.append(partition, static_cast<int>(count));
+    }
+    rest.remove_prefix(count);
+  }
+}
+
+producer stage::transactional_writer() {
+  producer out({.bootstrap_servers = cluster().bootstrap_servers(),
+                .connection = config.connection,
+                .transactional_id = "writer"});
+  out.init_transactions();
+  return out;
+}
+
+member& stage::start(const std::string& id) {
   consumer_config own = config;
   own.client_id = text("member", members_.size() + 1);
   own.log = log_of(own.client_id);
-  const producer_config output{.bootstrap_servers = own.bootstrap_servers,
-                               .client_id = own.client_id,
-                               .connection = own.connection,
-                               .transactional_id = transactional_id,
-                               .log = own.log};
-  return members_.emplace_back(records, way_, mode_, own, output, topics_);
+  if (has(static_members)) own.group_instance_id = id;
+  producer_config output{.bootstrap_servers = own.bootstrap_servers,
+                         .client_id = own.client_id,
+                         .connection = own.connection,
+                         .transactional_id = id,
+                         .log = own.log};
+  if (has(workers)) use_workers(output);
+  return members_.emplace_back(records, way_, mode_, has(by_pattern), own, output, topics_);
 }
 
 void stage::start() {
-  app_ = &start("first");
+  for (std::size_t index = 0; index < instances_.size(); ++index) {
+    member*& instance = instances_[index];
+    if (instance && instance->is_running()) continue;
+    // With KIP-848, the coordinator rejects the instance id of a crashed member until its session ends.
+    if (instance && !instance->has_ended() && has(static_members) && mode_.protocol == group_protocol::consumer)
+      pass(times.session_timeout + 1s);
+    instance = &start(text("instance", index + 1));
+  }
+  may_be_rebalancing |= has(three_members);
 }
 
 member& stage::start_neighbour() {
   if (has(transacts)) records.allow_repeats();  // the rebalance may abort a transaction
-  return start("second");
+  return start(text("neighbour", members_.size() + 1));
+}
+
+std::string stage::unsettled() const {
+  std::multiset<topic_partition> owned;
+  for (const member& one : members_) {
+    if (!one.is_running()) continue;
+    if (one.owned().empty()) return one.name() + " gets no partition";
+    owned.merge(one.owned());
+  }
+  for (const topic_partition& partition : records.expected_partitions()) {
+    if (owned.count(partition) != 1) return text(partition, " has ", owned.count(partition), " owners");
+  }
+  return {};
+}
+
+void stage::settle() {
+  if (!has(subscribes)) return;
+  do {
+    await(guarantee::at_least_once, [this] { return unsettled(); });
+    if (may_be_rebalancing) pass(3 * times.heartbeat_interval);
+  } while (!unsettled().empty());
+  may_be_rebalancing = false;
+}
+
+void stage::focus_on(const topic_partition& partition) {
+  if (may_be_rebalancing) settle();
+  for (std::size_t index = 0; index < instances_.size(); ++index) {
+    if (instances_[index]->owned().contains(partition)) focus_ = index;
+  }
+}
+
+std::vector<position_move> stage::moves() const {
+  std::vector<position_move> out;
+  for (const member* one : instances_) std::ranges::copy(one->moves(), std::back_inserter(out));
+  return out;
 }
 
 void stage::stop(member& one) {
@@ -83,22 +184,37 @@ void stage::stop(member& one) {
   end_cell();
 }
 
-void stage::disconnect() {
+void stage::stop_all() {
+  for (member* one : instances_) stop(*one);
+}
+
+void stage::crash() {
   for (const api_key key :
        {api_key::produce, api_key::fetch, api_key::metadata, api_key::offset_commit, api_key::join_group,
         api_key::heartbeat, api_key::leave_group, api_key::sync_group, api_key::init_producer_id, api_key::end_txn,
         api_key::txn_offset_commit, api_key::consumer_group_heartbeat}) {
-    cluster.control(key, [name = app().name()](fake_request& request) {
+    cluster().control(key, [name = app().name()](fake_request& request) {
       return request.client_id() == name ? request.swallow() : request.pass();
     });
   }
+  app().freeze();
 }
 
 fake_cluster& stage::add_standby() {
-  fake_cluster_options options = cluster_options(times);
+  fake_cluster_options options = cluster_options(variants_, times);
   ++options.seed;
   standby_.emplace(options);
-  standby_->mirror_from(cluster);  // topics cannot be created without running nodes
+  if (has(shifted_mirror)) {
+    // The mirror begins after retention has removed records of two topics, and has had other records in the third.
+    for (const topic_partition& partition : records.partitions_of({"refunds", "returns"})) {
+      records.excuse_before(partition, 10);
+      cluster().delete_records_before(partition.topic, partition.partition, 10);
+    }
+    standby_->create_topic("orders", 2, input_options(variants_));
+    standby_->append("orders", 1, std::vector<fake_record>(17));
+    standby_->delete_records_before("orders", 1, 17);
+  }
+  standby_->mirror_from(cluster());  // topics cannot be created without running nodes
   for (const std::int32_t node : {1, 2}) standby_->stop_node(node);
   config.bootstrap_servers += "," + standby_->bootstrap_servers();
   return *standby_;
@@ -106,15 +222,20 @@ fake_cluster& stage::add_standby() {
 
 void stage::fail_over() {
   note("the cluster fails over");
-  for (const std::int32_t node : {1, 2}) cluster.stop_node(node);
+  for (const std::int32_t node : {1, 2}) cluster().stop_node(node);
   records.move_to(*standby_);
   for (const std::int32_t node : {1, 2}) standby_->start_node(node);
 }
 
-void stage::read(const std::vector<std::string>& topics) {
+void stage::expect(const std::vector<std::string>& topics) {
   topics_ = topics;
-  records.expect_topics(topics);
-  app().read(topics);
+  if (has(three_members) && std::ranges::count(topics, "parcels") == 0) topics_.emplace_back("parcels");
+  records.expect_topics(topics_);
+}
+
+void stage::read(const std::vector<std::string>& topics) {
+  expect(topics);
+  app().read(topics_);
 }
 
 void stage::while_processing(const std::function<void()>& action) {
@@ -131,8 +252,8 @@ void stage::in_turn(const std::function<void()>& action) {
   end_cell();
 }
 
-void stage::await(std::string_view promised, const std::function<std::string()>& problem, millis limit) {
-  if (pass_until([&] { return problem().empty(); }, limit)) return;
+void stage::await(std::string_view promised, const std::function<std::string()>& problem, std::optional<millis> limit) {
+  if (pass_until([&] { return problem().empty(); }, limit.value_or(90s + times.metadata_max_age))) return;
   broken(promised, problem());
   end_cell();
 }
@@ -141,17 +262,25 @@ void stage::catch_up() {
   await(completeness, [this] { return records.unprocessed(); });
 }
 
+void stage::await_commits() {
+  await(guarantee::commits_keep_up, [this] { return records.uncommitted(); }, 90s);
+}
+
 void stage::finish() {
   note("the event is over");
   records.append_to_all(5);
   catch_up();
-  await(guarantee::commits_keep_up, [this] { return records.uncommitted(); });
+  if (has(aborted_input)) {
+    producer writer = transactional_writer();
+    records.append_aborted(records.expected_partitions(), 3, writer);
+  }
+  await_commits();
   if (!pass_until([this] { return records.unreported_end().empty(); }, 30s))
     broken(guarantee::the_end_comes_last, records.unreported_end());
 
   records.append_to_all(2);
   catch_up();
-  stop(app());
+  stop_all();
   if (const std::string problem = records.uncommitted(); !problem.empty())
     broken(guarantee::commits_keep_up, "after close, " + problem);
   records.check_commits();

@@ -37,13 +37,13 @@ void hang_in_handler(stage& on) {
 }
 
 void reject_fetches(stage& on) {
-  const auto outage = on.cluster.control(
+  const auto outage = on.cluster().control(
       api_key::fetch, [](fake_request& request) { return request.fail(broker_errc::kafka_storage_error); });
   pass(1s);
   on.records.append_to_all(5);
   if (!pass_until([&] { return !on.app().client().metrics().stalls.empty(); }, 12s))
     broken(guarantee::stalls_are_real, "the brokers reject all fetches, but there is no stall");
-  on.cluster.remove_control(outage);
+  on.cluster().remove_control(outage);
   on.catch_up();
   pass(3s);
   expect_no_stall(on.app().client().metrics());

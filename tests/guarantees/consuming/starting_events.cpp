@@ -1,25 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guarantees about offset_reset::latest. The records that exist before the first start are the past.
 #include "guarantees/consuming/stage.hpp"
+#include "guarantees/promises.hpp"
 
 namespace kafka::test {
 namespace {
 
 void start_and_settle(stage& on) {
   on.start();
+  on.settle();
   pass(3s);
-  on.catch_up();
-}
-
-void crash_application(stage& on) {
-  on.disconnect();
-  on.app().freeze();
-}
-
-/// The group waits for the session of the crashed member to end.
-void start_after_crash(stage& on) {
-  on.start();
-  pass(on.times.session_timeout + 3s);
   on.catch_up();
 }
 
@@ -28,7 +18,7 @@ void run_once(stage& on) {
   start_and_settle(on);
   on.records.append({"orders", 0}, 3);
   on.catch_up();
-  on.stop(on.app());
+  on.stop_all();
 }
 
 void restart_quietly(stage& on) {
@@ -44,10 +34,13 @@ void restart_with_few_offsets(stage& on) {
   on.records.append({"orders", 0}, 3);
   on.catch_up();
   pass(200ms);
-  crash_application(on);
+  on.crash();
   on.records.allow_repeats();
+  for (member* other : on.instances()) {
+    if (other->is_running()) on.stop(*other);
+  }
   on.config.auto_commit = on.config.commit_first_position = true;
-  start_after_crash(on);
+  start_and_settle(on);
 }
 
 void write_while_stopped(stage& on) {
@@ -58,9 +51,9 @@ void write_while_stopped(stage& on) {
 
 void write_after_crash(stage& on) {
   start_and_settle(on);
-  crash_application(on);
+  on.crash();
   on.records.append_to_all(3);
-  start_after_crash(on);
+  start_and_settle(on);
 }
 
 void grow_and_write(stage& on) {
@@ -78,9 +71,69 @@ void grow_while_stopped(stage& on) {
   start_and_settle(on);
   on.records.append_to_all(3);
   on.catch_up();
-  on.stop(on.app());
+  on.stop_all();
   grow_and_write(on);
   start_and_settle(on);
+}
+
+/// The loops ignore that setting.
+void write_while_stopped_without_auto_commit(stage& on) {
+  on.config.auto_commit = false;
+  write_while_stopped(on);
+}
+
+/// The added partition's first record has an old event time. A member that has never seen the smaller topic may get
+/// the partition, but some member runs at all times.
+void grow_before_deployment(stage& on) {
+  start_and_settle(on);
+  on.records.append_to_all(3);
+  on.await_commits();
+  on.records.grow("orders", 3);
+  on.records.append({"orders", 2}, 1, on.cluster().records("orders", 0).back().timestamp - millis(15min).count());
+  on.records.append({"orders", 2}, 5);
+  member& neighbour = on.start_neighbour();
+  pass(3 * on.times.heartbeat_interval);
+  on.stop_all();
+  on.catch_up();
+  on.start();
+  on.stop(neighbour);
+}
+
+void create_after_start(stage& on, const std::vector<std::string>& topics) {
+  for (const std::string& topic : topics) on.records.delete_topic(topic);
+  on.start();
+  pass(3s + 2 * on.times.heartbeat_interval);
+  for (const std::string& topic : topics) on.records.grow(topic, topic == "orders" ? 2 : 1);
+  on.records.append_to_all(5);
+  on.catch_up();
+}
+
+void recreate_while_running(stage& on) {
+  start_and_settle(on);
+  on.records.append_to_all(3);
+  on.await_commits();
+  on.records.delete_topic("orders");
+  on.records.grow("orders", 2);
+  on.records.append_to_all(5);
+  on.catch_up();
+}
+
+/// The second call comes while the position of the first is still being looked up.
+void assign_in_steps(stage& on) {
+  on.completeness = guarantee::at_least_once;
+  on.records.grow("shards", 2);
+  for (const topic_partition& shard : on.records.partitions_of({"shards"})) on.records.append(shard, 10);
+  start_and_settle(on);
+  on.cluster().set_service_time(api_key::list_offsets, 50ms);
+  on.in_turn([&] {
+    std::vector<assignment> partitions{{"orders", 0}, {"orders", 1}, {"refunds", 0}};
+    for (const std::int32_t shard : {0, 1}) {
+      partitions.push_back({"shards", shard, position::oldest()});
+      on.app().client().assign(partitions);
+      partitions.back().from = position::stored();
+    }
+  });
+  on.expect({"orders", "refunds", "shards"});
 }
 
 constexpr event starting_table[] = {
@@ -91,6 +144,12 @@ constexpr event starting_table[] = {
     {"write_after_crash", write_after_crash},
     {"grow_while_running", grow_while_running, follows_topics},
     {"grow_while_stopped", grow_while_stopped, follows_topics},
+    {"loop_without_auto_commit", write_while_stopped_without_auto_commit, has_handler},
+    {"grow_before_deployment", grow_before_deployment, subscribes, 0, {.metadata_max_age = 20s}},
+    {"late_topic", [](stage& on) { create_after_start(on, {"orders"}); }, follows_topics},
+    {"only_late_topics", [](stage& on) { create_after_start(on, {"orders", "refunds"}); }, follows_topics},
+    {"recreate_while_running", recreate_while_running},
+    {"assign_in_steps", assign_in_steps, assigns_partitions | keeps_positions},
 };
 
 }  // namespace

@@ -15,13 +15,8 @@ std::size_t records_in_hand(const stage& on) {
   return on.has(is_parallel) ? parallel_threads - 1 : 0;
 }
 
-void seek_and_check(stage& on, std::int64_t target) {
-  std::size_t before = 0;
-  on.in_turn([&] {
-    on.records.excuse_before(steered, target);
-    on.app().client().seek(steered, target);
-    before = on.records.begun(steered).size();
-  });
+/// `before` records of the partition were begun before the seek.
+void expect_next(stage& on, std::size_t before, std::int64_t target) {
   const std::size_t enough = before + records_in_hand(on) + 1;
   on.await(guarantee::seek_and_pause_apply_at_once,
            [&] { return on.records.begun(steered).size() >= enough ? "" : "no record follows the seek"; });
@@ -31,15 +26,48 @@ void seek_and_check(stage& on, std::int64_t target) {
     broken(guarantee::seek_and_pause_apply_at_once, text(next.back(), " follows a seek to ", target));
 }
 
+void seek_and_check(stage& on, position to, std::int64_t target) {
+  std::size_t before = 0;
+  on.in_turn([&] {
+    on.records.excuse_before(steered, target);
+    on.app().client().seek(steered, to);
+    before = on.records.begun(steered).size();
+  });
+  expect_next(on, before, target);
+}
+
 void seek_back(stage& on) {
   on.records.allow_repeats();
   on.records.allow_rewinds();
-  seek_and_check(on, 3);
+  seek_and_check(on, position::at(3), 3);
 }
 
 void seek_forward(stage& on) {
-  on.records.append(steered, 40);
-  seek_and_check(on, on.records.end_of(steered) - 5);
+  on.records.append(steered, static_cast<int>(on.config.poll_records_max) + 30);
+  const std::int64_t target = on.records.end_of(steered) - 5;
+  seek_and_check(on, position::at(target), target);
+}
+
+void seek_by_time(stage& on) {
+  on.records.allow_repeats();
+  on.records.allow_rewinds();
+  const timestamp_ms later = on.cluster().records(steered.topic, 0).back().timestamp + 50;
+  const std::int64_t target = on.records.end_of(steered);
+  on.records.append(steered, 10, later + 1);
+  seek_and_check(on, position::since(later), target);
+}
+
+/// The group has a later offset for the partition.
+void seek_in_listener(stage& on) {
+  on.records.allow_repeats();
+  on.records.allow_rewinds();
+  on.in_turn([&] { on.read({"refunds"}); });
+  on.await(guarantee::at_least_once,
+           [&] { return on.app().owned().contains(steered) ? "the partition is not revoked" : ""; });
+  const std::size_t before = on.records.begun(steered).size();
+  on.app().on_next_assignment(steered, [&client = on.app().client()] { client.seek(steered, position::at(3)); });
+  on.in_turn([&] { on.read({"orders", "refunds"}); });
+  expect_next(on, before, 3);
 }
 
 void pause_during(stage& on, const std::function<void()>& meanwhile) {
@@ -62,15 +90,16 @@ void pause_and_resume(stage& on) {
 }
 
 void pause_while_leader_moves(stage& on) {
-  pause_during(on, [&] { on.cluster.move_leader(steered.topic, 0, 3 - on.cluster.leader(steered.topic, 0)); });
+  pause_during(on, [&] { on.cluster().move_leader(steered.topic, 0, 3 - on.cluster().leader(steered.topic, 0)); });
 }
 
 void pause_and_seek(stage& on) {
   on.records.allow_repeats();
   on.records.allow_rewinds();
-  pause_during(on, [&] { on.in_turn([&] { on.app().client().seek(steered, 3); }); });
+  const int before = on.records.times_processed(steered, 3);
+  pause_during(on, [&] { on.in_turn([&] { on.app().client().seek(steered, position::at(3)); }); });
   on.await(guarantee::seek_and_pause_apply_at_once,
-           [&] { return std::ranges::count(on.records.begun(steered), 3) == 2 ? "" : "the seek has no effect"; });
+           [&] { return on.records.times_processed(steered, 3) == before + 1 ? "" : "the seek has no effect"; });
 }
 
 void pause_and_restart(stage& on) {
@@ -80,9 +109,14 @@ void pause_and_restart(stage& on) {
 }
 
 constexpr event steering_table[] = {
-    {"seek_back", seek_back, steers},           {"seek_forward", seek_forward, steers},
-    {"pause", pause_and_resume, steers},        {"pause_and_move_leader", pause_while_leader_moves, steers},
-    {"pause_and_seek", pause_and_seek, steers}, {"pause_and_restart", pause_and_restart, steers},
+    {"seek_back", seek_back, steers},
+    {"seek_forward", seek_forward, steers},
+    {"pause", pause_and_resume, steers},
+    {"pause_and_move_leader", pause_while_leader_moves, steers},
+    {"pause_and_seek", pause_and_seek, steers},
+    {"pause_and_restart", pause_and_restart, steers},
+    {"seek_by_time", seek_by_time, steers},
+    {.name = "seek_in_listener", .happen = seek_in_listener, .needs = steers | subscribes, .excluded = three_members},
 };
 
 }  // namespace

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <kafka/config.hpp>
+#include <kafka/consumer.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 
@@ -37,6 +38,10 @@ enum trait : unsigned {
   follows_topics = 1U << 8U,
   /// For events that are too expensive to run in every mode.
   is_default_mode = 1U << 9U,
+  /// The application has a consumer of the C++ API.
+  has_cpp_consumer = 1U << 10U,
+  /// Partitions that stay in a changed assignment continue where they are.
+  keeps_positions = 1U << 11U,
 };
 
 constexpr std::size_t parallel_threads = 2;
@@ -48,13 +53,10 @@ class application {
   virtual ~application() = default;
   /// Takes time, and may throw.
   virtual void process(const topic_partition& partition, std::int64_t offset, std::string_view value) = 0;
+  virtual void process(const record_view& record) = 0;
   /// Makes the calls that an event has asked for. A handler calls this last, and a poll loop before it polls again.
   virtual void take_turn() = 0;
   [[nodiscard]] virtual bool is_stopping() const = 0;
-
-  void process(const record_view& record) {
-    process({std::string(record.topic()), record.partition()}, record.offset(), record.value());
-  }
 };
 
 struct reader_setup {
@@ -80,14 +82,16 @@ class reader {
 
   virtual error close() = 0;
   virtual void subscribe(const std::vector<std::string>& topics) = 0;
-  virtual void assign(const std::vector<topic_partition>&) { lacks("assign"); }
+  virtual void subscribe_matching(const std::string&) { lacks("patterns"); }
+  virtual void assign(const std::vector<assignment>&) { lacks("assign"); }
   virtual void assign_topics(const std::vector<std::string>&) { lacks("assign_topics"); }
-  virtual void seek(const topic_partition&, std::int64_t) { lacks("seek"); }
+  virtual void seek(const topic_partition&, position) { lacks("seek"); }
   virtual void pause(const topic_partition&) { lacks("pause"); }
   virtual void resume(const topic_partition&) { lacks("resume"); }
   /// Commits without offsets.
   virtual error commit() { lacks("commit"); }
   virtual void commit_async(const commit_callback&) { lacks("commit_async"); }
+  virtual error commit_retained(const record&) { lacks("retained records"); }
   /// Asks for the committed offset and the end offset, and ignores the results.
   virtual void query_offsets(const topic_partition&, millis) { lacks("offset queries"); }
 
@@ -108,17 +112,18 @@ struct way {
 };
 
 constexpr unsigned rdkafka_traits = steers | commits | assigns_partitions | subscribes | follows_topics;
-constexpr unsigned consumer_traits = rdkafka_traits | assigns_topics;
+constexpr unsigned manual_traits = rdkafka_traits | assigns_topics | has_cpp_consumer;
+constexpr unsigned consumer_traits = manual_traits | keeps_positions;
 
 constexpr way ways[] = {
     {"poll", read_by_poll, consumer_traits},
-    {"poll_commit", read_by_poll_and_commit, consumer_traits},
+    {"poll_commit", read_by_poll_and_commit, manual_traits},
     {"run", read_by_run, consumer_traits | has_handler},
     {"run_batches", read_by_run_batches, consumer_traits | has_handler},
     {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | is_parallel},
     {"async_poll", read_by_async_poll, consumer_traits},
     {"async_run", read_by_async_run, consumer_traits | has_handler},
-    {"send_offsets", read_in_own_transactions, (consumer_traits & ~unsigned{commits}) | transacts},
+    {"send_offsets", read_in_own_transactions, (manual_traits & ~unsigned{commits}) | transacts},
     {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
 #ifdef KAFKA_TEST_RDKAFKA
     {"rdkafka", read_by_rdkafka, rdkafka_traits},

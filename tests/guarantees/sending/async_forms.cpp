@@ -64,19 +64,19 @@ std::unique_ptr<sender> trying(const producer_config& config, const outcome_hand
   });
 }
 
+void start_send(async::producer& client, const message& record, const delivery_callback& done) {
+  const auto failure = std::make_shared<error>();
+  client.async_send(record, *failure, [failure, done](boost::system::error_code code, delivery where) {
+    done(code ? delivery_result(*failure) : delivery_result(where));
+  });
+}
+
 }  // namespace
 
 std::unique_ptr<sender> async_send_one(const producer_config& config, const outcome_handler& report) {
   return std::make_unique<async_sender>(config, [report](async::producer& client, std::span<const message> records) {
     io_thread::call(client.get_executor(), [&] {
-      for (const message& record : records) {
-        const auto failure = std::make_shared<error>();
-        client.async_send(
-            record, *failure,
-            [failure, done = callback_for(record, report)](boost::system::error_code code, delivery where) {
-              done(code ? delivery_result(*failure) : delivery_result(where));
-            });
-      }
+      for (const message& record : records) start_send(client, record, callback_for(record, report));
     });
   });
 }
@@ -98,6 +98,14 @@ std::unique_ptr<sender> async_try_send_with_callback(const producer_config& conf
 
 std::unique_ptr<sender> async_try_send_detached(const producer_config& config, const outcome_handler& report) {
   return trying(config, report, [](auto& client, auto& record, auto&) { return client.try_send(record); });
+}
+
+std::unique_ptr<sender> async_send_by_mixed_calls(const producer_config& config, const outcome_handler& report) {
+  return trying(config, report, [](auto& client, auto& record, auto& done) {
+    if (record.opaque % 3 == 2) return client.try_send(record, done);
+    start_send(client, record, done);
+    return true;
+  });
 }
 
 }  // namespace kafka::test

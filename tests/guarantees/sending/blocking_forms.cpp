@@ -100,4 +100,20 @@ std::unique_ptr<sender> try_send_several(const producer_config& config, const ou
   });
 }
 
+std::unique_ptr<sender> enqueue_then_send(const producer_config& config, const outcome_handler& report) {
+  return std::make_unique<blocking_sender>(config, [report](producer& client, std::span<const message> records) {
+    for (const message& record : records.first(records.size() - 1))
+      client.enqueue(record, callback_for(record, report));
+    send_each(records.last(1), report, [&](const message& record) { report(record.opaque, client.send(record)); });
+  });
+}
+
+std::unique_ptr<sender> send_by_mixed_calls(const producer_config& config, const outcome_handler& report) {
+  return one_by_one(config, report, [](auto& client, auto& record, auto& done) {
+    if (record.opaque % 5 < 3) return client.enqueue(record, done);
+    if (record.opaque % 5 == 3) return client.send(record, done);
+    keep_trying([&] { return client.try_send(record, done); });
+  });
+}
+
 }  // namespace kafka::test

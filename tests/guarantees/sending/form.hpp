@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A form of sending is one call of one producer API.
+// A form of sending is one call of one producer API, or a mix of its calls.
 #pragma once
 
 #include <functional>
@@ -34,7 +34,8 @@ using sender_factory = std::unique_ptr<sender>(const producer_config& config, co
 
 sender_factory send_and_wait, send_with_callback, send_detached, send_several, send_with_on_delivery,
     enqueue_with_callback, enqueue_detached, try_send_with_callback, try_send_detached, try_send_several,
-    async_send_one, async_send_several, async_try_send_with_callback, async_try_send_detached, send_by_rdkafka;
+    async_send_one, async_send_several, async_try_send_with_callback, async_try_send_detached, send_by_rdkafka,
+    enqueue_then_send, send_by_mixed_calls, async_send_by_mixed_calls;
 
 /// How an application learns of a record's outcome.
 enum class told_by : std::uint8_t { callback, flush };
@@ -56,10 +57,13 @@ constexpr form forms[] = {
     {"try_send_callback", try_send_with_callback, told_by::callback},
     {"try_send_detached", try_send_detached, told_by::flush},
     {"try_send_several", try_send_several, told_by::flush},
+    {"enqueue_then_send", enqueue_then_send, told_by::callback},
+    {"mixed_calls", send_by_mixed_calls, told_by::callback},
     {"async_send", async_send_one, told_by::callback},
     {"async_send_several", async_send_several, told_by::callback},
     {"async_try_send_callback", async_try_send_with_callback, told_by::callback},
     {"async_try_send_detached", async_try_send_detached, told_by::flush},
+    {"async_mixed_calls", async_send_by_mixed_calls, told_by::callback},
 #ifdef KAFKA_TEST_RDKAFKA
     {"rd_kafka_produce", send_by_rdkafka, told_by::callback},
 #endif

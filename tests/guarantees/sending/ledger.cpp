@@ -65,14 +65,14 @@ void ledger::delete_topic() {
   read_log();
   cluster_->delete_topic(topic);
   const std::lock_guard lock(mutex_);
-  for (entry& one : entries_) one.is_deleted = one.place.has_value();
+  for (entry& one : entries_) one.is_deleted |= one.place.has_value();
 }
 
 void ledger::leave_cluster() {
   read_log();
   const std::lock_guard lock(mutex_);
   for (entry& one : entries_) {
-    one.former_place = std::exchange(one.place, std::nullopt);
+    if (one.place) one.former_place = std::exchange(one.place, std::nullopt);
     one.is_deleted = one.is_committed.has_value();  // an open transaction can be committed only in the next cluster
   }
 }

@@ -12,7 +12,10 @@ rdkafka_properties properties_of(const producer_config& config) {
                          {"linger.ms", text(config.linger.count())},
                          {"message.timeout.ms", text(config.delivery_timeout.count())},
                          {"queue.buffering.max.kbytes", text(config.buffer_memory / 1024)}};
-  if (!config.transactional_id.empty()) out["transactional.id"] = config.transactional_id;
+  if (config.compression == compression::lz4) out["compression.type"] = "lz4";
+  if (config.transactional_id.empty()) return out;
+  out["transactional.id"] = config.transactional_id;
+  out["message.timeout.ms"] = text(std::min(config.delivery_timeout, config.transaction_timeout).count());
   return out;
 }
 

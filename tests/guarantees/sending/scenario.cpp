@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The scenario of the guarantees about sending: three rounds of records, of which the second meets the event.
+// The scenario of the guarantees about sending: a round of records for each event, and one before and after them.
+#include <algorithm>
 #include <atomic>
 #include <optional>
 #include <thread>
@@ -7,33 +8,36 @@
 #include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
 #include "guarantees/sending/ledger.hpp"
+#include "guarantees/workers.hpp"
 
 namespace kafka::test {
 namespace {
 
-constexpr millis delivery_timeout = 8s;
-
-fake_cluster_options cluster_options(std::uint64_t seed, bool has_login = false) {
+fake_cluster_options cluster_options(unsigned variants, bool has_login) {
   return {.nodes = 2,
           .port = 9092,
+          .broker_version = broker_version_in(variants),
           .auto_create_topics = false,
           .default_replication_factor = 2,
-          .seed = seed,
-          .security = listener_security(has_login)};
+          .security = listener_security(has_login),
+          .cluster_id = "cluster1"};
 }
 
 struct sending_stage {
-  sending_stage(const form& its_form, bool has_transactions, bool has_login)
-      : how(its_form), cluster(std::in_place, cluster_options(1, has_login)), records(cluster, how.outcomes) {
+  sending_stage(const form& its_form, unsigned variants, bool has_transactions, bool has_login)
+      : how(its_form), options(cluster_options(variants, has_login)), cluster(options), records(cluster, how.outcomes) {
     cluster->create_topic(ledger::topic, ledger::partitions);
     config.bootstrap_servers = cluster->bootstrap_servers();
-    config.connection.request_timeout = 3s;
     config.connection.security = client_security(has_login);
-    config.linger = 20ms;
-    config.batch_bytes_max = 16 << 10;
-    config.buffer_memory = 256 << 10;
-    config.max_block = 5s;
-    config.delivery_timeout = delivery_timeout;
+    if (variants & short_intervals) {
+      config.connection.request_timeout = 3s;
+      config.linger = 20ms;
+      config.batch_bytes_max = 16 << 10;
+      config.buffer_memory = 256 << 10;
+      config.max_block = 5s;
+      config.delivery_timeout = 8s;
+    }
+    if (variants & workers) use_workers(config);
     config.transactional_id = has_transactions ? "payer" : "";
     config.log = log_of("the producer");
     client = make_sender(config);
@@ -44,12 +48,13 @@ struct sending_stage {
   }
 
   const form& how;
+  fake_cluster_options options;
   std::optional<fake_cluster> cluster;
   ledger records;
   producer_config config;
   std::unique_ptr<sender> client;
-  /// A producer that starts in the cluster after a failover.
-  std::unique_ptr<sender> newcomer;
+  /// The producers that start in the cluster after a failover.
+  std::vector<std::unique_ptr<sender>> newcomers;
   /// What each thread sends in a round.
   std::atomic<std::size_t> count = 6;
   std::atomic<std::size_t> size = 10;
@@ -101,11 +106,11 @@ struct sending_mode {
 constexpr sending_mode sending_modes[] = {
     {"one_thread", [](sending_stage& on) { send_and_flush(on, 0, 0ms); }},
     {"two_threads", [](sending_stage& on) { send_on_two_threads(on, 2ms); }},
-    {"late_flush", [](sending_stage& on) { send_on_two_threads(on, 2 * delivery_timeout); }},
+    {"late_flush", [](sending_stage& on) { send_on_two_threads(on, 2 * on.config.delivery_timeout); }},
     {"transaction", send_in_transaction, true},
 };
 
-// --- events: the second round begins 10 ms after them
+// --- events: their round begins 10 ms after them
 
 template <fake_verdict::kind What, std::size_t Times, broker_errc Code = broker_errc::none>
 void disturb_produce(sending_stage& on) {
@@ -114,6 +119,17 @@ void disturb_produce(sending_stage& on) {
 
 void lose_end_txn_response(sending_stage& on) {
   on.cluster->control(api_key::end_txn, [](fake_request& request) { return request.apply_then_drop(); }, 2);
+}
+
+/// Another thread sends while the coordinator has the commit, and flushes after its end.
+void send_during_commit(sending_stage& on) {
+  const auto is_ending = std::make_shared<std::atomic<bool>>();
+  const auto hold = [is_ending](fake_request& request) {
+    *is_ending = true;
+    return request.delay(1s);
+  };
+  on.cluster->control(api_key::end_txn, hold, 1);
+  if (pass_until([&] { return is_ending->load(); }, 10s)) send_and_flush(on, 1, 2s);
 }
 
 /// Returns when the round's first records are in flight.
@@ -135,19 +151,25 @@ void stop_broker(sending_stage& on) {
   on.cluster->start_node(1);
 }
 
-/// Another cluster takes over the addresses. A new producer there gets the id that the first one had in the old
-/// cluster, and sends batches of the same sizes.
-void fail_over(sending_stage& on) {
+/// An empty cluster with the same id takes over the addresses. A new producer there gets the id that the first one had
+/// in the old cluster, and sends batches of the same sizes.
+void rebuild_cluster(sending_stage& on) {
   for (const std::int32_t node : {1, 2}) on.cluster->stop_node(node);
   on.records.leave_cluster();
-  on.cluster.emplace(cluster_options(2));
+  ++on.options.seed;
+  on.cluster.emplace(on.options);
   on.cluster->create_topic(ledger::topic, ledger::partitions);
   producer_config config = on.config;
   config.transactional_id.clear();
-  on.newcomer = on.make_sender(config);
+  sender& newcomer = *on.newcomers.emplace_back(on.make_sender(config));
   const std::vector<message> records = on.records.make(2, on.count, on.size);
-  on.newcomer->send(records);
-  on.records.flushed(records, on.newcomer->close(1min));
+  newcomer.send(records);
+  on.records.flushed(records, newcomer.close(1min));
+}
+
+void fail_over(sending_stage& on) {
+  on.options.cluster_id = text("cluster", on.options.seed + 1);
+  rebuild_cluster(on);
 }
 
 /// The old cluster has acknowledged some of the round's records, and has written others without a response.
@@ -197,7 +219,8 @@ enum sending_trait : unsigned {
   is_harmless = 0,
   fails_records = 1U << 0U,
   needs_transactions = 1U << 1U,
-  needs_login = 1U << 2U
+  needs_login = 1U << 2U,
+  ends_producer = 1U << 3U,
 };
 
 struct sending_event {
@@ -228,19 +251,17 @@ constexpr sending_event sending_events[] = {
     {"reject_until_timeout", disturb_produce<verdict::fail, always, broker_errc::not_enough_replicas>, fails_records},
     {"reject_after_append_until_timeout", disturb_produce<verdict::apply_then_fail, always, not_leader>, fails_records},
     {"fail_over_in_flight", fail_over_in_flight, fails_records},
+    {"rebuild_cluster", rebuild_cluster, fails_records},
+    {"send_during_commit", send_during_commit, fails_records | needs_transactions},
     {"never_respond", disturb_produce<verdict::apply_then_swallow, always>, fails_records},
-    {"delete_topic", [](sending_stage& on) { delete_sent_topic(on, 2 * delivery_timeout); }, fails_records},
+    {"delete_topic", [](sending_stage& on) { delete_sent_topic(on, 2 * on.config.delivery_timeout); }, fails_records},
     {"recreate_topic", [](sending_stage& on) { delete_sent_topic(on, 0ms); }, fails_records},
     {"purge", purge_records, fails_records},
-    {"close", close_early, fails_records},
-    {"fence", fence_producer, fails_records | needs_transactions},
+    {"close", close_early, fails_records | ends_producer},
+    {"fence", fence_producer, fails_records | ends_producer | needs_transactions},
 };
 
-[[noreturn]] void run_sending(const form& how, const sending_mode& who, const sending_event& what) {
-  sending_stage on(how, who.has_transactions, (what.traits & needs_login) != 0);
-  if (who.has_transactions) (void)on.client->transact(transaction_call::init);
-  who.round(on);
-
+void disturb_round(sending_stage& on, const sending_mode& who, const sending_event& what) {
   note(text("the event ", what.name, " begins"));
   const std::size_t usual_count = on.count, usual_size = on.size;
   std::thread disturbed([&] {
@@ -250,16 +271,42 @@ constexpr sending_event sending_events[] = {
   what.happen(on);
   disturbed.join();
   on.cluster->remove_all_controls();
+  on.count = usual_count;
+  on.size = usual_size;
+}
+
+[[noreturn]] void run_sending(const form& how, const sending_mode& who, const sending_event& what, const cell& self) {
+  const sending_event* second =
+      self.second_event.empty() ? nullptr : std::ranges::find(sending_events, self.second_event, &sending_event::name);
+  const unsigned traits = what.traits | (second ? second->traits : 0);
+  sending_stage on(how, self.variants, who.has_transactions, (traits & needs_login) != 0);
+  if (who.has_transactions) (void)on.client->transact(transaction_call::init);
+  who.round(on);
+  disturb_round(on, who, what);
+  if (second) disturb_round(on, who, *second);
   pass(2s);
 
   note("the event is over");
-  on.count = usual_count;
-  on.size = usual_size;
   who.round(on);
   (void)on.client->close(1min);
-  on.records.check(what.traits & fails_records, on.config.connection);
+  on.records.check(traits & fails_records, on.config.connection);
   end_cell();
 }
+
+bool fits(const sending_mode& who, const sending_event& what) {
+  return who.has_transactions || !(what.traits & needs_transactions);
+}
+
+std::vector<sequel> sequels_of(const sending_mode& who, const sending_event& first) {
+  std::vector<sequel> out;
+  if (first.traits & ends_producer) return out;
+  for (const sending_event& next : sending_events) {
+    if (fits(who, next)) out.push_back({next.name, all_variants});
+  }
+  return out;
+}
+
+constexpr unsigned sending_variants = simplest_variants | broker_versions | default_settings | workers;
 
 }  // namespace
 
@@ -268,8 +315,10 @@ std::vector<cell> sending_cells() {
   for (const sending_event& what : sending_events) {
     for (const form& how : forms) {
       for (const sending_mode& who : sending_modes) {
-        if ((what.traits & needs_transactions) && !who.has_transactions) continue;
-        out.push_back({"sending", how.name, who.name, what.name, [&how, &who, &what] { run_sending(how, who, what); }});
+        if (!fits(who, what)) continue;
+        out.push_back({"sending", how.name, who.name, what.name, sending_variants, simplest_variants,
+                       [&] { return sequels_of(who, what); },
+                       [&](const cell& self) { run_sending(how, who, what, self); }});
       }
     }
   }
