@@ -14,7 +14,8 @@ endfunction()
 
 foreach(version IN LISTS integration_versions)
   set(fixture "integration/${version}")
-  foreach(class IN ITEMS moving.Moving moving.Outrun moving.Remade transactions.Killed transactions.Fenced transactions.TooSlow
+  foreach(class IN ITEMS moving.Moving moving.Outrun moving.Remade moving.NewLogs
+      transactions.Killed transactions.Fenced transactions.TooSlow
       transactions.LeftOpen produced.Grown produced.TooLarge produced.Poisonous exactly_once.ExactlyOnce disturbed_groups.Disturbed)
     if(class STREQUAL exactly_once.ExactlyOnce AND version VERSION_LESS 2.5)
       continue()  # before, brokers know nothing of the group's generation in a transaction
@@ -22,7 +23,7 @@ foreach(version IN LISTS integration_versions)
     string(REPLACE "." ";" words "${class}")
     list(GET words 0 program)
     list(GET words 1 name)
-    if(name MATCHES "^(ExactlyOnce|Disturbed)$")  # which take long, and wait most of it
+    if(name MATCHES "^(ExactlyOnce|Disturbed|NewLogs)$")  # which take long, and wait most of it
       test_methods("${integration_tests}/${program}_test.py" ${name} methods)
       foreach(method IN LISTS methods)
         disturb("${fixture}/${name}/${method}" ${program} kafka-${version} ${version} ${name}.test_${method})

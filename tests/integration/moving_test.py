@@ -264,5 +264,77 @@ class Remade(MovingTest):
                 if line["name"] == "producer_send_success" and line["timestamp"] > since]
 
 
+class NewLogs(MovingTest):
+    """Topics that are created or recreated while a group runs."""
+
+    def start_member(self, topic, *arguments):
+        return self.start("chaos_member", "--brokers", self.brokers, "--topic", topic, "--group", topic, *arguments)
+
+    def stop_member(self, member):
+        """Returns the values that it has read."""
+        self.assertEqual(member.finish(signal.SIGTERM), (0, ""), member.lines[-3:])
+        return [int(line["value"]) for line in member.lines if "value" in line]
+
+    def await_line(self, member, line, count=1):
+        self.assertTrue(member.wait_for(lambda told: told.count(line) >= count), member.lines[-3:])
+
+    def test_a_default_group_that_starts_before_its_topic_reads_all_records(self):
+        topic = "created-late"
+        member = self.start_member(topic)
+        self.assertTrue(member.wait_for(lambda told: any("UNKNOWN_TOPIC" in line.get("got_over", "") for line in told)), member.lines)
+        member.process.send_signal(signal.SIGSTOP)  # so that it cannot find the topic while that is empty
+        self.send(self.create(topic), 0, 100)
+        member.process.send_signal(signal.SIGCONT)
+        self.await_line(member, {"at_end": 100})
+        self.assert_same(self.stop_member(member), range(100))
+
+    def test_a_paused_member_leaves_no_old_offset_in_a_recreated_topic(self):
+        if self.version < (2, 8):
+            self.skipTest("topics have no ids")
+        topic, paused = self.create("recreated-while-paused"), {"paused": True}
+        self.send(topic, 0, 100)
+        first = self.start_member(topic, "--reset", "earliest", "--pause-after", "100")
+        self.await_line(first, paused, 3)  # its last fetch has ended
+        self.remake(topic)
+        self.send(topic, 100, 150)
+        self.await_line(first, paused, first.lines.count(paused) + 8)  # an automatic commit was due
+        values = self.stop_member(first)
+        second = self.start_member(topic, "--reset", "earliest")
+        self.await_line(second, {"at_end": 150})
+        self.assert_same(values + self.stop_member(second), range(250))
+
+    def test_three_processors_with_kip_848_copy_a_recreated_topic_once(self):
+        if self.version < (4, 0):
+            self.skipTest("the brokers lack KIP-848")
+        topic, count = self.create("recreated-input", partitions=6), 1200
+        # In a single group, each member may by chance get the same partition numbers again.
+        groups = [self.create(f"{topic}-copy-{number}", partitions=6) for number in range(3)]
+        for group in groups:
+            self.run_cli("configs", "set", f"group:{group}", "consumer.heartbeat.interval.ms=5000", "consumer.session.timeout.ms=45000")
+        processors = []
+        for size in (1, 2, 3):
+            for group in groups:
+                processors.append(self.start("chaos_processor", "--brokers", self.brokers, "--from", topic, "--to", group, "--group", group,
+                                             "--transactional-id", f"{group}-{size}", "--per-transaction", "2",
+                                             "-X", "group.protocol=consumer"))
+            self.wait_until(lambda size=size: all(self.is_stable(group, size) for group in groups), f"groups of {size}")
+        self.remake(topic, 6)
+        lines = b"".join(b'{"key":"%d","value":"%d"}\n' % (number, number) for number in range(count))
+        self.run_cli("produce", topic, "--json", stdin=lines)
+        for group in groups:
+            self.wait_until(lambda group=group: len(set(self.outputs(group))) == count, "an output for each record")
+        for processor in processors:
+            self.assertEqual(processor.finish(signal.SIGTERM), (0, ""), processor.lines[-3:])
+        self.assertEqual([len(self.outputs(group)) for group in groups], [count] * len(groups))
+
+    def is_stable(self, group, size):
+        out = self.out("groups", "describe", group, "--json", code=None)
+        described = json.loads(out.splitlines()[0]) if out else {}
+        return described.get("state") == "Stable" and described["members"] == size
+
+    def outputs(self, topic):
+        return [record.value for record in self.cli_records(topic, "-X", "isolation.level=read_committed")]
+
+
 if __name__ == "__main__":
     main()
