@@ -9,6 +9,7 @@
 
 #include "fake/fake_cluster_requests.hpp"
 #include "fake/fake_cluster_wire.hpp"
+#include "protocol/compression/compression.hpp"
 #include "protocol/messages/classic_members.hpp"
 #include "protocol/messages/fetch.hpp"
 #include "protocol/messages/metadata.hpp"
@@ -93,6 +94,20 @@ TEST_CASE("what is produced can be looked at, what is appended can be fetched") 
   protocol::record_batch_reader reader(*response.responses.at(0).partitions.at(0).records);
   REQUIRE(reader.next() == protocol::batch_step::batch);
   CHECK(reader.batch().base_offset() == 1);
+}
+
+TEST_CASE("append to a topic with a compression type writes a batch with that codec") {
+  fake_cluster cluster;
+  const uuid topic = cluster.create_topic("t", 1, {.configs = {{"compression.type", "lz4"}}});
+  const std::string value(1000, 'v');
+  cluster.append("t", 0, {{.value = value}});
+  CHECK(cluster.records("t", 0).at(0).value == value);
+
+  wire_connection client(cluster.port(1));
+  const auto response = client.ask(fetching(topic, 0, 0ms));
+  protocol::record_batch_reader reader(*response.responses.at(0).partitions.at(0).records);
+  REQUIRE(reader.next() == protocol::batch_step::batch);
+  CHECK((reader.batch().header().codec() == compression::lz4) == protocol::compression_supported(compression::lz4));
 }
 
 TEST_CASE("a long poll that waits on one thread is answered by an append on another") {
