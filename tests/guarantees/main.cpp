@@ -2,6 +2,7 @@
 // Runs each cell in a process of its own, and compares the guarantees that it breaks with the exceptions.
 #include <malloc.h>
 #include <sched.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -112,23 +113,24 @@ std::vector<cell> chosen_cells(const options& given) {
 
 /// Returns what the cell has printed.
 std::string trace_of(const cell& one, std::uint64_t seed) {
-  int ends[2];
+  // A pipe would wake this process for each line.
+  const int file = ::memfd_create("trace", 0);
   std::cout.flush();
-  const pid_t child = ::pipe(ends) == 0 ? ::fork() : -1;
+  const pid_t child = file >= 0 ? ::fork() : -1;
   if (child < 0) throw std::system_error(errno, std::system_category(), "cannot start a cell");
   if (child == 0) {
-    ::dup2(ends[1], STDOUT_FILENO);
-    ::dup2(ends[1], STDERR_FILENO);
+    ::dup2(file, STDOUT_FILENO);
+    ::dup2(file, STDERR_FILENO);
     run_in_child(one, seed);
   }
-  ::close(ends[1]);
-  std::string out;
-  char piece[65'536];
-  for (ssize_t size = 0; (size = ::read(ends[0], piece, sizeof piece)) > 0;)
-    out.append(piece, static_cast<std::size_t>(size));
-  ::close(ends[0]);
   int status = 0;
   ::waitpid(child, &status, 0);
+  ::lseek(file, 0, SEEK_SET);
+  std::string out;
+  char piece[65'536];
+  for (ssize_t size = 0; (size = ::read(file, piece, sizeof piece)) > 0;)
+    out.append(piece, static_cast<std::size_t>(size));
+  ::close(file);
   if (WIFSIGNALED(status)) return text(out, '\n', broken_mark, "the cell: ", ::strsignal(WTERMSIG(status)), '\n');
   return status == 0 ? out : text(out, '\n', broken_mark, "the cell: exit status ", WEXITSTATUS(status), '\n');
 }

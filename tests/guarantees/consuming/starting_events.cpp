@@ -32,6 +32,7 @@ void restart_with_few_offsets(stage& on) {
   on.config.auto_commit = on.config.commit_first_position = false;
   start_and_settle(on);
   on.records.append({"orders", 0}, 3);
+  if (on.has(three_members)) on.records.append({"parcels", 0}, 3);
   on.catch_up();
   pass(200ms);
   on.crash();
@@ -88,9 +89,9 @@ void grow_before_deployment(stage& on) {
   start_and_settle(on);
   on.records.append_to_all(3);
   on.await_commits();
-  on.records.grow("orders", 3);
-  on.records.append({"orders", 2}, 1, on.cluster().records("orders", 0).back().timestamp - millis(15min).count());
-  on.records.append({"orders", 2}, 5);
+  on.records.grow("refunds", 2);
+  on.records.append({"refunds", 1}, 1, on.cluster().records("refunds", 0).back().timestamp - millis(15min).count());
+  on.records.append({"refunds", 1}, 5);
   member& neighbour = on.start_neighbour();
   pass(3 * on.times.heartbeat_interval);
   on.stop_all();

@@ -86,6 +86,7 @@ void send_in_transaction(sending_stage& on) {
     if (!on.has_ended) broken(guarantee::all_or_nothing, text("no transaction can begin: ", failure));
     return;
   }
+  const auto expiry = std::chrono::steady_clock::now() + on.config.transaction_timeout;
   const std::vector<message> records = on.records.make(0, on.count, on.size);
   on.client->send(records);
   // The manual says to abort if a record was not accepted.
@@ -93,6 +94,8 @@ void send_in_transaction(sending_stage& on) {
                             ? error(client_errc::cancelled, "a record has failed").with_severity(error_class::abortable)
                             : settled_call(*on.client, transaction_call::commit);
   on.records.ended(records, failure);
+  // The coordinator has aborted the transaction, and may have fenced its producer.
+  if (std::chrono::steady_clock::now() >= expiry) on.has_ended = true;
   if (!failure || failure.severity() != error_class::abortable) return;
   if (const error not_aborted = settled_call(*on.client, transaction_call::abort)) note(not_aborted.message());
 }
