@@ -22,6 +22,7 @@
 
 #include "tests/chaos/arguments.hpp"
 #include "tests/chaos/json_line.hpp"
+#include "tests/support/wait_until.hpp"
 
 namespace kafka::chaos {
 namespace {
@@ -58,12 +59,14 @@ std::string number(std::uint64_t value) {
   return std::to_string(value);
 }
 
-void process(const transactional_processor_config& config, const std::string& to, std::uint64_t hold_at) {
+void process(const transactional_processor_config& config, const std::string& to, std::uint64_t hold_at,
+             std::chrono::milliseconds record_time) {
   const stop_on_signal stop;
   transactional_processor processor(config);
   std::uint64_t handled = 0;
   processor.run(
       [&](const record_view& record, transactional_output& output) {
+        test::wait_until([&] { return stop.token().stop_requested(); }, record_time);
         output.send({.topic = to, .key = record.key(), .value = record.value(), .partition = record.partition()});
         if (++handled == hold_at) {
           print_line("{\"holding\":" + number(handled) + '}');
@@ -100,6 +103,7 @@ int run(int argc, char** argv) {
   const std::vector<std::string> writer = words.all("-Y");  // and of the producer
   // Stays for ever in the handler of the record of this number, counted from 1.
   const auto hold_at = words.number("--hold-at", std::uint64_t{0});
+  const std::chrono::milliseconds record_time(words.number("--record-ms", 0));  // how long the handler takes
   words.finish();
   try {
     config.consumer.bootstrap_servers = config.producer.bootstrap_servers = brokers;
@@ -107,7 +111,7 @@ int run(int argc, char** argv) {
     config.topics = {from};
     for (const std::string& each : reader) set(config.consumer, config.producer, each, true);
     for (const std::string& each : writer) set(config.consumer, config.producer, each, false);
-    process(config, to, hold_at);
+    process(config, to, hold_at, record_time);
   } catch (const error& failure) {
     const char* severity = failure.severity() == error_class::fatal ? "fatal" : "not fatal";
     print_line("{\"failed\":" + in_quotes(failure.what()) + ",\"severity\":" + in_quotes(severity) + '}');

@@ -315,7 +315,7 @@ class NewLogs(MovingTest):
         for size in (1, 2, 3):
             for group in groups:
                 processors.append(self.start("chaos_processor", "--brokers", self.brokers, "--from", topic, "--to", group, "--group", group,
-                                             "--transactional-id", f"{group}-{size}", "--per-transaction", "2",
+                                             "--transactional-id", f"{group}-{size}", "--record-ms", "20",
                                              "-X", "group.protocol=consumer"))
             self.wait_until(lambda size=size: all(self.is_stable(group, size) for group in groups), f"groups of {size}")
         self.remake(topic, 6)
