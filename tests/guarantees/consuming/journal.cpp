@@ -14,6 +14,21 @@ namespace {
 constexpr std::size_t key_count = 3;
 /// A log is truncated only between batches.
 constexpr std::ptrdiff_t batch_records_max = 10;
+/// "Limits of the protocol": a commit by name that arrives this soon may put an old offset into a recreated topic.
+constexpr millis commit_race_max = 1s;
+
+/// Empty if the request has topic ids instead of names.
+std::map<topic_partition, std::int64_t> offsets_by_name(const fake_request& commit) {
+  std::map<topic_partition, std::int64_t> out;
+  std::istringstream json(commit.body_json());
+  topic_partition partition;
+  for (std::string word; std::getline(json, word, '"');) {
+    if (word == "name") std::getline(json.ignore(2), partition.topic, '"');
+    if (word == "partitionIndex") json.ignore() >> partition.partition;
+    if (word == "committedOffset" && !partition.topic.empty()) json.ignore() >> out[partition];
+  }
+  return out;
+}
 
 }  // namespace
 
@@ -35,9 +50,38 @@ void journal::move_to(fake_cluster& cluster) {
   for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit}) {
     cluster.control(key, [this](fake_request& request) {
       check_commits();
+      note_old_offsets(request);
       return request.pass();
     });
   }
+}
+
+void journal::note_old_offsets(const fake_request& commit) {
+  const std::lock_guard lock(mutex_);
+  if (deleted_topics_.empty()) return;
+  for (const auto& [partition, offset] : offsets_by_name(commit)) {
+    const auto found = logs_.find(partition);
+    if (found == logs_.end() || std::ranges::count(deleted_topics_, partition.topic) == 0) continue;
+    partition_log& log = found->second;
+    // A transaction has the offsets of all records that the application had in hand.
+    const auto since = commit.key() == api_key::txn_offset_commit ? log.old_record_at : log.created_at;
+    if (std::chrono::steady_clock::now() > since + commit_race_max || std::cmp_less_equal(offset, log.progress))
+      continue;
+    note(text("a commit by name has the old offset ", offset, " for ", partition));
+    log.old_offsets.insert(offset);
+  }
+}
+
+void journal::take_over(const topic_partition& partition) {
+  const std::int64_t offset = committed(partition).value_or(-1);
+  const std::lock_guard lock(mutex_);
+  const auto found = logs_.find(partition);
+  if (found == logs_.end() || !found->second.old_offsets.contains(offset)) return;
+  partition_log& log = found->second;
+  log.skipped_until = offset;
+  for (std::size_t at = 0; at < log.entries.size() && std::cmp_less(at, offset); ++at)
+    log.entries[at].is_excused = true;
+  advance(log);
 }
 
 void journal::renumber(partition_log& log, const std::vector<fake_record>& copies) {
@@ -77,10 +121,13 @@ void journal::delete_topic(const std::string& topic) {
 }
 
 journal::entry& journal::add_entry(const topic_partition& partition) {
-  std::vector<entry>& entries = logs_.at(partition).entries;
+  partition_log& log = logs_.at(partition);
+  std::vector<entry>& entries = log.entries;
   entries.push_back({partition.topic + '-' + std::to_string(partition.partition) + '@' +
                          std::to_string(entries.size()) + '#' + std::to_string(++appended_),
                      std::to_string(entries.size() % key_count)});
+  entries.back().is_excused = std::ssize(entries) <= log.skipped_until;
+  advance(log);
   return entries.back();
 }
 
@@ -228,6 +275,9 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   partition_log& log = found->second;
   if (offset >= std::ssize(log.entries) || log.entries[static_cast<std::size_t>(offset)].value != value) {
     // It was fetched before its deletion, or before a failover.
+    for (auto& [other, its_log] : logs_) {
+      if (other.topic == partition.topic) its_log.old_record_at = std::chrono::steady_clock::now();
+    }
     const auto copy = std::ranges::find(log.entries, value, &entry::value);
     if (copy == log.entries.end() || !log.is_replaced) return;
     offset = copy - log.entries.begin();
@@ -241,7 +291,8 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
     if (++repeats_ > repeats_max_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
     return;
   }
-  if (committed_now > offset && asked == cluster_ && !record.is_excused && !log.is_truncated)
+  if (committed_now > offset && asked == cluster_ && !log.old_offsets.contains(committed_now) && !record.is_excused &&
+      !log.is_truncated)
     broken(guarantee::commits_follow_processing, text(committed_now, " is committed while ", value, " is processed"));
   if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
     broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
@@ -292,6 +343,7 @@ std::string journal::uncommitted() const {
   for (const topic_partition& partition : expected_partitions()) {
     const std::int64_t offset = committed(partition).value_or(-1);
     const std::lock_guard lock(mutex_);
+    if (offset > 0 && offset == logs_.at(partition).skipped_until) continue;
     const std::vector<entry>& entries = logs_.at(partition).entries;
     if (offset < 0 || offset > std::ssize(entries) ||
         !std::ranges::all_of(entries.begin() + offset, entries.end(), &entry::is_aborted))
@@ -316,6 +368,7 @@ void journal::check_commits() {
     const auto found = logs_.find(partition);
     if (!offset || found == logs_.end() || found->second.is_truncated) continue;
     partition_log& log = found->second;
+    if (log.old_offsets.contains(*offset)) continue;
     if (std::cmp_greater(*offset, log.progress)) {
       broken(guarantee::commits_follow_processing,
              text(partition, " is committed up to ", *offset, ", but ", log.progress, " is unprocessed"));

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <cstdint>
 #include <map>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -58,6 +60,8 @@ class journal {
 
   // --- what applications do
 
+  /// An application starts reading the partition at the group's offset.
+  void take_over(const topic_partition& partition);
   void begin(const topic_partition& partition, std::int64_t offset);
   void finish(const topic_partition& partition, std::int64_t offset, std::string_view value);
   void reach_end(const topic_partition& partition, std::int64_t end);
@@ -101,12 +105,20 @@ class journal {
     /// Offsets may refer to records that were replaced.
     bool is_replaced = false;
     bool is_truncated = false;
+    std::chrono::steady_clock::time_point created_at = std::chrono::steady_clock::now();
+    /// When an application last processed a record of the topic that this one has replaced.
+    std::chrono::steady_clock::time_point old_record_at = created_at;
+    /// Offsets of that topic, from commits by name that the client could not have held back.
+    std::set<std::int64_t> old_offsets;
+    /// An application has started at such an offset, which may lie beyond the end.
+    std::int64_t skipped_until = 0;
   };
 
   [[nodiscard]] std::optional<std::int64_t> committed(const topic_partition& partition) const;
   void write(const topic_partition& partition, const std::vector<fake_record>& records) const;
   /// The next record of the log, which this adds. Requires the lock.
   entry& add_entry(const topic_partition& partition);
+  void note_old_offsets(const fake_request& commit);
   static void renumber(partition_log& log, const std::vector<fake_record>& copies);
   static void advance(partition_log& log);
 

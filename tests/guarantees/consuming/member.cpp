@@ -43,6 +43,7 @@ void member::listen(consumer_config& config) {
   config.on_rebalance.on_assigned = [this](const std::vector<topic_partition>& partitions) {
     note(text(name_, " gets", names_of(partitions)));
     for (const topic_partition& partition : partitions) {
+      journal_.take_over(partition);
       std::unique_lock lock(mutex_);
       assignments_.push_back(partition);
       owned_.insert(partition);
@@ -92,6 +93,7 @@ void member::read(const std::vector<std::string>& topics) {
     return reader_->subscribe_matching(pattern.substr(1));
   }
   if (mode_.traits & subscribes) return reader_->subscribe(topics);
+  for (const topic_partition& one : journal_.partitions_of(topics)) journal_.take_over(one);
   if (mode_.traits & assigns_topics) return reader_->assign_topics(topics);
   std::vector<assignment> partitions;
   for (const topic_partition& one : journal_.partitions_of(topics)) partitions.push_back({one.topic, one.partition});

@@ -64,7 +64,7 @@ void expect_move_back(stage& on) {
 void fail_over_when_committed(stage& on) {
   start_with_standby(on).mirror_from(on.cluster());
   on.fail_over();
-  if (on.has(whole_mirror) && on.has(plain_input)) return expect_no_move(on);
+  if (on.has(whole_mirror) && on.has(plain_input) && on.has(one_member)) return expect_no_move(on);
   on.records.append_to_all(stage::first_records);
   on.catch_up();
   expect_move_back(on);
@@ -104,17 +104,19 @@ void fail_over_and_seek_in_listener(stage& on) {
   on.catch_up();
 }
 
-/// The application has assigned a partition at the group's offset, and has never committed it.
+/// The application has asked for the group's offset of a partition, has assigned that, and has never committed it.
 void fail_over_after_assigning_offset(stage& on) {
   const topic_partition idle{"returns", 0};
   fake_cluster& mirror = on.add_standby();
   on.records.allow_repeats();
+  on.records.allow_rewinds();  // the other partitions' last copies have another leader epoch than their offsets
   on.records.excuse_before(idle, stage::first_records);
   const group_offset earlier[] = {{.partition = idle, .offset = stage::first_records}};
   consumer({.bootstrap_servers = on.cluster().bootstrap_servers(), .group_id = group_name}).commit(earlier);
   on.config.auto_commit = false;
   on.start();
   on.in_turn([&] {
+    on.app().client().query_offsets(idle, 5s);
     on.app().client().assign(
         {{"orders", 0}, {"orders", 1}, {"refunds", 0}, {idle.topic, 0, position::at(stage::first_records)}});
   });

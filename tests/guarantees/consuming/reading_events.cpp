@@ -233,6 +233,7 @@ void delete_topic(stage& on) {
 /// Once the application has got over the deletion, the other topic is read as fast as ever.
 void delete_topic_and_go_on(stage& on) {
   delete_topic(on);
+  on.records.append_to_all(1);
   on.catch_up();
   pass(30s);
   on.records.append_to_all(50);
@@ -320,7 +321,7 @@ void recreate_topic_before_first_poll(stage& on) {
     on.records.delete_topic("refunds");
     on.records.grow("refunds", 1);
     on.records.append({"refunds", 0}, 3 * stage::first_records);
-    pass(on.times.metadata_max_age + 1s);
+    pass(std::min(on.times.metadata_max_age + 1s, on.times.max_poll_interval / 2));
   });
 }
 

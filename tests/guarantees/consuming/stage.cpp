@@ -185,7 +185,9 @@ void stage::stop(member& one) {
 }
 
 void stage::stop_all() {
-  for (member* one : instances_) stop(*one);
+  for (member* one : instances_) {
+    if (one->is_running()) stop(*one);
+  }
 }
 
 void stage::crash() {
@@ -280,6 +282,8 @@ void stage::finish() {
 
   records.append_to_all(2);
   catch_up();
+  stop(app());
+  if (has(three_members)) await_commits();  // a rebalance may let the last commit of a closing member fail
   stop_all();
   if (const std::string problem = records.uncommitted(); !problem.empty())
     broken(guarantee::commits_keep_up, "after close, " + problem);

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guarantees about offset_reset::latest. The records that exist before the first start are the past.
+#include <algorithm>
+
 #include "guarantees/consuming/stage.hpp"
 #include "guarantees/promises.hpp"
 
@@ -37,9 +39,7 @@ void restart_with_few_offsets(stage& on) {
   pass(200ms);
   on.crash();
   on.records.allow_repeats();
-  for (member* other : on.instances()) {
-    if (other->is_running()) on.stop(*other);
-  }
+  on.stop_all();
   on.config.auto_commit = on.config.commit_first_position = true;
   start_and_settle(on);
 }
@@ -100,12 +100,25 @@ void grow_before_deployment(stage& on) {
   on.stop(neighbour);
 }
 
+/// "Limits of the protocol": to a pattern, a new topic looks like an old one that a permission has made visible.
+void expect_records_or_move(stage& on, const std::vector<topic_partition>& partitions) {
+  for (const topic_partition& partition : partitions) on.records.excuse_before(partition, on.records.end_of(partition));
+  on.settle();
+  pass(3s);
+  for (const topic_partition& partition : partitions) {
+    if (on.records.times_processed(partition, 0) == 0 &&
+        std::ranges::count(on.moves(), partition, &position_move::partition) == 0)
+      broken(guarantee::moves_are_reported, text("the first records of ", partition, " are skipped silently"));
+  }
+}
+
 void create_after_start(stage& on, const std::vector<std::string>& topics) {
   for (const std::string& topic : topics) on.records.delete_topic(topic);
   on.start();
   pass(3s + 2 * on.times.heartbeat_interval);
   for (const std::string& topic : topics) on.records.grow(topic, topic == "orders" ? 2 : 1);
   on.records.append_to_all(5);
+  if (on.has(by_pattern)) expect_records_or_move(on, on.records.partitions_of(topics));
   on.catch_up();
 }
 
