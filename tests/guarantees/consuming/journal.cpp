@@ -6,6 +6,7 @@
 
 #include "guarantees/cell.hpp"
 #include "guarantees/promises.hpp"
+#include "guarantees/workers.hpp"
 
 namespace kafka::test {
 namespace {
@@ -134,7 +135,10 @@ journal::entry& journal::add_entry(const topic_partition& partition) {
 void journal::write(const topic_partition& partition, const std::vector<fake_record>& records) const {
   for (auto first = records.begin(); first != records.end();) {
     const auto last = std::ranges::next(first, batch_records_max, records.end());
-    cluster().append(partition.topic, partition.partition, {first, last});
+    std::vector<fake_record> batch(first, last);
+    if (first == records.begin() && topic_options_.configs.at("compression.type") == input_codec)
+      batch.front().headers = {{"padding", input_padding()}};
+    cluster().append(partition.topic, partition.partition, batch);
     first = last;
   }
 }

@@ -71,7 +71,7 @@ stage::stage(const way& how, const mode& assigned_by, unsigned variants, const t
   config.auto_commit_interval = times.auto_commit_interval;
   config.fetch_wait_max = times.fetch_wait_max;
   if (!has(default_settings)) config.poll_records_max = 10;
-  if (has(workers)) use_workers(config);
+  if (has(workers)) use_workers(config, has(default_settings));
   config.read_committed = has(aborted_input);
   config.offset_reset = offset_reset::earliest;
 
@@ -122,7 +122,7 @@ member& stage::start(const std::string& id) {
                          .connection = own.connection,
                          .transactional_id = id,
                          .log = own.log};
-  if (has(workers)) use_workers(output);
+  if (has(workers)) use_workers(output, has(default_settings));
   return members_.emplace_back(records, way_, mode_, has(by_pattern), own, output, topics_);
 }
 

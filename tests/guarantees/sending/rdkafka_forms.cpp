@@ -2,6 +2,7 @@
 // The form of librdkafka.so.1's producer.
 #include "guarantees/rdkafka_client.hpp"
 #include "guarantees/sending/form.hpp"
+#include "guarantees/workers.hpp"
 
 namespace kafka::test {
 namespace {
@@ -12,7 +13,8 @@ rdkafka_properties properties_of(const producer_config& config) {
                          {"linger.ms", text(config.linger.count())},
                          {"message.timeout.ms", text(config.delivery_timeout.count())},
                          {"queue.buffering.max.kbytes", text(config.buffer_memory / 1024)}};
-  if (config.compression == compression::lz4) out["compression.type"] = "lz4";
+  if (config.compression == compression::zstd)
+    out.insert({{"compression.type", "zstd"}, {"compression.level", text(slow_level)}});
   if (config.transactional_id.empty()) return out;
   out["transactional.id"] = config.transactional_id;
   out["message.timeout.ms"] = text(std::min(config.delivery_timeout, config.transaction_timeout).count());

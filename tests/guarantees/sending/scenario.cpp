@@ -37,7 +37,7 @@ struct sending_stage {
       config.max_block = 5s;
       config.delivery_timeout = 8s;
     }
-    if (variants & workers) use_workers(config);
+    if (variants & workers) use_workers(config, variants & default_settings);
     config.transactional_id = has_transactions ? "payer" : "";
     config.log = log_of("the producer");
     client = make_sender(config);

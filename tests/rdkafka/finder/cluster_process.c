@@ -52,8 +52,32 @@ static void heal(void) {
   }
 }
 
+/// A compressed batch whose header makes it large enough for a consumer's workers.
+static void append_for_workers(int partition, int size) {
+  static rd_kafka_t* producer;
+  static char padding[64000], payload[PAYLOAD_MAX];
+  if (!producer) {
+    rd_kafka_conf_t* const conf = quiet_conf();
+    rd_kafka_conf_set(conf, "enable.idempotence", "true", NULL, 0);
+    rd_kafka_conf_set(conf, "enable.metrics.push", "false", NULL, 0);
+    rd_kafka_conf_set(conf, "compression.type", "lz4", NULL, 0);
+    producer = new_client(RD_KAFKA_PRODUCER, conf);
+    fill_payload(padding, sizeof padding, 1);
+  }
+  fill_payload(payload, (size_t)size, ends[partition]++);
+  const rd_kafka_resp_err_t code = rd_kafka_producev(
+      producer, RD_KAFKA_V_TOPIC(TOPIC), RD_KAFKA_V_PARTITION(partition), RD_KAFKA_V_VALUE(payload, (size_t)size),
+      RD_KAFKA_V_HEADER("padding", padding, (ssize_t)sizeof padding), RD_KAFKA_V_END);
+  REQUIRE(!code, "the log can be filled", "%s", rd_kafka_err2name(code));
+  rd_kafka_flush(producer, FOREVER_MS);
+}
+
 static int64_t append_messages(int partition, int count, int size) {
   rd_kafka_t* const producer = own_client(RD_KAFKA_PRODUCER);
+  if (count > 0 && (count + partition) % 2 == 1) {
+    append_for_workers(partition, size);
+    --count;
+  }
   while (count-- > 0) {
     const rd_kafka_resp_err_t code = send_numbered(producer, partition, ends[partition]++, size);
     REQUIRE(!code, "the log can be filled", "%s", rd_kafka_err2name(code));
