@@ -16,7 +16,7 @@ namespace kafka::test {
 
 /// The compression.type of the topics that consumers read.
 constexpr const char* input_codec = "lz4";
-/// With this level of zstd, even small batches go to the library's threads.
+/// With this level of zstd, batches of 1,500 bytes go to the library's threads.
 constexpr int slow_level = 12;
 
 /// The value of a header that makes a compressed batch large enough for a consumer's threads.

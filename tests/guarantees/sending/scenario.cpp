@@ -37,7 +37,10 @@ struct sending_stage {
       config.max_block = 5s;
       config.delivery_timeout = 8s;
     }
-    if (variants & workers) use_workers(config, variants & default_settings);
+    if (variants & workers) {
+      use_workers(config, variants & default_settings);
+      size = 1500;  // see slow_level
+    }
     config.transactional_id = has_transactions ? "payer" : "";
     config.log = log_of("the producer");
     client = make_sender(config);
