@@ -18,6 +18,8 @@ class processor_set {
   /// Makes this the affinity of the calling thread, on systems where it has inherited that of its creator.
   void adopt() const noexcept;
 
+  friend bool operator==(const processor_set&, const processor_set&) = default;
+
  private:
   std::size_t size_ = 0;
   std::vector<unsigned long> mask_;

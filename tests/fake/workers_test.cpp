@@ -13,6 +13,7 @@
 #include <kafka/fake_cluster.hpp>
 #include <kafka/kafka.hpp>
 
+#include "client/runtime/worker_pool.hpp"
 #include "support/catch.hpp"
 #include "support/wait_until.hpp"
 
@@ -243,6 +244,25 @@ TEST_CASE_METHOD(workers_fixture, "io_thread_cpu_us grows while the IO thread co
     send_large(sender, 1);
     return sender.metrics().io_thread_cpu_us > before + 5000;
   }));
+}
+
+TEST_CASE("a client with short tasks is not limited to one for each long task of another") {
+  using client::worker_pool;
+  std::string order;
+  {
+    worker_pool pool{system::processor_set()};
+    for (const char name : {'L', 's'}) {
+      const auto queue = std::make_shared<worker_pool::task_queue>(1, [] {});
+      for (int count = 0; count < 3; ++count) {
+        std::function<void()> task = [&order, name] {
+          order += name;
+          if (name == 'L') wait_until([] { return false; }, 300ms);
+        };
+        REQUIRE(pool.post(queue, task));
+      }
+    }
+  }
+  CHECK(order == "LsssLL");
 }
 
 }  // namespace

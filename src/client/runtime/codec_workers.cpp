@@ -16,10 +16,13 @@ namespace kafka::client {
 /// What the tasks of a client share with it.
 class codec_workers::link {
  public:
+  /// Those of the thread that has created the client.
+  const system::processor_set processors;
+
   /// Null after stop(). A client takes the pool only when it has work, which may be in a child process.
   [[nodiscard]] std::shared_ptr<worker_pool> pool() {
     const std::lock_guard lock(mutex_);
-    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared();
+    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared(processors);
     return pool_;
   }
 
@@ -80,12 +83,9 @@ codec_workers::codec_workers(std::int32_t threads, const work_executor& own, con
   link_ = std::make_shared<link>();
   std::shared_ptr<worker_pool::task_queue> queue;
   if (!own) {
-    // The thread that happens to start a worker may be bound to a single processor.
-    const system::processor_set processors;
     outlet_.threads = threads > 0 ? static_cast<std::size_t>(threads)
-                                  : std::min(processors.size(), system::processor_quota().value_or(SIZE_MAX));
-    queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, [processors, hook = connection.on_thread_start] {
-      processors.adopt();
+                                  : std::min(link_->processors.size(), system::processor_quota().value_or(SIZE_MAX));
+    queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, [hook = connection.on_thread_start] {
       if (hook) guarded({}, "on_thread_start", [&] { hook("compression"); });
     });
   }

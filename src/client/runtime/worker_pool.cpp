@@ -16,6 +16,10 @@ namespace kafka::client {
 /// Shared with the threads, because a task may destroy the pool.
 class worker_pool::crew : public std::enable_shared_from_this<crew> {
  public:
+  explicit crew(system::processor_set allowed) : processors(std::move(allowed)) {}
+
+  const system::processor_set processors;
+
   bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task) {
     std::unique_lock lock(mutex_);
     if (alive_ == 0 && !start_thread(to)) return false;
@@ -45,6 +49,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
 
   void line_up(const std::shared_ptr<task_queue>& tasks) {
     if (tasks->is_ready_ || tasks->waiting_.empty() || tasks->running_ >= tasks->running_max_) return;
+    tasks->served_ = std::max(tasks->served_, last_served_);  // a pause earns no credit
     ready_.push_back(tasks);
     tasks->is_ready_ = true;
   }
@@ -70,6 +75,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
       worker& self = ended == workers_.end() ? workers_.emplace_back() : *ended;
       idle_.reserve(workers_.size());
       self.thread = system::thread([all = shared_from_this(), &self, cause = first]() mutable {
+        all->processors.adopt();  // the thread that has started this one may be bound to a single processor
         std::exchange(cause, nullptr)->on_thread_start_();
         all->work(self);
       });
@@ -95,16 +101,21 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   }
 
   void run_next(std::unique_lock<std::mutex>& lock) {
-    const std::shared_ptr<task_queue> from = std::move(ready_.front());
-    ready_.pop_front();
+    const auto next = std::ranges::min_element(ready_, {}, [](const auto& one) { return one->served_; });
+    const std::shared_ptr<task_queue> from = std::move(*next);
+    ready_.erase(next);
+    last_served_ = from->served_;
     from->is_ready_ = false;
     std::function<void()> task = std::move(from->waiting_.front());
     from->waiting_.pop_front();
     ++from->running_;
     line_up(from);
     call_next(lock);
+    const auto begin = std::chrono::steady_clock::now();
     std::exchange(task, nullptr)();
+    const auto took = std::chrono::steady_clock::now() - begin;
     lock.lock();
+    from->served_ += took;
     --from->running_;
     line_up(from);
   }
@@ -113,26 +124,31 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   std::list<worker> workers_;  // only grows, and not after end()
   std::vector<worker*> idle_;
   /// Those with a task that may run now.
-  std::deque<std::shared_ptr<task_queue>> ready_;
+  std::vector<std::shared_ptr<task_queue>> ready_;
+  std::chrono::steady_clock::duration last_served_{};
   std::size_t alive_ = 0;
   std::size_t alive_max_ = 1;
   bool is_one_coming_ = false;
   bool is_ending_ = false;
 };
 
-std::shared_ptr<worker_pool> worker_pool::shared() {
-  struct known_pool {
+std::shared_ptr<worker_pool> worker_pool::shared(const system::processor_set& processors) {
+  struct known_pools {
     std::mutex mutex;
-    std::weak_ptr<worker_pool> pool;
+    std::vector<std::weak_ptr<worker_pool>> all;
   };
-  auto& known = per_process<known_pool>();
+  auto& known = per_process<known_pools>();
   const std::lock_guard lock(known.mutex);
-  std::shared_ptr<worker_pool> pool = known.pool.lock();
-  if (!pool) known.pool = pool = std::make_shared<worker_pool>();
-  return pool;
+  std::erase_if(known.all, [](const auto& one) { return one.expired(); });
+  for (const auto& one : known.all) {
+    if (auto pool = one.lock(); pool && pool->crew_->processors == processors) return pool;
+  }
+  auto made = std::make_shared<worker_pool>(processors);
+  known.all.push_back(made);
+  return made;
 }
 
-worker_pool::worker_pool() : crew_(std::make_shared<crew>()) {}
+worker_pool::worker_pool(const system::processor_set& processors) : crew_(std::make_shared<crew>(processors)) {}
 
 worker_pool::~worker_pool() {
   crew_->end();

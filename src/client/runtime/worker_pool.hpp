@@ -8,9 +8,12 @@
 #include <memory>
 #include <utility>
 
+#include "system/processors.hpp"
+
 namespace kafka::client {
 
-/// Threads that start when tasks wait, and end when they are idle. Its clients take turns. Thread-safe.
+/// Threads that start when tasks wait, and end when they are idle. Busy clients get equal shares of their time.
+/// Thread-safe.
 class worker_pool {
  public:
   static constexpr std::chrono::seconds idle_max{5};
@@ -30,13 +33,14 @@ class worker_pool {
     // With the pool's lock.
     std::deque<std::function<void()>> waiting_;
     std::size_t running_ = 0;
+    std::chrono::steady_clock::duration served_{};
     bool is_ready_ = false;
   };
 
-  /// The pool of this process. It ends with its last owner, so that no thread outlives the clients.
-  [[nodiscard]] static std::shared_ptr<worker_pool> shared();
+  /// This process's pool for these processors. It ends with its last owner, so that no thread outlives the clients.
+  [[nodiscard]] static std::shared_ptr<worker_pool> shared(const system::processor_set& processors);
 
-  worker_pool();
+  explicit worker_pool(const system::processor_set& processors);
   worker_pool(const worker_pool&) = delete;
   worker_pool& operator=(const worker_pool&) = delete;
   /// Waits for all tasks and threads, except for the caller's own.
