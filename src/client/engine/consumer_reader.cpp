@@ -275,7 +275,8 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
     failure = finish(std::move(*next), std::move(unopened), {offset, leader_epoch}, out, first);
   }
   if (!removals.empty()) remove_ranges(std::move(removals));
-  if (out.empty() && !failure && !budget_->run_out()) drop_unwanted();
+  const auto awaits_workers = [&] { return fetched_.has_had_work() && locked([&] { return fetched_.has_wanted(); }); };
+  if (out.empty() && !failure && !awaits_workers() && !budget_->run_out()) drop_unwanted();
   if (!out.empty()) metrics_.count(out, std::chrono::steady_clock::now());
   return out;
 }

@@ -207,9 +207,14 @@ std::vector<std::shared_ptr<unpacking>> fetched_queue::begin_ahead() {
   std::vector<std::shared_ptr<unpacking>> out;
   if (!std::exchange(unbegun_, false)) return out;
   bool is_first = true;
+  std::size_t parked = 0;
   for (fetched_set& one : sets_) {
     const assigned_partition* const state = partitions_.current(one.what());
-    if (!state || !partitions_.is_wanted(*state)) continue;
+    if (!state || !partitions_.is_wanted(*state)) {
+      for (const auto& work : one.ahead_) parked += work->held_bytes();
+      continue;
+    }
+    unpacker_->set_parked(parked);
     if (!one.begin(unpacker_, std::exchange(is_first, false), out)) {
       unbegun_ = true;
       break;
@@ -229,10 +234,14 @@ void fetched_queue::drop_unassigned() {
 bool fetched_queue::has_only_unwanted() {
   const bool any_waits = std::any_of(partitions_.begin(), partitions_.end(),
                                      [&](const auto& one) { return partitions_.is_wanted(one.second); });
-  return any_waits && std::none_of(sets_.begin(), sets_.end(), [&](const fetched_set& one) {
-           const assigned_partition* const state = partitions_.current(one.what());
-           return state && partitions_.is_wanted(*state);  // opened already or not
-         });
+  return any_waits && !has_wanted();
+}
+
+bool fetched_queue::has_wanted() {
+  return std::any_of(sets_.begin(), sets_.end(), [&](const fetched_set& one) {
+    const assigned_partition* const state = partitions_.current(one.what());
+    return state && partitions_.is_wanted(*state);  // opened already or not
+  });
 }
 
 std::vector<fetch_start> fetched_queue::drop_unwanted() {

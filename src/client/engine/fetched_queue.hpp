@@ -106,6 +106,8 @@ class fetched_queue {
   void drop(const topic_partition& where);
   /// Drops the sets of partitions that are not assigned any more.
   void drop_unassigned();
+  /// Whether records wait that polls will return, perhaps after a worker has opened them.
+  [[nodiscard]] bool has_wanted();
   /// Whether only records of unwanted partitions wait, while others are wanted.
   [[nodiscard]] bool has_only_unwanted();
   /// Drops these records. Returns from where to fetch them again.

@@ -14,11 +14,6 @@ std::size_t size_of(const std::vector<protocol::record_batch>& batches) {
   return out;
 }
 
-/// Two full batches for each thread keep it busy. More would only leave the processors' caches before they are polled.
-std::size_t bytes_to_occupy(const work_outlet& workers) noexcept {
-  return workers.takes_all() ? SIZE_MAX : (workers.threads + 1) * (std::size_t{2} << 20U);
-}
-
 }  // namespace
 
 error cannot_open(const protocol::record_batch& batch, const topic_partition& where, const error& why) {
@@ -119,8 +114,16 @@ error unpacking::take(std::size_t index, record_chunk& out) {
 unpacker::unpacker(work_outlet workers, std::shared_ptr<fetch_budget> budget, std::size_t prefetch_bytes)
     : workers_(std::move(workers)),
       budget_(std::move(budget)),
-      window_(std::min(prefetch_bytes / 2, bytes_to_occupy(workers_))),
-      pool_(workers_.takes_all() ? window_ : prefetch_bytes) {}
+      window_max_(prefetch_bytes / 2),
+      pool_(workers_.takes_all() ? window_max_ : prefetch_bytes) {
+  set_parked(0);
+}
+
+void unpacker::set_parked(std::size_t bytes) noexcept {
+  // Two full batches for each thread keep it busy. More would only leave the processors' caches before they are polled.
+  const std::size_t busy = (workers_.threads + 1) * (std::size_t{2} << 20U);
+  window_.store(workers_.takes_all() ? window_max_ : std::min(window_max_, busy + bytes), std::memory_order_relaxed);
+}
 
 void unpacker::charge(std::size_t fetched, std::size_t bytes) noexcept {
   opened_.fetch_add(bytes, std::memory_order_relaxed);

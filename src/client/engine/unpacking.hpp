@@ -57,6 +57,8 @@ class unpacking {
   /// One more than the index of the last batch.
   [[nodiscard]] std::size_t end() const noexcept { return first_ + batches_.size(); }
   [[nodiscard]] state now() const noexcept { return state_.load(std::memory_order_acquire); }
+  /// The size of the opened batches that wait; 0 until all are done.
+  [[nodiscard]] std::size_t held_bytes() const noexcept { return now() == state::done ? charged_ : 0; }
   /// True for one caller, which must then call run().
   [[nodiscard]] bool claim() noexcept;
   /// Opens the batches for as long as there is room.
@@ -101,6 +103,8 @@ class unpacker : public std::enable_shared_from_this<unpacker> {
   [[nodiscard]] const work_outlet& workers() const noexcept { return workers_; }
   /// Whether to start opening this many more fetched bytes.
   [[nodiscard]] bool has_room(std::size_t bytes) const noexcept;
+  /// So many of the opened bytes belong to partitions that polls skip now. The others get that much more room.
+  void set_parked(std::size_t bytes) noexcept;
   /// Passes it to the executor. Do not call this under a lock: the executor may run the task at once.
   void post(const std::shared_ptr<unpacking>& work);
 
@@ -116,8 +120,9 @@ class unpacker : public std::enable_shared_from_this<unpacker> {
 
   const work_outlet workers_;
   const std::shared_ptr<fetch_budget> budget_;
+  const std::size_t window_max_;
   /// While this many opened bytes wait, no other batch is opened ahead.
-  const std::size_t window_;
+  std::atomic<std::size_t> window_{0};
   buffer_pool pool_;
   std::atomic<std::size_t> opened_{0};
   std::atomic<std::size_t> expected_{0};

@@ -60,6 +60,16 @@ struct unpacking_fixture {
   std::deque<std::function<void()>> waiting;
 };
 
+TEST_CASE("opened batches of paused partitions leave the workers their room, up to half of the prefetch limit") {
+  constexpr std::size_t limit = 64U << 20U;
+  unpacker ahead({.post = [](const std::function<void()>&) {}, .threads = 2}, std::make_shared<fetch_budget>(limit),
+                 limit);
+  CHECK_FALSE(ahead.has_room(limit / 16));
+  ahead.set_parked(limit);
+  CHECK(ahead.has_room(limit / 16));
+  CHECK_FALSE(ahead.has_room(limit / 4));
+}
+
 TEST_CASE_METHOD(unpacking_fixture,
                  "decompressed batches are charged in full and stay within their limit, whatever their size") {
   constexpr std::size_t limit = 1U << 20U;
