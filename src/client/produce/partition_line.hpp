@@ -56,6 +56,10 @@ class partition_line {
   [[nodiscard]] bool uses(std::int64_t producer_id, std::int16_t epoch) const noexcept {
     return sequences_.producer_id == producer_id && sequences_.epoch == epoch;
   }
+  /// Whether batches in flight have another producer id than this, so that use() would be ignored.
+  [[nodiscard]] bool is_busy_with_other(std::int64_t producer_id) const noexcept {
+    return sequenced_ && under_way_ > 0 && sequences_.producer_id != producer_id;
+  }
   /// The broker may have forgotten the producer: until it acknowledges another batch, only one may be in flight.
   void begin_anew() noexcept { sequences_.established = false; }
   /// Assigns sequence numbers to the batch, if it has none, and counts it as in flight.

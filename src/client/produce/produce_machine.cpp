@@ -276,6 +276,7 @@ bool produce_machine::may_send(produce_state& state, const producer_batch& batch
     return false;
   }
   if (state.queue.is_suspended() || !state.line.may_send(config_.in_flight_max)) return false;
+  if (state.line.is_busy_with_other(identity_.producer_id())) return false;
   state.rests = !(transaction_ && !transaction_->admits(batch.partition)) && !(sequenced_ && !identity_.ready());
   return state.rests;
 }
