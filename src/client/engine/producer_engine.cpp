@@ -227,9 +227,8 @@ void producer_engine::append_counting(const send_permit& permit, std::span<const
     const std::span<const message> rest = records.subspan(out.count);
     const destination to = find_destination(rest, since, out.status, failure);
     if (!to.queue) return;
-    if (const topic_partition& where = to.queue->partition();
-        has_waiting_ && permit.sender == no_sender && would_overtake(where.topic, where.partition)) {
-      out = {engine_status::needs_room, out.count, 0, &where};
+    if (has_waiting_ && permit.sender == no_sender && would_overtake(*to.queue)) {
+      out = {engine_status::needs_room, out.count, 0, &to.queue->partition()};
       return;
     }
     const auto run = records_.append(*to.queue, rest.first(to.count), now, done, urgent, permit, sender);

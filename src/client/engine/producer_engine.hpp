@@ -272,7 +272,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   bool wait_for_view(const blocked_sender& sender, std::uint64_t seen, steady_time since, steady_time until);
   bool wait_for_own_records(const blocked_sender& sender, const topic_partition& where, steady_time until);
   /// Whether a record that this thread appended now could overtake one that it has enqueued.
-  [[nodiscard]] bool would_overtake(std::string_view topic, std::optional<std::int32_t> partition) const;
+  [[nodiscard]] bool would_overtake(const accumulator::queue& to);
   [[nodiscard]] bool must_wait(std::string_view topic) const;
   /// append_admitted for a caller that cannot take an exception of the user's partitioner.
   [[nodiscard]] taken append_enqueued(const send_permit& permit, const message& record, delivery_callback& done,
@@ -368,6 +368,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   error unreachable_;                      // why brokers cannot be reached; no error if they can
   std::optional<steady_time> refused_at_;  // when it became certain that waiting does not help
   waiting_records waiting_;
+  const topic_partition* last_held_ = nullptr;  // for which would_overtake() was last true
   outage_watch outage_;
   drop_log drops_;
   waiting_records::record_ptr in_hand_;      // the one that the strand is trying to append, without the lock

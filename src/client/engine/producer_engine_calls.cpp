@@ -68,7 +68,9 @@ operation_id producer_engine::await_room(result_callback done) {
   const bool misses_topic = routes_.misses_topic();
   const bool may_fit = !misses_topic && records_.may_have_room();
   lock_type lock(mutex_);
-  const auto is_due = [this, seen, may_fit] { return may_fit || admission_.is_closing() || changes_ != seen; };
+  const auto is_due = [this, seen, may_fit, held = last_held_, sender = topic_routes::this_sender()] {
+    return (may_fit && !(held && waiting_.has_from(sender, *held))) || admission_.is_closing() || changes_ != seen;
+  };
   const auto then = [this, id, missing = misses_topic ? routes_.last_missing() : topic_partition()](bool has_changed) {
     if (admission_.is_closing() || has_changed)
       return finish_call(id, admission_.is_closing() ? producer_closed() : error());

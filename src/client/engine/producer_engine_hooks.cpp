@@ -67,7 +67,9 @@ engine_status producer_engine::check_before_hook(const send_permit& permit, cons
   if (!route || std::cmp_less_equal(route->queues.size(), record.partition.value_or(0))) {
     return without_route(record, route, steady_time::min(), failure);
   }
-  if (has_waiting_ && would_overtake(record.topic, record.partition)) return engine_status::needs_room;
+  if (has_waiting_ &&
+      would_overtake(*route->queues[static_cast<std::size_t>(std::max(record.partition.value_or(0), 0))]))
+    return engine_status::needs_room;
   if (const std::size_t refused = refused_size_.load(std::memory_order_relaxed); refused > 0) {
     if (records_.may_have_room() || records_.is_closed()) {
       refused_size_.store(0, std::memory_order_relaxed);

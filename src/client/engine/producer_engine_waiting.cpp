@@ -109,14 +109,15 @@ bool producer_engine::wait_for_view(const blocked_sender& sender, std::uint64_t 
 bool producer_engine::wait_for_own_records(const blocked_sender& sender, const topic_partition& where,
                                            steady_time until) {
   std::unique_lock lock(mutex_);
-  return changed_.wait_until(lock, until, [&] {
-    return sender.is_interrupted || !waiting_.has_from(topic_routes::this_sender(), where.topic, where.partition);
-  });
+  return changed_.wait_until(
+      lock, until, [&] { return sender.is_interrupted || !waiting_.has_from(topic_routes::this_sender(), where); });
 }
 
-bool producer_engine::would_overtake(std::string_view topic, std::optional<std::int32_t> partition) const {
+bool producer_engine::would_overtake(const accumulator::queue& to) {
   const std::lock_guard lock(mutex_);
-  return waiting_.has_from(topic_routes::this_sender(), topic, partition);
+  if (!waiting_.has_from(topic_routes::this_sender(), to.partition())) return false;
+  last_held_ = &to.partition();
+  return true;
 }
 
 void producer_engine::interrupt_blocked(const error& why) {

@@ -47,10 +47,10 @@ bool waiting_records::is_missing(std::string_view topic) const {
   return found != topics_.end() && !ready_.contains(*found->second.turns.begin());
 }
 
-bool waiting_records::has_from(sender_id sender, std::string_view topic, std::optional<std::int32_t> partition) const {
-  const auto found = topics_.find(topic);
-  return found != topics_.end() &&
-         (found->second.counts.contains({sender, std::nullopt}) || found->second.counts.contains({sender, partition}));
+bool waiting_records::has_from(sender_id sender, const topic_partition& where) const {
+  const auto found = topics_.find(where.topic);
+  return found != topics_.end() && (found->second.counts.contains({sender, std::nullopt}) ||
+                                    found->second.counts.contains({sender, where.partition}));
 }
 
 void waiting_records::add(record_ptr record) {

@@ -85,7 +85,7 @@ class waiting_records {
   [[nodiscard]] record_ptr next() const { return ready_.empty() ? nullptr : by_turn_.at(*ready_.begin()); }
   [[nodiscard]] bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
   /// Whether a record of this sender waits that may go to this partition.
-  [[nodiscard]] bool has_from(sender_id sender, std::string_view topic, std::optional<std::int32_t> partition) const;
+  [[nodiscard]] bool has_from(sender_id sender, const topic_partition& where) const;
   /// Whether the records of the topic wait for its metadata, and not for room.
   [[nodiscard]] bool is_missing(std::string_view topic) const;
 
