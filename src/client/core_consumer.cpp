@@ -270,7 +270,7 @@ class core::consumer_machines final : public consumer_part {
     }
     if (const auto placed = group_->take_stored_positions(); !placed.empty()) {
       fetcher_.set_positions(placed, now, [this](const topic_partition& where) {
-        return !whole_topics_.is_empty() && group_->was_added(where);
+        return whole_topics_.is_empty() ? start_cause::no_offset : group_->cause_of(where);
       });
     }
     if (early_connections_.step(*group_, core_.metadata_, core_.router_.directory(), now, core_.out_))

@@ -271,7 +271,7 @@ class reader_world : private standby_cluster, public consumer_fixture {
       client.post(client::event::position_sought{{.partition = where,
                                                   .from = position::stored(),
                                                   .version = next_version(where.partition),
-                                                  .follows_failover = true}});
+                                                  .otherwise = client::start_cause::failover}});
     }
   }
   void take(const client::fetched& result) {

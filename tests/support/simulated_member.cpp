@@ -160,7 +160,8 @@ void simulated_member::on_assigned(client::assignment_change& news) {
     }
     made.stored = news.stored[where].offset;
     if (made.stored >= 0) made.position = made.stored;
-    if (made.stored < 0 && !news.added_later.contains(where)) reset_.insert(where);
+    const client::start_cause cause = news.causes[where];
+    if (cause == client::start_cause::no_offset || cause == client::start_cause::presumed_old) reset_.insert(where);
     added.partitions.push_back(
         {where, made.stored >= 0 ? position::at(made.stored, news.stored[where].leader_epoch) : position::oldest(),
          made.version});

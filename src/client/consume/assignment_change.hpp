@@ -3,12 +3,12 @@
 
 #include <cstdint>
 #include <map>
-#include <set>
 #include <vector>
 
 #include <kafka/error.hpp>
 #include <kafka/types.hpp>
 
+#include "client/consume/start_rule.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
 
@@ -27,10 +27,8 @@ struct assignment_change {
   std::vector<topic_partition> partitions;
   /// For assigned: the stored offset of each partition; -1: nothing is stored.
   std::map<topic_partition, group::stored_offset> stored;
-  /// For assigned: partitions that were created while the group was reading their topic, or after it had.
-  std::set<topic_partition> added_later;
-  /// The partitions whose topic was recreated since this member first got partitions of it.
-  std::set<topic_partition> made_again;
+  /// For assigned: the partitions without a stored offset.
+  std::map<topic_partition, start_cause> causes;
   /// For assigned: the ownership ids to name in commits of these partitions.
   ownership_ids since;
   /// For lost and failed.

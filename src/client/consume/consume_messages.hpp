@@ -15,6 +15,7 @@
 #include "client/cluster/wire.hpp"
 #include "client/consume/epoch_probe.hpp"
 #include "client/consume/fetch_budget.hpp"
+#include "client/consume/start_rule.hpp"
 #include "group/offsets.hpp"
 #include "protocol/records/record_batch_reader.hpp"
 
@@ -25,18 +26,14 @@ struct fetch_start {
   topic_partition partition;
   position from;
   std::uint64_t version = 0;
-  /// If the group has no stored offset, begin with the oldest record, whatever offset_reset says.
-  bool is_new = false;
+  /// What applies if `from` yields no usable offset; `no_offset` if `from` is an offset that the group has committed.
+  /// With `failover`, any position but an offset or stored() means that there is none: the topic counts as recreated.
+  start_cause otherwise = start_cause::out_of_range;
   /// The topic that the offset in `from` belongs to; zero: whichever has the name. If another one has the name by
   /// now, that is reported as topic_recreated.
   uuid topic_id = {};
   /// There is no position to begin with: nothing is fetched until seek().
   bool is_stopped = false;
-  /// The partition was read in a cluster that this one has replaced. `from` is the group's offset here, or stored();
-  /// any other position means that there is none. Without a usable offset, the topic counts as recreated.
-  bool follows_failover = false;
-  /// `from` is an offset that the group has committed.
-  bool is_group_offset = false;
   /// Asks for fetched::has_probed_epoch.
   std::optional<epoch_probe> probe = {};
 };

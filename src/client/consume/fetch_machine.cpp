@@ -31,8 +31,7 @@ void fetch_machine::start(read_partition& partition, const assigned& from) {
   partition.version = from.version;
   partition.seen = {.id = from.topic_id};
   fetch_state& state = partition.state = {};
-  state.is_new = from.is_new;
-  state.follows_failover = from.follows_failover;
+  state.otherwise = from.otherwise;
   state.wanted = from.from;
   state.probe = from.probe;
   if (from.is_stopped) {
@@ -44,7 +43,7 @@ void fetch_machine::start(read_partition& partition, const assigned& from) {
     without_position_.push_back(from.partition);
   }
   if (from.from.what() != position::kind::absolute) {
-    state.awaits_restart = from.follows_failover && state.now != phase::placing;
+    state.awaits_restart = from.otherwise == start_cause::failover && state.now != phase::placing;
     return;
   }
   state.now = phase::fetching;
@@ -78,7 +77,9 @@ void fetch_machine::add(const std::vector<assigned>& partitions, metadata& clust
   for (assigned one : partitions) {
     const auto moved = moved_topics_.find(one.partition.topic);
     const bool is_unread = moved != moved_topics_.end() && !moved->second.contains(one.partition.partition);
-    one.follows_failover = is_unread && (one.is_group_offset || (one.from.is_stored() && !config_.group_id.empty()));
+    const bool is_of_group =
+        one.otherwise == start_cause::no_offset || (one.from.is_stored() && !config_.group_id.empty());
+    if (is_unread && is_of_group) one.otherwise = start_cause::failover;
     start(states_[one.partition], one);
     cluster.want(one.partition.topic, never, now);
   }
@@ -91,28 +92,21 @@ void fetch_machine::seek(const assigned& to) {
 }
 
 void fetch_machine::set_positions(const group::offsets::positions& stored, steady_time now,
-                                  const std::function<bool(const topic_partition&)>& was_added) {
+                                  const std::function<start_cause(const topic_partition&)>& cause_of) {
   rearranged();
   for (const auto& [where, known] : stored) {
     const auto found = states_.find(where);
     if (found == states_.end() || found->second.state.now != phase::placing) continue;
-    fetch_start from{.partition = where,
-                     .from = position::oldest(),
-                     .version = found->second.version,
-                     .follows_failover = found->second.state.follows_failover};
-    if (known.offset < 0 && (from.follows_failover || found->second.state.is_new || (was_added && was_added(where)))) {
-      start(found->second, from);
+    start_cause& otherwise = found->second.state.otherwise;
+    const bool is_found = otherwise == start_cause::found;
+    if (is_found) otherwise = start_cause::out_of_range;
+    if (known.offset < 0 && otherwise != start_cause::failover) {
+      reset(*found, is_found ? start_cause::found : cause_of(where), lack_of_offset(where), now);
       continue;
     }
-    if (known.offset < 0) {
-      reset(*found,
-            {client_errc::no_such_offset,
-             "the group has no committed offset for " + to_string(where) + ", and auto.offset.reset is none"},
-            now);
-      continue;
-    }
-    from.from = position::at(known.offset, known.leader_epoch);
-    start(found->second, from);
+    const position from = known.offset < 0 ? position::oldest() : position::at(known.offset, known.leader_epoch);
+    start(found->second, {where, from, found->second.version, otherwise});
+    if (known.offset < 0) continue;
     fetched_.push_back(news_of(*found));
     fetched_.back().is_stored = true;
     if (group::is_own_metadata(known.metadata)) fetched_.back().stored_metadata = known.metadata;

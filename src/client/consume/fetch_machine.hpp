@@ -59,9 +59,9 @@ class fetch_machine {
   void seek(const assigned& to);
   /// The partitions that start at the group's stored offset, each returned once; set_positions() takes those offsets.
   [[nodiscard]] std::vector<topic_partition> take_without_position() { return std::exchange(without_position_, {}); }
-  /// Partitions without an offset start at their beginning if `was_added` says so.
+  /// `cause_of` is asked about those without an offset.
   void set_positions(const group::offsets::positions& stored, steady_time now,
-                     const std::function<bool(const topic_partition&)>& was_added = {});
+                     const std::function<start_cause(const topic_partition&)>& cause_of);
   /// Stops fetching a partition until it is moved; ignored if its version has changed.
   void stop(const topic_partition& partition, std::uint64_t version);
   /// For this topic, in the place of consumer_config::offset_reset.
@@ -165,9 +165,8 @@ class fetch_machine {
     steady_time leader_only_until{};
     /// The broker to fetch from, as last decided.
     std::int32_t source = -1;
-    bool is_new = false;
     /// See fetch_start; until a fetch has succeeded.
-    bool follows_failover = false;
+    start_cause otherwise = start_cause::out_of_range;
     /// It has no offset in the new cluster, which is reported as soon as the topic exists there.
     bool awaits_restart = false;
     /// The request in flight for this partition; 0: none. The response to any other belongs to a replaced position.
@@ -358,9 +357,7 @@ class fetch_machine {
   /// enough to decide, because waiting for another could not tell more: a lagging broker that reports an older id than
   /// the first one this client has seen cannot be told from a current one. It makes the client repeat records.
   void recreated(entry& partition, const topic_view& topic);
-  /// Where a partition starts whose offset is missing or of no use; nothing if the user must decide. `has_only_unread`:
-  /// none of its records is known to be older than this consumer's reading.
-  [[nodiscard]] std::optional<position> fallback_of(const entry& partition, bool has_only_unread) const;
+  [[nodiscard]] partition_start start_for(const entry& partition, start_cause cause) const;
   void observe(const sent_request& sent, const reply& answer, steady_time now);
   void on_failure(request_id id, const error& why, metadata& cluster, steady_time now);
   void on_lookup(const protocol::list_offsets_response& response, const reply& answer, metadata& cluster,
@@ -397,7 +394,7 @@ class fetch_machine {
   void on_error(entry& partition, const error& why, metadata& cluster, steady_time now);
   void leave_follower(fetch_state& state, steady_time now);
   void out_of_range(entry& partition, const error& why, steady_time now);
-  void reset(entry& partition, const error& otherwise, steady_time now);
+  void reset(entry& partition, start_cause cause, const error& otherwise, steady_time now);
   void report(const entry& partition, const error& failure);
   /// What is reported of a partition besides batches.
   [[nodiscard]] fetched news_of(const entry& partition) const;

@@ -4,7 +4,6 @@
 
 #include "client/consume/aborted_filter.hpp"
 #include "client/consume/fetch_machine.hpp"
-#include "client/consume/reset_policy.hpp"
 
 namespace kafka::client {
 
@@ -310,10 +309,11 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
   }
   const error why(client_errc::log_truncated, std::move(what));
   // After a failover, the epoch may be one of the former cluster, so its end here may lie behind records that are new.
-  const std::optional<position> fallback = fallback_of(partition, state.follows_failover);
-  if (!is_known || !fallback || (state.follows_failover && fallback->what() == position::kind::oldest)) {
+  const std::optional<position> fallback = start_for(partition, state.otherwise).from;
+  if (!is_known || !fallback ||
+      (state.otherwise == start_cause::failover && fallback->what() == position::kind::oldest)) {
     state.moved_by = why;
-    return reset(partition, is_known ? why.with_partition(partition.first, end_offset) : why, now);
+    return reset(partition, state.otherwise, is_known ? why.with_partition(partition.first, end_offset) : why, now);
   }
   state.offset = end_offset;
   state.offset_epoch = epoch;
@@ -322,11 +322,10 @@ void fetch_machine::diverged(entry& partition, std::int32_t epoch, std::int64_t 
   fetched_.back().moved_by = why;
 }
 
-std::optional<position> fetch_machine::fallback_of(const entry& partition, bool has_only_unread) const {
-  const std::optional<position> by_policy = reset_position(reset_of(partition.first), config_, wall_clock_());
-  const bool rereads =
-      config_.new_partitions_from_start || (partition.second.state.follows_failover && rules_.rereads_after_failover);
-  return by_policy && has_only_unread && rereads ? position::oldest() : by_policy;
+partition_start fetch_machine::start_for(const entry& partition, start_cause cause) const {
+  const start_settings settings{reset_of(partition.first), config_.offset_reset_duration,
+                                config_.new_partitions_from_start, rules_.rereads_after_failover};
+  return start_of(cause, settings, wall_clock_());
 }
 
 void fetch_machine::recreated(entry& partition, const topic_view& topic) {
@@ -341,7 +340,8 @@ void fetch_machine::recreated(entry& partition, const topic_view& topic) {
   fetched_.back().next_offset = -1;
   fetched_.back().topic_id = topic.id;
   // All records of the new topic arrived while the old one was being read.
-  const std::optional<position> to = fallback_of(partition, true);
+  const start_cause cause = state.otherwise == start_cause::failover ? start_cause::failover : start_cause::recreated;
+  const std::optional<position> to = start_for(partition, cause).from;
   partition.second.served_epoch = -1;
   state = {};
   state.now = to ? phase::looking_up : phase::stopped;
@@ -423,7 +423,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   const std::int64_t begin = state.offset;
   state.failures = state.resets = 0;
   if (state.last_error) state.last_error = {};
-  state.follows_failover = false;
+  state.otherwise = start_cause::out_of_range;
   if (const auto moved = moved_topics_.find(partition.first.topic); moved != moved_topics_.end())
     moved->second.insert(partition.first.partition);
   state.reported_end = true;
@@ -497,7 +497,7 @@ void fetch_machine::leave_follower(fetch_state& state, steady_time now) {
 void fetch_machine::out_of_range(entry& partition, const error& why, steady_time now) {
   fetch_state& state = partition.second.state;
   if (state.preferred >= 0) return leave_follower(state, now);  // it may be behind; only the leader knows the range
-  if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch && !state.follows_failover) {
+  if (state.offset_epoch >= 0 && state.checked_epoch < state.asked_epoch && state.otherwise != start_cause::failover) {
     state.now = phase::checking;  // the log may have been truncated
     return;
   }
@@ -506,15 +506,16 @@ void fetch_machine::out_of_range(entry& partition, const error& why, steady_time
                                             "; resetting the position according to auto.offset.reset"});
   }
   state.moved_by = why;
-  reset(partition, {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
+  reset(partition, state.otherwise,
+        {client_errc::no_such_offset, "offset " + std::to_string(state.offset) + ": " + why.message()}, now);
 }
 
-void fetch_machine::reset(entry& partition, const error& otherwise, steady_time now) {
+void fetch_machine::reset(entry& partition, start_cause cause, const error& otherwise, steady_time now) {
   fetch_state& state = partition.second.state;
   // Resets in a row need a pause: a broker may refuse the very offset that it returned.
   if (state.resets++ > 0) state.retry_at = now + pause_.wait(state.resets - 2, random_);
-  // A mirror may have the group's offset, but not all records before it. Then nothing shows where its own ones begin.
-  const std::optional<position> to = fallback_of(partition, state.follows_failover);
+  const auto [to, to_report] = start_for(partition, cause);
+  if (to_report == start_report::skip) state.moved_by = skipped_by_guess(partition.first);
   if (!to) {
     report(partition, otherwise);
     state.now = phase::stopped;

@@ -57,8 +57,8 @@ group::offsets::positions group_assignment::on_offsets(group::offsets::positions
   }
   history_.classify(change, view);
   group::offsets::positions added;
-  for (const topic_partition& where : change.added_later) {
-    if (const group::stored_offset& stored = change.stored.at(where); stored.offset < 0) added.emplace(where, stored);
+  for (const auto& [where, cause] : change.causes) {
+    if (cause == start_cause::added || cause == start_cause::reassigned) added.emplace(where, change.stored.at(where));
   }
   return added;
 }

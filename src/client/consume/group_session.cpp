@@ -45,8 +45,7 @@ std::unique_ptr<group::membership> make_member(group_protocol protocol, const gr
 
 /// Whether added partitions start elsewhere than other partitions without a committed offset.
 bool distinguishes_added(const consumer_config& config) noexcept {
-  const bool skips = config.offset_reset == offset_reset::latest || config.offset_reset == offset_reset::by_duration;
-  return skips && config.new_partitions_from_start;
+  return skips_records(config.offset_reset) && config.new_partitions_from_start;
 }
 
 error of_former_cluster() {

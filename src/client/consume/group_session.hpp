@@ -76,10 +76,9 @@ class group_session {
   /// prevents that it does.
   void cancel(operation_id operation, const std::function<bool(request_id)>& take_back);
   /// Requests the stored offsets of partitions that start there, and retries for as long as it takes;
-  /// take_stored_positions() returns them. With `of_whole_topics`, was_added() is up to date by then.
+  /// take_stored_positions() returns them. With `of_whole_topics`, cause_of() is up to date by then.
   void look_up_positions(const std::vector<topic_partition>& partitions, bool of_whole_topics = false);
-  /// Whether the partition was added to a topic that the group had read.
-  [[nodiscard]] bool was_added(const topic_partition& where) const { return history_.is_new_to_group(where); }
+  [[nodiscard]] start_cause cause_of(const topic_partition& where) const { return history_.cause_of(where); }
   /// The partitions that look_up_positions() has requested so far start somewhere else, or are not read at all.
   void forget_positions() { lookups_.cancel_manual(); }
 

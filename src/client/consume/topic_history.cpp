@@ -47,6 +47,10 @@ bool topic_history::is_new_to_member(const topic_partition& where) const {
          std::cmp_greater_equal(where.partition, *first->second.partitions);
 }
 
+start_cause topic_history::cause_of(const topic_partition& where) const {
+  return is_new_to_member(where) || is_new_to_group(where) ? start_cause::added : start_cause::no_offset;
+}
+
 void topic_history::check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
                                partition_ages::limits with) {
   if (ages_) return;
@@ -114,10 +118,9 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
       }
       first.id = topic->id;
     }
-    if (recreated.contains(where.topic)) assigned.made_again.insert(where);
-    if (is_new_to_member(where) || is_new_to_group(where)) {
-      assigned.added_later.insert(where);
-    } else if (stored.offset < 0 && first.partitions) {
+    const start_cause cause = recreated.contains(where.topic) ? start_cause::reassigned : cause_of(where);
+    if (stored.offset < 0) assigned.causes[where] = cause;
+    if (stored.offset < 0 && first.partitions && !is_new_to_member(where)) {
       // The group starts with these partitions. Later commits of only the first few do not make the others added ones.
       read_before_.try_emplace(where.topic, static_cast<std::int32_t>(*first.partitions));
     }

@@ -41,14 +41,14 @@ class topic_history {
   [[nodiscard]] group_protocol status_protocol() const noexcept { return status_protocol_; }
   void on_no_classic_group() noexcept { status_protocol_ = group_protocol::consumer; }
 
-  /// Whether the group's offsets show that it has read the topic without this partition.
-  [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
+  /// Why the group has no offset for this partition.
+  [[nodiscard]] start_cause cause_of(const topic_partition& where) const;
 
   /// Begins to check the age of those `partitions` of one topic that only the group's offsets make new ones, unless a
   /// check is running. Each partition is checked once.
   void check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
                   partition_ages::limits with);
-  /// While it is true, is_new_to_group() is not final.
+  /// While it is true, cause_of() is not final.
   [[nodiscard]] bool checks_ages() const noexcept { return ages_.has_value(); }
   [[nodiscard]] std::vector<assignment> take_query() { return ages_ ? ages_->take_query() : std::vector<assignment>(); }
   /// Returns the partitions without a committed offset that no longer count as added ones.
@@ -64,7 +64,7 @@ class topic_history {
   void on_new_cluster() {
     for (auto& [name, first] : topics_) first.partitions = 0;
   }
-  /// Fills in `added_later`, `made_again`, and the topic ids and cluster numbers in `stored`.
+  /// Fills in `causes`, and the topic ids and cluster numbers in `stored`.
   void classify(assignment_change& assigned, const cluster_view& view);
 
  private:
@@ -75,6 +75,8 @@ class topic_history {
     bool is_late = false;  // it appeared after the subscription, and other members may have seen it earlier
     bool was_assigned = false;
   };
+  /// Whether the group's offsets show that it has read the topic without this partition.
+  [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
   [[nodiscard]] bool is_new_to_member(const topic_partition& where) const;
 
   std::map<std::string, first_seen> topics_;

@@ -275,6 +275,8 @@ class consumer_engine final : public consumer_reader {
   void release_from_loop(const std::vector<topic_partition>& partitions, bool may_store);
   void apply(action::change_group& change);
   void on_assigned(assignment_change& news);
+  /// With the lock held. Adds one of these partitions to the table, and returns from where to fetch it.
+  [[nodiscard]] fetch_start add_assigned(const topic_partition& where, assignment_change& news);
   void on_going(assignment_change& news);
   void notify(const std::function<void(const std::vector<topic_partition>&)>& listener,
               const std::vector<topic_partition>& partitions);

@@ -5,7 +5,6 @@
 #include <utility>
 
 #include "base/assertion.hpp"
-#include "client/consume/reset_policy.hpp"
 #include "client/engine/consumer_engine.hpp"
 
 namespace kafka::client {
@@ -109,45 +108,44 @@ void consumer_engine::apply(action::change_group& change) {
   on_going(news);
 }
 
+fetch_start consumer_engine::add_assigned(const topic_partition& where, assignment_change& news) {
+  const group::stored_offset& known = news.stored[where];
+  assigned_partition& made = partitions_.add(where, known, news.since[where]);
+  KAFKA_ASSERT(made.ownership_id != 0, "commits name the assignment that the polling thread has seen");
+  // An assignment from a former cluster is followed by its loss.
+  fetch_start out{.partition = where,
+                  .from = position::at(std::max<std::int64_t>(known.offset, 0), known.leader_epoch),
+                  .version = made.version,
+                  .otherwise = known.offset >= 0 ? start_cause::no_offset : start_cause::out_of_range,
+                  .topic_id = known.offset > 0 ? known.topic : uuid{},
+                  .is_stopped = known.cluster != partitions_.cluster_number()};
+  if (known.offset >= 0) return out;
+  const start_settings settings{config_.offset_reset, config_.offset_reset_duration, config_.new_partitions_from_start};
+  const auto [from, report] = start_of(news.causes.at(where), settings, wall_clock_ms());
+  if (!from) {
+    fetched_.add_failure(where, made.version, lack_of_offset(where));
+    out.is_stopped = true;
+    return out;
+  }
+  out.from = *from;
+  made.log.store_first = config_.commit_first_position;
+  if (report == start_report::skip) made.begin_move(where, 0, skipped_by_guess(where));
+  if (report == start_report::recreation) {
+    const error why(client_errc::topic_recreated,
+                    to_string(where) + ": the topic was recreated while it was being read");
+    made.begin_move(where, -1, why.with_partition(where));
+    fetched_.add_failure(where, made.version, why);
+  }
+  return out;
+}
+
 void consumer_engine::on_assigned(assignment_change& news) {
   event::partitions_added added;
   {
     const auto guard = lock();
     if (partitions_.is_chosen_by_application()) return;  // too late: the group revokes them by itself
     added.partitions.reserve(news.partitions.size());
-    for (const topic_partition& where : news.partitions) {
-      const group::stored_offset& known = news.stored[where];
-      position from = position::at(std::max<std::int64_t>(known.offset, 0), known.leader_epoch);
-      assigned_partition& made = partitions_.add(where, known, news.since[where]);
-      KAFKA_ASSERT(made.ownership_id != 0, "commits name the assignment that the polling thread has seen");
-      if (known.offset < 0) {
-        if (news.added_later.contains(where) && config_.new_partitions_from_start) {
-          from = position::oldest();
-          if (news.made_again.contains(where)) {
-            const error why(client_errc::topic_recreated,
-                            to_string(where) + ": the topic was recreated while it was being read");
-            made.at.unfinished_move = {.partition = where, .cause = why.with_partition(where)};
-            fetched_.add_failure(where, made.version, why);
-          }
-        } else if (config_.offset_reset == offset_reset::none) {
-          fetched_.add_failure(where, made.version,
-                               {client_errc::no_such_offset, "the group has no committed offset for " +
-                                                                 to_string(where) + ", and auto.offset.reset is none"});
-          added.partitions.push_back({.partition = where, .from = from, .version = made.version, .is_stopped = true});
-          continue;
-        } else {
-          from = reset_position(config_.offset_reset, config_, wall_clock_ms()).value_or(position::newest());
-        }
-        made.log.store_first = config_.commit_first_position;
-      }
-      // An assignment from a former cluster is followed by its loss.
-      added.partitions.push_back({.partition = where,
-                                  .from = from,
-                                  .version = made.version,
-                                  .topic_id = known.offset > 0 ? known.topic : uuid{},
-                                  .is_stopped = known.cluster != partitions_.cluster_number(),
-                                  .is_group_offset = known.offset >= 0});
-    }
+    for (const topic_partition& where : news.partitions) added.partitions.push_back(add_assigned(where, news));
     if (!news.stored.empty() && news.stored.begin()->second.cluster == partitions_.cluster_number())
       partitions_.on_assignment();
     if (!added.partitions.empty()) runtime_->post(std::move(added));

@@ -31,7 +31,7 @@ std::optional<fetch_start> partition_table::carry_over(const topic_partition& wh
   one.at.unfinished_move = move;
   one.failover = failover_stage::unreported;
   has_unreported_failover_ = true;
-  return fetch_start{.partition = where, .from = from, .version = one.version, .follows_failover = true};
+  return fetch_start{.partition = where, .from = from, .version = one.version, .otherwise = start_cause::failover};
 }
 
 void partition_table::report_positions() {

@@ -99,7 +99,7 @@ std::vector<fetch_start> partition_table::add_found(const std::vector<found_part
     if (states_.contains(where)) continue;  // kept from the last assignment
     // Nothing that is written to a new partition may be left out.
     out.push_back(assign(where, is_new && !is_stored && !is_time ? position::oldest() : whole_from_));
-    out.back().is_new = is_new;
+    if (is_new && is_stored) out.back().otherwise = start_cause::found;
     if (paused_early_.erase(where) == 0) continue;
     states_[where].paused = true;
     paused_early.push_back(where);

@@ -99,6 +99,10 @@ struct assigned_partition {
   log_state log;
   position_state at;
 
+  /// The next position is reported as a move. One that is not finished keeps its origin.
+  void begin_move(const topic_partition& where, std::int64_t from, error cause) {
+    at.unfinished_move = {where, at.unfinished_move ? at.unfinished_move->from : from, -1, std::move(cause)};
+  }
   /// The topic that the user's offsets of this partition belong to; zero if that is not known.
   [[nodiscard]] const uuid& users_topic_id() const noexcept {
     if (failover == failover_stage::unreported) return former_topic_id;

@@ -68,6 +68,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     consume/consume_metrics_test.cpp
     consume/fetch_budget_test.cpp
     consume/fetch_session_test.cpp
+    consume/start_rule_test.cpp
     engine/fetched_queue_test.cpp
     engine/unpacking_test.cpp)
   target_sources(unit_config PRIVATE

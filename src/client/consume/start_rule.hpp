@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <cstdint>
+#include <optional>
+
+#include <kafka/config.hpp>
+#include <kafka/consumer.hpp>
+
+namespace kafka::client {
+
+/// Why a partition has no offset to continue at.
+enum class start_cause : std::uint8_t {
+  out_of_range,  ///< The log does not have its offset.
+  no_offset,     ///< The group has none, and nothing suggests that the partition is newer than the group.
+  presumed_old,  ///< The group has none. The partition may be newer than the group, but that cannot be shown.
+  added,         ///< The group has none, and is older than the partition.
+  reassigned,    ///< The group assigns it anew, after its topic was recreated or the client has failed over.
+  found,         ///< It was created after assign_topics.
+  recreated,     ///< Its topic was recreated while it was assigned.
+  failover,      ///< It was read in another cluster, and this one has no usable offset.
+};
+
+[[nodiscard]] constexpr bool skips_records(offset_reset policy) noexcept {
+  return policy == offset_reset::latest || policy == offset_reset::by_duration;
+}
+
+/// See consumer_config and consumer_rules.
+struct start_settings {
+  offset_reset reset = offset_reset::latest;
+  std::chrono::milliseconds reset_duration{};
+  bool new_partitions_from_start = true;
+  bool rereads_after_failover = false;
+};
+
+enum class start_report : std::uint8_t {
+  none,        ///< Nothing beyond the error that has ended the former position, if there was one.
+  recreation,  ///< A poll fails with topic_recreated, and the start is a move.
+  skip,        ///< The start is a move from offset 0, with skipped_by_guess() as its cause.
+};
+
+struct partition_start {
+  /// Nothing: the partition stops until the application seeks.
+  std::optional<position> from;
+  start_report report = start_report::none;
+};
+
+/// The only place that decides where a partition without an offset starts. `now` is the wall-clock time.
+[[nodiscard]] inline partition_start start_of(start_cause cause, const start_settings& with, timestamp_ms now) {
+  std::optional<position> by_reset;
+  if (with.reset == offset_reset::earliest) by_reset = position::oldest();
+  if (with.reset == offset_reset::latest) by_reset = position::newest();
+  if (with.reset == offset_reset::by_duration)
+    by_reset = position::since(std::max<timestamp_ms>(now - with.reset_duration.count(), 0));
+  const auto oldest_if = [&](bool is_unread) { return is_unread ? position::oldest() : by_reset; };
+  const bool from_start = with.new_partitions_from_start;
+  switch (cause) {
+    case start_cause::out_of_range:
+    case start_cause::no_offset:
+      break;
+    case start_cause::presumed_old:
+      return {by_reset, from_start && skips_records(with.reset) ? start_report::skip : start_report::none};
+    case start_cause::added:
+      return {oldest_if(from_start)};
+    case start_cause::reassigned:
+      return {oldest_if(from_start), from_start ? start_report::recreation : start_report::none};
+    case start_cause::found:
+      return {position::oldest()};
+    // These two replace a position, which offset_reset::none forbids.
+    case start_cause::recreated:
+      return {oldest_if(by_reset && from_start)};
+    case start_cause::failover:
+      return {oldest_if(by_reset && (from_start || with.rereads_after_failover))};
+  }
+  return {by_reset};
+}
+
+[[nodiscard]] inline error lack_of_offset(const topic_partition& where) {
+  return {client_errc::no_such_offset,
+          "the group has no committed offset for " + to_string(where) + ", and auto.offset.reset is none"};
+}
+
+[[nodiscard]] inline error skipped_by_guess(const topic_partition& where) {
+  return error(client_errc::no_such_offset,
+               to_string(where) + " has no committed offset, and is presumed to be older than the group")
+      .with_partition(where);
+}
+
+}  // namespace kafka::client
