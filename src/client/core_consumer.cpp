@@ -28,6 +28,7 @@ class core::consumer_machines final : public consumer_part {
         group_queries_(config.connection, whole.config_.seed + 8) {
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
+    fetcher_.restrict_to([this](const topic_partition& where) { return group_->membership().assigned_topic(where); });
     // The broker may apply a commit after its connection was closed, and so undo a later one.
     core_.admin_.use_own_lane();
     group_queries_.use_own_lane();

@@ -169,6 +169,7 @@ void consumer_member::reconcile() {
     const auto name = names_.find(one.first);
     if (name != names_.end() && owned_.insert(one).second) {
       assigned_.insert({name->second, one.second});
+      assigned_ids_[name->second] = one.first;
       news.partitions.push_back({name->second, one.second});
     }
   }

@@ -41,6 +41,10 @@ class consumer_member final : public member_base {
   }
 
   [[nodiscard]] const std::set<topic_partition>& assigned() const noexcept override { return assigned_; }
+  [[nodiscard]] uuid assigned_topic(const topic_partition& where) const override {
+    return assigned_.contains(where) ? assigned_ids_.at(where.topic) : uuid{};
+  }
+  void on_topic_recreated(steady_time now) override { next_heartbeat_ = now; }
   [[nodiscard]] std::int32_t generation() const noexcept override { return epoch_; }
   [[nodiscard]] const std::string& member_id() const noexcept override { return epoch_ < 0 ? nobody_ : member_id_; }
   [[nodiscard]] bool is_stable() const noexcept override {
@@ -81,6 +85,7 @@ class consumer_member final : public member_base {
   std::set<id_partition> target_;
   std::set<id_partition> owned_;
   std::set<topic_partition> assigned_;  // owned_, by name
+  std::map<std::string, uuid> assigned_ids_;
   std::set<id_partition> to_revoke_;
   std::map<uuid, std::string> names_;
   std::set<uuid> unknown_;  // topics of the target without a known name

@@ -135,6 +135,10 @@ class membership {
 
   [[nodiscard]] virtual std::vector<membership_news> take_news() = 0;
   [[nodiscard]] virtual const std::set<topic_partition>& assigned() const noexcept = 0;
+  /// The topic whose partition was assigned. Zero if it is not assigned, or if the group assigns by name.
+  [[nodiscard]] virtual uuid assigned_topic(const topic_partition&) const { return {}; }
+  /// Reports that a topic has a new id.
+  virtual void on_topic_recreated(steady_time) {}
   /// The generation or the member epoch. Negative while the member is in no group.
   [[nodiscard]] virtual std::int32_t generation() const noexcept = 0;
   /// Empty while the member is in no group.

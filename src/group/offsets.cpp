@@ -18,11 +18,6 @@ uuid id_of(const topic_ids& ids, const std::string& topic) {
   return found == ids.end() ? uuid{} : found->second;
 }
 
-/// Whether these are the ids of two topics that had the same name.
-bool differ(const uuid& one, const uuid& other) noexcept {
-  return !one.is_zero() && !other.is_zero() && one != other;
-}
-
 error replaced() {
   return {broker_errc::unknown_topic_id, "the topic was deleted before the offsets were committed"};
 }

@@ -16,6 +16,7 @@
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
+#include "group/log_id.hpp"
 #include "protocol/api.hpp"
 #include "protocol/messages/group_offsets.hpp"
 
@@ -31,6 +32,7 @@ struct stored_offset {
   /// The client's number for the cluster in which it has a meaning; see cluster_view::cluster_number.
   std::uint64_t cluster = 0;
 
+  [[nodiscard]] log_id log() const noexcept { return {cluster, topic}; }
   friend bool operator==(const stored_offset&, const stored_offset&) = default;
 };
 

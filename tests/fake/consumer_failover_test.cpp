@@ -2,6 +2,7 @@
 // A consumer whose cluster is replaced by a mirror with other offsets, or by an empty one.
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
+#include <optional>
 #include <stdexcept>
 #include <string>
 #include <vector>
@@ -144,6 +145,43 @@ TEST_CASE_METHOD(two_clusters,
   await_failover(reader);
   reader.resume({where});
   CHECK(next_value(reader) == "own");
+}
+
+TEST_CASE_METHOD(two_clusters, "a partition that was started at the result of committed uses the mirror's offset") {
+  consumer other(config());
+  REQUIRE_FALSE(commit(other, 30));
+  consumer reader(config());
+  const position committed = position::at(reader.committed({where}).at(0).offset);
+  const bool seeks = GENERATE(false, true);
+  reader.assign({{"t", 0, seeks ? position::newest() : committed}});
+  if (seeks) reader.seek(where, committed);
+  CHECK(next_value(reader) == "30");
+  standby.mirror_from(primary);
+  fail_over();
+  CHECK(next_value(reader) == "30");
+}
+
+TEST_CASE_METHOD(two_clusters, "after a failover, a member can seek in on_position_moved but not in on_assigned") {
+  consumer_config settings = config();
+  settings.group_protocol = GENERATE(group_protocol::classic, group_protocol::consumer);
+  const bool seeks_at_move = GENERATE(false, true);
+  std::optional<consumer> reader;
+  error last_commit;
+  settings.on_rebalance.on_assigned = [&](const std::vector<topic_partition>& assigned) {
+    if (assigned.empty()) return;
+    reader->seek(where, position::at(30));
+    last_commit = commit(*reader, 25);
+  };
+  settings.commit_first_position = false;
+  if (seeks_at_move)
+    settings.on_position_moved = [&](const position_move&) { reader->seek(where, position::at(shift)); };
+  reader.emplace(settings).subscribe({"t"});
+  CHECK(next_value(*reader) == "30");
+  CHECK_FALSE(last_commit);
+  standby.mirror_from(primary);
+  fail_over();
+  CHECK(next_value(*reader) == (seeks_at_move ? "0" : "25"));
+  CHECK(last_commit == broker_errc::illegal_generation);
 }
 
 TEST_CASE("a mirror that has the group's offset but lacks records before it is read from its start") {

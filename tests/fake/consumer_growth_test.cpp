@@ -351,6 +351,25 @@ TEST_CASE_METHOD(growth_fixture, "a new group starts at the end of a topic that 
   REQUIRE(seen.empty());
 }
 
+TEST_CASE_METHOD(growth_fixture, "a KIP-848 member reads a recreated topic only when the coordinator has assigned it") {
+  protocol = group_protocol::consumer;
+  consumer reader = member(latest());
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  cluster.control(api_key::consumer_group_heartbeat,
+                  [](fake_request& request) { return request.fail(broker_errc::coordinator_load_in_progress); });
+  cluster.delete_topic("t");
+  cluster.create_topic("t");
+  append(0, "new");
+  cluster.clear_requests();
+  REQUIRE(poll_until({&reader}, [&] { return count(api_key::consumer_group_heartbeat) >= 5; }));
+  CHECK(seen.empty());
+  CHECK(stored() == -1);
+  cluster.remove_all_controls();
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  CHECK(seen == values{"new"});
+  CHECK(reader.metrics().positions_moved == 1);
+}
+
 /// Runs the rest of the test with and without SkipAssignment (KIP-814).
 struct static_growth_fixture : growth_fixture {
   static_growth_fixture() { cluster.cap_version(api_key::join_group, GENERATE(as<std::int16_t>(), 8, 9)); }

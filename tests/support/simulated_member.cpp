@@ -70,6 +70,7 @@ group::offsets::positions simulated_member::finished(const std::vector<topic_par
 
 client::event::commit_requested simulated_member::commit_of(group::offsets::positions what, steady_time deadline) {
   for (const auto& [where, offset] : what) asked_[where] = std::max(asked_[where], offset.offset);
+  for (auto& [where, offset] : what) offset.cluster = core_.view().cluster_number;
   return {next_operation_++, std::move(what), deadline, heard_};
 }
 

@@ -150,8 +150,8 @@ void fetch_machine::look(entry& partition, metadata& cluster) {
   if (!seen.topic || seen.topic->is_of_former_cluster) return;
   seen.leader = cluster.view().find(partition.first.topic, partition.first.partition);
   const uuid& id = seen.topic->id;
-  const bool has_other_id = !id.is_zero() && !seen.id.is_zero() && id != seen.id;
-  if (has_other_id || (partition.second.state.awaits_restart && !seen.topic->failure))
+  if (assigned_topic_ && group::differ(assigned_topic_(partition.first), id)) seen.leader = nullptr;
+  if (group::differ(seen.id, id) || (partition.second.state.awaits_restart && !seen.topic->failure))
     recreated(partition, *seen.topic);
   if (!id.is_zero()) seen.id = id;
 }
@@ -213,7 +213,8 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
   const bool may_fetch = !partition.second.paused && !budget_->is_full();
   if (state.now == phase::fetching && !may_fetch) {
     // The offset belongs to the topic that has the name now, and not to one that has it when fetching begins.
-    if (state.offset > 0 && partition.second.seen.id.is_zero()) look(partition, cluster);
+    // A recreated topic needs its first position even if the partition is never resumed.
+    if (state.offset > 0 || !partition.second.seen.id.is_zero()) look(partition, cluster);
     return false;
   }
   const partition_view* leader = leader_for(partition, cluster, now);

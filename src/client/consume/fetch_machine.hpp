@@ -46,6 +46,11 @@ class fetch_machine {
                 std::function<timestamp_ms()> wall_clock, std::uint64_t seed, const consumer_rules& rules = {});
 
   using assigned = fetch_start;
+  /// A partition is not read while this names another topic than the one with its name, because the group may give
+  /// that one's partition to another member. See membership::assigned_topic.
+  void restrict_to(std::function<uuid(const topic_partition&)> assigned_topic) {
+    assigned_topic_ = std::move(assigned_topic);
+  }
   /// Replaces the whole assignment.
   void assign(const std::vector<assigned>& partitions, metadata& cluster, steady_time now);
   /// Adds to the assignment, or removes from it.
@@ -412,6 +417,7 @@ class fetch_machine {
   consumer_rules rules_;
   std::shared_ptr<fetch_budget> budget_;
   std::function<timestamp_ms()> wall_clock_;
+  std::function<uuid(const topic_partition&)> assigned_topic_;
   backoff pause_;
   random_source random_;
   state_map states_;

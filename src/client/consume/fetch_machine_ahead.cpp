@@ -58,7 +58,7 @@ void fetch_machine::use_lookups_ahead(metadata& cluster, steady_time now) {
       fetch_state& state = found->second.state;
       look(*found, cluster);
       const bool wants_oldest = state.now == phase::looking_up && state.wanted.what() == position::kind::oldest;
-      if (!wants_oldest || state.asked_by != 0) continue;
+      if (!wants_oldest || state.asked_by != 0 || !found->second.seen.leader) continue;
       // From here on it is as if the request had been sent for this partition.
       state.asked_by = one.id;
       state.asked_epoch = found->second.seen.leader->leader_epoch;

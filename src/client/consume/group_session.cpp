@@ -48,8 +48,8 @@ bool distinguishes_added(const consumer_config& config) noexcept {
   return skips_records(config.offset_reset) && config.new_partitions_from_start;
 }
 
-error of_former_cluster() {
-  return {broker_errc::illegal_generation, "the offsets belong to a cluster that another one has replaced"};
+error of_another_log() {
+  return {broker_errc::illegal_generation, "the cluster or the topic of these offsets was replaced"};
 }
 
 }  // namespace
@@ -114,9 +114,7 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     error why = !subscription_.is_empty() || ownership_id != 0
                     ? assignment_.check_commit(one->first, ownership_id, *member_)
                     : error();
-    const bool is_manual = ownership_id == 0 || ownership_id == any_ownership_id;
-    if (!why && is_manual && one->second.cluster != cluster_number_)
-      why = of_former_cluster().with_partition(one->first);
+    if (!why && is_foreign(one->first, one->second)) why = of_another_log().with_partition(one->first);
     if (!why) {
       ++one;
       continue;
@@ -157,7 +155,7 @@ void group_session::on_new_cluster(const cluster_view& view, steady_time now,
   forget_member_request({client_errc::connection_lost, cause}, now);
   member_->on_new_cluster({broker_errc::unknown_member_id, cause}, now);
   assignment_.update(*member_, view);
-  offsets_.fail_commits(of_former_cluster());
+  offsets_.fail_commits(of_another_log());
   lookups_.repeat_manual();
   history_.on_new_cluster();
   coordinator_.on_lost({}, now);
@@ -204,6 +202,7 @@ void group_session::receive_offsets(const metadata& cluster, steady_time now) {
   }
   if (history_.checks_ages()) return;
   group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());
+  std::erase_if(added, [this](const auto& one) { return is_foreign(one.first, one.second); });
   if (added.empty() || !needs_history() || !config_.commit_first_position) return;
   if (assignment_.is_releasing() || assignment_.is_leaving()) return;
   // This waits neither for a poll nor for the partitions' positions: once a higher partition has an offset, a new

@@ -143,6 +143,10 @@ class group_session {
     steady_time at{};
   };
 
+  /// Whether the offset belongs to another log than the partition's assignment.
+  [[nodiscard]] bool is_foreign(const topic_partition& where, const group::stored_offset& offset) const {
+    return group::differ(offset.log(), {cluster_number_, member_->assigned_topic(where)});
+  }
   /// Replaces the member by a new one.
   void use(group_protocol protocol, steady_time now);
   void resubscribe(metadata& cluster, steady_time now);

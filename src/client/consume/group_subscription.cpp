@@ -75,7 +75,8 @@ void group_subscription::pass_metadata(group::membership& member, metadata& clus
   const bool same_view = passed_version_ == cluster.view().version;
   if (!same_view) {
     for (const auto& [name, topic] : cluster.view().topics) {
-      if (!topic.id.is_zero()) ids_[name] = topic.id;
+      if (!topic.id.is_zero() && group::differ(std::exchange(ids_[name], topic.id), topic.id))
+        member.on_topic_recreated(now);
     }
   }
   if (!same_view || passed_ids_ != member.wanted_ids()) {

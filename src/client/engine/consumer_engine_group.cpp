@@ -134,7 +134,7 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
     const error why(client_errc::topic_recreated,
                     to_string(where) + ": the topic was recreated while it was being read");
     made.begin_move(where, -1, why.with_partition(where));
-    fetched_.add_failure(where, made.version, why);
+    if (!partitions_.has_reported(where.topic, known.topic)) fetched_.add_failure(where, made.version, why);
   }
   return out;
 }

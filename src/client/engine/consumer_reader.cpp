@@ -76,15 +76,13 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
   if (error bad = check_position(partition, to)) return bad;
   {
     const auto guard = lock();
-    assigned_partition* const found = partitions_.seek(partition, to, nullptr);
+    assigned_partition* const found = partitions_.find(partition);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    if (found->failover == failover_stage::unreported && found->at.offset) {
-      carry_over(partition, *found);  // the application can only mean an offset of the former cluster
-    } else {
-      if (found->failover == failover_stage::unreported) found->failover = failover_stage::unread;
-      fetch_from(partition, *found, to);
-    }
+    if (found->former_log && to.what() == position::kind::absolute) return {};
+    partitions_.seek(partition, to, nullptr);
+    found->former_log.reset();
+    fetch_from(partition, *found, to);
   }
   open_ahead();
   return {};
@@ -153,6 +151,7 @@ void consumer_reader::take(actions& step) {
   if (has_fetched) after_fetch();
   for (auto& stored : step.commits) take_stored(stored);
   for (auto& [operation, what, failure] : step.look_ups) {
+    locked([this, &found = what] { partitions_.on_looked_up(found); });
     if (const auto done = look_ups_.take(operation)) done(std::move(failure), std::move(what));
   }
   for (completed_call& call : step.calls) {
@@ -190,7 +189,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
         first[result.partition] = {result.from_offset,
                                    result.from_offset == result.next_offset ? result.next_epoch : -1,
                                    {},
-                                   {},
+                                   result.topic_id,
                                    partitions_.cluster_number()};
         heard[result.partition] = where->ownership_id;
       }
@@ -293,11 +292,7 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     out.resize(first);
     return {};
   }
-  if (!set.topic_id.is_zero()) where->log.topic_id = set.topic_id;
-  where->polled_seek_version = where->seek_version;
-  if (where->failover != failover_stage::none)
-    where->failover = out.size() > first ? failover_stage::none : failover_stage::unread;
-  if (set.failure == client_errc::topic_recreated) where->at.progress = {};
+  partitions_.on_returned(*where, set, out.size() > first);
   if (out.size() > first) partitions_.on_read(*where, from);
   if (offset >= 0) partitions_.move_through(*where, set, {offset, leader_epoch});
   if (!failure && !opened.is_over()) {

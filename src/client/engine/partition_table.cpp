@@ -56,6 +56,7 @@ std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vecto
 assigned_partition& partition_table::start(const topic_partition& where) {
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
+  made.read_cluster = cluster_number_;
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
 }
@@ -75,7 +76,7 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
 
 fetch_start partition_table::assign(const topic_partition& where, position from) {
   const assigned_partition* const before = find(where);  // librdkafka's API seeks this way
-  const bool uses_group = (before && before->uses_group) || (from.is_stored() && !config_.group_id.empty());
+  const bool uses_group = (before && before->uses_group) || is_group_offset(where, from);
   assigned_partition& made = start(where);
   made.uses_group = uses_group;
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
@@ -116,8 +117,15 @@ assigned_partition& partition_table::add(const topic_partition& where, const gro
   made.log.known_topic_id = stored.topic;
   inherit_ranges(made, stored);
   made.ownership_id = ownership_id;
-  if (former_positions_ && stored.cluster == cluster_number_ && former_positions_->contains(where)) {
-    made.at.unfinished_move = {where, former_positions_->at(where), -1, failover_cause_.with_partition(where)};
+  if (stored.cluster != cluster_number_) return made;
+  if (former_cluster_) {
+    // A listener may use the new topic id, but the offsets that it has saved are those of the former cluster.
+    made.former_log = {*former_cluster_, stored.topic};
+    made.read_cluster = *former_cluster_;
+    has_unreported_failover_ = true;
+  }
+  if (auto interrupted = interrupted_moves_.extract(where)) {
+    made.at.unfinished_move = std::move(interrupted.mapped());
     if (stored.offset >= 0) finish_move(made, stored.offset);
   }
   return made;
@@ -170,6 +178,10 @@ partition_table::partitions partition_table::give_up_all() {
 
 void partition_table::remove(const partitions& which) {
   for (const topic_partition& where : which) {
+    const assigned_partition* const one = find(where);
+    if (one && one->ownership_id != 0 && one->at.unfinished_move &&
+        one->at.unfinished_move->cause == client_errc::topic_recreated)
+      interrupted_moves_[where] = *one->at.unfinished_move;
     states_.erase(where);
     uncommitted_.erase(where);
   }
@@ -229,6 +241,7 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
              .leader_epoch = to.leader_epoch(),
              .last = position_state::event::moved};
   note_if_at_end(where, *one);
+  one->uses_group = one->uses_group || is_group_offset(where, to);
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
   if (!rest) {
@@ -247,6 +260,16 @@ void partition_table::restart(const topic_partition& where, assigned_partition& 
              .store_first = config_.commit_first_position && !config_.group_id.empty()};
   const std::int64_t from = one.at.unfinished_move ? one.at.unfinished_move->from : one.at.offset.value_or(-1);
   one.at = {.unfinished_move = position_move{where, from, -1, why}};
+}
+
+void partition_table::on_returned(assigned_partition& one, const fetched& result, bool has_records) {
+  if (!result.topic_id.is_zero()) one.log.topic_id = result.topic_id;
+  one.polled_seek_version = one.seek_version;
+  one.former_log.reset();
+  if (has_records) one.read_cluster = cluster_number_;
+  if (result.failure != client_errc::topic_recreated) return;
+  one.at.progress = {};
+  recreated_[*one.topic] = result.topic_id;
 }
 
 void partition_table::finish_move(assigned_partition& one, std::int64_t to) {
@@ -391,7 +414,7 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
     if (!one) continue;
     out[where] = one->ownership_id;
     offset.topic = one->topic_id_for(offset.offset);
-    if (one->failover != failover_stage::none && offset.offset != one->at.offset) --offset.cluster;
+    if (offset.offset != one->at.offset) offset.cluster = one->read_cluster;
   }
   return out;
 }

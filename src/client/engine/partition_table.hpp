@@ -64,14 +64,6 @@ struct position_state {
   std::optional<position_move> unfinished_move = {};
 };
 
-/// How far the application has followed a manually assigned partition to another cluster. Until it has, the offsets
-/// that it names may be those of the former cluster.
-enum class failover_stage : std::uint8_t {
-  none,
-  unreported,  ///< No poll has told of the new position.
-  unread,      ///< No poll has returned a record of the new cluster.
-};
-
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
 /// last as long as the assignment.
 struct assigned_partition {
@@ -93,9 +85,10 @@ struct assigned_partition {
   /// It has started at the group's offset, or this consumer has committed one. Otherwise that offset says nothing of
   /// it.
   bool uses_group = false;
-  failover_stage failover = failover_stage::none;
-  /// The topic's id in the former cluster.
-  uuid former_topic_id = {};
+  /// After a failover, until a poll has reported the new position: the log that the application still means.
+  std::optional<group::log_id> former_log;
+  /// The cluster whose records were last returned. A commit of any offset but the position is meant for that one.
+  std::uint64_t read_cluster = 0;
   log_state log;
   position_state at;
 
@@ -105,7 +98,7 @@ struct assigned_partition {
   }
   /// The topic that the user's offsets of this partition belong to; zero if that is not known.
   [[nodiscard]] const uuid& users_topic_id() const noexcept {
-    if (failover == failover_stage::unreported) return former_topic_id;
+    if (former_log) return former_log->topic;
     return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
   }
   /// The topic that a commit of this offset is meant for; zero: whichever has the name. Until a fetch has shown the id,
@@ -214,6 +207,12 @@ class partition_table {
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
   void restart(const topic_partition& where, assigned_partition& one, const error& why);
+  /// A poll returns records, the failure or nothing of this result. Until then, the application means the former log.
+  void on_returned(assigned_partition& one, const fetched& result, bool has_records);
+  /// Whether a poll has reported that the topic was recreated with this id.
+  [[nodiscard]] bool has_reported(const std::string& topic, const uuid& id) const {
+    return recreated_.contains(topic) && recreated_.at(topic) == id;
+  }
   /// Moves the position past all or some of a result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
   /// Takes the ends of the log from a result, and the first position if there is none yet. Returns from where to fetch
@@ -245,11 +244,16 @@ class partition_table {
   [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
   /// The group takes this partition away. If it comes back at another offset, that is reported as a move.
   void leave_with_group(const topic_partition& where, assigned_partition& one);
-  /// The group has assigned partitions in the new cluster. Those that come later were read by others meanwhile.
-  void on_assignment() noexcept { former_positions_.reset(); }
+  /// The group has assigned partitions in the present cluster. Those that come later were read by others meanwhile.
+  void on_assignment() noexcept {
+    interrupted_moves_.clear();
+    former_cluster_.reset();
+  }
   /// Replaces the position of a manually assigned partition, which is one of the former cluster. Returns where to fetch
   /// from; nothing if there was no position yet.
   [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one);
+  /// An application that starts a partition at one of these offsets uses its group.
+  void on_looked_up(const positions& found);
   /// A poll is telling the application the positions that are known.
   void report_failover() {
     if (has_unreported_failover_) report_positions();
@@ -315,6 +319,7 @@ class partition_table {
   enum class chooser : std::uint8_t { nobody, application, group };
 
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
+  [[nodiscard]] bool is_group_offset(const topic_partition& where, position from) const;
   void add_move(position_move made);
   /// The first offset after `unfinished_move` is known.
   void finish_move(assigned_partition& one, std::int64_t to);
@@ -367,10 +372,14 @@ class partition_table {
   std::uint64_t moves_count_ = 0;
   std::uint64_t cluster_number_ = 0;
   error failover_cause_;
-  /// Whether a partition may be at failover_stage::unreported.
+  /// Whether a partition may have a former_log.
   bool has_unreported_failover_ = false;
-  /// Where the group's partitions were in the former cluster.
-  std::optional<std::map<topic_partition, std::int64_t>> former_positions_;
+  /// Until the group's next assignment: the moves of the partitions that it has taken away because their log was
+  /// replaced, and after a failover, their cluster.
+  std::map<topic_partition, position_move> interrupted_moves_;
+  std::optional<std::uint64_t> former_cluster_;
+  std::map<std::string, uuid> recreated_;
+  std::map<topic_partition, std::int64_t> looked_up_;
 };
 
 }  // namespace kafka::client

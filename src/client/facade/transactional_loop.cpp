@@ -412,8 +412,8 @@ std::set<topic_partition> transactional_loop::deleted_among(const std::vector<gr
     } catch (const error& failure) {
       if (failure != broker_errc::unknown_topic_or_partition) break;
     }
-    const bool is_recreated = !one.topic_id.is_zero() && !topic.id.is_zero() && one.topic_id != topic.id;
-    if (is_recreated || std::cmp_greater_equal(one.partition.partition, topic.partitions.size()))
+    if (group::differ(one.topic_id, topic.id) ||
+        std::cmp_greater_equal(one.partition.partition, topic.partitions.size()))
       out.insert(one.partition);
   }
   return out;

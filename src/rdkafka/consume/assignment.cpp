@@ -83,9 +83,7 @@ void assignment::on_metadata(const client::metadata& cluster, bool reports_missi
   for (consumed_partition* const one : read()) {
     const client::topic_view* const known = view.find(one->where.topic);
     const bool is_deleted = known && known->failure == broker_errc::unknown_topic_or_partition;
-    const auto is_replaced = [known](const uuid& id) {
-      return known && !known->id.is_zero() && !id.is_zero() && known->id != id;
-    };
+    const auto is_replaced = [known](const uuid& id) { return known && group::differ(known->id, id); };
     // A commit of it would skip records of the new topic. An unknown topic may return, so only a new id counts.
     if (is_replaced(one->fed.topic_id) || is_replaced(one->topic_id)) one->buffer->store({});
     if (known) one->topic_id = known->id;
