@@ -50,6 +50,7 @@ kafka_sources(asio_kafka_fast GROUP producing
 kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   cluster/fetch_size.cpp
   consume/aborted_filter.cpp
+  consume/commit_gate.cpp
   consume/coordinator_finder.cpp
   consume/early_connections.cpp
   consume/fetch_machine.cpp

@@ -262,8 +262,9 @@ class core::consumer_machines final : public consumer_part {
     }
     if (const auto without_position = fetcher_.take_without_position(); !without_position.empty())
       group_->look_up_positions(without_position, !whole_topics_.is_empty());
-    group_->step(core_.metadata_, core_.next_request_, now, out,
-                 [this](request_id id) { return core_.router_.take_back(id); });
+    group_->step(
+        core_.metadata_, core_.next_request_, now, out, [this](request_id id) { return core_.router_.take_back(id); },
+        [this, now](const std::string& topic) { return fetcher_.is_watching(topic, now); });
     if (auto query = group_->take_query(); !query.empty()) {
       group_queries_.start(++last_group_query_, admin_calls::list_offsets(std::move(query), false).operation,
                            group_->short_deadline(now));

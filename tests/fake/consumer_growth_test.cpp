@@ -370,6 +370,31 @@ TEST_CASE_METHOD(growth_fixture, "a KIP-848 member reads a recreated topic only 
   CHECK(reader.metrics().positions_moved == 1);
 }
 
+TEST_CASE_METHOD(growth_fixture, "a paused member that commits by name leaves no old offset in a recreated topic") {
+  cluster.cap_version(api_key::offset_commit, 9);
+  consumer reader = member();
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  reader.pause({{"t", 0}});
+  CHECK(reader.poll(2s).empty());  // the last fetch ends
+  cluster.delete_topic("t");
+  cluster.create_topic("t");
+  if (GENERATE(false, true)) {
+    CHECK_THROWS_AS(reader.commit(), error);
+    CHECK(poll_until({&reader}, [&] { return stored() == 0; }));
+  }
+  CHECK_FALSE(reader.close());
+  CHECK(stored() <= 0);
+}
+
+TEST_CASE_METHOD(growth_fixture, "a member that is fetching commits by name without requesting metadata") {
+  cluster.cap_version(api_key::offset_commit, 9);
+  consumer reader = member();
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  cluster.clear_requests();
+  reader.commit();
+  CHECK(count(api_key::metadata) == 0);
+}
+
 /// Runs the rest of the test with and without SkipAssignment (KIP-814).
 struct static_growth_fixture : growth_fixture {
   static_growth_fixture() { cluster.cap_version(api_key::join_group, GENERATE(as<std::int16_t>(), 8, 9)); }

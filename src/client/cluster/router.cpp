@@ -172,6 +172,7 @@ void router::finish(request_id id, reply&& done) {
     const auto& versions = link->versions;
     done.consumer_groups =
         versions.feature_level("group.version") >= 1 && versions.at_least(api_key::consumer_group_heartbeat, 0);
+    done.commits_by_id = versions.at_least(api_key::offset_commit, 10);
   }
   if (done.failure) {
     done.failure = done.failure.with_context(request_name(sent.key, sent.version) + " to " + done.broker);

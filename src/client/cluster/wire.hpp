@@ -139,6 +139,8 @@ struct reply {
   bool second_transactions = false;
   /// For owner::group: the cluster supports groups whose coordinator computes the assignment (KIP-848).
   bool consumer_groups = false;
+  /// For owner::group: the broker takes commits by topic id.
+  bool commits_by_id = false;
   error failure;
   /// For a failure: whether the broker may have acted on the request.
   write_outcome outcome = write_outcome::not_written;

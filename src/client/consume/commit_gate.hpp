@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <algorithm>
-#include <chrono>
+#include <functional>
+#include <optional>
 #include <string>
+#include <utility>
 
 #include "base/time.hpp"
 #include "client/cluster/metadata.hpp"
@@ -11,40 +12,36 @@
 
 namespace kafka::client {
 
-/// Holds back a commit for an unknown topic until there is newer metadata. The topic may only have been unknown to a
-/// lagging broker, so the commit must not be dropped. But it may also have been recreated, and a coordinator that
-/// stores offsets by name would apply them to the new topic. Pure.
+/// Keeps an offset out of a recreated topic where the coordinator takes commits by name. Pure.
+///
+/// A consumer that fetches learns of a deletion at once, and its commits pass. One that is paused or has a backlog
+/// would not for minutes, so it first asks the coordinator for the topic's id. If that is another one, the commit waits
+/// for the client's metadata, with which group::offsets drops it.
 class commit_gate {
  public:
-  explicit commit_gate(bool is_used) noexcept : is_used_(is_used) {}
+  /// Whether a fetch would have shown that this topic was deleted.
+  using watched = std::function<bool(const std::string& topic)>;
 
-  /// Whether the commit that is due may be sent now.
-  [[nodiscard]] bool admits(const group::offsets& offsets, metadata& cluster, steady_time now) {
-    const auto is_in_doubt = [&](const std::string& name) {
-      const topic_view* topic = cluster.view().find(name);
-      return topic && topic->failure == broker_errc::unknown_topic_or_partition && !topic->id.is_zero() &&
-             topic->failure_as_of < closed_at_;
-    };
-    const bool is_overdue = closed_at_ != never && now >= opens_at();
-    if (!is_used_ || is_overdue || std::ranges::none_of(offsets.topics_due(now), is_in_doubt)) {
-      closed_at_ = never;
-      return true;
-    }
-    if (closed_at_ == never) cluster.invalidate();
-    closed_at_ = std::min(closed_at_, now);
-    return false;
-  }
-  /// When the commit is admitted even without metadata.
-  [[nodiscard]] steady_time opens_at() const noexcept {
-    return closed_at_ == never ? steady_time() : closed_at_ + wait_max;
-  }
+  void set_commits_by_id(bool by_id) noexcept { commits_by_id_ = by_id; }
+  /// Whether the commit that is due may be sent now. If not, take_request() may have a request for the coordinator.
+  [[nodiscard]] bool admits(const group::offsets& offsets, const watched& is_watched, metadata& cluster,
+                            steady_time now);
+  [[nodiscard]] std::optional<protocol::metadata_request> take_request() { return std::exchange(request_, {}); }
+  /// Null: the request has failed.
+  void on_response(const protocol::metadata_response* response, steady_time now);
+  /// When admits() must be asked again without any response.
+  [[nodiscard]] steady_time opens_at() const noexcept;
 
  private:
-  /// Less than a revocation waits for its commit with the shortest session timeout that brokers allow by default.
-  static constexpr std::chrono::seconds wait_max{2};
-
-  bool is_used_;
-  steady_time closed_at_ = never;
+  bool commits_by_id_ = false;
+  std::optional<protocol::metadata_request> request_;
+  /// Of the request in flight.
+  steady_time asked_at_ = never;
+  /// What the coordinator was last asked for, and has reported. Zero: it has no such topic, and rejects the commit.
+  group::topic_ids reported_;
+  steady_time valid_until_ = steady_time::min();
+  /// Since when the coordinator and the metadata disagree.
+  steady_time disputed_at_ = never;
 };
 
 }  // namespace kafka::client

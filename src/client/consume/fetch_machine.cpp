@@ -15,6 +15,8 @@ namespace {
 
 /// How long closing a session may take when the consumer ends. It only saves the broker some memory.
 constexpr auto farewell = std::chrono::milliseconds(200);
+/// An older fetch may hang, and then shows nothing of its topics.
+constexpr auto watch_max = std::chrono::seconds(1);
 
 }  // namespace
 
@@ -203,6 +205,17 @@ outage_reporter::findings fetch_machine::missing(const cluster_view& view) const
     }
   }
   return out;
+}
+
+bool fetch_machine::is_watching(const std::string& topic, steady_time now) const {
+  for (auto one = states_.lower_bound({topic, 0}); one != states_.end() && one->first.topic == topic; ++one) {
+    const fetch_state& state = one->second.state;
+    if (state.last_error) return false;
+    if (state.now != phase::fetching || state.asked_by == 0 || !state.reported_end) continue;
+    const source& from = sources_.at(state.source);
+    if (from.version > last_fetch_version_with_names && now < from.asked_at + watch_max) return true;
+  }
+  return false;
 }
 
 bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, by_node& lookups, by_node& checks,

@@ -98,6 +98,8 @@ class fetch_machine {
   /// What is missing of the topics that are read, by topic name. Topics that brokers refuse are left out, because their
   /// partitions report the error.
   [[nodiscard]] outage_reporter::findings missing(const cluster_view& view) const;
+  /// Whether the topic is being fetched by its id, so that its deletion would be noticed at once.
+  [[nodiscard]] bool is_watching(const std::string& topic, steady_time now) const;
   [[nodiscard]] bool is_reading() const noexcept { return !states_.empty(); }
   /// Checks all partitions; `step` is the time since the last check. Appends those that make no progress.
   void check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,

@@ -66,7 +66,6 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       subscription_(rules, distinguishes_added(config)),
       offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
       assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets),
-      commit_gate_(rules.revokes_deleted_topics),
       expects_idle_(!config.commit_first_position && !config.auto_commit && !rules.has_first_positions) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
@@ -237,13 +236,16 @@ void group_session::send_membership(request_id& next_id, steady_time now, std::v
   }
 }
 
-void group_session::send_offsets(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out) {
+void group_session::send_offsets(metadata& cluster, const commit_gate::watched& is_watched, request_id& next_id,
+                                 steady_time now, std::vector<outgoing>& out) {
   // On the other lane: JoinGroup is answered only when all members have joined, and a member that gives up partitions
   // must be able to store their offsets meanwhile.
   const steady_time soon = now + config_.connection.request_timeout;
   const group::committer who{config_.group_id, member_->member_id(), settings_.instance_id, member_->generation(),
                              member_->names_itself_to_fetch()};
-  const bool may_commit = commit_gate_.admits(offsets_, cluster, now);
+  const bool may_commit = commit_gate_.admits(offsets_, is_watched, cluster, now);
+  if (auto request = commit_gate_.take_request())
+    ask(asked::topic_ids, std::move(*request), lane::control, protocol::no_version, soon, next_id, out);
   if (auto sent = may_commit ? offsets_.next_commit(who, subscription_.ids(), now) : std::nullopt) {
     commit_generation_ = who.generation;
     ask(asked::commit, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
@@ -254,7 +256,7 @@ void group_session::send_offsets(metadata& cluster, request_id& next_id, steady_
 }
 
 void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
-                         const std::function<bool(request_id)>& take_back) {
+                         const std::function<bool(request_id)>& take_back, const commit_gate::watched& is_watched) {
   stepped_at_ = now;
   offsets_.expire(now);
   lookups_.expire(now, coordinator_.is_known() ? offsets_.last_failure() : coordinator_.last_failure());
@@ -283,7 +285,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   if (offsets_.has_forgotten_all_sent() && member_->generation() != commit_generation_)
     (void)take_back_commit(take_back);
   lookups_.request();
-  if (coordinator_.is_known()) send_offsets(cluster, next_id, now, out);
+  if (coordinator_.is_known()) send_offsets(cluster, is_watched, next_id, now, out);
   // Both may end a wait for commits. What follows from that is due at once, by deadline().
   assignment_.complete_releases(*member_, now);
   lookups_.request();

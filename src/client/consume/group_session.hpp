@@ -94,7 +94,7 @@ class group_session {
 
   /// `take_back` is as for cancel().
   void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
-            const std::function<bool(request_id)>& take_back);
+            const std::function<bool(request_id)>& take_back, const commit_gate::watched& is_watched);
   std::vector<node> on_reply(reply& answer, steady_time now);
   /// Another cluster has replaced the client's. The member loses its partitions, so that it reads the group's offsets
   /// there. Commits fail with illegal_generation, unless their offsets are of the new cluster.
@@ -135,7 +135,7 @@ class group_session {
   [[nodiscard]] const coordinator_finder& coordinator() const noexcept { return coordinator_; }
 
  private:
-  enum class asked : std::uint8_t { coordinator, member, commit, fetch, status };
+  enum class asked : std::uint8_t { coordinator, member, commit, fetch, status, topic_ids };
   struct sent_request {
     asked what{};
     api_key key{};
@@ -172,7 +172,8 @@ class group_session {
   /// False if the commit in flight may have left this client.
   [[nodiscard]] bool take_back_commit(const std::function<bool(request_id)>& take_back);
   void send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out);
-  void send_offsets(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out);
+  void send_offsets(metadata& cluster, const commit_gate::watched& is_watched, request_id& next_id, steady_time now,
+                    std::vector<outgoing>& out);
 
   // --- responses (group_session_answers.cpp)
 
