@@ -289,6 +289,59 @@ TEST_CASE_METHOD(inherited_group_fixture, "a consumer logs one warning that name
   }
 }
 
+TEST_CASE_METHOD(inherited_group_fixture, "skipping a partition that looks idle is reported as a move") {
+  grow();
+  append_at(24h, 0, "processed");
+  commit_ends_of_first(1);
+  std::vector<position_move> moves;
+  consumer_config config = latest();
+  config.on_position_moved = [&](const position_move& made) { moves.push_back(made); };
+  consumer reader(config);
+  GENERATE(false, true) ? reader.assign_topics({"t"}) : reader.subscribe({"t"});
+  REQUIRE(poll_until({&reader}, [&] { return stored(1) == 1 && !moves.empty(); }));
+  REQUIRE(moves.size() == 1);
+  CHECK(moves[0].partition.partition == 1);
+  CHECK(moves[0].from == 0);
+  CHECK(moves[0].to == 1);
+  CHECK(moves[0].cause == client_errc::no_such_offset);
+}
+
+TEST_CASE_METHOD(growth_fixture, "new members read a partition that the running ones lack, despite old event times") {
+  append_at(24h, 0, "before the group");
+  consumer_config config = latest();
+  config.connection.metadata_max_age = 1h;
+  config.client_id = "a";  // the range assignor sorts by it
+  consumer first = member(config);
+  REQUIRE(poll_until({&first}, [&] { return stored() == 2; }));
+  grow();
+  cluster.clear_requests();
+  config.client_id = "c";
+  consumer second = member(config);
+  REQUIRE(poll_until({&second}, [&] { return count(api_key::join_group) >= 2; }));
+  config.client_id = "b";
+  consumer during_rebalance = member(config);
+  REQUIRE(poll_until({&during_rebalance}, [&] { return count(api_key::describe_groups) >= 2; }));
+  REQUIRE_FALSE(first.close());
+  require_added_record({&second, &during_rebalance});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a topic that was absent is read from its beginning, but not one that was forbidden") {
+  with_both_protocols();
+  const broker_errc code = GENERATE(broker_errc::unknown_topic_or_partition, broker_errc::topic_authorization_failed);
+  const bool is_new = code == broker_errc::unknown_topic_or_partition;
+  cluster.cap_version(api_key::metadata, 12);  // later versions would fail as a whole
+  cluster.delete_topic("t");
+  cluster.control(api_key::metadata, [code](fake_request& request) { return request.fail(code); });
+  consumer reader = member(latest());
+  REQUIRE(poll_until({&reader}, [&] { return has_joined(reader); }));
+  cluster.create_topic("t");
+  append(0, "first");
+  cluster.remove_all_controls();
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  CHECK(seen == (is_new ? values{"first"} : values{}));
+  CHECK(reader.metrics().positions_moved == (is_new ? 0U : 1U));
+}
+
 TEST_CASE_METHOD(inherited_group_fixture, "a partition that was added to several is read despite old event times") {
   cluster.add_partitions("t", 2);
   append_at(24h, 1, "processed");

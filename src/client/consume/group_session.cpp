@@ -189,10 +189,15 @@ bool group_session::waits_for_history() const {
   return needs_history() && !history_.is_known() && member_->generation() < 0 && !assignment_.is_leaving();
 }
 
+steady_time group_session::status_due() const {
+  const auto is_status = [](const auto& one) { return one.second.what == asked::status; };
+  return std::ranges::any_of(in_flight_, is_status) ? never : history_.status_due();
+}
+
 void group_session::receive_offsets(const metadata& cluster, steady_time now) {
-  history_.update(offsets_, needs_history());
   if (const auto* topics = needs_history() ? subscription_.listed_topics(cluster) : nullptr)
     history_.observe(*topics, cluster.view());
+  history_.update(offsets_, needs_history());
   if (distinguishes_added(config_) && lookups_.partitions_waiting() > 0) {
     // The leader finds the partition in the metadata, and a rebalance then waits for the slowest member.
     history_.check_ages(lookups_.waiting(), offsets_,
@@ -271,10 +276,9 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   }
   if (coordinator_.is_known()) {
     send_membership(next_id, now, out);
-    const auto is_status = [](const auto& one) { return one.second.what == asked::status; };
     const bool explains_stall = stalls_.take_status_request(now);
     if (explains_stall) cluster.invalidate();  // a partition that no member has may be one of a deleted topic
-    if (explains_stall || (history_.awaits_status() && std::ranges::none_of(in_flight_, is_status))) {
+    if (explains_stall || now >= status_due()) {
       const group_protocol described = history_.awaits_status() ? history_.status_protocol() : protocol_;
       ask(asked::status, ask_status(config_.group_id, described), lane::control, protocol::no_version,
           short_deadline(now), next_id, out);
@@ -293,7 +297,8 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
 
 steady_time group_session::deadline() const {
   const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
-  if (coordinator_.is_known()) return std::min({lookups_.deadline(), turn, offsets_.deadline(commit_gate_.opens_at())});
+  if (coordinator_.is_known())
+    return std::min({lookups_.deadline(), turn, status_due(), offsets_.deadline(commit_gate_.opens_at())});
   // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
   return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});
 }

@@ -153,6 +153,7 @@ class group_session {
   /// Whether the offsets committed before an assignment decide which of its partitions are new.
   [[nodiscard]] bool needs_history() const;
   [[nodiscard]] bool waits_for_history() const;
+  [[nodiscard]] steady_time status_due() const;
   /// Reports the assigned partitions whose offsets have arrived.
   void receive_offsets(const metadata& cluster, steady_time now);
   /// Whether partitions cannot be read yet, because the committed offsets are not known.

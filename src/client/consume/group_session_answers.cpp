@@ -47,9 +47,12 @@ bool may_have_members(const reply& answer) {
          suggests_members(response_to<protocol::consumer_group_describe_request>(answer.response));
 }
 
-void learn_status(topic_history& history, const reply& answer) {
+void learn_status(topic_history& history, const reply& answer, bool may_wait, steady_time now) {
   using membership = topic_history::membership;
-  if (may_have_members(answer)) return history.on_status(membership::now);
+  const group_status status = status_in(answer.response, {}).value_or(group_status());
+  const bool rebalances = status.state == group_status::awaits_joins || status.state == group_status::awaits_assignment;
+  if (rebalances && may_wait && history.waits_for_rebalance(now)) return;
+  if (may_have_members(answer)) return history.on_status(membership::now, status.held);
   const auto* const classic = get_if<protocol::describe_groups_response>(&answer.response);
   if (answer.failure || !classic || classic->groups.empty()) return history.on_status(membership::earlier);
   const auto& group = classic->groups[0];
@@ -113,7 +116,9 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   if (!answer.failure) commit_gate_.set_commits_by_id(answer.commits_by_id);
   if (what == asked::status) {
     if (history_.awaits_status()) {
-      learn_status(history_, answer);
+      // After the rebalance, an added partition has its first position. A rebalance may itself wait for a static
+      // member.
+      learn_status(history_, answer, !expects_idle_ && !settings_.instance_id, now);
       return {};
     }
     stalls_.on_status(answer.failure ? std::nullopt : status_in(answer.response, member_->member_id()), awaited_in());

@@ -35,6 +35,7 @@ std::optional<group_status> status_in(const any_response& response, const std::s
     if (reported->groups.empty() || reported->groups[0].error_code != 0) return std::nullopt;
     for (const auto& one : reported->groups[0].members) {
       if (one.member_id == own_member_id) continue;
+      add(one.assignment, out.held);
       add(one.assignment, out.taken);
       add(one.target_assignment, out.taken);
     }
@@ -46,6 +47,7 @@ std::optional<group_status> status_in(const any_response& response, const std::s
   out.state = described.group_state;
   for (const auto& one : described.members) {
     if (one.member_id == own_member_id) continue;
+    add(one.member_assignment, out.held);
     add(one.member_assignment, out.taken);
     // In cooperative groups, a member keeps what it is to give up until it joins again.
     const subscribed_member asked = group::read_subscription(one.member_id, one.group_instance_id, one.member_metadata);

@@ -21,6 +21,8 @@ struct group_status {
   static constexpr std::string_view awaits_assignment = "CompletingRebalance";
   /// What other members have, or will get.
   std::set<topic_partition> taken;
+  /// Only what they have. A classic group does not tell during a rebalance.
+  std::set<topic_partition> held;
 };
 
 [[nodiscard]] any_request ask_status(const std::string& group_id, group_protocol protocol);

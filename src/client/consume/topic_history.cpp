@@ -27,9 +27,29 @@ void topic_history::update(group::offsets& offsets, bool is_needed) {
     std::int32_t& known = (is_before_joining && count == 1 ? only_first_ : read_before_)[topic];
     known = std::max(known, count);
   }
+  if (is_before_joining)
+    awaits_status_ =
+        !gaps_.empty() || !only_first_.empty() || has_grown() || (!has_observed_all_ && !reported->empty());
 }
 
-void topic_history::on_status(membership members) {
+bool topic_history::has_grown() const {
+  const auto is_larger = [this](const auto& read) {
+    const auto first = topics_.find(read.first);
+    return first != topics_.end() && std::cmp_greater(first->second.partitions.value_or(0), read.second);
+  };
+  return std::ranges::any_of(read_before_, is_larger) || std::ranges::any_of(only_first_, is_larger);
+}
+
+bool topic_history::waits_for_rebalance(steady_time now) {
+  // Longer than the default heartbeat interval, after which most rebalances end.
+  constexpr unsigned retries_max = 10;
+  status_at_ = now + std::chrono::milliseconds(500);
+  return has_grown() && status_retries_++ < retries_max;
+}
+
+void topic_history::on_status(membership members, const std::set<topic_partition>& held) {
+  awaits_status_ = false;
+  for (const topic_partition& where : held) last_held_[where.topic] = where.partition;
   if (members == membership::now) read_before_.merge(gaps_);
   if (members != membership::never) read_before_.merge(only_first_);
   only_first_.clear();
@@ -48,7 +68,10 @@ bool topic_history::is_new_to_member(const topic_partition& where) const {
 }
 
 start_cause topic_history::cause_of(const topic_partition& where) const {
-  return is_new_to_member(where) || is_new_to_group(where) ? start_cause::added : start_cause::no_offset;
+  if (is_new_to_member(where) || is_new_to_group(where)) return start_cause::added;
+  const auto first = topics_.find(where.topic);
+  const bool is_guess = idle_.contains(where) || (first != topics_.end() && first->second.is_late);
+  return is_guess ? start_cause::presumed_old : start_cause::no_offset;
 }
 
 void topic_history::check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
@@ -60,6 +83,7 @@ void topic_history::check_ages(const std::vector<topic_partition>& partitions, c
     if ((topic && topic->first != where.topic) || !is_new_to_group(where) || is_new_to_member(where)) continue;
     const auto committed = offsets.extent_offsets().find(where.topic);
     if (committed == offsets.extent_offsets().end() || committed->second.contains(where.partition)) continue;
+    if (last_held_.contains(where.topic) && where.partition > last_held_.at(where.topic)) continue;
     if (!checked_.insert(where).second) continue;
     topic = &*committed;
     uncommitted.push_back(where.partition);
@@ -78,6 +102,7 @@ std::vector<topic_partition> topic_history::on_query_results(const std::vector<o
     if (committed == offsets.extent_offsets().end() || !committed->second.contains(known))
       idle.push_back({ages_->topic(), known});
   }
+  idle_.insert(idle.begin(), idle.end());
   ages_.reset();
   return idle;
 }
@@ -88,6 +113,9 @@ void topic_history::observe(const std::set<std::string>& topics, const cluster_v
   for (const std::string& name : topics) {
     const topic_view* known = view.find(name);
     has_all = has_all && known;
+    // Without a permission, brokers report another error, whether or not the topic exists.
+    if (known && known->failure == broker_errc::unknown_topic_or_partition)
+      topics_.try_emplace(name, first_seen{{}, 0});
     if (!known || known->failure) continue;
     first_seen& first = topics_.try_emplace(name, first_seen{known->id, {}, has_observed_all_}).first->second;
     if (!first.partitions) first.partitions = known->partitions.size();

@@ -32,11 +32,16 @@ class topic_history {
 
   enum class membership : std::uint8_t { never, earlier, now };
   /// Whether the group's offsets are ambiguous until on_status() is called.
-  [[nodiscard]] bool awaits_status() const noexcept { return !gaps_.empty() || !only_first_.empty(); }
+  [[nodiscard]] bool awaits_status() const noexcept { return awaits_status_; }
+  /// When to request the status.
+  [[nodiscard]] steady_time status_due() const noexcept { return awaits_status_ ? status_at_ : never; }
+  /// The status shows a rebalance, and therefore no assignments. True if it is worth requesting again.
+  [[nodiscard]] bool waits_for_rebalance(steady_time now);
   /// In a group with members, a gap may be an added partition whose owner has failed before its first commit. Otherwise
   /// it is attributed to a client that commits only partitions in which it has found records. An offset for only the
   /// first partition means that the topic had no others, unless the group has never had a member.
-  void on_status(membership members);
+  /// A partition beyond those that the members hold was added, whatever its timestamps are.
+  void on_status(membership members, const std::set<topic_partition>& held = {});
   /// The protocol whose request describes the group. It need not be that of this member.
   [[nodiscard]] group_protocol status_protocol() const noexcept { return status_protocol_; }
   void on_no_classic_group() noexcept { status_protocol_ = group_protocol::consumer; }
@@ -79,6 +84,9 @@ class topic_history {
   [[nodiscard]] bool is_new_to_group(const topic_partition& where) const;
   [[nodiscard]] bool is_new_to_member(const topic_partition& where) const;
 
+  /// Whether a subscribed topic has more partitions than the group's offsets cover.
+  [[nodiscard]] bool has_grown() const;
+
   std::map<std::string, first_seen> topics_;
   /// How many partitions of each topic the group had read before this member joined or changed its subscription. Other
   /// members may start with a topic at the same time; offsets that they commit then do not make other partitions new
@@ -86,8 +94,14 @@ class topic_history {
   group::offsets::extent read_before_;
   group::offsets::extent gaps_;
   group::offsets::extent only_first_;
+  /// The highest partition of each topic that other members held before this one joined.
+  std::map<std::string, std::int32_t> last_held_;
   std::optional<partition_ages> ages_;
   std::set<topic_partition> checked_;
+  std::set<topic_partition> idle_;
+  bool awaits_status_ = false;
+  steady_time status_at_{};
+  unsigned status_retries_ = 0;
   group_protocol status_protocol_ = group_protocol::classic;
   std::uint64_t observed_version_ = 0;
   bool has_observed_all_ = false;

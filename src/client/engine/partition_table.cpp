@@ -297,6 +297,8 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
     missing_.erase(from.partition);
+    if (!one.at.offset && from.moved_by == client_errc::no_such_offset)
+      one.begin_move(from.partition, 0, from.moved_by);
     if (!one.at.offset) one.at.offset = from.from_offset;
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
