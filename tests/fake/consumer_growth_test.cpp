@@ -187,6 +187,28 @@ TEST_CASE_METHOD(growth_fixture, "assign_topics reads a partition that was added
   require_added_record({&reader});
 }
 
+TEST_CASE_METHOD(growth_fixture, "a partition that stays assigned keeps a position that is still being looked up") {
+  grow();
+  cluster.control(api_key::list_offsets, [](auto& request) { return request.fail(broker_errc::leader_not_available); });
+  consumer reader(latest());
+  reader.assign({{"t", 0, position::oldest()}});
+  reader.assign({{"t", 0}, {"t", 1}});
+  cluster.remove_all_controls();
+  REQUIRE(poll_until({&reader}, [&] { return reader.position_of({"t", 0}) == 1; }));
+  CHECK(seen == values{"old"});
+}
+
+TEST_CASE_METHOD(growth_fixture, "a loop commits the first position of an assigned partition without auto_commit") {
+  consumer_config config = latest();
+  config.auto_commit = false;
+  consumer reader(config);
+  reader.assign({{"t", 0}});
+  if (GENERATE(false, true)) REQUIRE(poll_until({&reader}, [&] { return reader.is_at_end({"t", 0}); }));
+  CHECK(stored() == -1);
+  const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+  CHECK(until([&] { return stored() == 1; }));
+}
+
 /// Both partitions have an old record, and the consumer commits only the partition in which it finds a new one.
 struct idle_partition_fixture : growth_fixture {
   idle_partition_fixture() {

@@ -139,7 +139,7 @@ bool group_session::take_back_commit(const std::function<bool(request_id)>& take
 }
 
 void group_session::look_up_positions(const std::vector<topic_partition>& partitions, bool of_whole_topics) {
-  // A manual assignment commits no first positions, so only auto_commit gives an idle partition an offset.
+  // Without auto_commit, a manual assignment may leave an idle partition without an offset.
   if (of_whole_topics && config_.auto_commit && distinguishes_added(config_)) offsets_.ask_extent();
   for (const topic_partition& where : partitions) lookups_.add_manual(where);
 }

@@ -31,7 +31,8 @@ std::set<topic_partition> consumer_engine::end_manual_assignment() {
   if (!commits || !partitions_.is_chosen_by_application()) return known;
   std::vector<topic_partition> moved;
   for (const auto& [where, one] : partitions_) {
-    if (one.at.offset && one.at.last != position_state::event::committed) known.insert(where);
+    const bool has_position = one.at.offset || (one.at.wanted && !one.at.wanted->is_stored());
+    if (has_position && one.at.last != position_state::event::committed) known.insert(where);
     if (one.at.last == position_state::event::moved) moved.push_back(where);
   }
   if (!loop_) post_automatic_commit(partitions_.processed(moved));

@@ -217,6 +217,9 @@ class consumer_engine final : public consumer_reader {
 
   // Strand
   void take_group_changes(actions& step) override;
+  void after_fetch() override {
+    locked([&] { commit_first_positions(); });
+  }
   void take_outage(outage&& reported);
   void queue_group_change(action::change_group& changed);
 
@@ -251,6 +254,8 @@ class consumer_engine final : public consumer_reader {
   /// Offsets are read and posted under one lock, so that older ones never overtake newer ones of another thread.
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
   void post_automatic_commit(group::offsets::positions what);
+  /// Of a manual assignment, unless the application makes all commits itself.
+  void commit_first_positions();
   void post_loop_commit(group::offsets::positions what);
   /// Whether the error only means that the partitions are gone, which is reported in another way.
   [[nodiscard]] bool is_of_rebalance(const error& failure) const;

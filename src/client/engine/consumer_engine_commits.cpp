@@ -38,6 +38,11 @@ void consumer_engine::post_automatic_commit(group::offsets::positions what) {
   if (!what.empty() && !is_closed()) post_commit(std::move(what), after(config_.session_timeout), unattended());
 }
 
+void consumer_engine::commit_first_positions() {
+  if (config_.group_id.empty() || !config_.commit_first_position || !skips_records(config_.offset_reset)) return;
+  if (config_.auto_commit || loop_commits()) post_automatic_commit(partitions_.take_first_positions());
+}
+
 void consumer_engine::post_loop_commit(group::offsets::positions what) {
   if (what.empty() || !loop_commits() || is_closed()) return;
   ++open_loop_commits_;

@@ -19,6 +19,7 @@ consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& lo
   engine_.loop_style_ = style;
   engine_.loop_failure_ = {};
   engine_.report_timeout_at_ = {};
+  engine_.commit_first_positions();
   if (!engine_.config_.auto_commit) engine_.store_at_ = after(engine_.config_.auto_commit_interval);
 }
 

@@ -123,6 +123,11 @@ partition_table::positions partition_table::processed(const partitions& which, b
   return out;
 }
 
+partition_table::positions partition_table::take_first_positions() {
+  const std::set<topic_partition> which = std::exchange(without_offset_, {});
+  return processed({which.begin(), which.end()});
+}
+
 void partition_table::on_stalls(const std::vector<stall>& stalls) {
   auto before = std::exchange(missing_, {});
   for (const stall& one : stalls) {

@@ -57,6 +57,7 @@ assigned_partition& partition_table::start(const topic_partition& where) {
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
   made.read_cluster = cluster_number_;
+  without_offset_.erase(where);
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
 }
@@ -79,6 +80,7 @@ fetch_start partition_table::assign(const topic_partition& where, position from)
   const bool uses_group = (before && before->uses_group) || is_group_offset(where, from);
   assigned_partition& made = start(where);
   made.uses_group = uses_group;
+  made.at.wanted = from;
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
   made.at.leader_epoch = from.leader_epoch();
   return {where, from, made.version};
@@ -239,7 +241,8 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   const bool is_offset = to.what() == position::kind::absolute;
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
              .leader_epoch = to.leader_epoch(),
-             .last = position_state::event::moved};
+             .last = position_state::event::moved,
+             .wanted = to};
   note_if_at_end(where, *one);
   one->uses_group = one->uses_group || is_group_offset(where, to);
   one->log.known_topic_id = one->users_topic_id();
@@ -297,9 +300,13 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
   if (!from.failure) {
     missing_.erase(from.partition);
-    if (!one.at.offset && from.moved_by == client_errc::no_such_offset)
-      one.begin_move(from.partition, 0, from.moved_by);
-    if (!one.at.offset) one.at.offset = from.from_offset;
+    if (!one.at.offset) {
+      if (from.moved_by == client_errc::no_such_offset) one.begin_move(from.partition, 0, from.moved_by);
+      const bool is_first =
+          one.at.last == position_state::event::assigned && one.at.wanted && one.at.wanted->is_stored();
+      if (is_first && !from.is_stored) without_offset_.insert(from.partition);
+      one.at.offset = from.from_offset;
+    }
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
@@ -384,6 +391,7 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
+    without_offset_.erase(where);
     if (one) one->uses_group = !config_.group_id.empty();
     if (one) keep_committed(*one, offset);
     if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;

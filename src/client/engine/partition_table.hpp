@@ -62,6 +62,8 @@ struct position_state {
   event last = event::assigned;
   /// The first offset in a recreated topic or in another cluster is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
+  /// What the application has asked for, if it has.
+  std::optional<position> wanted = {};
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -200,9 +202,9 @@ class partition_table {
     if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
   }
-  /// The same, and returns from where to fetch again. The position must be known.
+  /// The same, and returns from where to fetch again. The position must be known or wanted.
   [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one) {
-    const position from = position::at(*one.at.offset, one.at.leader_epoch);
+    const position from = one.at.offset ? position::at(*one.at.offset, one.at.leader_epoch) : *one.at.wanted;
     return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
@@ -306,6 +308,8 @@ class partition_table {
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
   [[nodiscard]] positions take_uncommitted();
+  /// The offsets of the manually assigned partitions that have found none in the group, once.
+  [[nodiscard]] positions take_first_positions();
   /// These offsets leave out a deleted partition, for which each commit would wait for seconds and then fail. It counts
   /// as deleted if it is stalled because the metadata lacks it, once the coordinator has rejected a commit as well.
   void on_stalls(const std::vector<stall>& stalls);
@@ -349,6 +353,7 @@ class partition_table {
   std::uint64_t processed_round_ = 1;
   bool may_have_unreceived_ = false;
   std::set<topic_partition> uncommitted_;
+  std::set<topic_partition> without_offset_;
   /// The partitions that the metadata lacks, and whether they count as deleted.
   std::map<topic_partition, bool> missing_;
   std::uint64_t next_version_ = 1;
