@@ -85,7 +85,17 @@ bool book(database& ledger, const kafka::consumer& consumer, const kafka::record
   return true;
 }
 
+/// A mirror has other topic ids and perhaps other offsets, so all its payments would look new.
+void require_same_cluster(database& ledger, const kafka::consumer& consumer) {
+  const std::string id = consumer.metrics().cluster_id;
+  if (id.empty()) return;
+  ledger.run("INSERT INTO cluster SELECT ?1 WHERE NOT EXISTS (SELECT * FROM cluster)", id);
+  if (!ledger.run("SELECT 1 FROM cluster WHERE id = ?1", id))
+    throw std::runtime_error("the saved offsets are not those of cluster " + id);
+}
+
 void seek_to_progress(database& ledger, kafka::consumer& consumer) {
+  require_same_cluster(ledger, consumer);
   for (const kafka::topic_partition& one : consumer.assigned()) {
     const std::string topic = consumer.topic_id_of(one).str();
     const auto next = ledger.run("SELECT next FROM progress WHERE topic = ?1 AND part = ?2", topic, one.partition);
@@ -99,6 +109,7 @@ int main(int argc, char** argv) try {
   for (const int signal : {SIGTERM, SIGINT}) std::signal(signal, [](int) { stopping = true; });
   database ledger(argc > 2 ? argv[2] : "ledger.db");
   ledger.run("CREATE TABLE IF NOT EXISTS progress (topic TEXT, part INTEGER, next INTEGER, PRIMARY KEY (topic, part))");
+  ledger.run("CREATE TABLE IF NOT EXISTS cluster (id TEXT)");
   ledger.run("CREATE TABLE IF NOT EXISTS balance (account TEXT PRIMARY KEY, sum INTEGER)");
   ledger.run("CREATE TABLE IF NOT EXISTS unreadable (key TEXT, value TEXT)");
 
