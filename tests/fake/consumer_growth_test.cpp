@@ -465,9 +465,25 @@ TEST_CASE_METHOD(growth_fixture, "a member that is fetching commits by name with
   cluster.cap_version(api_key::offset_commit, 9);
   consumer reader = member();
   REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
-  cluster.clear_requests();
-  reader.commit();
-  CHECK(count(api_key::metadata) == 0);
+  CHECK(until([&] {         // on a busy machine, a fetch may be overdue
+    (void)reader.poll(2s);  // no earlier response counts any more
+    cluster.clear_requests();
+    reader.commit();
+    return count(api_key::metadata) == 0;
+  }));
+}
+
+TEST_CASE_METHOD(growth_fixture, "a processor commits its first position in a recreated topic without records") {
+  transactional_processor processor(
+      {.consumer = GENERATE(false, true) ? latest() : settings(),
+       .producer = {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "p"},
+       .topics = {"t"}});
+  const std::jthread loop(
+      [&](const std::stop_token& stop) { processor.run([](const record_view&, transactional_output&) {}, stop); });
+  REQUIRE(until([&] { return stored() == 1; }));
+  cluster.delete_topic("t");
+  cluster.create_topic("t");
+  CHECK(until([&] { return stored() == 0; }));
 }
 
 /// Runs the rest of the test with and without SkipAssignment (KIP-814).

@@ -119,7 +119,7 @@ std::shared_ptr<transactional_loop> transactional_loop::make(transactional_proce
 
 void transactional_loop::on_assigned(const std::vector<topic_partition>& partitions) {
   for (const topic_partition& one : partitions) restart_.erase(one);
-  fresh_.insert(partitions.begin(), partitions.end());
+  if (must_store_first()) fresh_.insert(partitions.begin(), partitions.end());
 }
 
 void transactional_loop::on_revoked(const std::vector<topic_partition>& partitions) {
@@ -201,7 +201,7 @@ void transactional_loop::round(const transactional_processor::record_handler& ha
   make_ready();
   if (!ready_) return;
   const auto is_known = [this](const topic_partition& one) { return engine().position_of(one).has_value(); };
-  const bool stores_first = must_store_first() && std::any_of(fresh_.begin(), fresh_.end(), is_known);
+  const bool stores_first = std::any_of(fresh_.begin(), fresh_.end(), is_known);
   if (!open_ && (stores_first || must_store_again())) (void)begin();
   read(handler);
   if (is_due()) (void)end(true);
@@ -287,7 +287,11 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   check_callbacks();
   if (failure) {
     if (failure == client_errc::closed || engine().is_refused()) throw error(failure);
-    if (failure == client_errc::topic_recreated) forget_replaced();
+    if (failure == client_errc::topic_recreated) {
+      forget_replaced();
+      // Also with earliest, because a coordinator without topic ids may have taken an offset of the old topic.
+      if (config_.consumer.commit_first_position) fresh_.insert(failure.partition().value());
+    }
     report(failure);
     check_callbacks();
   }
@@ -392,7 +396,7 @@ std::chrono::milliseconds transactional_loop::poll_timeout() const {
 
 std::vector<group_offset> transactional_loop::positions() const {
   std::vector<topic_partition> which(done_.begin(), done_.end());
-  if (must_store_first()) which.insert(which.end(), fresh_.begin(), fresh_.end());
+  which.insert(which.end(), fresh_.begin(), fresh_.end());
   if (must_store_again()) which = engine().assignment_now();
   std::vector<group_offset> out;
   for (const auto& [where, one] : engine().offsets_of(which, progress_stage::processed)) {
