@@ -50,7 +50,6 @@ kafka_sources(asio_kafka_fast GROUP producing
 kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   cluster/fetch_size.cpp
   consume/aborted_filter.cpp
-  consume/commit_gate.cpp
   consume/coordinator_finder.cpp
   consume/early_connections.cpp
   consume/fetch_machine.cpp
@@ -69,6 +68,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   consume/offset_lookups.cpp
   consume/partition_ages.cpp
   consume/topic_history.cpp
+  consume/topic_id_gate.cpp
   consume/whole_topics.cpp
   core_consumer.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP consuming

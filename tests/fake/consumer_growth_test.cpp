@@ -486,6 +486,26 @@ TEST_CASE_METHOD(growth_fixture, "a processor commits its first position in a re
   CHECK(until([&] { return stored() == 0; }));
 }
 
+TEST_CASE_METHOD(growth_fixture,
+                 "a consumer with outdated metadata continues at a recreated topic's committed offset") {
+  for (const api_key key : {api_key::offset_commit, api_key::offset_fetch}) cluster.cap_version(key, 9);
+  consumer_config config = settings();
+  config.auto_commit = false;
+  consumer reader(config);
+  reader.assign({{"t", 0}});
+  REQUIRE(poll_until({&reader}, [&] { return !seen.empty(); }));
+  reader.unsubscribe();
+  CHECK(reader.poll(2s).empty());  // the last fetch ends
+  cluster.delete_topic("t");
+  cluster.create_topic("t");
+  append(0, "processed");
+  run_first_member(latest());
+  append(0, "new");
+  reader.assign({{"t", 0}});
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("new"); }));
+  CHECK(seen == values{"old", "new"});
+}
+
 /// Runs the rest of the test with and without SkipAssignment (KIP-814).
 struct static_growth_fixture : growth_fixture {
   static_growth_fixture() { cluster.cap_version(api_key::join_group, GENERATE(as<std::int16_t>(), 8, 9)); }

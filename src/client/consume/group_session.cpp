@@ -194,7 +194,14 @@ steady_time group_session::status_due() const {
   return std::ranges::any_of(in_flight_, is_status) ? never : history_.status_due();
 }
 
-void group_session::receive_offsets(const metadata& cluster, steady_time now) {
+std::set<std::string> group_session::topics_looked_up() const {
+  std::set<std::string> out;
+  if (commits_by_id_ || !coordinator_.is_known()) return out;
+  for (const topic_partition& where : lookups_.waiting()) out.insert(where.topic);
+  return out;
+}
+
+void group_session::receive_offsets(metadata& cluster, const topic_id_gate::watched& is_watched, steady_time now) {
   if (const auto* topics = needs_history() ? subscription_.listed_topics(cluster) : nullptr)
     history_.observe(*topics, cluster.view());
   history_.update(offsets_, needs_history());
@@ -204,7 +211,7 @@ void group_session::receive_offsets(const metadata& cluster, steady_time now) {
                         {.time_to_notice = config_.connection.metadata_max_age + config_.max_poll_interval,
                          .expects_idle = expects_idle_});
   }
-  if (history_.checks_ages()) return;
+  if (!lookup_gate_.admits(topics_looked_up(), is_watched, cluster, now) || history_.checks_ages()) return;
   group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());
   std::erase_if(added, [this](const auto& one) { return is_foreign(one.first, one.second); });
   if (added.empty() || !needs_history() || !config_.commit_first_position) return;
@@ -241,27 +248,31 @@ void group_session::send_membership(request_id& next_id, steady_time now, std::v
   }
 }
 
-void group_session::send_offsets(metadata& cluster, const commit_gate::watched& is_watched, request_id& next_id,
+void group_session::send_offsets(metadata& cluster, const topic_id_gate::watched& is_watched, request_id& next_id,
                                  steady_time now, std::vector<outgoing>& out) {
   // On the other lane: JoinGroup is answered only when all members have joined, and a member that gives up partitions
   // must be able to store their offsets meanwhile.
   const steady_time soon = now + config_.connection.request_timeout;
   const group::committer who{config_.group_id, member_->member_id(), settings_.instance_id, member_->generation(),
                              member_->names_itself_to_fetch()};
-  const bool may_commit = commit_gate_.admits(offsets_, is_watched, cluster, now);
+  const bool may_commit = commit_gate_.admits(commits_by_id_ ? std::set<std::string>() : offsets_.topics_due(now),
+                                              is_watched, cluster, now);
   if (auto request = commit_gate_.take_request())
-    ask(asked::topic_ids, std::move(*request), lane::control, protocol::no_version, soon, next_id, out);
+    ask(asked::ids_for_commit, std::move(*request), lane::control, protocol::no_version, soon, next_id, out);
   if (auto sent = may_commit ? offsets_.next_commit(who, subscription_.ids(), now) : std::nullopt) {
     commit_generation_ = who.generation;
     ask(asked::commit, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
   }
   if (auto sent = offsets_.next_fetch(who, subscription_.ids(), now)) {
     ask(asked::fetch, std::move(sent->request), lane::control, sent->version_max, soon, next_id, out);
+    (void)lookup_gate_.admits(topics_looked_up(), is_watched, cluster, now);  // both requests share a round trip
   }
+  if (auto request = lookup_gate_.take_request())
+    ask(asked::ids_for_lookup, std::move(*request), lane::control, protocol::no_version, soon, next_id, out);
 }
 
 void group_session::step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
-                         const std::function<bool(request_id)>& take_back, const commit_gate::watched& is_watched) {
+                         const std::function<bool(request_id)>& take_back, const topic_id_gate::watched& is_watched) {
   stepped_at_ = now;
   offsets_.expire(now);
   lookups_.expire(now, coordinator_.is_known() ? offsets_.last_failure() : coordinator_.last_failure());
@@ -269,7 +280,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   member_->expire(now);
   if (member_is_new_ && protocol_chosen_) resubscribe(cluster, now);
   if (error failure = subscription_.update(*member_, cluster, now)) assignment_.fail(std::move(failure));
-  receive_offsets(cluster, now);
+  receive_offsets(cluster, is_watched, now);
 
   if (auto request = coordinator_.next_request(config_.group_id, now)) {
     ask(asked::coordinator, std::move(*request), lane::control, one_key_at_a_time, short_deadline(now), next_id, out);
@@ -297,8 +308,9 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
 
 steady_time group_session::deadline() const {
   const steady_time turn = waits_for_history() ? member_->expiry() : member_->deadline();
+  const steady_time dispute_end = lookup_gate_.opens_at() > stepped_at_ ? lookup_gate_.opens_at() : never;
   if (coordinator_.is_known())
-    return std::min({lookups_.deadline(), turn, status_due(), offsets_.deadline(commit_gate_.opens_at())});
+    return std::min({lookups_.deadline(), turn, dispute_end, status_due(), offsets_.deadline(commit_gate_.opens_at())});
   // Without a coordinator, no request is possible; only deadlines of the user's calls may pass.
   return std::min({lookups_.deadline(), member_->expiry(), offsets_.expiry(), coordinator_.deadline()});
 }

@@ -20,7 +20,6 @@
 #include "client/cluster/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
-#include "client/consume/commit_gate.hpp"
 #include "client/consume/consumer_rules.hpp"
 #include "client/consume/coordinator_finder.hpp"
 #include "client/consume/group_assignment.hpp"
@@ -28,6 +27,7 @@
 #include "client/consume/group_subscription.hpp"
 #include "client/consume/offset_lookups.hpp"
 #include "client/consume/topic_history.hpp"
+#include "client/consume/topic_id_gate.hpp"
 #include "client/consume/topic_pattern.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
@@ -94,7 +94,7 @@ class group_session {
 
   /// `take_back` is as for cancel().
   void step(metadata& cluster, request_id& next_id, steady_time now, std::vector<outgoing>& out,
-            const std::function<bool(request_id)>& take_back, const commit_gate::watched& is_watched);
+            const std::function<bool(request_id)>& take_back, const topic_id_gate::watched& is_watched);
   std::vector<node> on_reply(reply& answer, steady_time now);
   /// Another cluster has replaced the client's. The member loses its partitions, so that it reads the group's offsets
   /// there. Commits fail with illegal_generation, unless their offsets are of the new cluster.
@@ -135,7 +135,7 @@ class group_session {
   [[nodiscard]] const coordinator_finder& coordinator() const noexcept { return coordinator_; }
 
  private:
-  enum class asked : std::uint8_t { coordinator, member, commit, fetch, status, topic_ids };
+  enum class asked : std::uint8_t { coordinator, member, commit, fetch, status, ids_for_commit, ids_for_lookup };
   struct sent_request {
     asked what{};
     api_key key{};
@@ -155,7 +155,9 @@ class group_session {
   [[nodiscard]] bool waits_for_history() const;
   [[nodiscard]] steady_time status_due() const;
   /// Reports the assigned partitions whose offsets have arrived.
-  void receive_offsets(const metadata& cluster, steady_time now);
+  void receive_offsets(metadata& cluster, const topic_id_gate::watched& is_watched, steady_time now);
+  /// The topics that must pass lookup_gate_.
+  [[nodiscard]] std::set<std::string> topics_looked_up() const;
   /// Whether partitions cannot be read yet, because the committed offsets are not known.
   [[nodiscard]] bool lacks_offsets() const { return lookups_.partitions_waiting() > 0 || waits_for_history(); }
   /// The state in which the group may hold back the member's request in flight for minutes; empty: in none.
@@ -173,7 +175,7 @@ class group_session {
   /// False if the commit in flight may have left this client.
   [[nodiscard]] bool take_back_commit(const std::function<bool(request_id)>& take_back);
   void send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out);
-  void send_offsets(metadata& cluster, const commit_gate::watched& is_watched, request_id& next_id, steady_time now,
+  void send_offsets(metadata& cluster, const topic_id_gate::watched& is_watched, request_id& next_id, steady_time now,
                     std::vector<outgoing>& out);
 
   // --- responses (group_session_answers.cpp)
@@ -202,7 +204,10 @@ class group_session {
   offset_lookups lookups_{offsets_};
   topic_history history_;
   group_assignment assignment_;
-  commit_gate commit_gate_;
+  /// The gates are needed only if the coordinator does not take topic ids.
+  bool commits_by_id_ = false;
+  topic_id_gate commit_gate_;
+  topic_id_gate lookup_gate_;
   /// See partition_ages::limits.
   bool expects_idle_;
   group_stalls stalls_;

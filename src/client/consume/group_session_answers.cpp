@@ -113,7 +113,7 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
   if (sent == in_flight_.end()) return {};
   const asked what = sent->second.what;
   in_flight_.erase(sent);
-  if (!answer.failure) commit_gate_.set_commits_by_id(answer.commits_by_id);
+  if (!answer.failure) commits_by_id_ = answer.commits_by_id;
   if (what == asked::status) {
     if (history_.awaits_status()) {
       // After the rebalance, an added partition has its first position. A rebalance may itself wait for a static
@@ -141,9 +141,11 @@ std::vector<node> group_session::on_reply(reply& answer, steady_time now) {
       stored = offsets_.on_commit(get_if<protocol::offset_commit_response>(&answer.response), answer.failure,
                                   answer.broker, speaks_for_now, now);
       break;
-    case asked::topic_ids:
+    case asked::ids_for_commit:
+    case asked::ids_for_lookup:
       moved = static_cast<bool>(answer.failure);
-      commit_gate_.on_response(moved ? nullptr : get_if<protocol::metadata_response>(&answer.response), now);
+      (what == asked::ids_for_commit ? commit_gate_ : lookup_gate_)
+          .on_response(moved ? nullptr : get_if<protocol::metadata_response>(&answer.response), now);
       if (!moved) return {};  // any broker responds to this, so it does not confirm the coordinator
       break;
     case asked::status:

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/commit_gate.hpp"
+#include "client/consume/topic_id_gate.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -17,12 +17,13 @@ constexpr std::chrono::seconds id_dispute_max{2};
 
 }  // namespace
 
-bool commit_gate::admits(const group::offsets& offsets, const watched& is_watched, metadata& cluster, steady_time now) {
+bool topic_id_gate::admits(const std::set<std::string>& topics, const watched& is_watched, metadata& cluster,
+                           steady_time now) {
   if (asked_at_ != never) return false;
   group::topic_ids doubted;
   bool must_ask = false;
   bool is_disputed = false;
-  for (const std::string& name : commits_by_id_ ? std::set<std::string>() : offsets.topics_due(now)) {
+  for (const std::string& name : topics) {
     const topic_view* const known = cluster.view().find(name);
     if (!known || known->id.is_zero() || (!known->failure && is_watched(name))) continue;
     doubted.try_emplace(name);
@@ -46,7 +47,7 @@ bool commit_gate::admits(const group::offsets& offsets, const watched& is_watche
   return true;
 }
 
-void commit_gate::on_response(const protocol::metadata_response* response, steady_time now) {
+void topic_id_gate::on_response(const protocol::metadata_response* response, steady_time now) {
   const steady_time::duration took = now - std::exchange(asked_at_, never);
   if (!response) return reported_.clear();
   for (const auto& topic : response->topics) {
@@ -57,7 +58,7 @@ void commit_gate::on_response(const protocol::metadata_response* response, stead
   valid_until_ = lacks_topic ? now : now + std::clamp(10 * took, id_trust_min, id_trust_max);
 }
 
-steady_time commit_gate::opens_at() const noexcept {
+steady_time topic_id_gate::opens_at() const noexcept {
   if (asked_at_ != never) return never;
   return disputed_at_ == never ? steady_time() : disputed_at_ + id_dispute_max;
 }

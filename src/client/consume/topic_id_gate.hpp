@@ -3,6 +3,7 @@
 
 #include <functional>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 
@@ -12,19 +13,19 @@
 
 namespace kafka::client {
 
-/// Keeps an offset out of a recreated topic where the coordinator takes commits by name. Pure.
+/// Makes sure that the client and a coordinator that stores offsets by name mean the same topics. Otherwise an old
+/// offset would be committed to a recreated topic, or an offset of the new topic be taken for an old one. Pure.
 ///
-/// A consumer that fetches learns of a deletion at once, and its commits pass. One that is paused or has a backlog
-/// would not for minutes, so it first asks the coordinator for the topic's id. If that is another one, the commit waits
-/// for the client's metadata, with which group::offsets drops it.
-class commit_gate {
+/// A consumer that fetches a topic learns of its deletion at once. One that is paused, has a backlog or has none of its
+/// partitions would not for minutes, so it asks the coordinator for the topic's id. If that is another one, the gate
+/// stays closed until the client's metadata has it too.
+class topic_id_gate {
  public:
   /// Whether a fetch would have shown that this topic was deleted.
   using watched = std::function<bool(const std::string& topic)>;
 
-  void set_commits_by_id(bool by_id) noexcept { commits_by_id_ = by_id; }
-  /// Whether the commit that is due may be sent now. If not, take_request() may have a request for the coordinator.
-  [[nodiscard]] bool admits(const group::offsets& offsets, const watched& is_watched, metadata& cluster,
+  /// Whether offsets of these topics may pass now. If not, take_request() may have a request for the coordinator.
+  [[nodiscard]] bool admits(const std::set<std::string>& topics, const watched& is_watched, metadata& cluster,
                             steady_time now);
   [[nodiscard]] std::optional<protocol::metadata_request> take_request() { return std::exchange(request_, {}); }
   /// Null: the request has failed.
@@ -33,11 +34,10 @@ class commit_gate {
   [[nodiscard]] steady_time opens_at() const noexcept;
 
  private:
-  bool commits_by_id_ = false;
   std::optional<protocol::metadata_request> request_;
   /// Of the request in flight.
   steady_time asked_at_ = never;
-  /// What the coordinator was last asked for, and has reported. Zero: it has no such topic, and rejects the commit.
+  /// What the coordinator was last asked for, and has reported. Zero: it has no such topic.
   group::topic_ids reported_;
   steady_time valid_until_ = steady_time::min();
   /// Since when the coordinator and the metadata disagree.
