@@ -237,7 +237,7 @@ class consumer {
   }
   template <std::same_as<kafka::record> Record, class... Rest>
   auto async_commit(const Record& kept, Rest&&... rest) {
-    return commit({group_offset{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}},
+    return commit({group_offset{{kept.topic_to_commit(), kept.partition}, kept.offset + 1, kept.epoch_to_commit()}},
                   std::forward<Rest>(rest)...);
   }
 

@@ -246,6 +246,7 @@ struct position_move {
   std::int64_t to = -1;
   /// offset_out_of_range if `from` is not in the log, for example because of retention; log_truncated;
   /// topic_recreated; or inconsistent_cluster_id if `from` belongs to a cluster that another one has replaced.
+  /// no_such_offset, with 0 in `from`, if the group has no offset and only presumes that the records are old.
   error cause = {};
 };
 using position_move_handler = std::function<void(const position_move& move)>;
@@ -291,7 +292,7 @@ struct consumer_config {
   /// records written in the meantime.
   bool commit_first_position = true;
   /// When partitions are added to a topic that the group already reads, it reads them from the beginning, even with
-  /// `latest`.
+  /// `latest`. So it does with a topic that is created after a member has subscribed to its name.
   bool new_partitions_from_start = true;
   /// The broker responds to a fetch when it has this many bytes, or after fetch_wait_max.
   std::int32_t fetch_bytes_min = 1;

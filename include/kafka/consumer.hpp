@@ -160,17 +160,17 @@ class consumer {
               std::stop_token stop = {});
   void commit(std::span<const group_offset> offsets, error& failure,
               std::chrono::milliseconds timeout = std::chrono::minutes(1), const std::stop_token& stop = {});
-  /// The same for a retained record. It has no leader epoch, so its commit has none.
+  /// The same for a retained record.
   template <std::same_as<kafka::record> Record>
   void commit(const Record& kept, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               std::stop_token stop = {}) {
-    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}};
+    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1, kept.epoch_to_commit()}};
     commit(next, timeout, std::move(stop));
   }
   template <std::same_as<kafka::record> Record>
   void commit(const Record& kept, error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
               const std::stop_token& stop = {}) {
-    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1}};
+    const group_offset next[] = {{{kept.topic_to_commit(), kept.partition}, kept.offset + 1, kept.epoch_to_commit()}};
     commit(next, failure, timeout, stop);
   }
   /// Commits without waiting. `done`, if set, is called on the IO thread. Commits are executed in the order of the

@@ -127,7 +127,11 @@ struct record {
   /// For sending, as message::partition and message::opaque. Not compared.
   std::optional<std::int32_t> target_partition = {};
   std::uint64_t opaque = 0;
+  /// The leader epoch of `source`; -1 if it is not known. Not compared.
+  std::int32_t leader_epoch = -1;
 
+  /// The leader epoch that a commit of this record has: none if `offset` was changed.
+  [[nodiscard]] std::int32_t epoch_to_commit() const noexcept { return source.second == offset ? leader_epoch : -1; }
   /// The topic that a commit of this record goes to: that of its source, even if `topic` was changed to forward it.
   [[nodiscard]] const std::string& topic_to_commit() const noexcept {
     return source.second == offset && !source.first.empty() ? source.first : topic;

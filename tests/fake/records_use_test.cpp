@@ -184,6 +184,7 @@ TEST_CASE_METHOD(six_records, "committing a retained record commits the offset a
   polled = {};
   reader.commit(kept);
   CHECK(stored(1) == 5);
+  CHECK(reader.committed({{"t", 1}}).at(0).leader_epoch == cluster.leader_epoch("t", 1));
 
   async::consumer other(context, settings());
   other.assign({{"t", 1}});
@@ -196,6 +197,7 @@ TEST_CASE_METHOD(six_records, "committing a retained record commits the offset a
   }
   CHECK_FALSE(await(committing).code);
   CHECK(stored(1) == 2);
+  CHECK(reader.committed({{"t", 1}}).at(0).leader_epoch == -1);
   static_assert(std::is_same_v<decltype(other.async_commit(kept)), boost::asio::awaitable<void>>);
   static_assert(std::is_same_v<decltype(other.async_commit(kept, committing.failure)), boost::asio::awaitable<void>>);
 }

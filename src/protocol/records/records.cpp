@@ -66,6 +66,7 @@ record record_view::retain() const {
   out.partition = partition_;
   out.offset = offset_;
   out.source = {out.topic, offset_};
+  out.leader_epoch = leader_epoch_;
   out.timestamp = timestamp_;
   out.timestamp_type = timestamp_type_;
   if (!key_.is_null()) out.key = key_.str();

@@ -237,7 +237,7 @@ class blocking_member final : public group_member {
     const group_offset next[] = {{{history::topic, record.partition()}, record.offset() + 1, record.leader_epoch()}};
     timed({name_, " commits the offset ", record.partition(), "/", next[0].offset}, 2s, [&] {
       if (chance(30)) return client_->commit_async(next, io_calls_.commit_callback());
-      if (chance(20) && !plan_.written.truncates()) return client_->commit(record.retain(), 2s);
+      if (chance(20)) return client_->commit(record.retain(), 2s);
       chance(50) ? client_->commit(record, 2s) : client_->commit(next, 2s);
     });
   }
