@@ -155,6 +155,7 @@ class producer {
   /// then starts a metadata lookup. Throws kafka::error for a record that cannot be sent: the record is too large, the
   /// topic name is invalid, the brokers deny access to the topic, or they have reported for three seconds that the
   /// topic or partition does not exist. In that case the client looks the topic up again, so a later call may succeed.
+  /// It also returns false while a record that this thread has enqueued for the partition is waiting.
   bool try_send(const message& record, delivery_callback done = {});
   /// As above, but sets `failure` (cleared first) instead of throwing.
   bool try_send(const message& record, delivery_callback done, error& failure);
