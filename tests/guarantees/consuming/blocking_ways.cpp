@@ -98,18 +98,22 @@ error settled(const std::function<void(error&)>& call) {
 }
 
 void copy_in_transaction(consumer& client, producer& output, application& app, const records& polled) {
-  std::map<topic_partition, std::pair<std::int64_t, std::int64_t>> spans;
+  std::map<topic_partition, std::pair<std::int64_t, record_view>> spans;
   output.begin();
   for (const record_view& record : polled) {
     app.process(record);
     output.enqueue({.topic = output_topic, .value = record.value()});
     const topic_partition partition{std::string(record.topic()), record.partition()};
-    spans.try_emplace(partition, record.offset(), 0).first->second.second = record.offset() + 1;
+    spans.try_emplace(partition, record.offset(), record).first->second.second = record;
   }
   std::vector<group_offset> next;
   next.reserve(spans.size());
-  for (const auto& [partition, span] : spans)
-    next.push_back({.partition = partition, .offset = span.second, .topic_id = client.topic_id_of(partition)});
+  for (const auto& [partition, span] : spans) {
+    next.push_back({.partition = partition,
+                    .offset = span.second.offset() + 1,
+                    .leader_epoch = span.second.leader_epoch(),
+                    .topic_id = client.topic_id_of(partition)});
+  }
 
   // Unlike a commit, this need not be repeated after a timeout. For a deleted topic, it would never succeed.
   error failure;

@@ -259,6 +259,15 @@ void journal::allow_rewinds() {
   allows_rewinds_ = true;
 }
 
+void journal::allow_fetches_by_name() {
+  const std::lock_guard lock(mutex_);
+  allows_fetches_by_name_ = true;
+}
+
+bool journal::may_be_read_twice(std::string_view value) const {
+  return allows_fetches_by_name_ && std::ranges::count(deleted_topics_, value.substr(0, value.find('-'))) > 0;
+}
+
 void journal::advance(partition_log& log) {
   while (log.progress < log.entries.size() &&
          (log.entries[log.progress].times_processed > 0 || log.entries[log.progress].is_excused))
@@ -292,6 +301,7 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   if (record.is_aborted) broken(guarantee::all_or_nothing, text(value, " belongs to an aborted transaction"));
   if (record.is_past) broken(guarantee::latest_skips_the_past, text(value, " was written before the first start"));
   if (++record.times_processed > 1) {
+    if (record.times_processed == 2 && may_be_read_twice(value)) return;
     if (++repeats_ > repeats_max_) broken(guarantee::no_needless_repeats, text(value, " is processed again"));
     return;
   }
@@ -301,7 +311,7 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
     broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
   std::size_t& highest = log.highest_processed[is_parallel_ ? record.key : ""];
-  if (at < highest && !record.is_excused)
+  if (at < highest && !record.is_excused && !may_be_read_twice(value))
     broken(guarantee::processed_in_order, text(value, " is processed after offset ", highest));
   highest = std::max(highest, at);
   advance(log);
@@ -388,7 +398,7 @@ void journal::check_outputs(const std::vector<std::string>& outputs) const {
   const std::vector<topic_partition> partitions = expected_partitions();
   const std::lock_guard lock(mutex_);
   for (const std::string& value : outputs) {
-    if (++counts[value] > 1 && !allows_rewinds_)
+    if (++counts[value] > (may_be_read_twice(value) ? 2 : 1) && !allows_rewinds_)
       return broken(guarantee::exactly_once, text(value, " has two outputs"));
   }
   for (const topic_partition& partition : partitions) {

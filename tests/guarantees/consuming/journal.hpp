@@ -57,6 +57,8 @@ class journal {
   /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
+  /// "Limits of the protocol": a recreated topic may be read at the old position first, and then from its beginning.
+  void allow_fetches_by_name();
 
   // --- what applications do
 
@@ -119,6 +121,8 @@ class journal {
   /// The next record of the log, which this adds. Requires the lock.
   entry& add_entry(const topic_partition& partition);
   void note_old_offsets(const fake_request& commit);
+  /// Requires the lock.
+  [[nodiscard]] bool may_be_read_twice(std::string_view value) const;
   static void renumber(partition_log& log, const std::vector<fake_record>& copies);
   static void advance(partition_log& log);
 
@@ -134,6 +138,7 @@ class journal {
   std::size_t repeats_ = 0;
   std::size_t repeats_max_ = 0;
   bool allows_rewinds_ = false;
+  bool allows_fetches_by_name_ = false;
 };
 
 }  // namespace kafka::test

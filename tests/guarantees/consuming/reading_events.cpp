@@ -284,7 +284,7 @@ void recreate_paused_topic_and_restart(stage& on) {
 /// The members have joined one by one, so the coordinator divides the new topic differently, and they learn of that at
 /// different times.
 void recreate_shared_topic(stage& on) {
-  on.records.grow("orders", 6);
+  if (on.records.partitions_of({"orders"}).size() < 6) on.records.grow("orders", 6);
   std::vector<member*> neighbours;
   while (neighbours.size() < 2) {
     pass(on.times.heartbeat_interval * 7 / 3);
@@ -297,6 +297,22 @@ void recreate_shared_topic(stage& on) {
   on.records.append_to_all(40);
   on.catch_up();
   for (member* one : neighbours) on.stop(*one);
+}
+
+/// The partition's next owner has fetched nothing of the topic, so its metadata may still describe the old one.
+void recreate_topic_before_handover(stage& on) {
+  const topic_partition handed{"refunds", 0};
+  on.focus_on(handed);
+  on.await_commits();
+  on.records.delete_topic(handed.topic);
+  on.records.grow(handed.topic, 1);
+  on.records.append(handed, 10);
+  on.await_commits();
+  on.focus_on(handed);
+  on.stop(on.app());
+  on.records.append(handed, 5);
+  on.catch_up();
+  on.start();
 }
 
 /// No fetch has shown which topic the position belongs to.
@@ -396,6 +412,8 @@ constexpr event reading_table[] = {
     {"recreate_paused", recreate_paused_topic, steers, adds_logs},
     {"recreate_paused_and_restart", recreate_paused_topic_and_restart, steers, adds_logs, rare_metadata, kafka_3_9},
     {"recreate_shared", recreate_shared_topic, subscribes, adds_logs, {.heartbeat_interval = 1s}, 0, three_members},
+    {"recreate_before_handover", recreate_topic_before_handover, subscribes, adds_logs | comes_first, rare_metadata,
+     kafka_3_9 | three_members, one_member},
     {"recreate_after_seek", recreate_topic_after_seek, steers, adds_logs},
     {"recreate_before_poll", recreate_topic_before_first_poll, steers, adds_logs},
     {"recreate_smaller", recreate_smaller_topic, 0, adds_logs | comes_last},

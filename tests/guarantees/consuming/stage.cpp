@@ -81,6 +81,7 @@ stage::stage(const way& how, const mode& assigned_by, unsigned variants, const t
   records.grow("returns", 1);
   if (has(three_members)) records.grow("parcels", 3);
   if (has(three_members) && has(transacts)) records.allow_repeats();  // a rebalance may abort a transaction
+  if (has(kafka_2_8)) records.allow_fetches_by_name();
   write_first_records();
   expect({"orders", "refunds"});
 }
@@ -226,7 +227,7 @@ void stage::fail_over() {
   note("the cluster fails over");
   for (const std::int32_t node : {1, 2}) cluster().stop_node(node);
   records.move_to(*standby_);
-  for (const std::int32_t node : {1, 2}) standby_->start_node(node);
+  for (const std::int32_t node : {2, 1}) standby_->start_node(node);  // a replica needs its leader to get in sync
 }
 
 void stage::expect(const std::vector<std::string>& topics) {
@@ -277,7 +278,7 @@ void stage::finish() {
     records.append_aborted(records.expected_partitions(), 3, writer);
   }
   await_commits();
-  if (!pass_until([this] { return records.unreported_end().empty(); }, 30s))
+  if (!pass_until([this] { return records.unreported_end().empty(); }, 30s + times.session_timeout))
     broken(guarantee::the_end_comes_last, records.unreported_end());
 
   records.append_to_all(2);
