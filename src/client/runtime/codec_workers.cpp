@@ -61,7 +61,6 @@ class codec_workers::link {
     link& of;
     const link* outer;
   };
-  // NOLINTNEXTLINE(cppcoreguidelines-avoid-non-const-global-variables)
   static inline constinit thread_local const link* current = nullptr;
 
   std::mutex mutex_;
