@@ -280,16 +280,16 @@ class Ledger(ServiceTest):
         self.until_booked()
         self.end(member)
 
-    def test_a_database_of_another_cluster_ends_the_service(self):
+    def test_a_database_of_another_log_ends_the_service(self):
         member = self.start()
         self.pay(5)
         self.until_booked()
         self.end(member)
-        self.sql("UPDATE cluster SET id = 'former'")
-        self.sql("UPDATE progress SET topic = 'former'")
-        member = self.start()
-        self.assertEqual(member.wait(PATIENCE), 1)
-        self.assertIn("not those of cluster", member.stderr.read())
+        for table, column, log in (("progress", "topic", "topic"), ("cluster", "id", "cluster")):
+            self.sql(f"UPDATE {table} SET {column} = 'former'")
+            member = self.start()
+            self.assertEqual(member.wait(PATIENCE), 1)
+            self.assertIn(f"not those of {log}", member.stderr.read())
         self.until_booked()
 
     def test_a_database_that_is_ahead_of_the_log_ends_the_service(self):

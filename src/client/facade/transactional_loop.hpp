@@ -130,7 +130,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::map<topic_partition, group_offset> restart_;
   /// The partitions of which the transaction has handled records.
   std::set<topic_partition> done_;
-  /// Assigned partitions for which no transaction has stored a position yet.
+  /// Assigned partitions whose first position a transaction has yet to store.
   std::set<topic_partition> fresh_;
   /// The error of a send since the transaction began.
   error send_failure_;
