@@ -364,6 +364,27 @@ TEST_CASE_METHOD(growth_fixture, "a topic that was absent is read from its begin
   CHECK(reader.metrics().positions_moved == (is_new ? 0U : 1U));
 }
 
+TEST_CASE_METHOD(inherited_group_fixture, "an idle partition that is between two KIP-848 members is not an added one") {
+  protocol = group_protocol::consumer;
+  grow();
+  append_at(24h, 0, "processed");
+  commit_ends_of_first(1);
+  consumer_config config = latest();
+  config.auto_commit = config.commit_first_position = false;
+  consumer first = member(config);
+  consumer second = member(config);
+  REQUIRE(poll_until({&first, &second}, [&] { return first.assigned().size() == 1 && second.assigned().size() == 1; }));
+  if (first.assigned().front().partition == 1) std::swap(first, second);
+  cluster.control(api_key::consumer_group_heartbeat, [id = first.group_metadata().member_id](fake_request& request) {
+    const bool is_first = request.body_json().find(id) != std::string::npos;
+    return is_first ? request.fail(broker_errc::coordinator_load_in_progress) : fake_verdict();
+  });
+  REQUIRE_FALSE(second.close());
+  consumer third = member(latest());
+  REQUIRE(poll_until({&third}, [&] { return third.position_of({"t", 1}) == 1; }));
+  CHECK(seen.empty());
+}
+
 TEST_CASE_METHOD(inherited_group_fixture, "a partition that was added to several is read despite old event times") {
   cluster.add_partitions("t", 2);
   append_at(24h, 1, "processed");

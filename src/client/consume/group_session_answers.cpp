@@ -50,8 +50,7 @@ bool may_have_members(const reply& answer) {
 void learn_status(topic_history& history, const reply& answer, bool may_wait, steady_time now) {
   using membership = topic_history::membership;
   const group_status status = status_in(answer.response, {}).value_or(group_status());
-  const bool rebalances = status.state == group_status::awaits_joins || status.state == group_status::awaits_assignment;
-  if (rebalances && may_wait && history.waits_for_rebalance(now)) return;
+  if (status.rebalances && may_wait && history.waits_for_rebalance(now)) return;
   if (may_have_members(answer)) return history.on_status(membership::now, status.held);
   const auto* const classic = get_if<protocol::describe_groups_response>(&answer.response);
   if (answer.failure || !classic || classic->groups.empty()) return history.on_status(membership::earlier);

@@ -21,8 +21,9 @@ struct group_status {
   static constexpr std::string_view awaits_assignment = "CompletingRebalance";
   /// What other members have, or will get.
   std::set<topic_partition> taken;
-  /// Only what they have. A classic group does not tell during a rebalance.
+  /// Only what they have. Empty during a rebalance, when partitions may be between two members.
   std::set<topic_partition> held;
+  bool rebalances = false;
 };
 
 [[nodiscard]] any_request ask_status(const std::string& group_id, group_protocol protocol);
