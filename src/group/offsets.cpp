@@ -169,7 +169,11 @@ void offsets::drop_replaced(const topic_ids& ids) {
 std::set<std::string> offsets::topics_due(steady_time now) const {
   std::set<std::string> out;
   if (commit_in_flight_ || now < commit_at_) return out;
-  for (const auto& [where, one] : pending_) out.insert(where.topic);
+  for (const waiting& caller : waiting_) {
+    for (const auto& [where, offset] : caller.what) {
+      if (!offset.topic.is_zero() && pending_.contains(where)) out.insert(where.topic);
+    }
+  }
   return out;
 }
 

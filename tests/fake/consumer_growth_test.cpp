@@ -520,7 +520,7 @@ TEST_CASE_METHOD(growth_fixture,
   cluster.delete_topic("t");
   cluster.create_topic("t");
   append(0, "processed");
-  run_first_member(latest());
+  reader.commit(std::vector<group_offset>{{{"t", 0}, 1}});
   append(0, "new");
   reader.assign({{"t", 0}});
   REQUIRE(poll_until({&reader}, [&] { return seen.contains("new"); }));
