@@ -184,6 +184,19 @@ TEST_CASE_METHOD(two_clusters, "after a failover, a member can seek in on_positi
   CHECK(last_commit == broker_errc::illegal_generation);
 }
 
+TEST_CASE_METHOD(two_clusters, "a seek that is ignored after a failover is reported even if the position is the same") {
+  consumer reader(config());
+  read_all(reader);
+  REQUIRE_FALSE(commit(reader, 40 - shift));
+  standby.mirror_from(primary);
+  fail_over();
+  await_failover(reader);
+  reader.seek(where, position::at(12));
+  CHECK(next_value(reader) == "33");
+  REQUIRE(moves.size() == 1);
+  CHECK(moves[0].from == 12);
+}
+
 TEST_CASE("a mirror that has the group's offset but lacks records before it is read from its start") {
   two_clusters self;
   consumer_config config = self.config();

@@ -79,7 +79,8 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
     assigned_partition* const found = partitions_.find(partition);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    if (found->former_log && to.what() == position::kind::absolute) return {};
+    if (found->former_log && to.what() == position::kind::absolute)
+      return partitions_.ignore_seek(partition, *found, to.value()), error();
     partitions_.seek(partition, to, nullptr);
     found->former_log.reset();
     fetch_from(partition, *found, to);

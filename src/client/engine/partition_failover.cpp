@@ -3,6 +3,8 @@
 // is kept: only the group's offset in the new cluster tells where to continue.
 #include <utility>
 
+#include <algorithm>
+
 #include "client/engine/partition_table.hpp"
 
 namespace kafka::client {
@@ -10,6 +12,13 @@ namespace kafka::client {
 void partition_table::enter_cluster(std::uint64_t number, error cause) {
   cluster_number_ = number;
   failover_cause_ = std::move(cause);
+}
+
+void partition_table::ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset) {
+  if (std::ranges::count(moves_, where, &position_move::partition) > 0) return;
+  if (!one.at.unfinished_move) one.begin_move(where, offset, failover_cause_.with_partition(where));
+  one.at.unfinished_move->from = offset;
+  if (one.at.offset) finish_move(one, *one.at.offset);
 }
 
 void partition_table::on_looked_up(const positions& found) {

@@ -254,6 +254,8 @@ class partition_table {
   /// Replaces the position of a manually assigned partition, which is one of the former cluster. Returns where to fetch
   /// from; nothing if there was no position yet.
   [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one);
+  /// The application seeks to an offset of `former_log`. It hears of a move from there, unless one is waiting.
+  void ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset);
   /// An application that starts a partition at one of these offsets uses its group.
   void on_looked_up(const positions& found);
   /// A poll is telling the application the positions that are known.
