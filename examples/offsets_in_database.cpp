@@ -100,9 +100,11 @@ void seek_to_progress(database& ledger, kafka::consumer& consumer) {
     const std::string topic = consumer.topic_id_of(one).str();
     const auto next = ledger.run("SELECT next FROM progress WHERE topic = ?1 AND part = ?2", topic, one.partition);
     // Kafka deletes a group's offsets with their topic. So a new topic that has one is a copy, whatever its cluster id.
-    const bool is_replaced = !next && ledger.run("SELECT 1 FROM progress WHERE part = ?1", one.partition);
-    if (is_replaced && consumer.committed({one}).at(0).offset > 0)
-      throw std::runtime_error("the saved offsets are not those of topic " + topic);
+    if (!next && ledger.run("SELECT 1 FROM progress WHERE part = ?1", one.partition)) {
+      const auto committed = consumer.committed({one});
+      if (!committed.empty() && committed[0].offset > 0)
+        throw std::runtime_error("the saved offsets are not those of topic " + topic);
+    }
     consumer.seek(one, next ? kafka::position::at(*next) : kafka::position::oldest());
   }
 }
