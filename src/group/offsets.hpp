@@ -124,7 +124,7 @@ class offsets {
   /// retried for them.
   void forget(const std::set<topic_partition>& partitions, const error& why);
 
-  /// The topics of the commit that next_commit() would return.
+  /// The topics of the commit that next_commit() would return, as far as its callers have named their ids.
   [[nodiscard]] std::set<std::string> topics_due(steady_time now) const;
   /// `ids`: the currently known topic ids.
   [[nodiscard]] std::optional<versioned<protocol::offset_commit_request>> next_commit(const committer& who,
