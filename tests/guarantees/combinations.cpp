@@ -103,7 +103,10 @@ cell drawn_cell(const std::vector<cell>& cells, unsigned kept, std::uint64_t see
   std::mt19937_64 random(seed);
   cell out = cells[random() % cells.size()];
   std::vector<sequel> sequels = out.sequels();
-  std::erase_if(sequels, [kept](const sequel& one) { return (kept & ~one.allowed) != 0; });
+  std::erase_if(sequels, [&](const sequel& one) {
+    const auto has_no_value = [&](unsigned dimension) { return (dimension & out.allowed & one.allowed) == 0; };
+    return (kept & ~one.allowed) != 0 || std::ranges::any_of(dimensions, has_no_value);
+  });
   if (out.second_event.empty() && !sequels.empty()) {
     const sequel& next = sequels[random() % sequels.size()];
     out.second_event = next.event;
