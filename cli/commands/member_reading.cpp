@@ -48,6 +48,8 @@ std::string describe(const position_move& move, std::optional<std::int64_t> olde
            " were deleted, by retention or on request, before the group read them";
   } else if (move.cause == broker_errc::inconsistent_cluster_id) {
     out += "offset " + std::to_string(move.from) + " belongs to a cluster that another one has replaced";
+  } else if (move.cause == client_errc::no_such_offset) {
+    out += "the group has no offset, and the records are presumed to be older than the group";
   } else {
     out += "the group's offset " + std::to_string(move.from) +
            " is not in the log, which was truncated or belongs to a recreated topic";
