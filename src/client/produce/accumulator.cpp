@@ -141,7 +141,11 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   // A partition that filled its last batch will probably fill the next. Growing to that size again would copy
   // everything twice.
   const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4 || (!in.open_ && !in.closed_.empty());
-  const std::size_t expected = std::max(is_crowded ? crowded_capacity : first_capacity, in.last_size_);
+  // A record_budget counts only the records, so unused room would come on top of the application's limit.
+  const bool may_speculate = !rules_.has_notes || buffered_bytes() <= config_.buffer_memory / 2 ||
+                             open_batches_.load(std::memory_order_relaxed) * in.last_size_ <= config_.buffer_memory / 8;
+  const std::size_t expected =
+      std::max(is_crowded ? crowded_capacity : first_capacity, may_speculate ? in.last_size_ : 0);
   const std::uint64_t when_full = std::uint64_t{needed} * static_cast<std::uint64_t>(rules_.batch_records_max);
   settings.capacity =
       buffer_pool::capacity_of(static_cast<std::size_t>(std::min<std::uint64_t>({expected, limits_.batch, when_full})));

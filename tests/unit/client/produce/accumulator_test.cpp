@@ -361,5 +361,20 @@ TEST_CASE_METHOD(accumulator_fixture,
   REQUIRE(next == std::vector<int>(4, per_thread));
 }
 
+TEST_CASE_METHOD(accumulator_fixture,
+                 "a batch with notes starts as small as its record if many large ones fill the memory") {
+  config.buffer_memory = 8U << 20U;
+  accumulator records(config, pool, {[] {}, [] { return start; }}, {.has_notes = true});
+  const std::string value(100'000, 'x');
+  const auto add = [&](std::int32_t partition) {
+    REQUIRE(records.append(records.queue_of("t", partition), {.value = value, .timestamp = 1}, record_note()).count ==
+            1);
+  };
+  for (std::int32_t index = 0; index < 9 * 6; ++index) add(index % 6);
+  const std::size_t before = records.buffered_bytes();
+  add(0);
+  CHECK(records.buffered_bytes() - before == 128U << 10U);
+}
+
 }  // namespace
 }  // namespace kafka::client
