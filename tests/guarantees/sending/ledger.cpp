@@ -68,6 +68,11 @@ void ledger::delete_topic() {
   for (entry& one : entries_) one.is_deleted |= one.place.has_value();
 }
 
+void ledger::allow_late_copies() {
+  const std::lock_guard lock(mutex_);
+  allows_late_copies_ = true;
+}
+
 void ledger::leave_cluster() {
   read_log();
   const std::lock_guard lock(mutex_);
@@ -85,6 +90,7 @@ void ledger::read_log() {
     for (const fake_record& record : log) {
       const std::size_t id = std::stoul(*record.value);
       entry& one = entries_.at(id);
+      if (allows_late_copies_ && one.is_deleted && one.place) continue;
       if (std::exchange(one.place, delivery{partition, record.offset}))
         broken(guarantee::written_once_and_in_order, text("record ", id, " is written twice"));
       if (const std::size_t last = std::exchange(last_of_thread[one.thread], id); last > id)

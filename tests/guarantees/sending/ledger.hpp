@@ -35,6 +35,8 @@ class ledger {
   [[nodiscard]] bool has_failure(std::span<const message> records);
   /// Remembers what the topic holds, and deletes it.
   void delete_topic();
+  /// "Limits of the protocol": a late request by name may write records of a deleted topic to its successor.
+  void allow_late_copies();
   /// Remembers what the topic holds in a cluster whose nodes have stopped for good.
   void leave_cluster();
   /// Checks all that can be checked only at the end. `may_fail`: whether the event is a reason for a record to fail.
@@ -64,6 +66,7 @@ class ledger {
   std::mutex mutex_;
   std::deque<entry> entries_;
   bool has_transactions_ = false;
+  bool allows_late_copies_ = false;
 };
 
 }  // namespace kafka::test

@@ -227,6 +227,7 @@ enum sending_trait : unsigned {
   needs_transactions = 1U << 1U,
   needs_login = 1U << 2U,
   ends_producer = 1U << 3U,
+  applies_late = 1U << 4U,
 };
 
 struct sending_event {
@@ -243,7 +244,7 @@ constexpr sending_event sending_events[] = {
     {"nothing", [](sending_stage&) {}},
     {"lose_requests", disturb_produce<verdict::drop_connection, 3>},
     {"lose_responses", disturb_produce<verdict::apply_then_drop, 3>},
-    {"apply_late", disturb_produce<verdict::drop_then_apply, 2>},
+    {"apply_late", disturb_produce<verdict::drop_then_apply, 2>, applies_late},
     {"reject_briefly", disturb_produce<verdict::fail, 3, broker_errc::not_enough_replicas>},
     {"reject_after_append", disturb_produce<verdict::apply_then_fail, 3, not_leader>},
     {"move_leaders", move_leaders},
@@ -286,6 +287,7 @@ void disturb_round(sending_stage& on, const sending_mode& who, const sending_eve
       self.second_event.empty() ? nullptr : std::ranges::find(sending_events, self.second_event, &sending_event::name);
   const unsigned traits = what.traits | (second ? second->traits : 0);
   sending_stage on(how, self.variants, who.has_transactions, (traits & needs_login) != 0);
+  if ((what.traits & applies_late) && (self.variants & (kafka_3_9 | kafka_2_8))) on.records.allow_late_copies();
   if (who.has_transactions) (void)on.client->transact(transaction_call::init);
   who.round(on);
   disturb_round(on, who, what);
