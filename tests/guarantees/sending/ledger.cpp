@@ -44,6 +44,11 @@ void ledger::flushed(std::span<const message> records, const error& result) {
   }
 }
 
+void ledger::disregard_flush(std::span<const message> records) {
+  const std::lock_guard lock(mutex_);
+  for (const message& record : records) entries_[record.opaque].is_flushed = false;
+}
+
 void ledger::ended(std::span<const message> records, const error& commit_result) {
   note(text("the commit after record ", records.back().opaque, " returns ",
             commit_result ? commit_result.message() : "no error"));

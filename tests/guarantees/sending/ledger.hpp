@@ -30,6 +30,8 @@ class ledger {
   void report(std::uint64_t id, const delivery_result& result);
   /// The thread that has sent `records` has flushed, with this result.
   void flushed(std::span<const message> records, const error& result);
+  /// The flush of `records` says nothing about them after all.
+  void disregard_flush(std::span<const message> records);
   /// The transaction of `records` has ended, and this was the result of its commit.
   void ended(std::span<const message> records, const error& commit_result);
   [[nodiscard]] bool has_failure(std::span<const message> records);

@@ -4,6 +4,7 @@
 #include <atomic>
 #include <optional>
 #include <thread>
+#include <utility>
 
 #include "guarantees/login.hpp"
 #include "guarantees/promises.hpp"
@@ -66,16 +67,39 @@ struct sending_stage {
 
 // --- modes: who sends in a round, and how it ends
 
-void send_and_flush(sending_stage& on, int thread, millis before_flush) {
-  const std::vector<message> records = on.records.make(thread, on.count, on.size);
-  on.client->send(records);
+struct flush_call {
+  std::vector<message> records;
+  std::chrono::steady_clock::time_point started_at = {};
+  std::chrono::steady_clock::time_point failed_at = std::chrono::steady_clock::time_point::max();
+};
+
+flush_call send_and_flush(sending_stage& on, int thread, millis before_flush) {
+  flush_call out{on.records.make(thread, on.count, on.size)};
+  on.client->send(out.records);
   pass(before_flush);
-  on.records.flushed(records, on.client->flush());
+  note(text("the flush after record ", out.records.back().opaque, " starts"));
+  out.started_at = std::chrono::steady_clock::now();
+  const error failure = on.client->flush();
+  if (failure) out.failed_at = std::chrono::steady_clock::now();
+  on.records.flushed(out.records, failure);
+  return out;
 }
 
-void send_on_two_threads(sending_stage& on, millis before_second_flush) {
-  const std::jthread second([&] { send_and_flush(on, 1, before_second_flush); });
-  send_and_flush(on, 0, 2ms);
+std::pair<flush_call, flush_call> send_on_two_threads(sending_stage& on, millis before_second_flush) {
+  std::pair<flush_call, flush_call> out;
+  std::jthread second([&] { out.second = send_and_flush(on, 1, before_second_flush); });
+  out.first = send_and_flush(on, 0, 2ms);
+  second.join();
+  return out;
+}
+
+/// If a thread falls behind, so that the flushes do not overlap, the exception to "Flush tells" applies.
+void flush_together(sending_stage& on) {
+  const auto [first, second] = send_on_two_threads(on, 2ms);
+  if (on.how.make != async_try_send_detached) return;
+  constexpr millis handover_max = 1ms;  // between a thread and the producer's context
+  if (first.failed_at < second.started_at + handover_max) on.records.disregard_flush(second.records);
+  if (second.failed_at < first.started_at + handover_max) on.records.disregard_flush(first.records);
 }
 
 error settled_call(sender& client, transaction_call call) {
@@ -111,7 +135,7 @@ struct sending_mode {
 
 constexpr sending_mode sending_modes[] = {
     {"one_thread", [](sending_stage& on) { send_and_flush(on, 0, 0ms); }},
-    {"two_threads", [](sending_stage& on) { send_on_two_threads(on, 2ms); }},
+    {"two_threads", flush_together},
     {"late_flush", [](sending_stage& on) { send_on_two_threads(on, 2 * on.config.delivery_timeout); }},
     {"transaction", send_in_transaction, true},
 };
