@@ -78,6 +78,7 @@ void member::run() {
     } catch (const processing_failure&) {
       runs = true;
     } catch (const error& failure) {
+      if (may_be_fenced_ && failure == broker_errc::producer_fenced) break;
       if (!is_frozen_ && !(is_closed_ && failure == client_errc::closed))
         broken(guarantee::at_least_once, text("the loop of ", name_, " ends with ", failure));
     }

@@ -41,6 +41,8 @@ class member : public application {
   [[nodiscard]] bool stop();
   /// From now on, no record is finished.
   void freeze() { is_frozen_ = true; }
+  /// From now on, the loop may end because its producer is fenced.
+  void allow_fencing() { may_be_fenced_ = true; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   [[nodiscard]] bool is_running() const { return !is_stopping_ && !is_frozen_; }
   [[nodiscard]] const std::string& name() const { return name_; }
@@ -79,6 +81,7 @@ class member : public application {
   std::atomic<bool> is_stopping_ = false;
   std::atomic<bool> is_closed_ = false;
   std::atomic<bool> is_frozen_ = false;
+  std::atomic<bool> may_be_fenced_ = false;
   std::atomic<bool> has_ended_ = false;
   std::atomic<bool> is_action_over_ = false;
 

@@ -143,9 +143,11 @@ void restart_during_rebalance(stage& on) {
 void overstay(stage& on) {
   on.records.allow_repeats();
   member* neighbour = nullptr;
-  on.while_processing([&] {
-    neighbour = &on.start_neighbour();
-    pass(on.times.max_poll_interval + 3s);
+  on.outlast([&] {
+    on.while_processing([&] {
+      neighbour = &on.start_neighbour();
+      pass(on.times.max_poll_interval + 3s);
+    });
   });
   supply_records(on);
   on.stop(*neighbour);

@@ -255,6 +255,16 @@ void stage::in_turn(const std::function<void()>& action) {
   end_cell();
 }
 
+void stage::outlast(const std::function<void()>& delay) {
+  const bool times_out = has(transacts) && times.max_poll_interval >= producer_config().transaction_timeout;
+  if (!times_out || !(has(kafka_3_9) || has(kafka_2_8))) return delay();
+  app().allow_fencing();
+  delay();
+  pass(1s);
+  stop(app());
+  start();
+}
+
 void stage::await(std::string_view promised, const std::function<std::string()>& problem, std::optional<millis> limit) {
   if (pass_until([&] { return problem().empty(); }, limit.value_or(90s + times.metadata_max_age))) return;
   broken(promised, problem());

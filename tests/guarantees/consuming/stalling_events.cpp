@@ -32,8 +32,10 @@ void process_slowly(stage& on) {
 
 void hang_in_handler(stage& on) {
   on.records.allow_repeats();
-  if (metrics_after(on, on.times.max_poll_interval + 2s).stalls.empty())
-    broken(guarantee::stalls_are_real, "a handler has exceeded max_poll_interval, but there is no stall");
+  on.outlast([&] {
+    if (metrics_after(on, on.times.max_poll_interval + 2s).stalls.empty())
+      broken(guarantee::stalls_are_real, "a handler has exceeded max_poll_interval, but there is no stall");
+  });
 }
 
 void reject_fetches(stage& on) {
