@@ -77,8 +77,10 @@ void journal::take_over(const topic_partition& partition) {
   const std::int64_t offset = committed(partition).value_or(-1);
   const std::lock_guard lock(mutex_);
   const auto found = logs_.find(partition);
-  if (found == logs_.end() || !found->second.old_offsets.contains(offset)) return;
+  if (found == logs_.end()) return;
   partition_log& log = found->second;
+  log.taken_over_at = offset;
+  if (!log.old_offsets.contains(offset)) return;
   log.skipped_until = offset;
   for (std::size_t at = 0; at < log.entries.size() && std::cmp_less(at, offset); ++at)
     log.entries[at].is_excused = true;
@@ -306,8 +308,11 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
     return;
   }
   if (committed_now > offset && asked == cluster_ && !log.old_offsets.contains(committed_now) && !record.is_excused &&
-      !log.is_truncated)
+      !log.is_truncated) {
     broken(guarantee::commits_follow_processing, text(committed_now, " is committed while ", value, " is processed"));
+    // That commit has let the next owner overtake this record, which is no further fault.
+    if (offset < log.taken_over_at) return advance(log);
+  }
   if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
     broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
   std::size_t& highest = log.highest_processed[is_parallel_ ? record.key : ""];

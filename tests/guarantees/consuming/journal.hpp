@@ -104,6 +104,8 @@ class journal {
     std::vector<std::int64_t> begun;
     std::int64_t committed = -1;
     std::int64_t reported_end = -1;
+    /// The group's offset when the latest owner got the partition.
+    std::int64_t taken_over_at = -1;
     /// Offsets may refer to records that were replaced.
     bool is_replaced = false;
     bool is_truncated = false;
