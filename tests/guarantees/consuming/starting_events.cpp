@@ -57,6 +57,16 @@ void write_after_crash(stage& on) {
   start_and_settle(on);
 }
 
+/// The exception for `send_offsets`: after a rebalance, a partition without an offset starts at its end again.
+void commit_before_rebalance(stage& on) {
+  if (!on.has(transacts) || on.has(has_handler) || !on.has(subscribes) || on.records.expected_partitions().empty())
+    return;
+  on.settle();
+  pass(3s);
+  on.records.append_to_all(1);
+  on.await_commits();
+}
+
 void grow_and_write(stage& on) {
   on.records.grow("orders", 3);
   on.records.append({"orders", 2}, 3);
@@ -64,6 +74,7 @@ void grow_and_write(stage& on) {
 
 void grow_while_running(stage& on) {
   start_and_settle(on);
+  commit_before_rebalance(on);
   grow_and_write(on);
   on.catch_up();
 }
@@ -116,6 +127,7 @@ void create_after_start(stage& on, const std::vector<std::string>& topics) {
   for (const std::string& topic : topics) on.records.delete_topic(topic);
   on.start();
   pass(3s + 2 * on.times.heartbeat_interval);
+  commit_before_rebalance(on);
   for (const std::string& topic : topics) on.records.grow(topic, topic == "orders" ? 2 : 1);
   on.records.append_to_all(5);
   if (on.has(by_pattern)) expect_records_or_move(on, on.records.partitions_of(topics));
