@@ -55,6 +55,17 @@ void journal::move_to(fake_cluster& cluster) {
       return request.pass();
     });
   }
+  cluster.control(api_key::offset_fetch, [this](fake_request& request) {
+    note_lookup();
+    return request.pass();
+  });
+}
+
+void journal::note_lookup() {
+  std::unique_lock lock(mutex_);
+  const std::set<topic_partition> partitions = std::exchange(awaiting_lookup_, {});
+  lock.unlock();
+  for (const topic_partition& partition : partitions) take_over(partition);
 }
 
 void journal::note_old_offsets(const fake_request& commit) {
@@ -85,6 +96,12 @@ void journal::take_over(const topic_partition& partition) {
   for (std::size_t at = 0; at < log.entries.size() && std::cmp_less(at, offset); ++at)
     log.entries[at].is_excused = true;
   advance(log);
+}
+
+void journal::assign(const topic_partition& partition) {
+  take_over(partition);
+  const std::lock_guard lock(mutex_);
+  awaiting_lookup_.insert(partition);
 }
 
 void journal::renumber(partition_log& log, const std::vector<fake_record>& copies) {

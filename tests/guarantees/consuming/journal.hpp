@@ -64,6 +64,8 @@ class journal {
 
   /// An application starts reading the partition at the group's offset.
   void take_over(const topic_partition& partition);
+  /// With manual assignment, that offset is looked up later, after any commit that is on its way.
+  void assign(const topic_partition& partition);
   void begin(const topic_partition& partition, std::int64_t offset);
   void finish(const topic_partition& partition, std::int64_t offset, std::string_view value);
   void reach_end(const topic_partition& partition, std::int64_t end);
@@ -122,6 +124,7 @@ class journal {
   void write(const topic_partition& partition, const std::vector<fake_record>& records) const;
   /// The next record of the log, which this adds. Requires the lock.
   entry& add_entry(const topic_partition& partition);
+  void note_lookup();
   void note_old_offsets(const fake_request& commit);
   /// Requires the lock.
   [[nodiscard]] bool may_be_read_twice(std::string_view value) const;
@@ -136,6 +139,8 @@ class journal {
   std::map<topic_partition, partition_log> logs_;
   std::vector<std::string> expected_topics_;
   std::vector<std::string> deleted_topics_;
+  /// Assigned manually since the last OffsetFetch.
+  std::set<topic_partition> awaiting_lookup_;
   int appended_ = 0;
   std::size_t repeats_ = 0;
   std::size_t repeats_max_ = 0;

@@ -94,7 +94,7 @@ void member::read(const std::vector<std::string>& topics) {
     return reader_->subscribe_matching(pattern.substr(1));
   }
   if (mode_.traits & subscribes) return reader_->subscribe(topics);
-  for (const topic_partition& one : journal_.partitions_of(topics)) journal_.take_over(one);
+  for (const topic_partition& one : journal_.partitions_of(topics)) journal_.assign(one);
   if (mode_.traits & assigns_topics) return reader_->assign_topics(topics);
   std::vector<assignment> partitions;
   for (const topic_partition& one : journal_.partitions_of(topics)) partitions.push_back({one.topic, one.partition});
