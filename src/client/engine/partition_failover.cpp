@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of partition_table that takes partitions to another cluster. A mirror may have other offsets, so no position
 // is kept: only the group's offset in the new cluster tells where to continue.
-#include <utility>
-
 #include <algorithm>
+#include <utility>
 
 #include "client/engine/partition_table.hpp"
 

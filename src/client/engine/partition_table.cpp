@@ -183,7 +183,7 @@ void partition_table::remove(const partitions& which) {
     const assigned_partition* const one = find(where);
     if (one && one->ownership_id != 0 && one->at.unfinished_move &&
         one->at.unfinished_move->cause == client_errc::topic_recreated)
-      interrupted_moves_[where] = *one->at.unfinished_move;
+      interrupted_moves_.try_emplace(where, *one->at.unfinished_move);  // a failover before it is the real cause
     states_.erase(where);
     uncommitted_.erase(where);
   }
