@@ -53,12 +53,12 @@ TEST_CASE("every metric has a name that fits its kind and unit and its values ar
     if (std::exchange(previous, one.name) != one.name) CHECK(names.insert(one.name).second);
     CHECK(one.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz_") == std::string_view::npos);
     CHECK(one.name.ends_with("_total") == (one.kind == metric_kind::counter));
-    CHECK(one.name.ends_with("_seconds") == (one.unit == "s"));
+    CHECK((one.name.ends_with("_seconds") || one.name.ends_with("_seconds_total")) == (one.unit == "s"));
     CHECK((one.name.ends_with("_bytes") || one.name.ends_with("_bytes_total")) == (one.unit == "By"));
     CHECK(one.help.ends_with('.'));
     CHECK(one.labels.front().name == "client_id");
   });
-  CHECK(names.size() == 76);
+  CHECK(names.size() == 79);
 }
 
 TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
