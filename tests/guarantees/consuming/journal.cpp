@@ -123,6 +123,10 @@ void journal::grow(const std::string& topic, std::int32_t partitions) {
   if (cluster().topic_id(topic)) {
     cluster().add_partitions(topic, partitions);
   } else {
+    {  // note_old_offsets must see a commit that arrives right after the creation
+      const std::lock_guard lock(mutex_);
+      for (std::int32_t index = 0; index < partitions; ++index) logs_.try_emplace({topic, index});
+    }
     cluster().create_topic(topic, partitions, topic_options_);
   }
   const std::lock_guard lock(mutex_);

@@ -46,6 +46,7 @@ void commit_in_turn(stage& on) {
 
 /// The callback runs while the following records are processed.
 void repeat_commit_in_callback(stage& on) {
+  if (on.may_be_rebalancing) on.settle();  // or the commit of a revocation might be the one that fails
   on.cluster().set_service_time(api_key::offset_commit, 15ms);
   on.in_turn([&] {
     on.cluster().control(

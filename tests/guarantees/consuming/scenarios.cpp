@@ -75,6 +75,7 @@ void let_happen(stage& on, const event& what) {
 
 void let_follow(stage& on, const event& what) {
   on.may_be_rebalancing = true;
+  if (on.completeness == guarantee::rejected_logins_are_retried) on.completeness = guarantee::at_least_once;
   on.records.append_to_all(15);
   if (on.config.offset_reset == offset_reset::latest) on.await_commits();  // some ways commit no first position
   let_happen(on, what);
