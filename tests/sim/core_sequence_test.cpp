@@ -208,7 +208,7 @@ TEST_CASE("a topic that metadata has forgotten goes on with the next number, and
     REQUIRE(self.log_names() == (made_again ? lines{"a", "b"} : lines{"first", "second", "a", "b"}));
     REQUIRE(self.wire(2) == (made_again ? lines{"a@0", "b@1"} : lines{"a@2", "b@3"}));
     REQUIRE(self.epochs() == std::set<std::int16_t>{0});
-    REQUIRE(self.requests(api_key::init_producer_id) == 1);
+    REQUIRE(self.requests(api_key::init_producer_id) == (made_again ? 2U : 1U));
   }
 }
 
