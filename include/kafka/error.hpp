@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 #include <system_error>
+#include <type_traits>
 
 #include <kafka/broker_errc.hpp>
 #include <kafka/language.hpp>
@@ -117,13 +118,24 @@ class error : public std::exception {
 
   /// Compares code, severity, outcome and cause.
   friend bool operator==(const error& left, const error& right) noexcept { return left.equals(right); }
-  friend bool operator==(const error& left, client_errc right) noexcept { return left.code_ == make_error_code(right); }
-  friend bool operator==(const error& left, broker_errc right) noexcept { return left.code_ == make_error_code(right); }
+  /// Compares the code. Unlike a comparison of code(), this also holds for an error from another copy of the library,
+  /// as between a host and its plugin.
+  friend bool operator==(const error& left, client_errc right) noexcept { return left.has(make_error_code(right)); }
+  friend bool operator==(const error& left, broker_errc right) noexcept { return left.has(make_error_code(right)); }
+  template <class Code>
+    requires std::is_error_code_enum_v<Code>
+  friend bool operator==(const error& left, Code right) noexcept {
+    return left.has(right);
+  }
 
  private:
   friend struct error_parts;  // base/error_parts.hpp: lets the library inspect errors without parsing texts
   struct detail;
   [[nodiscard]] bool equals(const error& other) const noexcept;
+  [[nodiscard]] bool has(const std::error_code& code) const noexcept {
+    return code_.value() == code.value() && is_in(code.category());
+  }
+  [[nodiscard]] bool is_in(const std::error_category& category) const noexcept;
 
   std::error_code code_;
   error_class severity_ = error_class::fatal;

@@ -69,13 +69,20 @@ class client_error_category final : public std::error_category {
   }
 };
 
+/// Each copy of the library in a process has its own category objects, so ours are compared by name.
+bool same_category(const std::error_category& one, const std::error_category& other) noexcept {
+  if (one == other) return true;
+  const std::string_view name = one.name();
+  return name.starts_with("kafka.") && name == other.name();
+}
+
 error_class default_class(const std::error_code& code) noexcept {
-  if (code.category() == broker_category()) {
+  if (same_category(code.category(), broker_category())) {
     const auto broker = static_cast<broker_errc>(code.value());
     if (broker == broker_errc::transaction_abortable) return error_class::abortable;
     return is_retriable(broker) ? error_class::retriable : error_class::fatal;
   }
-  if (code.category() == client_category()) {
+  if (same_category(code.category(), client_category())) {
     const client_error* row = find(code.value());
     return row && row->retriable ? error_class::retriable : error_class::fatal;
   }
@@ -84,11 +91,12 @@ error_class default_class(const std::error_code& code) noexcept {
 
 /// Appends the documented name of the code. For a foreign category, appends the category's name and the number.
 void append_code_name(std::string& out, const std::error_code& code) {
-  if (code.category() == broker_category()) {
+  if (same_category(code.category(), broker_category())) {
     const auto broker = static_cast<broker_errc>(code.value());
     out += broker_error_name(broker);
     if (broker_error_name(broker) == "UNKNOWN_CODE") out.append("_").append(std::to_string(code.value()));
-  } else if (const client_error* row = code.category() == client_category() ? find(code.value()) : nullptr) {
+  } else if (const client_error* row =
+                 same_category(code.category(), client_category()) ? find(code.value()) : nullptr) {
     out += row->name;
   } else {
     out.append(code.category().name()).append(":").append(std::to_string(code.value()));
@@ -164,8 +172,12 @@ const std::string& error::cause() const noexcept {
   return detail::of(*this).cause;
 }
 
+bool error::is_in(const std::error_category& category) const noexcept {
+  return same_category(code_.category(), category);
+}
+
 bool error::equals(const error& other) const noexcept {
-  return code_ == other.code_ && severity_ == other.severity_ && outcome_ == other.outcome_ &&
+  return has(other.code_) && severity_ == other.severity_ && outcome_ == other.outcome_ &&
          detail::of(*this).cause == detail::of(other).cause;
 }
 
