@@ -110,6 +110,9 @@ struct connection_config {
   /// (KIP-235). Kerberos needs this if a bootstrap server is a DNS alias for several brokers. Ignored with
   /// socks5_proxy.
   bool canonical_bootstrap_servers = false;
+  /// For a server that advertises a version which it cannot parse: the highest version to use, as comma-separated
+  /// `API=VERSION`, such as `Fetch=12,Produce=9`. The names are those of Kafka's protocol guide.
+  std::string api_versions_max = {};
 };
 
 /// Idempotence needs acks::all and at most five requests in flight. With any other configuration, `on` is an error,
@@ -348,8 +351,14 @@ struct consumer_config {
   /// for a seek, nor for the first position of a partition. Runs where on_partition_end does.
   position_move_handler on_position_moved = {};
   /// The most threads that decompress batches at a time, before they are polled; see
-  /// producer_config::compression_threads. unpack_on takes precedence.
+  /// producer_config::compression_threads. unpack_on or share_unpack_on takes precedence.
   std::int32_t compression_threads = 0;
+  /// For share consumers, which ignore unpack_on: this executor helps to decompress the batches of each response.
+  work_executor share_unpack_on = {};
+  /// Collects records into larger batches: polls and loops hold back fewer records than this, for at most
+  /// poll_wait_max after the first of them has arrived. At most poll_records_max. Not for share consumers.
+  std::size_t poll_records_min = 1;
+  std::chrono::milliseconds poll_wait_max = std::chrono::milliseconds(500);
 };
 
 /// Configuration of kafka::admin.

@@ -57,6 +57,8 @@ struct fake_cluster_options {
   /// requests in flight overlap as on a real network. A new connection takes one round trip before its first bytes
   /// leave.
   std::chrono::milliseconds delay = {};
+  /// Whether `append` compresses its batch as the topic's compression.type says.
+  bool compress_appended = false;
 };
 
 struct fake_topic_options {

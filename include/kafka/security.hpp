@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <optional>
 #include <string>
 
 #include <kafka/error.hpp>
@@ -192,6 +193,9 @@ struct security_config {
   /// The source of the user name and password for PLAIN and SCRAM. If set, it replaces username and password, and those
   /// in jaas_config.
   kafka::credentials_provider credentials_provider = {};
+  /// How long a client that brokers had accepted retries logins that they now reject. After that, waiting records and
+  /// calls fail with authentication_failed. 0: they fail at once. Unset: each waits until its own timeout.
+  std::optional<std::chrono::milliseconds> rejected_login_timeout = {};
 };
 
 }  // namespace kafka

@@ -77,6 +77,7 @@ struct fake_cluster::impl {
   explicit impl(const fake_cluster_options& options)
       : host(options.host),
         nodes(options.nodes),
+        compresses_appended(options.compress_appended),
         client_auth(options.security.client_auth),
         authority(make_authority(options)),
         server(fake::with_broker_configs(with_quick_groups(options)),
@@ -112,6 +113,7 @@ struct fake_cluster::impl {
 
   std::string host;
   std::int32_t nodes;
+  bool compresses_appended;
   fake_client_auth client_auth;
   std::optional<fake::certificates> authority;
   fake::tcp_server server;
@@ -213,7 +215,8 @@ std::int64_t fake_cluster::append(std::string_view topic, std::int32_t partition
     fake::partition_state& into = partition_or_throw(core, topic, partition);
     if (records.empty()) return into.log.end_offset();
     fake::topic_state& its_topic = topic_or_throw(core, topic);
-    const shared_bytes batch = fake::make_batch(records, now.wall, core.state().buffers(), codec_of(its_topic));
+    const compression codec = impl_->compresses_appended ? codec_of(its_topic) : compression::none;
+    const shared_bytes batch = fake::make_batch(records, now.wall, core.state().buffers(), codec);
     return core.state().append(its_topic, into, batch, now);
   });
 }

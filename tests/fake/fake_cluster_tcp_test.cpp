@@ -96,8 +96,9 @@ TEST_CASE("what is produced can be looked at, what is appended can be fetched") 
   CHECK(reader.batch().base_offset() == 1);
 }
 
-TEST_CASE("append to a topic with a compression type writes a batch with that codec") {
-  fake_cluster cluster;
+TEST_CASE("append to a topic with a compression type writes a batch with that codec only if asked to") {
+  const bool is_asked = GENERATE(false, true);
+  fake_cluster cluster({.compress_appended = is_asked});
   const uuid topic = cluster.create_topic("t", 1, {.configs = {{"compression.type", "lz4"}}});
   const std::string value(1000, 'v');
   cluster.append("t", 0, {{.value = value}});
@@ -107,7 +108,8 @@ TEST_CASE("append to a topic with a compression type writes a batch with that co
   const auto response = client.ask(fetching(topic, 0, 0ms));
   protocol::record_batch_reader reader(*response.responses.at(0).partitions.at(0).records);
   REQUIRE(reader.next() == protocol::batch_step::batch);
-  CHECK((reader.batch().header().codec() == compression::lz4) == protocol::compression_supported(compression::lz4));
+  CHECK((reader.batch().header().codec() == compression::lz4) ==
+        (is_asked && protocol::compression_supported(compression::lz4)));
 }
 
 TEST_CASE("a long poll that waits on one thread is answered by an append on another") {

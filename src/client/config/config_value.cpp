@@ -40,13 +40,17 @@ std::string fraction_text(double value) {
   return {text, std::to_chars(text, text + sizeof text, value).ptr};
 }
 
+template <class Value>
+constexpr bool is_optional_v = std::is_same_v<Value, std::optional<std::int32_t>> ||
+                               std::is_same_v<Value, std::optional<std::chrono::milliseconds>>;
+
 /// Converts a member to the number that stands for it in the table, and back.
 template <class Value>
 std::int64_t as_number(const Value& value, std::int64_t unit) noexcept {
   if constexpr (std::is_same_v<Value, std::chrono::milliseconds>) {
     return value.count() / unit;
-  } else if constexpr (std::is_same_v<Value, std::optional<std::int32_t>>) {
-    return value ? *value : config_unset;
+  } else if constexpr (is_optional_v<Value>) {
+    return value ? as_number(*value, unit) : config_unset;
   } else {
     return static_cast<std::int64_t>(value);
   }
@@ -56,8 +60,8 @@ template <class Value>
 Value from_number(std::int64_t number, std::int64_t unit) noexcept {
   if constexpr (std::is_same_v<Value, std::chrono::milliseconds>) {
     return std::chrono::milliseconds(number * unit);
-  } else if constexpr (std::is_same_v<Value, std::optional<std::int32_t>>) {
-    return number == config_unset ? Value{} : Value{static_cast<std::int32_t>(number)};
+  } else if constexpr (is_optional_v<Value>) {
+    return number == config_unset ? Value{} : Value{from_number<typename Value::value_type>(number, unit)};
   } else if constexpr (std::is_same_v<Value, std::size_t>) {
     return size_limit(number);
   } else {
@@ -67,9 +71,8 @@ Value from_number(std::int64_t number, std::int64_t unit) noexcept {
 
 /// Whether a member is handled as a number. Functions have no text form, and secrets none that may be shown.
 template <class Value>
-constexpr bool is_number_v =
-    std::is_arithmetic_v<Value> || std::is_enum_v<Value> || std::is_same_v<Value, std::chrono::milliseconds> ||
-    std::is_same_v<Value, std::optional<std::int32_t>>;
+constexpr bool is_number_v = std::is_arithmetic_v<Value> || std::is_enum_v<Value> ||
+                             std::is_same_v<Value, std::chrono::milliseconds> || is_optional_v<Value>;
 
 /// What a row says about its values, whatever its struct and its member are, so that the code for that is compiled
 /// once.

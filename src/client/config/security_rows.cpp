@@ -18,6 +18,7 @@ constexpr std::array<config_word, 4> security_words{
      {"SASL_SSL", static_cast<int>(security_protocol::sasl_ssl)}}};
 constexpr std::array<config_word, 2> on_or_off{{{"true", 1}, {"false", 0}}};
 constexpr std::array<config_word, 2> endpoint_words{{{"https", 1}, {"none", 0}}};
+constexpr std::array<config_word, 1> no_login_limit{{{"default", config_unset}}};
 constexpr std::array<config_word, 1> no_endpoint{{{"", 0}}};
 constexpr std::array<config_word, 2> grant_words{
     {{"client_credentials", static_cast<int>(oauth_grant::client_credentials)},
@@ -168,6 +169,10 @@ constexpr std::array security_rows{
         of_librdkafka},
     security_row{"", "credentials_provider", &security_config::credentials_provider,
                  "The source of a user name and password that may change while the client runs."},
+    security_row{"rejected.login.timeout.ms", "rejected_login_timeout", &security_config::rejected_login_timeout,
+                 "How long a client that was accepted before retries rejected logins. `default`: until each call's "
+                 "timeout.",
+                 0, longest_login, no_login_limit, "asio-kafka"},
     security_row{"", "token_provider", &security_config::token_provider, "The source of tokens for OAUTHBEARER."},
     security_row{"sasl.oauthbearer.token.endpoint.url", "token_endpoint_url", &security_config::token_endpoint_url,
                  "The URL at which an OpenID provider issues tokens for OAUTHBEARER, or a file with a token: "
@@ -288,7 +293,9 @@ bool forgot_protocol(const security_config& config) {
   const security_config standard;
   for (const security_row& each : security_rows) {
     // How long a login may take does not ask for one.
-    const bool is_time = std::holds_alternative<std::chrono::milliseconds security_config::*>(each.member);
+    const bool is_time =
+        std::holds_alternative<std::chrono::milliseconds security_config::*>(each.member) ||
+        std::holds_alternative<std::optional<std::chrono::milliseconds> security_config::*>(each.member);
     if (!is_time && !same_member(each, config, standard)) return true;
   }
   return false;

@@ -17,6 +17,9 @@ class codec_workers {
  public:
   explicit codec_workers(const producer_config& config);
   explicit codec_workers(const consumer_config& config);
+  /// `own` is the application's executor, if any, and `own_name` the name of its setting.
+  codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
+                const connection_config& connection, const log_handler& log);
   codec_workers(const codec_workers&) = delete;
   codec_workers& operator=(const codec_workers&) = delete;
   ~codec_workers() { stop(); }
@@ -27,9 +30,6 @@ class codec_workers {
 
  private:
   class link;
-
-  codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
-                const connection_config& connection, const log_handler& log);
 
   std::shared_ptr<link> link_;
   work_outlet outlet_;

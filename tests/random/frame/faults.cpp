@@ -39,6 +39,7 @@ broker_errc passing_error(api_key key) {
 
 fake_cluster_options any_cluster() {
   fake_cluster_options out;
+  out.compress_appended = true;
   out.nodes = between(1, 3);
   out.default_replication_factor = static_cast<std::int16_t>(out.nodes);
   out.auto_create_topics = false;
