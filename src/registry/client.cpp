@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/construct.hpp"
+#include "client/runtime/inherited.hpp"
 #include "client/runtime/system_resources.hpp"
 #include "io/loop.hpp"
 #include "registry/engine.hpp"
@@ -34,6 +35,7 @@ class threaded_engine {
 
   call_result run(call wanted, error& failure, const std::stop_token& stop) {
     failure = {};
+    if (kafka::client::is_inherited(origin_, failure)) return {};
     if (thread_.is_current())
       failure = {client_errc::would_deadlock, "a call of the schema registry client from its log handler"};
     if (stop.stop_requested()) failure = {client_errc::cancelled};
@@ -57,6 +59,7 @@ class threaded_engine {
   std::shared_ptr<io::loop> loop_ = std::make_shared<io::loop>();
   std::shared_ptr<engine> engine_;
   system::thread thread_;
+  process_origin origin_;
 };
 
 namespace {
@@ -79,7 +82,8 @@ auto or_throw(const Call& make) {
 }  // namespace
 
 client::client(const config& settings)
-    : engine_(kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); })) {}
+    : engine_(bound_to_process(
+          kafka::client::with_system_resources([&] { return std::make_shared<threaded_engine>(settings); }))) {}
 std::optional<client> client::create(const config& settings, error& failure) {
   return construct_or_report<client>(failure, settings);
 }

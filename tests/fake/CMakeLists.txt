@@ -108,11 +108,12 @@ if(KAFKA_HAVE_TLS)
 endif()
 if(NOT KAFKA_SANITIZE)
   target_sources(fake_system PRIVATE fork_test.cpp)
+  target_link_libraries(fake_system PRIVATE asio_kafka_registry)
 endif()
 # Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
 if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
   target_sources(fake_system PRIVATE scarce_resources_test.cpp)
-  target_link_libraries(fake_system PRIVATE asio_kafka_registry $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS})
+  target_link_libraries(fake_system PRIVATE $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS})
   target_compile_definitions(fake_system PRIVATE KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()
 

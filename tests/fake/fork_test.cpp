@@ -6,6 +6,7 @@
 
 #include <boost/asio/io_context.hpp>
 #include <chrono>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -13,6 +14,7 @@
 #include <kafka/async_producer.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/kafka.hpp>
+#include <kafka/registry.hpp>
 
 #include "support/catch.hpp"
 #include "support/child_process.hpp"
@@ -74,6 +76,70 @@ TEST_CASE("a child destroys inherited clients and records, and the parent's clie
   reader->commit();
   REQUIRE(reader->group_metadata().member_id == member);
   REQUIRE(manager->list_topics().size() == 1);
+}
+
+TEST_CASE("in a child, the calls of inherited clients fail at once, and the parent's clients continue") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  const std::string servers = cluster.bootstrap_servers();
+  producer sender(producer_config{.bootstrap_servers = servers});
+  consumer reader = member_of(servers, "g");
+  admin manager(admin_config{.bootstrap_servers = servers});
+  share_consumer worker(servers, "t", "workers");
+  transactional_processor processor({.consumer = {.bootstrap_servers = servers, .group_id = "processors"},
+                                     .producer = {.bootstrap_servers = servers, .transactional_id = "p"},
+                                     .topics = {"t"}});
+  std::optional<registry::client> schemas(registry::config{.url = "http://" + servers});
+  const message one{.topic = "t", .value = "before"};
+  sender.send(one);
+
+  const std::function<void(error&)> calls[] = {
+      [&](error& why) { sender.send(one, why); },
+      [&](error& why) { sender.send(one, detached, why); },
+      [&](error& why) { (void)sender.try_send(one, nullptr, why); },
+      [&](error& why) { sender.enqueue(one, [&](const delivery_result& result) { why = result.error(); }); },
+      [&](error& why) { why = sender.flush(); },
+      [&](error& why) { why = sender.wait_ready({"t"}); },
+      [&](error& why) { sender.abort(why); },
+      [&](error& why) { (void)sender.instance_id(why); },
+      [&](error& why) {
+        sender.purge(purge::all);
+        why = sender.close();
+      },
+      [&](error& why) { (void)reader.poll(5min, why); },
+      [&](error& why) { reader.seek({"t", 0}, position::oldest(), why); },
+      [&](error& why) { reader.commit(why); },
+      [&](error& why) { reader.commit_async([&](const error& result) { why = result; }); },
+      [&](error& why) { (void)reader.end_offsets({{"t", 0}}, why); },
+      [&](error& why) { reader.run([](const record_view&) {}, why); },
+      [&](error& why) { reader.run_parallel(2, [](const record_view&) {}, why); },
+      [&](error& why) {
+        reader.pause(reader.assigned());
+        why = reader.close();
+      },
+      [&](error& why) { (void)manager.list_topics(false, why); },
+      [&](error& why) { why = manager.close(); },
+      [&](error& why) { (void)worker.poll(5min, why); },
+      [&](error& why) { (void)worker.flush(why); },
+      [&](error& why) { why = worker.close(); },
+      [&](error& why) { processor.run([](const record_view&, transactional_output&) {}, why); },
+      [&](error& why) { why = processor.close(); },
+      [&](error& why) {
+        (void)schemas->list_subjects(why);
+        schemas.reset();
+      },
+  };
+  for (const auto& call : calls) {
+    INFO("call " << &call - calls);
+    CHECK(result_in_child([&] {
+            error why;
+            call(why);
+            return why == client_errc::invalid_state && why.cause().find("fork") != std::string::npos;
+          }) == "true");
+  }
+
+  REQUIRE(next_value(reader) == "before");
+  REQUIRE(sender.send(one).offset == 1);
 }
 
 TEST_CASE("a child replaces an inherited producer, and sends and reads with clients of its own") {

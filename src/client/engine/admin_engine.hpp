@@ -12,6 +12,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 
+#include "base/process.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/runtime/runtime.hpp"
 
@@ -50,6 +51,8 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
   void take(actions& step);
 
   admin_engine(admin_config config, std::shared_ptr<runtime> running);
+
+  const process_origin origin;
 
  private:
   void start(const core_config& settings);

@@ -9,6 +9,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/admin_engine.hpp"
+#include "client/runtime/inherited.hpp"
 
 namespace kafka {
 
@@ -37,7 +38,9 @@ admin::~admin() = default;
 
 std::shared_ptr<void> admin::wait(std::shared_ptr<client::admin_operation> operation, error* failure) {
   client::completed_call over;
-  if (engine_->running().inside()) {
+  if (engine_->origin.is_inherited()) {
+    over.failure = client::inherited_client();
+  } else if (engine_->running().inside()) {
     over.failure = {client_errc::would_deadlock, "a blocking admin call was made from inside a callback"};
   } else {
     const auto result = std::make_shared<client::promised<client::completed_call>>();
@@ -81,7 +84,7 @@ std::vector<offset_result> admin::list_offsets(const std::vector<assignment>& qu
 }
 
 admin_metrics admin::metrics() const {
-  return engine_->metrics();
+  return client::unless_inherited(engine_->origin, [&] { return engine_->metrics(); });
 }
 
 uuid admin::instance_id(std::chrono::milliseconds timeout) {
@@ -92,6 +95,7 @@ uuid admin::instance_id(error& failure, std::chrono::milliseconds timeout) {
 }
 
 error admin::close(std::chrono::milliseconds timeout) {
+  if (engine_->origin.is_inherited()) return client::inherited_client();
   const auto over = std::make_shared<client::promised<error>>();
   const bool may_wait = !engine_->running().inside();
   const auto engine = engine_->shared_from_this();  // a callback may destroy the client

@@ -35,25 +35,25 @@ consumer& consumer::operator=(consumer&&) noexcept = default;
 consumer::~consumer() = default;
 
 void consumer::assign(std::vector<assignment> partitions) {
-  if (error failure = facade_->engine().assign(std::move(partitions))) throw failure;
+  if (error failure = facade_->own_engine().assign(std::move(partitions))) throw failure;
 }
 void consumer::assign_topics(std::vector<std::string> topics, position from) {
-  if (error failure = facade_->engine().assign_topics(std::move(topics), from)) throw failure;
+  if (error failure = facade_->own_engine().assign_topics(std::move(topics), from)) throw failure;
 }
 void consumer::seek(const topic_partition& partition, position to) {
-  if (error failure = client::consumer_workers::seek(facade_->engine(), partition, to)) throw failure;
+  if (error failure = client::consumer_workers::seek(facade_->own_engine(), partition, to)) throw failure;
 }
 std::optional<std::int64_t> consumer::position_of(const topic_partition& partition) const {
-  return facade_->engine().next_offset_of(partition);
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.next_offset_of(partition); });
 }
 uuid consumer::topic_id_of(const topic_partition& partition) const {
-  return facade_->engine().topic_of(partition);
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.topic_of(partition); });
 }
 void consumer::pause(const std::vector<topic_partition>& partitions) {
-  facade_->engine().set_paused(partitions, true);
+  facade_->with_own_engine([&](client::consumer_engine& engine) { engine.set_paused(partitions, true); });
 }
 void consumer::resume(const std::vector<topic_partition>& partitions) {
-  facade_->engine().set_paused(partitions, false);
+  facade_->with_own_engine([&](client::consumer_engine& engine) { engine.set_paused(partitions, false); });
 }
 records consumer::poll(std::chrono::milliseconds timeout) {
   return poll(timeout, std::stop_token());
@@ -84,10 +84,10 @@ void consumer::stop() noexcept {
   facade_->engine().stop_loops();
 }
 std::optional<std::int64_t> consumer::end_offset_of(const topic_partition& partition) const {
-  return facade_->engine().end_offset_of(partition);
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.end_offset_of(partition); });
 }
 std::optional<std::int64_t> consumer::lag_of(const topic_partition& partition) const {
-  return facade_->engine().lag_of(partition);
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.lag_of(partition); });
 }
 std::map<topic_partition, std::int64_t> consumer::beginning_offsets(const std::vector<topic_partition>& partitions,
                                                                     std::chrono::milliseconds timeout,
@@ -112,7 +112,7 @@ std::vector<topic_partition> consumer::partitions_of(const std::string& topic, s
   return facade_->partitions_of(topic, timeout, stop);
 }
 consumer_metrics consumer::metrics() const {
-  return facade_->engine().metrics();
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.metrics(); });
 }
 uuid consumer::instance_id(std::chrono::milliseconds timeout) {
   return client::wait_for_instance_id(facade_->engine().running(), timeout, nullptr);
@@ -131,19 +131,19 @@ consumer::consumer(std::string bootstrap_servers, std::string topic, std::string
   subscribe({std::move(topic)});
 }
 void consumer::subscribe(const std::vector<std::string>& topics) {
-  if (error failure = facade_->engine().subscribe(topics)) throw failure;
+  if (error failure = facade_->own_engine().subscribe(topics)) throw failure;
 }
 void consumer::subscribe_matching(const std::string& pattern) {
-  if (error failure = facade_->engine().subscribe_matching(pattern)) throw failure;
+  if (error failure = facade_->own_engine().subscribe_matching(pattern)) throw failure;
 }
 std::vector<topic_partition> consumer::assigned() const {
-  return facade_->engine().assignment_now();
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.assignment_now(); });
 }
 bool consumer::is_refused() const {
-  return facade_->engine().is_refused();
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.is_refused(); });
 }
 kafka::group_metadata consumer::group_metadata() const {
-  return facade_->engine().metadata_of_group();
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.metadata_of_group(); });
 }
 void consumer::commit(error& failure, std::chrono::milliseconds timeout, std::stop_token stop) {
   facade_->commit_received(timeout, stop, failure);

@@ -12,6 +12,7 @@
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/consumer_loop.hpp"
 #include "client/loops/consumer_workers.hpp"
+#include "client/runtime/inherited.hpp"
 #include "system/wakeup_pipe.hpp"
 
 namespace kafka::client {
@@ -42,6 +43,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   records poll(std::chrono::milliseconds timeout, const std::stop_token& stop, error& failure,
                error_filter wanted_errors = error_filter::all) {
     failure = {};
+    if (is_inherited(origin, failure)) return {};
     if (is_in_callback()) {
       failure = poll_in_callback(after(timeout), stop);
       return {};
@@ -68,11 +70,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   void keep_alive() {
+    if (origin.is_inherited()) return;
     // The polling thread serves the group for these.
     if (!is_worker() && !engine_->running().inside()) engine_->keep_alive();
   }
 
   native_descriptor descriptor() {
+    throw_if_inherited(origin);
     if (!signal_) {
       signal_ = std::make_shared<system::wakeup_pipe>();
       await_signal();
@@ -94,6 +98,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
   /// Without `what`, commits the received records.
   void commit_async(std::optional<group::offsets::positions> what, consumer_engine::commit_callback done) {
+    if (origin.is_inherited()) return done ? done(inherited_client()) : void();
     const steady_time deadline = after(std::chrono::minutes(1));
     if (!done) done = engine_->unattended();
     if (!what) return engine_->commit_received(deadline, std::move(done));
@@ -141,6 +146,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   /// Calls `loop` with the engine. Throws inside a callback.
   template <class Loop>
   void run(const char* name, const Loop& loop) {
+    throw_if_inherited(origin);
     if (is_in_callback()) throw not_permitted(name);
     const auto self = shared_from_this();
     const reading_call call(*this);
@@ -149,6 +155,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
   void run_parallel(std::size_t threads, const consumer_workers::record_handler& handler, std::stop_token stop,
                     const loop_errors::error_handler& on_error) {
+    throw_if_inherited(origin);
     if (is_in_callback()) throw not_permitted("run_parallel");
     const auto self = shared_from_this();
     const reading_call call(*this);
@@ -169,6 +176,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   error close(std::chrono::milliseconds timeout) {
+    if (origin.is_inherited()) return inherited_client();
     if (is_worker()) {
       // Called by a handler, for whose end the close would wait.
       close_then_ = std::max(timeout, std::chrono::milliseconds(0));
@@ -207,6 +215,18 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   [[nodiscard]] consumer_engine& engine() noexcept { return *engine_; }
+  /// For a call of the application that throws.
+  [[nodiscard]] consumer_engine& own_engine() {
+    throw_if_inherited(origin);
+    return *engine_;
+  }
+  /// For one that cannot fail.
+  template <class Call>
+  auto with_own_engine(const Call& call) {
+    return unless_inherited(origin, [&] { return call(*engine_); });
+  }
+
+  const process_origin origin;
 
  private:
   /// Exists during a poll or a loop.
@@ -275,6 +295,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     const auto self = shared_from_this();
     std::tuple<Told...> out;
     error& failure = std::get<0>(out);
+    if (is_inherited(origin, failure)) return out;
     if (engine_->running().inside()) {
       failure = {client_errc::would_deadlock, "a blocking call was made from inside a callback"};
       return out;

@@ -6,6 +6,7 @@
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
 #include "client/produce/batch_division.hpp"
+#include "client/runtime/inherited.hpp"
 
 namespace kafka {
 
@@ -27,6 +28,7 @@ class producer_facade {
 
   delivery send(const message& record, error& failure) {
     failure = {};
+    if (is_inherited(origin_, failure)) return {};
     if (engine_->running().inside()) {
       failure = {client_errc::would_deadlock, "a blocking send was called from inside a callback"};
       return {};
@@ -59,14 +61,17 @@ class producer_facade {
   }
 
   void enqueue(const message& record, delivery_callback done) {
+    if (origin_.is_inherited()) return done ? done(inherited_client()) : void();
     engine_->enqueue(record, std::move(done), {.bytes = engine_->config().buffer_memory});
   }
 
   std::size_t try_send(std::span<const message> records, delivery_callback* done) {
+    throw_if_inherited(origin_);
     return engine_->try_send(records, done);
   }
 
   error flush(std::chrono::milliseconds timeout) {
+    if (origin_.is_inherited()) return inherited_client();
     if (engine_->running().inside()) return {client_errc::would_deadlock, "flush was called from inside a callback"};
     // Keeps its own time, because a callback of the user may hold up the strand.
     const steady_time until = after(timeout);
@@ -82,6 +87,7 @@ class producer_facade {
   }
 
   error wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout) {
+    if (origin_.is_inherited()) return inherited_client();
     if (engine_->running().inside())
       return {client_errc::would_deadlock, "wait_ready was called from inside a callback"};
     const auto over = std::make_shared<promised<error>>();
@@ -89,9 +95,12 @@ class producer_facade {
     return over->get();
   }
 
-  void purge(kafka::purge what) { engine_->purge(what); }
+  void purge(kafka::purge what) {
+    if (!origin_.is_inherited()) engine_->purge(what);
+  }
 
   error close(std::chrono::milliseconds timeout) {
+    if (origin_.is_inherited()) return inherited_client();
     const auto over = std::make_shared<promised<error>>();
     const bool may_wait = !engine_->running().inside();
     engine_->close(topic_routes::this_sender(), after(timeout), [over](error result) { over->set(std::move(result)); });
@@ -99,6 +108,7 @@ class producer_facade {
   }
 
   void transact(transaction_call::any call, std::chrono::milliseconds timeout, error& failure) {
+    if (is_inherited(origin_, failure)) return;
     if (engine_->running().inside()) {
       failure = {client_errc::would_deadlock, "a transaction call was made from inside a callback"};
       return;
@@ -108,7 +118,9 @@ class producer_facade {
     failure = over->get();
   }
 
-  [[nodiscard]] producer_metrics metrics() const { return engine_->metrics(); }
+  [[nodiscard]] producer_metrics metrics() const {
+    return unless_inherited(origin_, [&] { return engine_->metrics(); });
+  }
   [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:
@@ -116,6 +128,7 @@ class producer_facade {
   static constexpr std::chrono::milliseconds last_callback_time{20};
 
   bool append(std::span<const message> records, delivery_callback* done, error& failure) {
+    if (is_inherited(origin_, failure)) return false;
     if (engine_->config().on_send) return engine_->append_hooked(records, done, failure);
     send_permit permit = engine_->admit();
     return engine_->append(permit, records, done, false, failure);
@@ -134,6 +147,7 @@ class producer_facade {
   }
 
   std::shared_ptr<producer_engine> engine_;
+  process_origin origin_;
 };
 
 }  // namespace client

@@ -6,6 +6,7 @@
 #include "base/process.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/loops/share_workers.hpp"
+#include "client/runtime/inherited.hpp"
 
 namespace kafka {
 
@@ -22,6 +23,7 @@ class poll_permit {
   poll_permit(std::shared_ptr<client::share_engine> engine, const char* call, bool is_single_threaded_loop)
       : engine_(std::move(engine)),
         outer_(std::exchange(looping_alone, is_single_threaded_loop ? engine_.get() : nullptr)) {
+    if (client::is_inherited(engine_->origin, failure_)) return;
     if (engine_->running().inside()) {
       failure_ = {client_errc::would_deadlock, std::string(call) + " was called from inside a consumer callback"};
     } else if (outer_ != engine_.get() && !engine_->begin_poll()) {
@@ -87,6 +89,7 @@ share_consumer::~share_consumer() {
 }
 
 void share_consumer::subscribe(const std::vector<std::string>& topics) {
+  client::throw_if_inherited(engine_->origin);
   engine_->subscribe(topics);
 }
 
@@ -102,6 +105,7 @@ acquired_records share_consumer::poll(std::chrono::milliseconds timeout, error& 
 }
 
 std::vector<decided_range> share_consumer::flush(std::chrono::milliseconds timeout, const std::stop_token& stop) {
+  client::throw_if_inherited(engine_->origin);
   const auto engine = engine_;  // a callback may destroy the consumer
   if (error failure = engine->flush_and_wait(client::after(timeout), stop)) throw failure;
   return engine->take_failed();
@@ -124,7 +128,7 @@ void share_consumer::stop() noexcept {
   engine_->stop_loops();
 }
 share_metrics share_consumer::metrics() const {
-  return engine_->metrics();
+  return client::unless_inherited(engine_->origin, [&] { return engine_->metrics(); });
 }
 uuid share_consumer::instance_id(std::chrono::milliseconds timeout) {
   return client::wait_for_instance_id(engine_->running(), timeout, nullptr);
@@ -134,6 +138,7 @@ uuid share_consumer::instance_id(error& failure, std::chrono::milliseconds timeo
 }
 
 error share_consumer::close(std::chrono::milliseconds timeout) {
+  if (engine_->origin.is_inherited()) return client::inherited_client();
   if (engine_->running().inside()) {
     engine_->leave(client::after(timeout),
                    [engine = engine_](const error&) { engine->shut_down(client_errc::closed, nullptr); });

@@ -17,6 +17,7 @@
 #include <kafka/transactional_processor.hpp>
 
 #include "base/backoff.hpp"
+#include "base/process.hpp"
 #include "base/time.hpp"
 
 namespace kafka::client {
@@ -47,6 +48,8 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
   error close(std::chrono::milliseconds timeout);
   [[nodiscard]] consumer_engine& engine() const noexcept;
+
+  const process_origin origin;
 
  private:
   using clock = std::chrono::steady_clock;

@@ -5,6 +5,7 @@
 #include "base/process.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/transactional_loop.hpp"
+#include "client/runtime/inherited.hpp"
 
 namespace kafka {
 
@@ -23,6 +24,7 @@ transactional_processor& transactional_processor::operator=(transactional_proces
 transactional_processor::~transactional_processor() = default;
 
 void transactional_processor::run(const record_handler& handler, std::stop_token stop, const error_handler& on_error) {
+  client::throw_if_inherited(loop_->origin);
   const auto alive = loop_->shared_from_this();
   alive->run(handler, std::move(stop), on_error);
 }
@@ -30,12 +32,13 @@ transactional_processor_counts transactional_processor::counts() const noexcept 
   return loop_->counts();
 }
 consumer_metrics transactional_processor::metrics() const {
-  return loop_->engine().metrics();
+  return client::unless_inherited(loop_->origin, [&] { return loop_->engine().metrics(); });
 }
 void transactional_processor::stop() noexcept {
   loop_->engine().stop_loops();
 }
 error transactional_processor::close(std::chrono::milliseconds timeout) {
+  if (loop_->origin.is_inherited()) return client::inherited_client();
   const auto alive = loop_->shared_from_this();
   return alive->close(timeout);
 }

@@ -13,6 +13,7 @@
 #include "client/runtime/alarm.hpp"
 #include "client/runtime/canonical_names.hpp"
 #include "client/runtime/credentials_watch.hpp"
+#include "client/runtime/inherited.hpp"
 #include "client/runtime/runtime_connections.hpp"
 #include "client/runtime/runtime_loop.hpp"
 #include "client/runtime/system_resources.hpp"
@@ -354,6 +355,7 @@ class threaded_runtime final : public runtime {
     loop->attend();
   }
   void ask_instance_id(event::instance_id_wanted wanted, instance_id_callback done, std::stop_token stop) override {
+    if (origin_.is_inherited()) return done(inherited_client(), {});
     const auto loop = loop_;
     driver_->ask_instance_id(wanted, std::move(done), std::move(stop));
     loop->attend();

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the calls of a blocking client do in a child process. They must not reach its engine, whose thread is missing
+// there, and whose locks may be held for ever.
+#pragma once
+
+#include <kafka/error.hpp>
+
+#include "base/process.hpp"
+
+namespace kafka::client {
+
+[[nodiscard]] inline error inherited_client() {
+  return {client_errc::invalid_state, "the client belongs to the parent process; create another one after fork()"};
+}
+
+/// For calls that can fail. Sets `failure` if it returns true.
+[[nodiscard]] inline bool is_inherited(const process_origin& origin, error& failure) {
+  if (origin.is_inherited()) failure = inherited_client();
+  return origin.is_inherited();
+}
+
+/// For calls that throw.
+inline void throw_if_inherited(const process_origin& origin) {
+  if (origin.is_inherited()) throw inherited_client();
+}
+
+/// For calls that cannot fail: returns `call()`, or an empty result in a child.
+template <class Call>
+auto unless_inherited(const process_origin& origin, const Call& call) -> decltype(call()) {
+  if (origin.is_inherited()) return decltype(call())();
+  return call();
+}
+
+}  // namespace kafka::client
