@@ -8,21 +8,6 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 
-namespace {
-
-/// Polls until no records are left, and returns how many were read.
-int take_all(kafka::consumer& consumer) {
-  int count = 0;
-  while (true) {
-    const kafka::records records = consumer.poll(std::chrono::milliseconds(0));
-    if (records.empty()) return count;
-    for (const kafka::record_view& record : records) std::cout << record.value() << '\n';
-    count += static_cast<int>(records.size());
-  }
-}
-
-}  // namespace
-
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
@@ -44,13 +29,16 @@ int main(int argc, char** argv) try {
     epoll_ctl(loop, EPOLL_CTL_ADD, descriptor, &event);
   }
 
-  int read = 0;
+  std::size_t read = 0;
   while (read < 3) {
     epoll_event event{};
     if (epoll_wait(loop, &event, 1, -1) != 1) continue;  // interrupted by a signal
     std::uint64_t rounds = 0;
     if (event.data.fd == timer && ::read(timer, &rounds, sizeof rounds) < 0) continue;
-    read += take_all(consumer);
+    // One poll per turn, so that a backlog does not starve other events.
+    const kafka::records records = consumer.poll(std::chrono::milliseconds(0));
+    for (const kafka::record_view& record : records) std::cout << record.value() << '\n';
+    read += records.size();
   }
   std::cout << read << " records\n";
   close(loop);

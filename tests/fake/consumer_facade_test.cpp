@@ -239,5 +239,23 @@ TEST_CASE("a consumer's descriptor is readable while polls have something to ret
   REQUIRE(is_readable(30s));  // the next poll reports the end
 }
 
+TEST_CASE("after a poll has returned an error, a consumer's descriptor signals the next record") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .offset_reset = offset_reset::none});
+  const auto is_readable = [&](std::chrono::milliseconds patience) {
+    ::pollfd one{reader.descriptor(), POLLIN, 0};
+    return ::poll(&one, 1, static_cast<int>(patience.count())) == 1;
+  };
+  reader.assign({{"t", 0, position::at(7)}});
+  REQUIRE(is_readable(30s));
+  REQUIRE_THROWS_AS(reader.poll(0ms), error);
+  REQUIRE_FALSE(is_readable(0ms));  // otherwise, a loop that waits for edges sees none again
+  cluster.append("t", 0, {{.value = "v"}});
+  reader.seek({"t", 0}, position::oldest());
+  REQUIRE(is_readable(30s));
+  REQUIRE(reader.poll(0ms).size() == 1);
+}
+
 }  // namespace
 }  // namespace kafka

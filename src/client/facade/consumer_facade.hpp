@@ -58,7 +58,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     while (!stopped()) {
       records out = engine_->poll_now(failure, wanted_errors);
       if (failure && is_over_for_user(wanted_errors)) failure = {};
-      if (!out.empty() || failure) return out;
+      if (!out.empty()) return out;
+      if (failure) break;
       if (engine_->wait(until, stopped)) continue;
       if (until == steady_time::min() || std::chrono::steady_clock::now() >= until) {
         failure = engine_->end_of_membership();
