@@ -100,7 +100,9 @@ std::string_view nearest_name(std::string_view unknown, const std::vector<std::s
     found = name;
   };
   std::for_each(keys.begin(), keys.end(), consider);
-  for (const property_alias& each : property_aliases()) consider(each.name);
+  for (const property_alias& each : property_aliases()) {
+    if (std::find(keys.begin(), keys.end(), each.key) != keys.end()) consider(each.name);
+  }
   for (const memberless_property& each : memberless_properties()) consider(each.name);
   return found;
 }

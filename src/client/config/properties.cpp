@@ -289,7 +289,7 @@ class file_settings {
       return {};
     }
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
-      if (known->refusal.empty()) return {};
+      if (known->refusal.empty() || !known->concerns(client_name<Config>())) return {};
       if (each.key.starts_with(kerberos) && !may_use_kerberos_)
         return tolerate_kerberos({client_errc::invalid_config, each.key + ": " + std::string(known->refusal)});
       return lacks_mechanism_ && each.key.ends_with(".callback.handler.class") ? error() : set_from(each, config_);

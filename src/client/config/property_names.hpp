@@ -30,6 +30,10 @@ struct memberless_property {
   /// Values that are accepted anyway, because the client already behaves that way; separated by spaces. An empty value
   /// is always accepted.
   std::string_view harmless = {};
+  /// `producer` or `consumer`, if only that kind of client has it elsewhere. The others skip it in a file.
+  std::string_view client = {};
+
+  [[nodiscard]] bool concerns(std::string_view kind) const noexcept { return client.empty() || client == kind; }
 };
 [[nodiscard]] std::span<const memberless_property> memberless_properties() noexcept;
 

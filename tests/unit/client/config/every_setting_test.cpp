@@ -51,7 +51,10 @@ void check_client() {
     std::string name(each.name);
     if (name.ends_with('*')) name.replace(name.size() - 1, 1, "name");
     if (has_property(producer_config{}, name) || has_property(admin_config{}, name)) continue;
-    CHECK(surprises<Config>(name, "x", each.refusal.empty() ? outcome::nothing : outcome::refused) == "");
+    const bool is_producer = std::is_same_v<Config, producer_config>;
+    const bool is_consumer = std::is_same_v<Config, consumer_config>;
+    const bool is_own = each.client.empty() || (each.client == "producer" ? is_producer : is_consumer);
+    CHECK(surprises<Config>(name, "x", is_own && !each.refusal.empty() ? outcome::refused : outcome::nothing) == "");
   }
 }
 

@@ -249,6 +249,21 @@ TEST_CASE("a property set after loading overrides other forms of the same settin
   CHECK_FALSE(client::forgot_protocol(made));
 }
 
+TEST_CASE("in a shared file, a property that one kind of client rejects does not stop the others") {
+  const scratch_file file("group.id=g\nenable.auto.offset.store=false\nclient.software.name=shop\n");
+  producer_config writing;
+  admin_config managing;
+  consumer_config reading;
+  CHECK_FALSE(load_properties(file.path(), writing));
+  CHECK_FALSE(load_properties(file.path(), managing));
+  CHECK(load_properties(file.path(), reading) == client_errc::invalid_config);
+}
+
+TEST_CASE("the error for another client's alias does not suggest that alias") {
+  consumer_config config;
+  CHECK(set_property(config, "message.max.bytes", "1").cause() == "message.max.bytes: no such property for a consumer");
+}
+
 TEST_CASE("all errors in a file are reported together") {
   const scratch_file file("linger.sm=1\nacks=1\nbatch.size=big\n\nsasl.login.class=k\n");
   producer_config config;
