@@ -14,6 +14,7 @@ kafka_add_test(fake_async VIRTUAL_TIME SOURCES
 
 kafka_add_test(fake_consumer VIRTUAL_TIME SOURCES
     consumer_choice_test.cpp
+    consumer_collecting_test.cpp
     consumer_compaction_test.cpp
     consumer_end_test.cpp
     consumer_facade_test.cpp

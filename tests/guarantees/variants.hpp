@@ -32,6 +32,9 @@ enum variant : unsigned {
   no_workers = 1U << 17U,
   /// Records are compressed, and the clients have the settings of workers.hpp.
   workers = 1U << 18U,
+  prompt_polls = 1U << 19U,
+  /// Polls and loops wait for poll_records_min.
+  collecting_polls = 1U << 20U,
 };
 
 /// In the order of the bits.
@@ -39,7 +42,7 @@ constexpr std::string_view variant_names[] = {
     "4.4",        "4.3",           "3.9",       "2.8",          "short_intervals", "defaults",
     "one_member", "three_members", "dynamic",   "static",       "names",           "pattern",
     "plain",      "aborted",       "compacted", "whole_mirror", "shifted_mirror",  "no_workers",
-    "workers"};
+    "workers",    "prompt",        "collecting"};
 
 constexpr unsigned broker_versions = kafka_4_4 | kafka_4_3 | kafka_3_9 | kafka_2_8;
 
@@ -52,11 +55,12 @@ constexpr unsigned dimensions[] = {
     plain_input | aborted_input | compacted_input,
     whole_mirror | shifted_mirror,
     no_workers | workers,
+    prompt_polls | collecting_polls,
 };
 
 constexpr unsigned all_variants = (1U << std::size(variant_names)) - 1;
-constexpr unsigned simplest_variants =
-    kafka_4_4 | short_intervals | one_member | dynamic_members | by_names | plain_input | whole_mirror | no_workers;
+constexpr unsigned simplest_variants = kafka_4_4 | short_intervals | one_member | dynamic_members | by_names |
+                                       plain_input | whole_mirror | no_workers | prompt_polls;
 
 /// `variants`, in which each of `changes` replaces the value of its dimension.
 [[nodiscard]] constexpr unsigned changed(unsigned variants, unsigned changes) {

@@ -184,6 +184,9 @@ error validate(const consumer_config& config) {
   if (config.fetch_wait_max >= config.connection.request_timeout)
     return invalid("fetch.max.wait.ms: " + std::to_string(config.fetch_wait_max.count()) +
                    " must be less than request.timeout.ms, or every idle fetch would time out");
+  if (config.poll_records_min > config.poll_records_max)
+    return invalid("min.poll.records: " + std::to_string(config.poll_records_min) +
+                   " must not exceed max.poll.records, which is " + std::to_string(config.poll_records_max));
   if (error failure = check_group(config)) return failure;
   if (static_cast<std::size_t>(config.fetch_bytes_max) > response_limit(config))
     return invalid("fetch.max.bytes: " + std::to_string(config.fetch_bytes_max) +

@@ -40,7 +40,9 @@ consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime
                     ? std::make_shared<unpacker>(workers_.outlet(), budget_, config_.prefetch_bytes_max)
                     : nullptr),
       partitions_(config_),
-      fetched_(partitions_, unpacker_) {}
+      fetched_(partitions_, unpacker_, config_.poll_records_min) {
+  if (fetched_.collects()) budget_->widen_to(config_.prefetch_bytes_max);
+}
 
 void consumer_reader::start(const core_config& settings, const consumer_rules& rules) {
   auto machine = std::make_unique<core>(settings);
@@ -145,7 +147,8 @@ void consumer_reader::take(actions& step) {
   for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
   // A step follows whenever sets are dropped or no longer wanted. A poll may have been waiting for one of them.
-  if (fetched_.has_had_work()) {
+  // One also follows when collected records are due.
+  if (fetched_.has_had_work() || fetched_.collects()) {
     open_ahead();
     wake_waiter();
   }
@@ -217,14 +220,21 @@ bool consumer_reader::keep(fetched& result, assigned_partition& where) {
   if (fetched_.is_repeated(result)) return false;
   const bool is_empty = result.batches.empty() && !result.failure;  // only control or compacted batches
   if (is_empty && !fetched_.has_before(result)) return partitions_.pass(where, result);
-  fetched_.add(std::move(result), where);
+  fetched_.add(std::move(result), where, fetched_.collects() ? after(config_.poll_wait_max) : never);
   return true;
 }
 
 // --- polls
 
 bool consumer_reader::has_ready() {
-  return partitions_.has_notices() || fetched_.has_ready(helps_);
+  return partitions_.has_notices() || (!is_collecting() && fetched_.has_ready(helps_));
+}
+
+bool consumer_reader::is_collecting() {
+  if (!fetched_.collects() || budget_->is_full()) return false;
+  const std::optional<steady_time> until = fetched_.held_until(std::chrono::steady_clock::now());
+  if (until) runtime_->wake_by(*until);
+  return until.has_value();
 }
 
 void consumer_reader::open_ahead() {
@@ -265,6 +275,7 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
       if (std::exchange(chosen, choices()) != choices() && !out.empty()) return std::nullopt;
       if (partitions_.has_moves()) return std::nullopt;
       partitions_.report_failover();
+      if (out.empty() && is_collecting()) return std::nullopt;
       return fetched_.pop(helps_ && out.empty(), !out.empty(), only_unhandled, removals);
     });
     if (!next) break;

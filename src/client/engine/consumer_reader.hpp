@@ -246,6 +246,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] bool keep(fetched& result, assigned_partition& where);
 
   // Polls
+  /// With the lock held: whether the fetched records wait for consumer_config::poll_records_min. The strand then looks
+  /// again when they are due.
+  [[nodiscard]] bool is_collecting();
   /// A poll has opened batches of this set, perhaps until one failed. Moves the position, and puts back what is left.
   /// Returns the error for the poll to return; if it has records, the next poll does that. Nothing after a batch that
   /// cannot be opened is returned until the user seeks, because continuing would silently skip its records.

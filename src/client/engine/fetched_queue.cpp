@@ -28,8 +28,11 @@ std::size_t compressed_bytes_of(const fetched& set) noexcept {
 
 }  // namespace
 
-fetched_set::fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead)
-    : what_(std::move(from)), origin_{what_.partition, std::move(topic), what_.from_offset}, is_ahead_(is_ahead) {}
+fetched_set::fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead, steady_time due)
+    : what_(std::move(from)),
+      origin_{what_.partition, std::move(topic), what_.from_offset},
+      is_ahead_(is_ahead),
+      due_(due) {}
 
 std::uint64_t fetched_set::records_waiting() const {
   std::uint64_t out = rest_ ? rest_->count : 0;
@@ -149,10 +152,11 @@ bool fetched_queue::is_repeated(const fetched& result) const {
   return false;
 }
 
-void fetched_queue::add(fetched&& result, const assigned_partition& of) {
+void fetched_queue::add(fetched&& result, const assigned_partition& of, steady_time due) {
   KAFKA_ASSERT(result.version == of.version, "results for an older position are dropped");
   const bool is_ahead = unpacker_ && unpacker_->workers().takes_fetched(compressed_bytes_of(result));
-  sets_.emplace_back(std::move(result), of.topic, is_ahead);
+  sets_.emplace_back(std::move(result), of.topic, is_ahead, due);
+  if (collects()) collected_.add(sets_.back());
   if (!is_ahead) return;
   unbegun_ = true;
   has_had_work_.store(true, std::memory_order_relaxed);
@@ -164,7 +168,34 @@ void fetched_queue::add_failure(const topic_partition& where, std::uint64_t vers
   missing.version = version;
   missing.next_offset = -1;
   missing.failure = why.partition() ? std::move(why) : why.with_partition(where);
-  sets_.emplace(is_first ? sets_.begin() : sets_.end(), std::move(missing), nullptr, false);
+  collected_.add(*sets_.emplace(is_first ? sets_.begin() : sets_.end(), std::move(missing), nullptr, false, never));
+}
+
+void fetched_queue::collection::add(const fetched_set& one) {
+  const std::uint64_t count = one.records_waiting();
+  records += count;
+  if (one.what().failure) {
+    due = steady_time::min();
+  } else if (count > 0) {
+    due = std::min(due, one.due_);
+  }
+}
+
+std::optional<steady_time> fetched_queue::held_until(steady_time now) {
+  // Without records, polls only pass markers or drop outdated sets, which no batch has to wait for.
+  const auto holds = [&](const collection& some) { return some.records < records_min_ && now < some.due; };
+  const auto result = [](const collection& some) { return some.records > 0 ? std::optional(some.due) : std::nullopt; };
+  if (holds(collected_)) return result(collected_);
+  collection all;
+  collection wanted;
+  for (const fetched_set& one : sets_) {
+    all.add(one);
+    const assigned_partition* const state = partitions_.current(one.what());
+    if (state && partitions_.is_wanted(*state)) wanted.add(one);
+    if (!holds(wanted)) return std::nullopt;
+  }
+  collected_ = all;
+  return result(wanted);
 }
 
 std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {

@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/time.hpp"
 #include "client/consume/consume_messages.hpp"
 #include "client/engine/partition_table.hpp"
 #include "client/engine/unpacking.hpp"
@@ -21,8 +22,8 @@ namespace kafka::client {
 /// or to the polling thread that took it out: no lock is held while batches are opened.
 class fetched_set {
  public:
-  /// `is_ahead`: compressed batches are opened by an unpacker.
-  fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead);
+  /// `is_ahead`: compressed batches are opened by an unpacker. `due`: see fetched_queue::held_until.
+  fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead, steady_time due);
 
   [[nodiscard]] const fetched& what() const noexcept { return what_; }
   /// All its records were returned.
@@ -56,6 +57,7 @@ class fetched_set {
   fetched what_;
   set_origin origin_;
   bool is_ahead_;
+  steady_time due_;
   std::size_t next_ = 0;
   std::optional<record_chunk> rest_;
   /// The groups of batches that are opened ahead, in order, and the index up to which that was requested.
@@ -68,8 +70,8 @@ class fetched_set {
 class fetched_queue {
  public:
   /// `by`: opens batches ahead of the polls; null: the polls open all batches.
-  fetched_queue(partition_table& partitions, std::shared_ptr<unpacker> by)
-      : partitions_(partitions), unpacker_(std::move(by)) {}
+  fetched_queue(partition_table& partitions, std::shared_ptr<unpacker> by, std::size_t records_min = 1)
+      : partitions_(partitions), unpacker_(std::move(by)), records_min_(records_min) {}
 
   [[nodiscard]] bool is_empty() const noexcept { return sets_.empty(); }
   [[nodiscard]] std::uint64_t records_waiting() const;
@@ -78,10 +80,16 @@ class fetched_queue {
   /// Whether the same error of the partition already waits for a poll, with no records behind it. A repeated error
   /// would otherwise pile up while nobody polls.
   [[nodiscard]] bool is_repeated(const fetched& result) const;
-  void add(fetched&& result, const assigned_partition& of);
+  /// `due`: when its records stop waiting for others.
+  void add(fetched&& result, const assigned_partition& of, steady_time due = never);
   /// Polls will return this error instead of records: after all that wait, or before them.
   void add_failure(const topic_partition& where, std::uint64_t version, error why, bool is_first = false);
 
+  /// Whether polls wait for several records. Needs no lock.
+  [[nodiscard]] bool collects() const noexcept { return records_min_ > 1; }
+  /// Only if it collects. While fewer than `records_min` wanted records wait, none of which is due or precedes an
+  /// error: when to ask again.
+  [[nodiscard]] std::optional<steady_time> held_until(steady_time now);
   /// Whether pop() would return or drop something.
   [[nodiscard]] bool has_ready(bool helping) { return next_ready(helping) != sets_.end(); }
   /// Takes out the next set to return records from. Call end_opening() before the next one. `has_records`: the poll has
@@ -92,6 +100,7 @@ class fetched_queue {
   /// Another thread's begin_ahead() has not seen the set while it was out.
   void put_back(fetched_set&& rest) {
     unbegun_ = unbegun_ || rest.begun_ < rest.what_.batches.size();
+    if (collects()) collected_.add(rest);
     sets_.push_front(std::move(rest));
   }
 
@@ -114,12 +123,22 @@ class fetched_queue {
   [[nodiscard]] std::vector<fetch_start> drop_unwanted();
 
  private:
+  struct collection {
+    void add(const fetched_set& one);
+
+    std::uint64_t records = 0;
+    steady_time due = never;
+  };
+
   /// The first set to return records from. Outdated sets count too, so that they are dropped.
   [[nodiscard]] std::deque<fetched_set>::iterator next_ready(bool helping);
 
   partition_table& partitions_;
   const std::shared_ptr<unpacker> unpacker_;
+  const std::size_t records_min_;
   std::deque<fetched_set> sets_;
+  /// Covers at least all sets, so that held_until() need not visit them whenever one is added.
+  collection collected_;
   /// There may be batches to open ahead that were not started yet.
   bool unbegun_ = false;
   std::atomic<bool> has_had_work_{false};

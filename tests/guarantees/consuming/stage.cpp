@@ -42,7 +42,8 @@ fake_cluster_options cluster_options(unsigned variants, const timing& times, boo
                              {"replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector"}},
           .racks = {"far", stage::rack_of_second_node},
           .recorded_requests_max = 1,
-          .security = listener_security(has_login)};
+          .security = listener_security(has_login),
+          .compress_appended = true};
 }
 
 }  // namespace
@@ -71,6 +72,10 @@ stage::stage(const way& how, const mode& assigned_by, unsigned variants, const t
   config.auto_commit_interval = times.auto_commit_interval;
   config.fetch_wait_max = times.fetch_wait_max;
   if (!has(default_settings)) config.poll_records_max = 10;
+  if (has(collecting_polls)) {
+    config.poll_records_min = config.poll_records_max;
+    config.poll_wait_max = times.fetch_wait_max;
+  }
   if (has(workers)) use_workers(config, has(default_settings));
   config.read_committed = has(aborted_input);
   config.offset_reset = offset_reset::earliest;

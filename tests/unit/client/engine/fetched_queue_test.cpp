@@ -72,7 +72,7 @@ TEST_CASE_METHOD(queue_of_member, "a set that a poll held while others were open
   protocol::record_batch_reader reader(sealed.bytes());
   REQUIRE(reader.next() == protocol::batch_step::batch);
   result.batches.push_back(reader.batch());
-  fetched_set held(std::move(result), table.find(where)->topic, true);
+  fetched_set held(std::move(result), table.find(where)->topic, true, never);
 
   fetched_queue ahead(table,
                       std::make_shared<unpacker>(work_outlet(), std::make_shared<fetch_budget>(1U << 20U), 1U << 20U));
