@@ -138,3 +138,21 @@ TEST_CASE("partition and next offset survive every change of an error, and do no
   CHECK(changed.next_offset() == 17);
   CHECK_FALSE(error().with_partition({"t", 3}).partition());
 }
+
+TEST_CASE("an error from another copy of the library equals its code, and one of another category does not") {
+  struct named_category final : std::error_category {
+    explicit named_category(const char* given) : text(given) {}
+    [[nodiscard]] const char* name() const noexcept override { return text; }
+    [[nodiscard]] std::string message(int) const override { return {}; }
+    const char* text;
+  };
+  const named_category copy("kafka.client");
+  const named_category other("kafka.broker");
+  const int value = static_cast<int>(client_errc::timed_out);
+  const error of_copy(std::error_code(value, copy));
+  CHECK(of_copy == client_errc::timed_out);
+  CHECK(of_copy == error(client_errc::timed_out));
+  CHECK(of_copy != client_errc::closed);
+  CHECK(of_copy.name() == "timed_out");
+  CHECK(error(std::error_code(value, other)) != client_errc::timed_out);
+}

@@ -94,7 +94,7 @@ TEST_CASE("a long rejection is shortened, and keeps its cause wherever that is")
 TEST_CASE("the error for a missing reference names it") {
   call_result found;
   const error why = run_lookup({.id = {7}}, {{"GET /schemas/ids/7", using_references({"gone"})}}, found);
-  CHECK(why.code() == errc::subject_not_found);
+  CHECK(why == errc::subject_not_found);
   CHECK_THAT(why.cause(), Contains("the reference gone"));
 }
 
