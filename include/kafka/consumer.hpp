@@ -279,10 +279,10 @@ class consumer {
   records poll(std::chrono::milliseconds timeout, std::stop_token stop, error& failure);
 
   /// For epoll, libuv and other event loops: a file descriptor that is readable while polls have something to return.
-  /// Then call poll with a timeout of 0 until it returns no records. In a group, also do so from a timer, at least
-  /// every auto_commit_interval: those polls commit offsets and keep the consumer in its group. The descriptor belongs
-  /// to the consumer; only wait for it. Throws kafka::error if the process is out of file descriptors. On Windows it
-  /// is a socket.
+  /// Then call poll with a timeout of 0, once per turn of the loop. It stays readable, without a new edge, until a poll
+  /// returns no records. In a group, also poll from a timer, at least every auto_commit_interval: those polls commit
+  /// offsets and keep the consumer in its group. The descriptor belongs to the consumer; only wait for it. Throws
+  /// kafka::error if the process is out of file descriptors. On Windows it is a socket.
   [[nodiscard]] native_descriptor descriptor();
 
   /// Call this during long processing. It does what `poll` does, but returns no records. It keeps the consumer in its

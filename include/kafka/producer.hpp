@@ -99,8 +99,8 @@ using delivery_callback = std::function<void(const delivery_result& result)>;
 ///
 /// Thread-safe: any number of threads may send at the same time. The producer owns one IO thread. A thread that waits
 /// in a blocking send may do the IO meanwhile, including callbacks and logging, but never at the same time as the IO
-/// thread. After fork() the child process may destroy the producer but not use it, because the IO thread exists only
-/// in the parent. The destructor is the same as close with a timeout of zero: records not acknowledged by then fail
+/// thread. After fork() the child process may destroy the producer, but its calls fail there at once, with
+/// invalid_state. The destructor is the same as close with a timeout of zero: records not acknowledged by then fail
 /// with client_errc::closed, reported through their callbacks.
 class producer {
  public:
