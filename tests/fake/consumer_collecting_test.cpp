@@ -9,6 +9,7 @@
 
 #include <kafka/consumer.hpp>
 #include <kafka/fake_cluster.hpp>
+#include <kafka/transactional_processor.hpp>
 
 #include "support/catch.hpp"
 #include "support/wait_until.hpp"
@@ -118,6 +119,21 @@ TEST_CASE_METHOD(collecting_fixture, "run_batches gets full batches, and does no
   std::int64_t committed = 0;
   for (const group_offset& one : reader.committed({{"t", 0}, {"t", 1}})) committed += one.offset;
   CHECK(committed == 20);
+}
+
+TEST_CASE_METHOD(collecting_fixture, "a transactional processor collects at most the records of one transaction") {
+  config.group_id = "movers";
+  config.offset_reset = offset_reset::earliest;
+  append(0, 4);
+  transactional_processor processor(
+      {.consumer = config,
+       .producer = {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "mover"},
+       .topics = {"t"},
+       .batch_records_max = 4});
+  processor.run([&](const record_view& record, transactional_output&) {
+    if (record.offset() == 3) processor.stop();
+  });
+  CHECK(processor.counts().committed == 1);
 }
 
 TEST_CASE_METHOD(collecting_fixture, "a consumer rejects a poll_records_min above poll_records_max") {

@@ -77,6 +77,7 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
   // Stored outside the transactions, the first position could come late and move the group back.
   reader.commit_first_position = false;
   reader.poll_records_max = std::min(reader.poll_records_max, config_.batch_records_max);
+  reader.poll_records_min = std::min(reader.poll_records_min, config_.batch_records_max);
   const rebalance_listener& user = config_.consumer.on_rebalance;
   using listener = std::function<void(const std::vector<topic_partition>&)>;
   const auto both = [this](void (transactional_loop::*first)(const std::vector<topic_partition>&), listener second) {
