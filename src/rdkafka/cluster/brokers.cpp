@@ -228,13 +228,14 @@ class broker_table::observer final : public client::runtime_observer {
     on.is_ready = true;
     --on.to.connecting;
     ++on.to.ready;
-    on.to.is_down = false;
+    table_.down_.clear();
     on.to.reported = {};
     table_.all_down_again_at_ = {};
     table_.update_state(on.to, notices_);
   }
   void take(link& on, const net::event::response& response) {
     if (!std::exchange(table_.was_accepted_, true)) notices_.emplace_back([this] { table_.share_acceptance(); });
+    table_.down_.clear();
     ++on.to.received;
     on.to.received_bytes += response.body.size();
     on.to.received_at = std::chrono::steady_clock::now();
@@ -377,8 +378,9 @@ void broker_table::update_state(broker_state& broker, notices& out) {
 void broker_table::on_failure(broker_state& broker, const net::event::closed& end, bool was_idle, notices& out) {
   constexpr std::chrono::seconds repeated_after(30);
   const steady_time now = std::chrono::steady_clock::now();
-  broker.is_down = true;
-  // Brokers close connections that rest; that is no error.
+  const bool is_connected = std::ranges::any_of(brokers_, [](const auto& one) { return one.second.ready > 0; });
+  // Brokers close connections that rest; that is no error. It counts only if the client is left without any.
+  if (!was_idle || !is_connected) down_.insert(&broker);
   if (!was_idle && (broker.reported != end.why.code() || now >= broker.reported_at + repeated_after)) {
     broker.reported = end.why.code();
     broker.reported_at = now;
@@ -393,11 +395,12 @@ void broker_table::on_failure(broker_state& broker, const net::event::closed& en
       client_.report_error(code, text);
     });
   }
+  if (is_connected) return;
   const bool knows_cluster = std::ranges::any_of(brokers_, [](const auto& one) { return one.second.is_learned; });
   std::size_t count = 0;
   for (const auto& [address, one] : brokers_) {
     const bool counts = knows_cluster ? one.is_learned : one.is_configured;
-    if (one.ready > 0 || (counts && !one.is_down)) return;
+    if (counts && !down_.contains(&one)) return;
     if (counts) ++count;
   }
   if (now < all_down_again_at_ || !client_.wants_errors()) return;

@@ -7,6 +7,7 @@
 #include <map>
 #include <memory>
 #include <mutex>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -27,8 +28,6 @@ struct broker_state {
   int ready = 0;
   const char* state = "INIT";
   steady_time changed_at = std::chrono::steady_clock::now();
-  /// No connection has succeeded since one failed.
-  bool is_down = false;
   std::error_code reported;
   steady_time reported_at{};
   bool is_throttled = false;
@@ -91,6 +90,9 @@ class broker_table {
   const std::shared_ptr<class connector> connector_;
   std::mutex mutex_;
   std::map<std::pair<std::string, std::int32_t>, broker_state> brokers_;  // none is ever removed
+  /// The brokers that have failed since the client last heard from any. An earlier failure says nothing about a broker
+  /// now, because the client may have had no reason to try it again.
+  std::set<const broker_state*> down_;
   std::vector<node> bootstrap_;
   std::vector<std::pair<std::weak_ptr<client::runtime>, bool>> runtimes_;  // and whether it connects at once
   cluster_facts cluster_;
