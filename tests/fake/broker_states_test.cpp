@@ -95,5 +95,28 @@ TEMPLATE_TEST_CASE("the metrics follow the state of a broker", "", producing, co
   (void)one.client.close(0ms);
 }
 
+TEMPLATE_TEST_CASE("a stopped broker is unreachable only until it has lost its replicas", "", producing, consuming,
+                   sharing) {
+  fake_cluster cluster({.nodes = 2});
+  cluster.create_topic("t");
+  cluster.set_replicas("t", 0, {1, 2});
+  cluster.move_leader("t", 0, 1);
+  cluster.set_coordinator("s", 2);
+  TestType one(cluster.bootstrap_servers());
+  REQUIRE(reaches(one, broker_state::fine));
+  // So that it has a request in flight.
+  cluster.set_service_time(TestType::api, 1min, 1);
+  REQUIRE(reaches(one, broker_state::slow));
+  const bool is_removed = GENERATE(false, true);
+  cluster.stop_node(1);
+  if (is_removed) cluster.set_replicas("t", 0, {2});
+  REQUIRE(reaches(one, broker_state::unreachable));
+  cluster.set_service_time(TestType::api, 200ms, 2);
+  for (int turn = 0; turn < 3; ++turn) (void)reaches(one, broker_state::fine);
+  CHECK(one.state() == (is_removed ? broker_state::fine : broker_state::unreachable));
+  cluster.stop_node(2);
+  (void)one.client.close(0ms);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -244,6 +244,15 @@ std::vector<std::vector<std::string>> metadata::racks_of(std::string_view topic)
   return out;
 }
 
+bool metadata::has_replica_on(std::int32_t node_id) const {
+  for (const auto& [name, asked] : interests_) {
+    for (const std::vector<std::int32_t>& replicas : asked.replicas) {
+      if (std::ranges::find(replicas, node_id) != replicas.end()) return true;
+    }
+  }
+  return false;
+}
+
 bool metadata::keeps_leader(const topic_view& known, std::int32_t partition, std::int32_t reported, steady_time now) {
   const bool is_leaderless = known.partitions[static_cast<std::size_t>(partition)].leader < 0;
   const bool loses = disputes_.on_older({known.name, partition}, is_leaderless, known.id.is_zero(), now);

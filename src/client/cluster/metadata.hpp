@@ -101,6 +101,8 @@ class metadata {
   /// (KIP-881). An unavailable broker keeps its rack. Empty if nothing is known. Changes only together with the view's
   /// version.
   [[nodiscard]] std::vector<std::vector<std::string>> racks_of(std::string_view topic) const;
+  /// Whether the broker has a replica of a partition that this client uses, even if it is down.
+  [[nodiscard]] bool has_replica_on(std::int32_t node_id) const;
   /// When the request was sent whose response the view holds; steady_time::min() before the first response.
   [[nodiscard]] steady_time as_of() const noexcept { return as_of_; }
   /// When the last response about this topic came; steady_time{} if none has.

@@ -6,6 +6,7 @@
 #include <variant>
 
 #include "base/deadline.hpp"
+#include "client/cluster/metadata.hpp"
 
 namespace kafka::client {
 
@@ -20,7 +21,9 @@ void broker_monitor::attribute(link& one, const broker_directory& brokers) {
   const auto where = brokers.find(one.opened.connection);
   if (!where || where->node_id < 0) return;
   one.node_id = where->node_id;
-  brokers_[one.node_id].opened = one.opened;
+  broker& used = brokers_[one.node_id];
+  used.opened = one.opened;
+  used.removed_at = never;
 }
 
 void broker_monitor::await(link& on, request_id id, steady_time overdue_at) {
@@ -74,6 +77,16 @@ void broker_monitor::on_step(const network_actions& step, const broker_directory
     if (!on) continue;
     if (on->node_id < 0) attribute(*on, brokers);  // the connection to a bootstrap server may become that of a broker
     await(*on, request.id, overdue_at(request, now));
+  }
+}
+
+void broker_monitor::on_metadata(const metadata& cluster, const broker_directory& brokers, steady_time now) {
+  if (std::exchange(seen_metadata_, cluster.view().version) == cluster.view().version) return;
+  const std::vector<std::int32_t> listed = brokers.known();
+  const std::lock_guard lock(mutex_);
+  for (auto& [id, one] : brokers_) {
+    const bool belongs = std::ranges::find(listed, id) != listed.end() || cluster.has_replica_on(id);
+    one.removed_at = belongs ? never : std::min(one.removed_at, now + removal_patience);
   }
 }
 
@@ -241,7 +254,7 @@ std::map<std::int32_t, broker_state> broker_monitor::states(steady_time now) con
     // Until a check has shown the cause of a delay, the state stays as it was. Before the first call there was none.
     const bool stays_late = std::min(overdue_at(id), one.missed_at) <= now - check_patience - check_interval;
     if (one.is_unreachable(now)) {
-      out[id] = broker_state::unreachable;
+      out[id] = now < one.removed_at ? broker_state::unreachable : broker_state::fine;
     } else if (now < one.throttled_until) {
       out[id] = broker_state::throttled;
     } else {

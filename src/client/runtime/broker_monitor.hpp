@@ -16,6 +16,8 @@
 
 namespace kafka::client {
 
+class metadata;
+
 /// Derives the state of each broker from what passes between a core and its connections. The time is an argument. Only
 /// states() may be called outside the strand.
 ///
@@ -34,11 +36,16 @@ class broker_monitor {
   /// From a sign of life to the next check, and from a failed connection.
   static constexpr std::chrono::milliseconds check_interval{1000};
   static constexpr std::chrono::milliseconds retry_interval{5000};
+  /// Metadata lists neither a broker that is down nor one that was removed. One that has no replicas either counts as
+  /// removed after this time.
+  static constexpr std::chrono::milliseconds removal_patience{60'000};
 
   explicit broker_monitor(std::chrono::milliseconds request_timeout) : request_timeout_(request_timeout) {}
 
   /// Before the core's actions are carried out.
   void on_step(const network_actions& step, const broker_directory& brokers, steady_time now);
+  /// In each step of the core; does nothing unless the metadata is new.
+  void on_metadata(const metadata& cluster, const broker_directory& brokers, steady_time now);
   /// For the connections of the core and those of checks.
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
   /// The request was taken back before it was sent.
@@ -88,6 +95,8 @@ class broker_monitor {
     steady_time check_at{};
     steady_time slow_until{};
     steady_time throttled_until{};
+    /// From when on it counts as removed from the cluster, so that it is no fault if it cannot be reached.
+    steady_time removed_at = never;
 
     [[nodiscard]] bool is_unreachable(steady_time now) const { return has_failed || asked_at <= now - check_patience; }
   };
@@ -115,6 +124,7 @@ class broker_monitor {
   /// Of the connections and the requests of checks.
   connection_id next_id_ = first_check_id;
   steady_time deadline_ = never;
+  std::uint64_t seen_metadata_ = 0;
   mutable std::atomic<bool> is_read_{false};
 
   mutable std::mutex mutex_;  // guards what follows

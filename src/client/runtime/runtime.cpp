@@ -259,6 +259,7 @@ class driver final : public runtime, public net::connection_observer, public std
       if (options_.observer) options_.observer->on_step(wanted, *core_);
       meter_.on_step(wanted, core_->brokers());
       monitor_.on_step(wanted, core_->brokers(), now);
+      monitor_.on_metadata(core_->topics(), core_->brokers(), now);
     }
     for (const auto& [level, line] : wanted.log) {
       if (options_.log) options_.log(level, line);
