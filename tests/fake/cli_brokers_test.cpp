@@ -114,6 +114,23 @@ TEST_CASE_METHOD(with_logins, "consuming in a group reports a rejected login tha
   cluster.remove_all_controls();
 }
 
+TEST_CASE_METHOD(with_logins, "consuming ends if logins are rejected for longer than their limit") {
+  cluster.control(
+      api_key::fetch, [this](fake_request& one) { return cluster.reject_logins(std::chrono::hours(1)), one.pass(); },
+      1);
+  std::vector<std::string> words{"consume", "t",
+                                 "-X",      "security.protocol=SASL_PLAINTEXT",
+                                 "-X",      "sasl.mechanism=PLAIN",
+                                 "-X",      "sasl.username=alice",
+                                 "-X",      "sasl.password=one",
+                                 "-X"};
+  words.push_back(std::string("rejected.login.timeout.ms=") + GENERATE("0", "3000"));
+  if (GENERATE(false, true)) words.insert(words.end(), {"-g", "g"});
+  const captured_errors reported;
+  run(words);
+  CHECK(failure == client_errc::authentication_failed);
+}
+
 TEST_CASE_METHOD(two_brokers, "consuming given partitions in a group ends if their topic is recreated") {
   const auto recreate = [this](fake_request& one) {
     cluster.delete_topic("t");

@@ -18,6 +18,7 @@
 
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -222,6 +223,150 @@ TEST_CASE_METHOD(guarded_broker, "a transactional processor continues if the log
       });
   CHECK(rejections > 0);
   CHECK(processor.counts().committed == 1);
+}
+
+// --- rejected_login_timeout
+
+struct limited_broker : guarded_broker {
+  limited_broker() { security.rejected_login_timeout = limit; }
+
+  void revoke() {
+    revoked_at = std::chrono::steady_clock::now();
+    cluster.set_password("alice", "revoked");
+    cluster.drop_connections(1);
+  }
+  void check_final(const error& failure) const {
+    CHECK(failure == client_errc::authentication_failed);
+    CHECK_FALSE(failure.retriable());
+    CHECK(std::chrono::steady_clock::now() - revoked_at >= limit);
+  }
+  /// Checks what `call` throws.
+  template <class Call>
+  void check_thrown(const Call& call) const {
+    error failure;
+    try {
+      call();
+    } catch (const error& thrown) {
+      failure = thrown;
+    }
+    check_final(failure);
+  }
+
+  const std::chrono::milliseconds limit = GENERATE(0ms, 2000ms);
+  std::chrono::steady_clock::time_point revoked_at;
+};
+
+TEST_CASE_METHOD(limited_broker, "a producer's calls fail after the limit of rejected logins, until one succeeds") {
+  cluster.create_topic("u");
+  producer sender(settings<producer_config>());
+  sender.send("t", "key", "before");
+  revoke();
+  SECTION("a send") {
+    check_thrown([&] { sender.send("t", "key", "value"); });
+  }
+  SECTION("a send to a new topic") {
+    check_thrown([&] { sender.send("u", "key", "value"); });
+  }
+  SECTION("wait_ready") {
+    check_final(sender.wait_ready({"t"}));
+  }
+  cluster.set_password("alice", "sesame");
+  REQUIRE(test::wait_until([&] { return !sender.wait_ready({"t"}); }));
+  if (limit > 0ms) reject(1);
+  CHECK_NOTHROW(sender.send("t", "key", "after"));
+}
+
+TEST_CASE_METHOD(limited_broker, "a transaction's commit fails after the limit of rejected logins") {
+  producer sender(settings<producer_config>({.transactional_id = "mover"}));
+  sender.init_transactions();
+  sender.begin();
+  sender.send("t", "key", "value");
+  revoke();
+  check_thrown([&] { sender.commit(); });
+}
+
+TEST_CASE_METHOD(limited_broker, "an admin call fails after the limit of rejected logins") {
+  admin manager(settings<admin_config>());
+  (void)manager.list_topics();
+  revoke();
+  check_thrown([&] { (void)manager.list_topics(); });
+}
+
+TEST_CASE_METHOD(limited_broker, "a consumer's calls and loops fail after the limit of rejected logins") {
+  consumer reader(member());
+  GENERATE(true, false) ? reader.subscribe({"t"}) : reader.assign({{"t", 0, position::oldest()}});
+  REQUIRE(test::wait_until([&] { return !reader.poll(100ms).empty(); }));
+  revoke();
+  const auto ignore = [](const record_view&) {};
+  SECTION("a poll") {
+    check_thrown([&] { (void)reader.poll(1min); });
+  }
+  SECTION("a commit") {
+    check_thrown([&] { reader.commit(); });
+  }
+  SECTION("run") {
+    check_thrown([&] { reader.run(ignore); });
+  }
+  SECTION("run_parallel") {
+    check_thrown([&] { reader.run_parallel(2, ignore); });
+  }
+  SECTION("on_error decides") {
+    error last;
+    reader.run(ignore, {}, [&](const error& problem) {
+      last = problem;
+      if (!problem.retriable()) reader.stop();
+    });
+    check_final(last);
+  }
+  (void)reader.close(0ms);
+}
+
+TEST_CASE_METHOD(limited_broker, "a share consumer's loop ends after the limit of rejected logins") {
+  REQUIRE_FALSE(admin(settings<admin_config>()).alter_share_group_offsets("g", {{{"t", 0}, 0}}).at(0).failure);
+  share_consumer worker(settings<consumer_config>({.group_id = "g"}));
+  worker.subscribe({"t"});
+  check_thrown([&] { worker.run([&](const acquired_record&) { revoke(); }); });
+  (void)worker.close(0ms);
+}
+
+TEST_CASE_METHOD(limited_broker, "asynchronous operations fail after the limit of rejected logins") {
+  boost::asio::thread_pool pool(1);
+  const auto& future = boost::asio::use_future;
+  async::producer sender(pool.get_executor(), settings<producer_config>());
+  async::consumer reader(pool.get_executor(), member());
+  reader.assign({{"t", 0, position::oldest()}});
+  REQUIRE_FALSE(reader.async_poll(1min, future).get().empty());
+  cluster.create_topic("u");
+  (void)sender.async_send({.topic = "u", .value = "before"}, future).get();
+  revoke();
+  CHECK_THROWS_WITH(sender.async_send({.topic = "u", .value = "after"}, future).get(),
+                    Contains("Authentication failed"));
+  CHECK(std::chrono::steady_clock::now() - revoked_at >= limit);
+  CHECK_THROWS_WITH(reader.async_poll(1min, future).get(), Contains("Authentication failed"));
+}
+
+TEST_CASE_METHOD(limited_broker, "a transactional processor ends after the limit of rejected logins") {
+  cluster.create_topic("out");
+  SECTION("all connections are lost") {
+    cluster.control(api_key::end_txn, [&](fake_request& one) { return revoke(), one.drop_connection(); }, 1);
+  }
+  SECTION("only a new producer has to log in") {
+    cluster.control(
+        api_key::end_txn,
+        [&](fake_request& one) {
+          revoked_at = std::chrono::steady_clock::now();
+          cluster.reject_logins(1h);
+          return one.fail(broker_errc::invalid_txn_state);
+        },
+        1);
+  }
+  transactional_processor processor(
+      {.consumer = member(), .producer = settings<producer_config>({.transactional_id = "mover"}), .topics = {"t"}});
+  check_thrown([&] {
+    processor.run(
+        [](const record_view&, transactional_output& output) { output.send({.topic = "out", .value = "v"}); });
+  });
+  (void)processor.close(0ms);
 }
 
 // --- credentials that change

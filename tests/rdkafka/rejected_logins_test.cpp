@@ -69,6 +69,14 @@ TEST_CASE_METHOD(guarded_brokers,
   CHECK(brokers.records("t", 0).size() == 2);
 }
 
+TEST_CASE_METHOD(guarded_brokers, "a message fails after the limit of rejected logins") {
+  reporting_producer sender(conf({{"rejected.login.timeout.ms", GENERATE("0", "2000")}}));
+  REQUIRE(sender.deliver().code == no_error);
+  brokers.set_password("ann", "revoked");
+  brokers.drop_connections(1);
+  CHECK(sender.deliver().code == RD_KAFKA_RESP_ERR__AUTHENTICATION);
+}
+
 TEST_CASE_METHOD(guarded_brokers, "a member commits and reads on after rejected logins") {
   brokers.append("t", 0, {{.value = "before"}});
   const auto client = make_client(RD_KAFKA_CONSUMER, conf({{"group.id", "g"}, {"auto.offset.reset", "earliest"}}));

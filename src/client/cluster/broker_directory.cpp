@@ -32,7 +32,10 @@ constexpr auto is_ready_for_application = [](const auto& link) {
 }  // namespace
 
 broker_directory::broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed)
-    : config_(config), random_(seed), bootstrap_timeout_(config.bootstrap_connect_timeout, bootstrap.size()) {
+    : config_(config),
+      random_(seed),
+      logins_(config.security.rejected_login_timeout),
+      bootstrap_timeout_(config.bootstrap_connect_timeout, bootstrap.size()) {
   network_actions none;
   set_bootstrap(std::move(bootstrap), none);
 }
@@ -329,6 +332,11 @@ const error& broker_directory::why_refused(std::int32_t node_id, steady_time now
   return found->second.refused_for;
 }
 
+error broker_directory::judge(const error& why, refusal refused, steady_time now) const {
+  const bool is_retried = was_accepted_ && !(is_rejection(refused) && logins_.is_final(now));
+  return is_retried && why ? why.with_severity(error_class::retriable) : why;
+}
+
 void broker_directory::user_called(steady_time now) {
   if (!gate_.is_in_doubt()) return;
   gate_.user_called(now);
@@ -358,10 +366,11 @@ void broker_directory::on_refusal(broker& entry, refusal refused, const error& w
   entry.refused_for = why;
   // The address may have passed to another cluster, which rejects the client before it can be identified.
   has_misrouting_ = has_misrouting_ || entry.address.id >= 0;
-  if (was_accepted_) {
+  if (was_accepted_ && !logins_.is_final(now)) {
     gate_.accepted();
     return logins_.rejected(entry.address.id, now, random_);
   }
+  if (was_accepted_) logins_.give_up();
   entry.retry_at = now + refused_pause;
   bool others = false;
   for (const auto& [id, one] : brokers_) {

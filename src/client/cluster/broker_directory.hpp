@@ -37,7 +37,7 @@ namespace kafka::client {
 ///
 /// A rejected login or certificate is final only for a client that no broker has ever accepted, because its settings
 /// are probably wrong. Later, it cannot be told from a broker that is overloaded or starting, or from a rotation in
-/// progress.
+/// progress. So it is retried, for at most rejected_login_timeout.
 class broker_directory {
  public:
   enum class state : std::uint8_t {
@@ -134,7 +134,7 @@ class broker_directory {
   [[nodiscard]] std::optional<std::int32_t> choose(lane on, steady_time now);
 
   /// Why no request may go to this broker at present, or to any broker (any_node). No error if requests may be sent.
-  /// Once the client has been accepted, the error is retriable, and there is none for any_node.
+  /// While rejections are retried, the error is retriable, and there is none for any_node.
   [[nodiscard]] const error& why_refused(std::int32_t node_id, steady_time now) const;
   /// The user made a call: brokers that refused this client may be tried once more.
   void user_called(steady_time now);
@@ -143,10 +143,8 @@ class broker_directory {
   /// A broker has accepted another client with the same settings.
   void on_accepted_elsewhere();
   /// The error for requests that waited for a connection which ended with `why`. It is retriable once the client has
-  /// been accepted.
-  [[nodiscard]] error judge(const error& why) const {
-    return was_accepted_ && why ? why.with_severity(error_class::retriable) : why;
-  }
+  /// been accepted, unless rejections have lasted too long.
+  [[nodiscard]] error judge(const error& why, refusal refused, steady_time now) const;
 
   /// A request was sent. If the broker may hold the response, its deadline is the request timeout after that time.
   void expect_answer(link& from, steady_time deadline, steady_time now);

@@ -1,21 +1,38 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstdint>
+#include <optional>
 #include <vector>
+
+#include <kafka/error.hpp>
+#include <kafka/security.hpp>
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 
 namespace kafka::client {
 
+/// Whether this is a rejected login that is no longer retried, in a client whose user has limited such retries.
+[[nodiscard]] inline bool exceeds_login_limit(const error& why, const security_config& config) noexcept {
+  return config.rejected_login_timeout && why == client_errc::authentication_failed && !why.retriable();
+}
+
 /// Spaces the logins of a client that brokers reject although they have accepted it before. Pure.
 ///
 /// The pause of a broker doubles with each of its rejections, and counts from the last attempt at any broker that
 /// rejects the client. So a single rejection costs little time, and a revoked password soon causes only one failed
 /// login in ten seconds, however many brokers there are. Brokers that have not rejected the client are not held back.
+///
+/// With a limit, one attempt is made when a series of rejections has lasted that long. From then on, rejections are
+/// final until any broker accepts a login.
 class login_pacer {
  public:
+  login_pacer() = default;
+  /// See security_config::rejected_login_timeout.
+  explicit login_pacer(std::optional<std::chrono::milliseconds> limit) : limit_(limit) {}
+
   /// A connection to this broker is being opened.
   void begin(std::int32_t node_id, steady_time now) noexcept;
   void rejected(std::int32_t node_id, steady_time now, random_source& random);
@@ -25,7 +42,11 @@ class login_pacer {
   void forget(std::int32_t node_id) noexcept;
   /// Gives each broker one attempt without a pause.
   void release() noexcept;
+  /// A rejection was final. login_gate spaces the attempts now.
+  void give_up() noexcept;
 
+  /// Whether a rejection at this time is final.
+  [[nodiscard]] bool is_final(steady_time now) const noexcept;
   /// When the next connection to this broker may be opened.
   [[nodiscard]] steady_time turn_of(std::int32_t node_id) const noexcept;
 
@@ -36,6 +57,13 @@ class login_pacer {
     bool is_released = false;
   };
 
+  /// When the series reaches the limit to which a rejection at this time belongs; `never` without a limit.
+  [[nodiscard]] steady_time limit_for(steady_time now) const noexcept;
+
+  std::optional<std::chrono::milliseconds> limit_;
+  steady_time limit_at_ = never;
+  steady_time rejected_at_{};
+  bool has_given_up_ = false;
   std::vector<rejecting_broker> brokers_;  // the latest rejection comes last
   steady_time attempted_at_{};
   /// The same for all brokers, because one with a larger factor would never have its turn.

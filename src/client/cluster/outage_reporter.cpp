@@ -19,6 +19,12 @@ bool is_up_to_user(const error& why) noexcept {
   return needs_help(why) || why == client_errc::authentication_failed;
 }
 
+/// A rejected login is another problem once it is no longer retried.
+bool is_another_problem(const error& before, const error& why) noexcept {
+  const bool has_become_final = why == client_errc::authentication_failed && before.retriable() && !why.retriable();
+  return has_become_final || why.code() != before.code();
+}
+
 std::chrono::milliseconds report_delay_for(outage::subject about, const error& why) noexcept {
   if (about == outage::subject::stalled) return {};
   // One broker has no Kerberos principal, and the next bootstrap server is being tried.
@@ -107,7 +113,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
     const auto [known, is_new] = lasting_.try_emplace({about, what});
     entry& one = known->second;
     // A problem that was reported is reported again only for a new cause that the user must act on.
-    if (!is_new && one.reported && !(is_up_to_user(why) && why.code() != one.why.code())) continue;
+    if (!is_new && one.reported && !(is_up_to_user(why) && is_another_problem(one.why, why))) continue;
     const steady_time due = now + report_delay_for(about, why);
     one = {std::move(why), one.reported ? due : std::min(one.report_at, due), false};
     report_at_ = std::min(report_at_, one.report_at);
@@ -118,7 +124,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
 void outage_reporter::observe(outage::subject about, const error& present, steady_time now, bool has_lasted) {
   if (!present && lasting_.empty()) return;
   const auto known = lasting_.find({about, {}});
-  if (known == lasting_.end() ? !present : present.code() == known->second.why.code()) return;
+  if (known == lasting_.end() ? !present : !is_another_problem(known->second.why, present)) return;
   findings all;
   if (present) all.emplace(std::string(), present);
   observe(about, std::move(all), now);

@@ -114,7 +114,7 @@ void router::pause(connection_id connection, broker_directory::broker_lane where
 
 void router::handle(connection_id connection, net::event::closed& closed, steady_time now) {
   if (closed.why == broker_errc::rebootstrap_required) closed.why = as_misrouting(closed.why);
-  closed.why = directory_.judge(closed.why);
+  closed.why = directory_.judge(closed.why, closed.refused, now);
   const auto where = directory_.closed(connection, closed.why, now, out_, closed.refused);
   if (!where) return;
   // Requests that wait for this connection fail at once, because another broker may be better than waiting for the

@@ -173,7 +173,8 @@ void consumer_engine::take_outage(outage&& reported) {
   const bool of_group = reported.about == outage::subject::group;
   const bool is_refusal = of_group && needs_help(reported.why);
   const bool is_refused_topic = reported.about == outage::subject::topics && needs_help(reported.why);
-  const bool is_lasting = reported.about == outage::subject::stalled && !reported.why.retriable();
+  const bool is_lasting = (reported.about == outage::subject::stalled && !reported.why.retriable()) ||
+                          exceeds_login_limit(reported.why, config_.connection.security);
   {
     const auto guard = lock();
     if (of_group) inbox_.set_refusal(is_refusal ? reported.why : error());

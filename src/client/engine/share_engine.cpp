@@ -111,7 +111,10 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   has_met_demand_ = false;
   if (is_closed()) return {{}, {client_errc::closed, "the consumer was closed"}, true};
   if (refusal_) return {{}, refusal_, true};
-  if (shut_out_) return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0};
+  if (shut_out_) {
+    const bool is_unheard = !request.hears_problems && exceeds_login_limit(shut_out_, config_.connection.security);
+    return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0 || is_unheard};
+  }
   // Records at their last delivery outlast the subscription.
   if (topics_.empty() && queue_.empty())
     return {{}, {client_errc::invalid_state, "the consumer is not subscribed to a topic"}, true};

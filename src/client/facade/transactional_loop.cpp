@@ -214,11 +214,11 @@ void transactional_loop::make_ready() {
   if (!initialized_) {
     const error failure = insist(0s, [this](error& reported) { producer_->init_transactions(reported, attempt); });
     if (is_open_outcome(failure)) return;  // run() is ending
-    if (failure == client_errc::authentication_failed && was_accepted_) {
-      // A new producer does not know that its credentials have worked.
+    if (failure == client_errc::authentication_failed && retries_login()) {
       report(failure);
       return pause();
     }
+    rejected_since_.reset();
     if (failure) {
       fatal_ = failure;
       throw error(failure);
@@ -227,6 +227,15 @@ void transactional_loop::make_ready() {
   }
   if (!restart_.empty() && !ask_where_to_go_on()) return pause();
   ready_ = true;
+}
+
+bool transactional_loop::retries_login() {
+  // A new producer does not know that its credentials have worked.
+  if (!was_accepted_) return false;
+  const clock::time_point now = clock::now();
+  if (!rejected_since_) rejected_since_ = now;
+  const auto& limit = config_.producer.connection.security.rejected_login_timeout;
+  return !limit || now < deadline_after(*rejected_since_, *limit);
 }
 
 bool transactional_loop::ask_where_to_go_on() {
@@ -253,6 +262,8 @@ void transactional_loop::replace_producer() {
     replaced_ = false;  // running the loop again makes another attempt
     throw error(fatal_);
   }
+  // Its successor does not wait for the limit once more.
+  if (exceeds_login_limit(fatal_, config_.producer.connection.security)) was_accepted_ = false;
   replaced_ = true;
   ready_ = initialized_ = false;
   (void)producer_->close(0ms);
@@ -287,7 +298,8 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   in_hand_->begin(poll(failure));
   check_callbacks();
   if (failure) {
-    if (failure == client_errc::closed || engine().is_refused()) throw error(failure);
+    const bool is_unheard = !*on_error_ && exceeds_login_limit(failure, config_.consumer.connection.security);
+    if (failure == client_errc::closed || engine().is_refused() || is_unheard) throw error(failure);
     if (failure == client_errc::topic_recreated) {
       forget_replaced();
       // Also with earliest, because a coordinator without topic ids may have taken an offset of the old topic.

@@ -76,6 +76,8 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// One round: makes the producer ready, polls, handles the records, and ends the transaction if that is due.
   void round(const transactional_processor::record_handler& handler);
   void make_ready();
+  /// Whether to try again after the login of a new producer was rejected.
+  [[nodiscard]] bool retries_login();
   void read(const transactional_processor::record_handler& handler);
   [[nodiscard]] std::vector<record_chunk> poll(error& failure);
   void work_on(const transactional_processor::record_handler& handler);
@@ -120,6 +122,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool initialized_ = false;   // producer_ has ended what its predecessor left open
   bool ready_ = false;         // and the consumer is at the stored positions
   bool was_accepted_ = false;  // an earlier producer was initialized
+  std::optional<clock::time_point> rejected_since_;
   bool closed_ = false;
   bool is_abandoned_ = false;
 

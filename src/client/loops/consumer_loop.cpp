@@ -52,7 +52,9 @@ void loop_errors::check(const error& failed_poll) {
   if (not_stored && on_error_) on_error_(not_stored);
   if (!failed_poll || engine_.is_abandoned()) return;
   const bool is_end = failed_poll == client_errc::closed || engine_.end_of_membership();
-  const bool is_unheard = !on_error_ && engine_.is_refused() && needs_help(failed_poll);
+  const bool is_refused = (engine_.is_refused() && needs_help(failed_poll)) ||
+                          exceeds_login_limit(failed_poll, engine_.config().connection.security);
+  const bool is_unheard = !on_error_ && is_refused;
   if ((is_end || is_unheard) && !failed_poll.retriable()) throw error(failed_poll);
   if (on_error_) return on_error_(failed_poll);
   if (const log_handler& log = engine_.config().log) log(log_level::error, failed_poll.what());

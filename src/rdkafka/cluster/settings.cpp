@@ -162,6 +162,8 @@ void set_common(rd_kafka_t& client, Config& config) {
       time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
                                                                             : "metadata.max.age.ms");
   to.push_metrics = texts.flag("enable.metrics.push");
+  if (texts.number("rejected.login.timeout.ms") >= 0)
+    to.security.rejected_login_timeout = time_of(texts, "rejected.login.timeout.ms");
   constexpr std::int64_t least_limit = 1024;
   if (texts.is_set("receive.message.max.bytes"))
     to.response_bytes_max = static_cast<std::size_t>(std::max(texts.number("receive.message.max.bytes"), least_limit));

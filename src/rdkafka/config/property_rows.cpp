@@ -202,6 +202,7 @@ constexpr property_row rows[] = {
     {"queue.buffering.backpressure.threshold", scope::client, kind::number, "1", 1, 1000000, "", ""},
     {"compression.codec", scope::client, kind::word, "none", 0, 0, "none, gzip, snappy, lz4, zstd", ""},
     {"compression.type", scope::client, kind::word, "none", 0, 0, "none, gzip, snappy, lz4, zstd", "compression.codec"},
+    {"rejected.login.timeout.ms", scope::client, kind::number, "-1", -1, 2147483647, "", ""},
     {"compression.threads", scope::client, kind::number, "-1", -1, 1024, "", ""},
     {"batch.num.messages", scope::client, kind::number, "10000", 1, 1000000, "", ""},
     {"batch.size", scope::client, kind::number, "1000000", 1, 2147483647, "", ""},

@@ -57,5 +57,31 @@ TEST_CASE_METHOD(paced_logins, "a broker that accepts logins again gives each of
   CHECK(pacer.turn_of(2) >= now + 8s);
 }
 
+struct limited_logins : paced_logins {
+  limited_logins() { pacer = login_pacer(40s); }
+  const steady_time begin = now;
+};
+
+TEST_CASE_METHOD(limited_logins, "only one broker is tried at the limit, and its rejection is final") {
+  std::int32_t next = 1;
+  for (; !pacer.is_final(std::max(now, pacer.turn_of(next))); next = next % 3 + 1) reject(next);
+  REQUIRE(pacer.turn_of(next) == begin + 40s);
+  pacer.begin(next, begin + 40s);
+  CHECK(pacer.turn_of(next % 3 + 1) > begin + 40s);
+  pacer.give_up();
+  CHECK(pacer.is_final(begin + 1h));
+  pacer.accepted(2);
+  CHECK_FALSE(pacer.is_final(begin + 1h));
+}
+
+TEST_CASE_METHOD(limited_logins,
+                 "an earlier rejection does not count towards the limit after a login or a long pause") {
+  reject(1);
+  CHECK(pacer.is_final(begin + 50s));
+  CHECK_FALSE(pacer.is_final(begin + 1h));
+  pacer.accepted(2);
+  CHECK_FALSE(pacer.is_final(begin + 50s));
+}
+
 }  // namespace
 }  // namespace kafka::client
