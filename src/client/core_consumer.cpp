@@ -32,6 +32,7 @@ class core::consumer_machines final : public consumer_part {
     // The broker may apply a commit after its connection was closed, and so undo a later one.
     core_.admin_.use_own_lane();
     group_queries_.use_own_lane();
+    core_.router_.directory().close_idle_calls();
   }
 
   [[nodiscard]] const fetch_machine& fetcher() const noexcept { return fetcher_; }
@@ -138,6 +139,7 @@ class core::consumer_machines final : public consumer_part {
     // broker would let everything behind it wait.
     if (core_.leaving_group_ && (!group_ || group_->is_over())) fetcher_.end(now);
     fetcher_.step(core_.metadata_, core_.next_request_, now, out);
+    if (group_) share_lane_of_calls(out, now);
   }
 
   void collect() override {
@@ -244,6 +246,14 @@ class core::consumer_machines final : public consumer_part {
     core_.out_.new_cluster = {
         {cluster_number_,
          {broker_errc::inconsistent_cluster_id, "the client has moved to cluster " + view.cluster_id}}};
+  }
+
+  /// Seeks and queries need only one connection per leader between them, as in a consumer without a group.
+  void share_lane_of_calls(std::vector<outgoing>& out, steady_time now) {
+    for (outgoing& one : out) {
+      if (one.from == owner::fetcher && one.lane == lane::control)
+        one.lane = core_.router_.directory().control_or_calls(one.node, now);
+    }
   }
 
   void step_group_queries(std::vector<outgoing>& out, steady_time now) {

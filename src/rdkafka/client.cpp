@@ -86,6 +86,7 @@ client_instance::~client_instance() {
       serving.joinable())
     serving.join();
   end_admin_calls();
+  if (consumer_role* const consumer = consumer_of(*this)) consumer->end_queries();
   wait_for_calls();
   login().end();
   role->end();

@@ -34,6 +34,7 @@ kafka_add_test(fake_consumer VIRTUAL_TIME SOURCES
 # None of these includes Asio.
 kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     consumer_callbacks_test.cpp
+    consumer_connections_test.cpp
     consumer_group_test.cpp
     consumer_growth_test.cpp
     consumer_interruption_test.cpp

@@ -42,6 +42,7 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     admin_topics_test.cpp
     conf_test.cpp
     connecting_test.cpp
+    connections_test.cpp
     interceptors_test.cpp
     metadata_test.cpp
     mock_test.cpp

@@ -5,6 +5,7 @@
 #include <limits>
 #include <tuple>
 
+#include "base/deadline.hpp"
 #include "base/error_parts.hpp"
 #include "base/everlasting.hpp"
 
@@ -18,6 +19,8 @@ constexpr auto silence_max = std::chrono::seconds(2);
 constexpr auto refused_pause = std::chrono::seconds(10);
 /// How long an early connection waits for its first request. Joining a new group takes three seconds by default.
 constexpr auto unused_max = std::chrono::seconds(10);
+/// Queries and seeks that are further apart than this may be the only ones.
+constexpr auto idle_calls_max = std::chrono::seconds(30);
 
 /// A broker that throttles all the time is logged this often.
 constexpr auto throttling_report_interval = std::chrono::minutes(1);
@@ -154,6 +157,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   const auto open = entry.links.find(on);
   if (open != entry.links.end()) {
     open->second.unused_until = never;
+    if (open->second.idle_until != never) open->second.idle_until = now + idle_calls_max;
     return open->second.ready ? state::ready : state::connecting;
   }
   if (why_refused(node_id, now)) return state::refused;
@@ -162,6 +166,10 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   link& made = entry.links[on];
   made.id = next_connection_++;
   if (on != lane::telemetry) entry.last_tried = now;
+  if (on == lane::calls && closes_idle_calls_ && now >= entry.keeps_calls_until) {
+    made.idle_until = now + idle_calls_max;
+    unused_at_ = std::min(unused_at_, made.idle_until);
+  }
   bootstrap_timeout_.begin(now);
   logins_.begin(node_id, now);
   lanes_[made.id] = {node_id, on};
@@ -191,6 +199,12 @@ void broker_directory::reuse_bootstrap(std::int32_t node_id, lane on, steady_tim
   if (found != brokers_.end() && !found->second.links.contains(on)) take_over(found->second, lane::control, on, now);
 }
 
+lane broker_directory::control_or_calls(std::int32_t node_id, steady_time now) {
+  reuse_bootstrap(node_id, lane::control, now);
+  const auto found = brokers_.find(node_id);
+  return found != brokers_.end() && found->second.links.contains(lane::control) ? lane::control : lane::calls;
+}
+
 void broker_directory::close_unused(steady_time now, network_actions& out) {
   if (now < unused_at_) return;
   unused_at_ = never;
@@ -200,13 +214,17 @@ void broker_directory::close_unused(steady_time now, network_actions& out) {
   });
   for (auto& [id, entry] : brokers_) {
     for (auto next = entry.links.begin(); next != entry.links.end();) {
-      const link& open = next->second;
-      const bool is_replaced = id < 0 && has_control && open.ready && open.in_flight == 0;
-      if (now < open.unused_until && !is_replaced) {
-        unused_at_ = std::min(unused_at_, open.unused_until);
+      link& open = next->second;
+      const bool is_idle = open.ready && open.in_flight == 0;
+      const bool is_replaced = id < 0 && has_control && is_idle;
+      // Requests may be waiting for the end of a quota's pause.
+      if (now >= open.idle_until && (!is_idle || now <= open.paused_until)) open.idle_until = now + idle_calls_max;
+      if (const steady_time until = std::min(open.unused_until, open.idle_until); now < until && !is_replaced) {
+        unused_at_ = std::min(unused_at_, until);
         ++next;
         continue;
       }
+      if (now >= open.idle_until) entry.keeps_calls_until = deadline_after(now, config_.connections_max_idle);
       out.close.push_back({open.id, {client_errc::connection_lost, "the connection is not needed"}});
       lanes_.erase(open.id);
       changed_.insert(id);

@@ -62,6 +62,8 @@ class broker_directory {
     steady_time paused_until{};
     /// For a connection from connect_early() that no request has needed: when it is closed. Otherwise `never`.
     steady_time unused_until = never;
+    /// When it is closed unless a request comes first; see close_idle_calls().
+    steady_time idle_until = never;
     /// The last progress of a message that takes long, and until when it counts as being in transit.
     net::event::progress transfer;
     steady_time transfer_until{};
@@ -119,6 +121,11 @@ class broker_directory {
   void connect_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
   /// If a bootstrap server has the address of this broker, moves its control connection to the broker's lane `on`.
   void reuse_bootstrap(std::int32_t node_id, lane on, steady_time now);
+  /// For a lookup that may use either lane: lane::control if the broker has that connection, and else lane::calls.
+  [[nodiscard]] lane control_or_calls(std::int32_t node_id, steady_time now);
+  /// Makes close_unused() also close a connection of lane::calls that has been idle for 30 seconds. If a later request
+  /// shows that it was still needed, the next one to that broker is kept like any other.
+  void close_idle_calls() noexcept { closes_idle_calls_ = true; }
   /// Ten seconds after connect_early(), closes those of its connections that no request has needed. Also closes the
   /// connections to bootstrap servers then, if a broker's control connection can take their requests.
   void close_unused(steady_time now, network_actions& out);
@@ -239,6 +246,7 @@ class broker_directory {
     unsigned failures = 0;
     steady_time retry_at{};
     steady_time last_tried{};
+    steady_time keeps_calls_until{};  // a connection of lane::calls that is opened before then is not closed early
     std::map<lane, link> links;
     error last_failure;
     steady_time throttled_until{};
@@ -282,6 +290,7 @@ class broker_directory {
   bool has_lost_connection_ = false;
   bool has_misrouting_ = false;
   bool fetches_by_id_ = false;
+  bool closes_idle_calls_ = false;
   random_source random_;
   std::map<std::int32_t, broker> brokers_;
   std::map<connection_id, broker_lane> lanes_;

@@ -113,6 +113,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   operation_id list_partitions(std::string topic, steady_time deadline,
                                std::function<void(error, std::vector<topic_partition>)> done,
                                const std::stop_token& stop = {});
+  /// Any other query. `done` is called on the strand.
+  operation_id query(std::shared_ptr<admin_operation> what, steady_time deadline,
+                     std::function<void(completed_call)> done);
   /// Ends one of these queries, a commit or a look-up now, with `cancelled`. Its requests that have not left are not
   /// sent. The core does not even see a call whose `stop` is requested first. Any thread.
   void cancel(operation_id id);

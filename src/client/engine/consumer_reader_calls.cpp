@@ -88,6 +88,12 @@ operation_id consumer_reader::list_partitions(std::string topic, steady_time dea
   return describe_topic(std::move(topic), deadline, std::move(list), stop);
 }
 
+operation_id consumer_reader::query(std::shared_ptr<admin_operation> what, steady_time deadline,
+                                    std::function<void(completed_call)> done) {
+  const operation_id id = calls_.add(std::move(done));
+  return post_call(id, event::admin_call_started{id, std::move(what), deadline}, {});
+}
+
 operation_id consumer_reader::post_call(operation_id id, any_event call, const std::stop_token& stop) {
   // The call is registered before this check, so either it ends here, or fail_calls() finds it.
   if (!is_closed()) return runtime_->post(std::move(call), stop), id;

@@ -10,6 +10,7 @@
 #include "rdkafka/admin/leaders.hpp"
 #include "rdkafka/base/partitions.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/consume/consumer_role.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -19,8 +20,21 @@ struct found_offsets {
   /// Of the whole call. A partition without a leader is no such error, unless all are.
   rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
   std::vector<kafka::offset_result> results;
+  /// Null if the client is being destroyed.
   std::shared_ptr<const leader_lookup> leaders;
 };
+
+using offsets_call = kafka::client::admin_call<std::vector<kafka::offset_result>>;
+
+/// The connections of administration would add one per leader to those of a consumer.
+kafka::error ask_leaders(rd_kafka_t& client, offsets_call call, int timeout_ms,
+                         std::vector<kafka::offset_result>& out) {
+  consumer_role* const consumer = consumer_of(client);
+  if (!consumer || !consumer->can_query()) return ask(client, std::move(call), timeout_ms, out);
+  const kafka::client::completed_call over = consumer->query(std::move(call.operation), timeout_ms);
+  out = offsets_call::take(over.result);
+  return over.failure;
+}
 
 found_offsets find_offsets(rd_kafka_t& client, const std::vector<kafka::assignment>& queries, int timeout_ms) {
   const auto waiting = cluster_client::of(client).keep_alive();
@@ -38,7 +52,12 @@ found_offsets find_offsets(rd_kafka_t& client, const std::vector<kafka::assignme
   }
   found_offsets out;
   out.leaders = leader_lookup::of(*call.operation, std::move(partitions), &known);
-  kafka::error why = ask(client, std::move(call), timeout_ms, out.results);
+  kafka::error why = ask_leaders(client, std::move(call), timeout_ms, out.results);
+  if (why == kafka::client_errc::closed) {  // the operation may still be changing `leaders`
+    out.code = code_of(why);
+    out.leaders = nullptr;
+    return out;
+  }
   for (const kafka::offset_result& one : out.results) {
     if (!why && out.leaders->failure_of({one.topic, one.partition}) == RD_KAFKA_RESP_ERR_NO_ERROR) why = one.failure;
   }
@@ -71,6 +90,7 @@ rd_kafka_resp_err_t rd_kafka_offsets_for_times(rd_kafka_t* client, rd_kafka_topi
   for (const rd_kafka_topic_partition_t& one : entries_of(offsets))
     queries.push_back({one.topic, one.partition, kafka::position::since(one.offset)});
   const found_offsets found = find_offsets(*client, queries, timeout_ms);
+  if (!found.leaders) return found.code;
   for (std::size_t index = 0; index < queries.size(); ++index) {
     rd_kafka_topic_partition_t& to = offsets->elems[index];
     to.err = found.leaders->failure_of(partition_of(to));

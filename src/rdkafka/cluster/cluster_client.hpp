@@ -29,7 +29,7 @@ class cluster_client : public rd_kafka_s {
 
   [[nodiscard]] broker_table& brokers() noexcept { return brokers_; }
   [[nodiscard]] logins& login() noexcept { return login_; }
-  /// Only brokers that administration() has learned of.
+  /// Only brokers that offset queries have learned of.
   [[nodiscard]] known_leaders& leaders() noexcept { return leaders_; }
   /// Made when first needed. Throws kafka::error if the system refuses a thread or a file.
   [[nodiscard]] client::admin_engine& administration();

@@ -336,4 +336,28 @@ rd_kafka_resp_err_t consumer_role::committed(rd_kafka_topic_partition_list_t& wh
   return code_of(why);
 }
 
+bool consumer_role::can_query() const {
+  return has_group() && context_.has_started() && !context_.client.origin.is_inherited() &&
+         !context_.engine().running().inside();
+}
+
+client::completed_call consumer_role::query(std::shared_ptr<client::admin_operation> what, int timeout_ms) {
+  const auto over = std::make_shared<client::promised<client::completed_call>>();
+  const auto id = queries_.add([over](client::completed_call result) { over->set(std::move(result)); });
+  // The query is registered before this check, so either it ends here, or end_queries() finds it.
+  if (has_ended_queries_) {
+    end_queries();
+  } else {
+    context_.engine().query(std::move(what), until(timeout_ms), [this, id](client::completed_call result) {
+      if (const auto done = queries_.take(id)) done(std::move(result));
+    });
+  }
+  return over->get();
+}
+
+void consumer_role::end_queries() {
+  has_ended_queries_ = true;
+  for (const auto& [id, done] : queries_.take_all()) done({id, nullptr, client_errc::closed});
+}
+
 }  // namespace kafka::rdkafka

@@ -2,7 +2,9 @@
 // The consumer of a client.
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <memory>
 #include <span>
 #include <string>
 #include <utility>
@@ -77,12 +79,20 @@ class consumer_role final : public client_role {
   /// Null `offsets`: those that are stored.
   void commit(const rd_kafka_topic_partition_list_t* offsets, const commit_reply& reply);
   rd_kafka_resp_err_t committed(rd_kafka_topic_partition_list_t& which, int timeout_ms);
+  /// Whether the calling thread may use query().
+  [[nodiscard]] bool can_query() const;
+  /// Runs a call on the connections that seeks use, and waits for its result.
+  [[nodiscard]] client::completed_call query(std::shared_ptr<client::admin_operation> what, int timeout_ms);
+  /// Queries fail with `closed` from now on, also those that wait. Their operations may still be running.
+  void end_queries();
 
  private:
   using turn = consumer_context::turn;
 
   void on_step(const client::actions& step, const client::core& machine);
 
+  client::pending_calls<client::completed_call> queries_;
+  std::atomic<bool> has_ended_queries_{false};
   consumer_context context_;
   assignment partitions_{context_};
   feeder feeder_{context_, partitions_};
