@@ -198,7 +198,8 @@ class producer {
   /// Waits until a broker responds, these topics exist, and the leader of each of their partitions responds. Asks the
   /// brokers on every call, and neither creates a topic nor writes to one. Returns no error if all of that holds, and
   /// otherwise timed_out, whose cause says what was wrong. Errors that waiting cannot resolve are returned at once,
-  /// such as authentication_failed, topic_authorization_failed and closed. Never throws. After a success, try_send
+  /// such as topic_authorization_failed and closed. So is authentication_failed if no broker has ever accepted this
+  /// producer; otherwise only after security_config::rejected_login_timeout. Never throws. After a success, try_send
   /// knows these topics, until they have been unused for metadata_max_idle.
   [[nodiscard]] error wait_ready(std::vector<std::string> topics,
                                  std::chrono::milliseconds timeout = std::chrono::seconds(30));

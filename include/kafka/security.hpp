@@ -194,7 +194,8 @@ struct security_config {
   /// in jaas_config.
   kafka::credentials_provider credentials_provider = {};
   /// How long a client that brokers had accepted retries logins that they now reject. After that, waiting records and
-  /// calls fail with authentication_failed. 0: they fail at once. Unset: each waits until its own timeout.
+  /// calls fail with authentication_failed. 0: they fail at once. Unset: each waits until its own timeout. If it is
+  /// set, polls throw that error, and it ends loops that have no `on_error`.
   std::optional<std::chrono::milliseconds> rejected_login_timeout = {};
 };
 
