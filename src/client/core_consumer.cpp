@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // How the core runs a consumer's machines.
 #include <algorithm>
+#include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <utility>
 
 #include <kafka/admin_calls.hpp>
@@ -127,7 +129,11 @@ class core::consumer_machines final : public consumer_part {
   }
 
   void on_reply(owner to, reply& answer, steady_time now) override {
-    if (to == owner::fetcher) return core_.learn(fetcher_.on_reply(answer, core_.metadata_, now), false);
+    if (to == owner::fetcher) {
+      const auto shared = shared_lookups_.extract(answer.id);
+      if (shared && answer.failure && answer.connection != 0) lost_lookups_at_.insert(shared.mapped());
+      return core_.learn(fetcher_.on_reply(answer, core_.metadata_, now), false);
+    }
     if (group_queries_.deadline() != never) core_.learn(group_queries_.on_reply(answer, now), false);
     if (group_) core_.learn(group_->on_reply(answer, now), false);
   }
@@ -251,8 +257,9 @@ class core::consumer_machines final : public consumer_part {
   /// Seeks and queries need only one connection per leader between them, as in a consumer without a group.
   void share_lane_of_calls(std::vector<outgoing>& out, steady_time now) {
     for (outgoing& one : out) {
-      if (one.from == owner::fetcher && one.lane == lane::control)
-        one.lane = core_.router_.directory().control_or_calls(one.node, now);
+      if (one.from != owner::fetcher || one.lane != lane::control || lost_lookups_at_.contains(one.node)) continue;
+      one.lane = core_.router_.directory().control_or_calls(one.node, now);
+      if (one.lane == lane::calls) shared_lookups_.emplace(one.id, one.node);
     }
   }
 
@@ -306,6 +313,11 @@ class core::consumer_machines final : public consumer_part {
   /// Runs group_session::take_query().
   admin_requests group_queries_;
   operation_id last_group_query_ = 0;
+  /// The fetcher's requests on lane::calls, with their brokers.
+  std::map<request_id, std::int32_t> shared_lookups_;
+  /// The brokers at which one of them failed, so that the next ones take lane::control. Each query that times out
+  /// closes the shared connection, and an application that repeats it would keep a seek from ever ending.
+  std::set<std::int32_t> lost_lookups_at_;
   /// The group's deadline() and may_stall(), which change only with news.
   steady_time group_due_ = never;
   bool group_may_stall_ = false;

@@ -76,5 +76,19 @@ TEST_CASE_METHOD(member_of_six_leaders, "queries and seeks at long intervals con
   CHECK(created() == before);
 }
 
+TEST_CASE_METHOD(member_of_six_leaders, "a seek ends although each of the application's queries times out") {
+  cluster.control(api_key::list_offsets, [](fake_request& one) { return one.delay(2s); });
+  reader.seek(partitions.back(), position::oldest());
+  std::size_t count = 0;
+  for (int turn = 0; turn < 60 && count == 0; ++turn) {
+    error failure;
+    (void)reader.end_offsets({partitions.back()}, failure, 500ms);
+    REQUIRE(failure == client_errc::timed_out);
+    count = reader.poll(0ms).size();
+  }
+  CHECK(count == 1);
+  cluster.remove_all_controls();
+}
+
 }  // namespace
 }  // namespace kafka
