@@ -67,6 +67,15 @@ TEST_CASE("Java's trust store property is rejected with the property to set inst
   rd_kafka_conf_destroy(conf);
 }
 
+TEST_CASE("the text for a property of the Java client says that it is not supported") {
+  const std::string name = GENERATE("ssl.truststore.location", "sasl.jaas.config");
+  rd_kafka_conf_t* const conf = rd_kafka_conf_new();
+  char why[128] = "";
+  CHECK(rd_kafka_conf_set(conf, name.c_str(), "x", why, sizeof why) == RD_KAFKA_CONF_INVALID);
+  CHECK(std::string(why).find("not supported") != std::string::npos);
+  rd_kafka_conf_destroy(conf);
+}
+
 TEST_CASE("creating a share consumer that expects rebalances fails and sets an error code") {
   rd_kafka_conf_t* const conf = conf_of({{"group.id", "g"}});
   rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);

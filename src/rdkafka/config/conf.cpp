@@ -218,8 +218,8 @@ rd_kafka_conf_res_t load_plugins(rd_kafka_conf_t& conf, std::string_view paths, 
 rd_kafka_conf_res_t property_texts::set(std::string_view name, const char* value, char* text, std::size_t text_size) {
   const property_row* const row = find_property(scope_, name);
   if (scope_ == property_row::scope::client && (name == "ssl.truststore.location" || name == "sasl.jaas.config")) {
-    // Invalid, since programs print no text for unknown ones.
-    write_text(std::string(name) + " is a setting of the Java client: set " +
+    // Invalid, since programs print no text for unknown ones. Some skip a property whose text says "not supported".
+    write_text(std::string(name) + " is a setting of the Java client and is not supported: set " +
                    (name.starts_with("ssl") ? "ssl.ca.location" : "sasl.username and sasl.password"),
                text, text_size);
     return RD_KAFKA_CONF_INVALID;
