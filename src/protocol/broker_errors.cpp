@@ -129,7 +129,7 @@ constexpr broker_error table[] = {
     {"INVALID_RECORD", lasting, "The broker rejected the batch because it contains an invalid record"},
     {"UNSTABLE_OFFSET_COMMIT", retriable, "An open transaction has pending offset commits for the group"},
     {"THROTTLING_QUOTA_EXCEEDED", retriable, "The request was throttled because a quota is exceeded"},
-    {"PRODUCER_FENCED", lasting, "A newer producer with the same transactional id has taken over"},
+    {"PRODUCER_FENCED", lasting, "The transaction coordinator has fenced the producer"},
     {"RESOURCE_NOT_FOUND", lasting, "The requested resource does not exist"},
     {"DUPLICATE_RESOURCE", lasting, "The request contains the same resource twice"},
     {"UNACCEPTABLE_CREDENTIAL", lasting, "The credential is too weak or malformed"},

@@ -131,7 +131,7 @@ const exception is_unclear{"is the end of the producer",
                            [](broker_errc code) { return is_final(code) && !denies_transaction(code); },
                            "nobody knows whether the transaction was committed"};
 const exception is_fenced{
-    "ends the producer with A newer producer", denies_transaction,
+    "ends the producer with The transaction coordinator has fenced", denies_transaction,
     "the coordinator denies a transaction that it has open, and ends it for the next producer id"};
 
 void try_mover(api_key key, protocol::version_range versions, const std::string& cluster_version,

@@ -9,6 +9,7 @@
 #include <string>
 
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka {
 namespace {
@@ -68,6 +69,35 @@ struct blocking_transaction {
   fake_cluster cluster;
   producer sender;
 };
+
+TEST_CASE("a producer that is fenced after its transaction has timed out does not blame a newer producer") {
+  fake_cluster cluster({.broker_version = "3.9"});
+  cluster.create_topic("t");
+  producer_config config = mover_of(cluster);
+  config.transaction_timeout = 5s;
+  producer sender(config);
+  sender.init_transactions();
+  sender.begin();
+  sender.send({.topic = "t", .value = "a"});
+  const auto has_marker = [&] { return cluster.end_offset("t", 0) == 2; };
+  REQUIRE(test::wait_until(has_marker));
+  error failure;
+  sender.commit(failure);
+  INFO(failure);
+  CHECK(failure == broker_errc::producer_fenced);
+  CHECK(failure.message().find("transaction.timeout.ms") != std::string::npos);
+  CHECK(failure.message().find("newer producer") == std::string::npos);
+}
+
+TEST_CASE("a producer that is fenced before its transaction has timed out blames a newer producer") {
+  blocking_transaction self("3.9");
+  self.sender.send({.topic = "t", .value = "a"});
+  producer(mover_of(self.cluster)).init_transactions();
+  const error failure = self.commit(patient);
+  INFO(failure);
+  CHECK(failure == broker_errc::producer_fenced);
+  CHECK(failure.message().find("newer producer") != std::string::npos);
+}
 
 TEST_CASE("a commit that was applied has an unknown outcome if it times out while the producer needs a new epoch") {
   blocking_transaction self("3.9");

@@ -94,8 +94,11 @@ bool transaction::retried(asked what, broker_errc code, const error& why, steady
 }
 
 void transaction::refused(asked what, broker_errc code, error why, steady_time now) {
+  const bool overdue = identity_->ready() && now - opened_at_ >= config_.transaction_timeout;
+  // Coordinators return the same code for a transaction that has timed out.
+  if (code == broker_errc::producer_fenced && !overdue)
+    why = why.with_context("a newer producer with the same transactional id has taken over");
   if (!identity_->ready()) return fail_fatally(why);
-  const bool overdue = now - opened_at_ >= config_.transaction_timeout;
   if (what == asked::end && state_ == state::aborting) {
     if (code == broker_errc::invalid_txn_state && !second_version_ && added_.empty() && groups_added_.empty()) {
       return finish_end();  // the coordinator never learned of the transaction
