@@ -125,7 +125,8 @@ void tls_channel::state::check_host() {
   // A name may end with a dot. Certificates and brokers use it without the dot.
   if (host.ends_with('.')) host.pop_back();
   X509_VERIFY_PARAM* const rules = SSL_get0_param(connection.get());
-  const bool is_address = X509_VERIFY_PARAM_set1_ip_asc(rules, host.c_str()) == 1;
+  // The zone of an IPv6 address, as in fe80::1%eth0, has a meaning only on this machine.
+  const bool is_address = X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1;
   bool is_usable = !host.empty();
   if (is_address) {
     if (!context->checks_host_name()) X509_VERIFY_PARAM_set1_ip(rules, nullptr, 0);

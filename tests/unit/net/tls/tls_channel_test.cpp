@@ -140,12 +140,12 @@ TEST_CASE("the host name is matched against the certificate's names, wildcards a
     return client.is_ready();
   };
   for (const char* const good :
-       {"broker.example", "broker.example.", "Broker.Example", "b-1.kafka.example", "127.0.0.1", "::1"}) {
+       {"broker.example", "broker.example.", "Broker.Example", "b-1.kafka.example", "127.0.0.1", "::1", "::1%eth0"}) {
     CAPTURE(good);
     CHECK(is_taken(good));
   }
   for (const char* const bad :
-       {"other.example", "kafka.example", "a.b.kafka.example", "127.0.0.2", "::2", "", ".", "example"}) {
+       {"other.example", "kafka.example", "a.b.kafka.example", "127.0.0.2", "::2", "::2%eth0", "", ".", "example"}) {
     CAPTURE(bad);
     CHECK_FALSE(is_taken(bad));
   }
