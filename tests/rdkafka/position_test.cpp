@@ -252,6 +252,20 @@ TEST_CASE("a failed fetch is retried after the configured backoff") {
   CHECK(times[2] - times[0] >= 600'000);
 }
 
+TEST_CASE("the backoff after a failed fetch does not delay the first fetch from a new leader") {
+  constexpr std::int16_t last_without_current_leader = 11;
+  const cluster brokers(1, 2);
+  REQUIRE(rd_kafka_mock_set_apiversion(brokers.brokers.get(), fetch_api, 4, last_without_current_leader) == 0);
+  REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, 1) == 0);
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers, {{"fetch.error.backoff.ms", "120000"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 0);
+  REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, 2) == 0);
+  brokers.fill(1);
+  CHECK(next_message(client.get())->offset == 1);
+}
+
 TEST_CASE("a seek by topic handle in a partition that nothing has named fails as unknown") {
   const cluster brokers;
   const auto client = quiet_consumer(brokers);

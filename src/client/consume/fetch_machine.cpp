@@ -18,6 +18,12 @@ constexpr auto farewell = std::chrono::milliseconds(200);
 /// An older fetch may hang, and then shows nothing of its topics.
 constexpr auto watch_max = std::chrono::seconds(1);
 
+/// Whether the partition has a leader that was elected after `epoch`. False if that epoch is not known.
+bool has_leader_after(const cluster_view& view, const topic_partition& where, std::int32_t epoch) {
+  const partition_view* const known = epoch < 0 ? nullptr : view.find(where.topic, where.partition);
+  return known && known->leader >= 0 && known->leader_epoch > epoch && !view.find(where.topic)->failure;
+}
+
 }  // namespace
 
 fetch_machine::fetch_machine(const consumer_config& config, std::shared_ptr<fetch_budget> budget,
@@ -222,7 +228,12 @@ bool fetch_machine::plan(entry& partition, metadata& cluster, steady_time now, b
                          by_node& fetches) {
   fetch_state& state = partition.second.state;
   if (state.deferred && !resume_deferred(partition, cluster, now)) return false;
-  if (state.asked_by != 0 || is_at_rest(state) || now < state.retry_at) return false;
+  if (state.asked_by != 0 || is_at_rest(state)) return false;
+  if (now < state.retry_at) {
+    // The backoff spares the leader that has failed. Its successor need not wait for it.
+    if (!state.last_error || !has_leader_after(cluster.view(), partition.first, state.asked_epoch)) return false;
+    state.retry_at = now;
+  }
   const bool may_fetch = !partition.second.paused && !budget_->is_full();
   if (state.now == phase::fetching && !may_fetch) {
     // The offset belongs to the topic that has the name now, and not to one that has it when fetching begins.
