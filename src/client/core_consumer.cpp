@@ -213,7 +213,9 @@ class core::consumer_machines final : public consumer_part {
     core_.outages_.observe(outage::subject::brokers, is_silence ? refusal : silence, now);
     core_.outages_.observe(outage::subject::group, is_silence ? none : refusal, now, group_is_stalled_);
     if (std::exchange(looked_at_, core_.metadata_.view().version) != core_.metadata_.view().version) {
-      core_.outages_.observe(outage::subject::topics, missing_topics(), now);
+      const outage_reporter::findings missing = missing_topics();
+      core_.metadata_.release_missing([&missing](const std::string& topic) { return missing.contains(topic); }, now);
+      core_.outages_.observe(outage::subject::topics, missing, now);
     }
   }
 

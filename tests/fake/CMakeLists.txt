@@ -42,6 +42,7 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     consumer_offsets_test.cpp
     consumer_overload_test.cpp
     consumer_workers_test.cpp
+    deleted_topics_test.cpp
     processor_callbacks_test.cpp
     running_handler_test.cpp
     transactional_processor_test.cpp)

@@ -25,6 +25,8 @@ constexpr unsigned patience_doublings = 5;
 /// A partition may lack a leader for days. Callers that wait for it call invalidate() after each response, and metadata
 /// is then requested at the usual pace. For all others this pause is short enough.
 constexpr auto leaderless_pause_max = std::chrono::seconds(15);
+/// How long a deleted topic that matches the pattern is awaited. Each request for it lists all topics of the cluster.
+constexpr auto matching_wait_max = std::chrono::minutes(1);
 
 bool is_there(const protocol::metadata_response::topic& topic, bool with_internal) noexcept {
   return (with_internal || !topic.is_internal) &&
@@ -35,6 +37,14 @@ bool is_there(const protocol::metadata_response::topic& topic, bool with_interna
 
 void metadata::want(std::string_view topic, steady_time until, steady_time now) {
   auto found = interests_.find(topic);
+  if (found != interests_.end() && until == never && std::exchange(found->second.is_released, false)) {
+    // The topic may have been created since it was last requested, so the caller must not see the old failure.
+    if (const topic_view* known = view_.find(topic); known && known->failure) {
+      view_.topics.erase(found->first);
+      add_change(found->first);
+      interests_.erase(std::exchange(found, interests_.end()));
+    }
+  }
   if (found == interests_.end()) {
     found = interests_.emplace(std::string(topic), interest{}).first;
     only_new_ = only_new_ || !stale_;
@@ -48,6 +58,18 @@ void metadata::want(std::string_view topic, steady_time until, steady_time now) 
   found->second.used_at = now;
   if (is_awaited(found->first, found->second, now)) open_.insert(found->first);
   if (idle_max_) forget_at_ = std::min(forget_at_, now + *idle_max_);
+}
+
+void metadata::release_missing(const std::function<bool(const std::string&)>& is_needed, steady_time now) {
+  for (const std::string& name : open_) {
+    const auto asked = interests_.find(name);
+    if (asked == interests_.end() || asked->second.wanted_until != never) continue;
+    const topic_view* const known = view_.find(name);
+    if (!known || known->missing_since == never || is_needed(name)) continue;
+    if (matches_ && now - known->missing_since < matching_wait_max && matches_(name)) continue;
+    asked->second.wanted_until = now;
+    asked->second.is_released = true;
+  }
 }
 
 std::optional<std::vector<std::string>> metadata::take_changes() {

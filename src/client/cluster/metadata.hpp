@@ -39,6 +39,9 @@ class metadata {
   /// something that the view lacks, perhaps only another partition. A topic that is known or was refused is then
   /// requested again, after pauses that grow while the responses do not help.
   void want(std::string_view topic, steady_time until, steady_time now);
+  /// Ends the unlimited waits for missing topics, except those that are needed. A topic that matches the pattern is
+  /// awaited for a while longer, because it may be recreated. Call this whenever the view or the needs have changed.
+  void release_missing(const std::function<bool(const std::string& topic)>& is_needed, steady_time now);
   /// Forgets topics that nobody has wanted or used for this long; without this call, topics are never forgotten. A
   /// producer forgets only this metadata, never the sequence numbers of a partition: the broker would take a record
   /// with a reused number for a duplicate, and the record would be lost.
@@ -124,6 +127,8 @@ class metadata {
     steady_time wanted_until{};
     steady_time used_at{};
     bool looked_up = false;  // a response has covered it, even if the topic does not exist
+    /// By release_missing(), and not wanted without a limit since.
+    bool is_released = false;
     /// When a caller last needed more than the last response had; `none` if no caller has since.
     steady_time insisted_at = none;
     steady_time answered_at{};

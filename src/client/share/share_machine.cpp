@@ -75,6 +75,7 @@ void share_machine::place_partitions(const turn& core) {
   const cluster_view& view = core.topics.view();
   const bool is_new = member_.take_change();
   if (std::exchange(view_version_, view.version) == view.version && !is_new) return;
+  core.topics.release_missing([this](const std::string& topic) { return topics_.contains(topic); }, core.now);
   std::map<uuid, const topic_view*> by_id;
   for (const auto& [name, topic] : view.topics) by_id[topic.id] = &topic;
   std::map<std::int32_t, std::set<share_key>> led;
