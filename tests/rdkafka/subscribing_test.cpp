@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Members that subscribe to the same topics again, or join again in another cluster.
+// Members that subscribe to the same topics again, lose a topic, or join again in another cluster.
 #include <string>
+#include <utility>
 
 #include "administering.hpp"
 
@@ -26,6 +27,47 @@ TEST_CASE("a member that subscribes to the same topics again reads a partition t
   brokers.append("t", 1, {{.value = "added"}});
   REQUIRE(rd_kafka_subscribe(client.get(), topics.get()) == no_error);
   CHECK(next_message(client.get())->partition == 1);
+}
+
+/// Has read the only message of the topic `t`, which was then deleted.
+struct member_of_deleted_topic {
+  member_of_deleted_topic(const std::string& name, properties more) {
+    brokers.create_topic("t");
+    brokers.append("t", 0, {{.value = "old"}});
+    more.insert(more.begin(), {{"group.id", "g"}, {"auto.offset.reset", "earliest"}});
+    client = make_client(RD_KAFKA_CONSUMER, conf_for(brokers, std::move(more)));
+    REQUIRE(rd_kafka_subscribe(client.get(), list_of({{RD_KAFKA_PARTITION_UA, 0}}, name.c_str()).get()) == no_error);
+    REQUIRE(next_message(client.get())->offset == 0);
+    brokers.delete_topic("t");
+  }
+  [[nodiscard]] owned<rd_kafka_message_t> poll(int timeout_ms) const {
+    return owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), timeout_ms));
+  }
+
+  fake_cluster brokers;
+  owned<rd_kafka_t> client;
+};
+
+TEST_CASE("a member gets no error if its topic is recreated within the propagation time") {
+  const std::string name = GENERATE("t", "^t.*");
+  const std::string assignor = GENERATE("range", "cooperative-sticky");
+  CAPTURE(name, assignor);
+  member_of_deleted_topic member(name, {{"partition.assignment.strategy", assignor}});
+  CHECK_FALSE(member.poll(2000));
+  member.brokers.create_topic("t");
+  member.brokers.append("t", 0, {{.value = "new"}});
+  CHECK(next_message(member.client.get())->offset == 0);
+}
+
+TEST_CASE("a member gets one error if its topic stays deleted for the propagation time or the refresh interval") {
+  const std::string name = GENERATE("t", "^t.*");
+  const std::string limit = GENERATE("topic.metadata.propagation.max.ms", "topic.metadata.refresh.interval.ms");
+  CAPTURE(name, limit);
+  const member_of_deleted_topic member(name, {{"topic.metadata.propagation.max.ms", "600000"}, {limit, "500"}});
+  const auto notice = member.poll(patient_ms);
+  REQUIRE(notice);
+  CHECK(notice->err == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+  CHECK_FALSE(member.poll(2000));
 }
 
 TEST_CASE("a member that moves to a cluster without its offset skips no record, whatever auto.offset.reset says") {

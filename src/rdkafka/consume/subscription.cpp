@@ -49,6 +49,7 @@ error subscription::set(std::set<std::string> names) {
   if (error why = has_patterns ? set_patterns(names) : context_.engine().subscribe({names.begin(), names.end()}))
     return why;
   if (!has_patterns) matchers_.clear();
+  if (names != names_) set_at_ = std::chrono::steady_clock::now();
   names_ = std::move(names);
   return {};
 }
@@ -75,29 +76,52 @@ error subscription::set_patterns(const std::set<std::string>& names) {
 }
 
 bool subscription::is_all_missing() const {
-  return std::ranges::all_of(names_, [this](const std::string& name) { return missing_.contains(name); });
+  return std::ranges::all_of(names_, [this](const std::string& name) {
+    const auto found = availability_.find(name);
+    return found != availability_.end() && found->second.missing_since != never;
+  });
+}
+
+std::optional<rd_kafka_resp_err_t> subscription::problem_of(const std::string& name,
+                                                            const client::metadata& cluster) const {
+  if (!matchers_.empty()) {
+    if (!cluster.matching()) return std::nullopt;
+    return std::ranges::any_of(*cluster.matching(), std::cref(matchers_.at(name)))
+               ? RD_KAFKA_RESP_ERR_NO_ERROR
+               : RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+  }
+  const client::topic_view* const known = cluster.view().find(name);
+  if (!known) return std::nullopt;
+  if (client::is_refusal(known->failure)) return code_of(known->failure);
+  const bool is_classic = context_.engine().config().group_protocol == group_protocol::classic;
+  if (!is_classic || known->failure != broker_errc::unknown_topic_or_partition) return RD_KAFKA_RESP_ERR_NO_ERROR;
+  // It may have been created just before the application subscribed.
+  if (known->failure_as_of < set_at_) return std::nullopt;
+  return RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
 }
 
 void subscription::on_metadata(const client::metadata& cluster) {
-  const std::map<std::string, rd_kafka_resp_err_t> before = std::exchange(missing_, {});
-  const bool is_classic = context_.engine().config().group_protocol == group_protocol::classic;
+  // librdkafka reports a deletion after the propagation time, or with its next periodic refresh. Programs such as kcat
+  // exit at that error, but survive a topic that is recreated at once, or that a lagging broker does not know.
+  const std::chrono::milliseconds propagation(context_.client.conf->texts.number("topic.metadata.propagation.max.ms"));
+  const auto grace = std::min(propagation, context_.engine().config().connection.metadata_max_age);
+  const steady_time now = std::chrono::steady_clock::now();
+  std::erase_if(availability_, [this](const auto& one) { return !names_.contains(one.first); });
   partition_counts_.clear();
   for (const std::string& name : names_) {
     if (const client::topic_view* const known = cluster.view().find(name))
       partition_counts_[name] = known->failure ? 0 : known->partitions.size();
-    rd_kafka_resp_err_t code = RD_KAFKA_RESP_ERR_NO_ERROR;
-    if (!matchers_.empty()) {
-      if (cluster.matching() && std::ranges::none_of(*cluster.matching(), std::cref(matchers_.at(name))))
-        code = RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
-    } else if (const client::topic_view* const known = cluster.view().find(name)) {
-      if (client::is_refusal(known->failure) ||
-          (is_classic && known->failure == broker_errc::unknown_topic_or_partition))
-        code = code_of(known->failure);
+    const std::optional<rd_kafka_resp_err_t> code = problem_of(name, cluster);
+    if (!code) continue;
+    availability& state = availability_[name];
+    if (*code == RD_KAFKA_RESP_ERR_NO_ERROR) {
+      state = {.was_available = true};
+      continue;
     }
-    if (code == RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    missing_[name] = code;
-    if (before.contains(name) && before.at(name) == code) continue;
-    context_.report(code, "Subscribed topic not available: " + name + ": " + rd_kafka_err2str(code),
+    state.missing_since = std::min(state.missing_since, now);
+    const bool may_return = state.was_available && *code == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART;
+    if ((may_return && now - state.missing_since < grace) || std::exchange(state.reported, *code) == *code) continue;
+    context_.report(*code, "Subscribed topic not available: " + name + ": " + rd_kafka_err2str(*code),
                     &context_.client.topics->named(name));
   }
 }
