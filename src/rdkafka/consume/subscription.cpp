@@ -101,8 +101,8 @@ std::optional<rd_kafka_resp_err_t> subscription::problem_of(const std::string& n
 }
 
 void subscription::on_metadata(const client::metadata& cluster) {
-  // librdkafka reports a deletion after the propagation time, or with its next periodic refresh. Programs such as kcat
-  // exit at that error, but survive a topic that is recreated at once, or that a lagging broker does not know.
+  // librdkafka returns this error from a poll only after its next periodic refresh or join. Programs such as kcat exit
+  // at it, but survive a topic that is recreated at once, or that a lagging broker does not know.
   const std::chrono::milliseconds propagation(context_.client.conf->texts.number("topic.metadata.propagation.max.ms"));
   const auto grace = std::min(propagation, context_.engine().config().connection.metadata_max_age);
   const steady_time now = std::chrono::steady_clock::now();
