@@ -66,22 +66,24 @@ TEST_CASE_METHOD(temporary_topic, "a share consumer stops looking for a missing 
   CHECK(stops_requesting_metadata(reader));
 }
 
-TEST_CASE_METHOD(temporary_topic, "a member with a pattern stops listing all topics some time after one is deleted") {
+TEST_CASE_METHOD(temporary_topic, "a member with a pattern lists all topics less and less often after one is deleted") {
   with_both_protocols();
   consumer reader(settings());
   reader.subscribe_matching("t.*");
   REQUIRE(until([&] { return poll_for(reader, 1ms), reader.assigned().size() == 2; }));
   cluster.delete_topic("temporary");
-  CHECK(stops_requesting_metadata(reader, 2min));
+  CHECK(stops_requesting_metadata(reader, 5min));
 }
 
-TEST_CASE_METHOD(temporary_topic, "a member with a pattern reads a topic that is recreated soon after its deletion") {
+TEST_CASE_METHOD(temporary_topic, "a member with a pattern soon reads a deleted topic that is recreated") {
+  const std::chrono::seconds absence = GENERATE(2s, 90s);
+  CAPTURE(absence.count());
   consumer reader(settings());
   reader.subscribe_matching("t.*");
   REQUIRE(until([&] { return poll_for(reader, 1ms), reader.assigned().size() == 2; }));
   cluster.delete_topic("temporary");
   REQUIRE(until([&] { return poll_for(reader, 1ms), reader.assigned().size() == 1; }));
-  poll_for(reader, 2s);
+  poll_for(reader, absence);
   cluster.create_topic("temporary");
   cluster.append("temporary", 0, {{.value = "second"}});
   CHECK(until([&] { return poll_for(reader, 1ms) == 1; }));

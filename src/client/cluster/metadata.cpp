@@ -25,8 +25,10 @@ constexpr unsigned patience_doublings = 5;
 /// A partition may lack a leader for days. Callers that wait for it call invalidate() after each response, and metadata
 /// is then requested at the usual pace. For all others this pause is short enough.
 constexpr auto leaderless_pause_max = std::chrono::seconds(15);
-/// How long a deleted topic that matches the pattern is awaited. Each request for it lists all topics of the cluster.
+/// How long a deleted topic that matches the pattern is requested at the usual pace. Each request lists all topics of
+/// the cluster, so the pauses then grow: the topic's absence is this many times as long as a pause.
 constexpr auto matching_wait_max = std::chrono::minutes(1);
+constexpr int absence_per_pause = 60;
 
 bool is_there(const protocol::metadata_response::topic& topic, bool with_internal) noexcept {
   return (with_internal || !topic.is_internal) &&
@@ -63,12 +65,15 @@ void metadata::want(std::string_view topic, steady_time until, steady_time now) 
 void metadata::release_missing(const std::function<bool(const std::string&)>& is_needed, steady_time now) {
   for (const std::string& name : open_) {
     const auto asked = interests_.find(name);
-    if (asked == interests_.end() || asked->second.wanted_until != never) continue;
+    if (asked == interests_.end() || (asked->second.wanted_until != never && !asked->second.is_released)) continue;
     const topic_view* const known = view_.find(name);
     if (!known || known->missing_since == never || is_needed(name)) continue;
-    if (matches_ && now - known->missing_since < matching_wait_max && matches_(name)) continue;
-    asked->second.wanted_until = now;
-    asked->second.is_released = true;
+    if (matches_ && matches_(name)) {
+      const auto absence = asked->second.answered_at - known->missing_since;
+      if (absence < matching_wait_max) continue;
+      look_again_at_ = std::min(look_again_at_, asked->second.answered_at + absence / absence_per_pause);
+    }
+    if (!std::exchange(asked->second.is_released, true)) asked->second.wanted_until = now;
   }
 }
 

@@ -40,7 +40,7 @@ class metadata {
   /// requested again, after pauses that grow while the responses do not help.
   void want(std::string_view topic, steady_time until, steady_time now);
   /// Ends the unlimited waits for missing topics, except those that are needed. A topic that matches the pattern is
-  /// awaited for a while longer, because it may be recreated. Call this whenever the view or the needs have changed.
+  /// still requested, after growing pauses. Call this whenever the view or the needs have changed.
   void release_missing(const std::function<bool(const std::string& topic)>& is_needed, steady_time now);
   /// Forgets topics that nobody has wanted or used for this long; without this call, topics are never forgotten. A
   /// producer forgets only this metadata, never the sequence numbers of a partition: the broker would take a record

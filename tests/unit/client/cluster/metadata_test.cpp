@@ -75,6 +75,24 @@ TEST_CASE_METHOD(fixture, "a pattern matches an internal topic only on request")
   REQUIRE(known.matching()->contains("__consumer_offsets") == with_internal);
 }
 
+TEST_CASE_METHOD(fixture, "the pauses between requests for a deleted matching topic grow up to the refresh interval") {
+  known.want_matching([](std::string_view) { return true; }, now);
+  round(answer({topic("t", first_id, {{3, 0}})}));
+  known.want("t", never, now);
+  known.invalidate();
+  const steady_time deleted_at = now;
+  const auto pause_after = [&](std::chrono::minutes absence) {
+    while (now < deleted_at + absence) {
+      round(answer({}));
+      known.release_missing([](const std::string&) { return false; }, now);
+    }
+    return std::chrono::round<std::chrono::seconds>(known.deadline() - now).count();
+  };
+  CHECK(pause_after(2min) == 2);
+  CHECK(pause_after(10min) == 10);
+  CHECK(pause_after(6h) == 300);
+}
+
 TEST_CASE_METHOD(fixture, "a wanted topic is asked for at once and only once") {
   known.want("t", now + 1min, now);
   const auto request = known.next_request(1, now);
