@@ -93,3 +93,4 @@ else()
 endif()
 
 add_subdirectory(launcher)
+add_subdirectory(cpp)
