@@ -55,6 +55,23 @@ if(NOT KAFKA_SANITIZE)
   target_sources(rdkafka_functions PRIVATE cancellation_test.cpp fork_test.cpp)
 endif()
 
+kafka_add_test(rdkafka_cpp VIRTUAL_TIME SOURCES
+    cpp_connecting_test.cpp
+    cpp_consuming_test.cpp
+    cpp_exceptions_test.cpp
+    cpp_objects_test.cpp
+    cpp_producing_test.cpp
+  LIBS asio_kafka_rdkafka_cpp asio_kafka_rdkafka)
+if(NOT KAFKA_SANITIZE)
+  target_sources(rdkafka_cpp PRIVATE cpp_cancellation_test.cpp)
+endif()
+# Not a system directory here, so that the header's warnings count.
+add_library(rdkafka_cpp11_program OBJECT cpp11_program.cpp)
+set_target_properties(rdkafka_cpp11_program PROPERTIES CXX_STANDARD 11 CXX_EXTENSIONS OFF)
+target_include_directories(rdkafka_cpp11_program PRIVATE "${PROJECT_SOURCE_DIR}/src/rdkafka")
+target_compile_options(rdkafka_cpp11_program PRIVATE -Wall -Wextra -Wpedantic -Werror)
+target_link_libraries(rdkafka_cpp PRIVATE rdkafka_cpp11_program)
+
 # Not a MODULE, whose extension on macOS is not the one that plugin.library.paths appends.
 add_library(rdkafka_test_plugin SHARED plugin.c)
 target_link_libraries(rdkafka_test_plugin PRIVATE asio_kafka_rdkafka)

@@ -85,7 +85,3 @@ RdKafka::Headers::Header& RdKafka::Headers::Header::operator=(const Header& othe
   size_ = copy.size_;
   return *this;
 }
-
-RdKafka::Headers::Header::~Header() {
-  mem_free(text_);
-}

@@ -496,7 +496,7 @@ class RD_EXPORT Headers {
     Header(const std::string& key, const void* value, size_t value_size, ErrorCode code);
     Header(const Header& other);
     Header& operator=(const Header& other);
-    ~Header();
+    ~Header() { mem_free(text_); }
 
     std::string key() const { return key_; }
     const void* value() const { return text_; }
@@ -596,8 +596,8 @@ class RD_EXPORT PartitionMetadata {
   virtual int32_t id() const = 0;
   virtual ErrorCode err() const = 0;
   virtual int32_t leader() const = 0;
-  virtual const ReplicasVector* replicas() const = 0;
-  virtual const ISRSVector* isrs() const = 0;
+  virtual const std::vector<int32_t>* replicas() const = 0;
+  virtual const std::vector<int32_t>* isrs() const = 0;
   virtual ~PartitionMetadata() = 0;
 };
 
