@@ -66,7 +66,7 @@ _ROOMS = {
     "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
                  "": ("log", "groups", "share")},
     "src/rdkafka": {
-        "launcher": (), "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
+        "launcher": (), "cpp": (), "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
         **dict.fromkeys(("produce", "consume", "mock"), ("base", "config", "handle", "cluster")),
         "admin": ("base", "config", "handle", "cluster", "produce", "consume"),
         "": ("base", "config", "handle", "cluster", "produce", "consume", "mock"),
