@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The objects of librdkafka's C++ API that need no broker, and mocks.
 #include <algorithm>
+#include <array>
+#include <cstring>
 #include <iterator>
 
 #include "cpp_mocks.hpp"
@@ -55,6 +57,17 @@ TEST_CASE("a Conf returns and dumps the properties that were set, and explains t
   const auto found = std::ranges::find(*all, is_global ? "client.id" : "message.timeout.ms");
   REQUIRE(found != all->end());
   CHECK(*std::next(found) == (is_global ? "rdkafka" : "1234"));
+}
+
+TEST_CASE("a Conf starts with two null pointers that a program may use for itself") {
+  const auto conf = conf_of({{"client.id", "kept"}});
+  std::array<void*, 2> pointers{};
+  auto* const place = reinterpret_cast<unsigned char*>(conf.get()) + sizeof(Conf);
+  std::memcpy(pointers.data(), place, sizeof pointers);
+  REQUIRE(pointers == std::array<void*, 2>{});
+  pointers.fill(&pointers);
+  std::memcpy(place, pointers.data(), sizeof pointers);
+  CHECK_THAT(make<Producer>(conf)->name(), Contains("kept"));
 }
 
 TEST_CASE("a Conf copies the default topic configuration, and refuses one of the other type") {

@@ -202,6 +202,8 @@ class conf_object final : public RdKafka::Conf {
     return false;
   }
 
+  /// Must be first: node-rdkafka 2 casts a Conf to a class of its own, whose two pointers are then here.
+  [[maybe_unused]] std::array<void*, 2> for_application_{};
   ConfType type_;
   client_settings client_;
   topic_settings topic_;
