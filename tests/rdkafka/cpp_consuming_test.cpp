@@ -115,6 +115,17 @@ TEST_CASE("the metadata and leader epoch of a TopicPartition are committed and r
   CHECK(found.all[1]->get_metadata() == bytes);
 }
 
+TEST_CASE("a successful commitSync clears the error that an earlier call has left in a partition") {
+  const cluster at;
+  const auto consumer = make<KafkaConsumer>(at.member_conf({{"enable.auto.offset.store", "false"}}));
+  partition_set offsets{{0, 3}};
+  REQUIRE(consumer->offsets_store(offsets.all) != ERR_NO_ERROR);
+  REQUIRE(offsets.all[0]->err() != ERR_NO_ERROR);
+  REQUIRE(consumer->commitSync(offsets.all) == ERR_NO_ERROR);
+  CHECK(offsets.all[0]->err() == ERR_NO_ERROR);
+  CHECK(offsets.all[0]->offset() == 3);
+}
+
 TEST_CASE("committed leaves its partitions unchanged if it fails") {
   const auto consumer = make<KafkaConsumer>(conf_of({{"group.id", "g"}, {"log_level", "0"}}));
   partition_set asked{{0, 9}};

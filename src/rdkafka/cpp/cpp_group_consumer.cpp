@@ -87,7 +87,11 @@ class group_consumer final : public RdKafka::KafkaConsumer, public client_handle
   RdKafka::ErrorCode commitSync(RdKafka::OffsetCommitCb* callback) override {
     return commit_and_wait(nullptr, callback);
   }
-  RdKafka::ErrorCode commitSync(partition_vector& offsets) override { return commitSync(offsets, nullptr); }
+  RdKafka::ErrorCode commitSync(partition_vector& offsets) override {
+    return serving([&] {
+      return with_results_of_success(offsets, [&](auto* list) { return rd_kafka_commit(c_ptr(), list, 0); });
+    });
+  }
   RdKafka::ErrorCode commitSync(partition_vector& offsets, RdKafka::OffsetCommitCb* callback) override {
     return commit_and_wait(list_of(offsets).get(), callback);
   }
