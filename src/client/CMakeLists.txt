@@ -10,6 +10,7 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/login_gate.cpp
   cluster/login_pacer.cpp
   cluster/metadata.cpp
+  cluster/older_brokers.cpp
   cluster/outage_reporter.cpp
   cluster/pacer.cpp
   cluster/router.cpp
@@ -186,6 +187,7 @@ kafka_sources(asio_kafka_small GROUP drivers
 kafka_sources(asio_kafka_more_cold GROUP diagnosis
   diagnosis/diagnose.cpp
   diagnosis/diagnosis.cpp
+  diagnosis/internal_topics.cpp
   diagnosis/route_advice.cpp
   runtime/runtime_probe.cpp)
 kafka_sources(asio_kafka_more_cold GROUP metric_list

@@ -339,6 +339,7 @@ void core::add_consumer(const consumer_config& config, std::shared_ptr<fetch_bud
                        .rack = config.client_rack,
                        .group_id = config.group_id,
                        .group_instance_id = config.group_instance_id};
+  if (rules.omits_unsupported_fields) router_.omit_unsupported_fields();
   consumer_ = std::make_unique<consumer_machines>(*this, config, std::move(budget), std::move(assignors), rules);
   consumer_->note_group_deadlines();
 }

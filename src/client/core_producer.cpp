@@ -191,6 +191,7 @@ class core::producer_machines final : public producer_part {
 void core::add_producer(const producer_config& config, accumulator& records, buffer_pool& pool) {
   telemetry_source_ = {
       .is = telemetry_source::role::producer, .rack = config.client_rack, .transactional_id = config.transactional_id};
+  if (records.rules().omits_unsupported_fields) router_.omit_unsupported_fields();
   producer_ = std::make_unique<producer_machines>(*this, config, records, pool);
 }
 

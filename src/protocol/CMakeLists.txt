@@ -25,6 +25,7 @@ kafka_sources(asio_kafka_cold GROUP messages
 kafka_sources(asio_kafka_more_cold GROUP admin_messages messages/instantiate_admin.cpp)
 kafka_sources(asio_kafka_more_cold GROUP share_messages messages/instantiate_share.cpp)
 kafka_sources(asio_kafka_cold GROUP otlp otlp.cpp)
+kafka_sources(asio_kafka_cold GROUP kafka_releases kafka_releases.cpp)
 # Alone, like base/error.cpp: it has an error category.
 kafka_sources(asio_kafka_cold GROUP broker_errors broker_errors.cpp)
 

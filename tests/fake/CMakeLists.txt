@@ -76,6 +76,8 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     earlier_releases_test.cpp
     error_fields_test.cpp
     metric_list_test.cpp
+    missing_coordinator_test.cpp
+    older_brokers_test.cpp
     request_metrics_test.cpp
     share_callbacks_test.cpp
     share_consumer_test.cpp

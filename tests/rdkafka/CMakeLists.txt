@@ -46,6 +46,7 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     interceptors_test.cpp
     metadata_test.cpp
     mock_test.cpp
+    older_brokers_test.cpp
     pushed_metrics_test.cpp
     rejected_logins_test.cpp
     sharing_test.cpp

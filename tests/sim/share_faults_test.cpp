@@ -210,6 +210,18 @@ TEST_CASE("an assignment is requested again if its response was lost") {
   REQUIRE(share_user(world).drain().size() == 1);
 }
 
+TEST_CASE("a member that never gets partitions reports a stall that names the share coordinator's setting") {
+  share_world world;
+  world.answer(api_key::share_group_heartbeat, fake::verdict::edited<protocol::share_group_heartbeat_response>(
+                                                   [](auto& beat) { beat.assignment.reset(); }));
+  share_user user(world);
+  REQUIRE(user.poll(20s).empty());
+  REQUIRE(user.problems.empty());
+  REQUIRE(user.poll(60s).empty());
+  REQUIRE(user.problems.size() == 1);
+  CHECK_THAT(user.problems[0].message(), Catch::Matchers::Contains("share.coordinator.state.topic.replication.factor"));
+}
+
 TEST_CASE("records whose locks expired while the process was suspended are not returned") {
   share_world world;
   share_user user(world);

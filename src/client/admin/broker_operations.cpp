@@ -190,23 +190,26 @@ class quorum_description : public item_operation {
 
 class fenced_brokers_listing : public item_operation {
  public:
-  fenced_brokers_listing() : item_operation(target::any_broker, 1) {}
+  fenced_brokers_listing() : item_operation(target::any_broker, 1) {
+    // The call has one error for brokers without the API and for those whose versions cannot encode the question.
+    inspect_with([](reply& answer) {
+      if (answer.failure == client_errc::value_not_encodable)
+        answer.failure = {client_errc::unsupported_version, answer.failure.cause()};
+    });
+  }
 
   bool has_items() const override { return false; }
   std::vector<node> result(const error&) { return std::move(fenced_); }
 
  private:
   question ask(const items&) override {
-    return {remote(protocol::describe_cluster_request{.include_fenced_brokers = !is_old_})};
+    return {remote(protocol::describe_cluster_request{.include_fenced_brokers = true})};
   }
-  /// Versions before 2 cannot encode the question. Asking without it names the broker in the error.
-  bool finds_another_way(const items&, bool) override { return !std::exchange(is_old_, true); }
 
   void on_answer(reply& answer, const items& asked) override {
     const auto* response = response_to<protocol::describe_cluster_request>(answer.response);
     const std::string context = "DescribeCluster to " + answer.broker;
     if (!response || refuse_all(asked, response->error_code, response->error_message, context)) return;
-    if (is_old_) return refuse(0, {client_errc::unsupported_version, context + ": fenced brokers require Kafka 4.0"});
     for (const auto& one : response->brokers) {
       if (!one.is_fenced) continue;
       fenced_.insert(std::ranges::upper_bound(fenced_, one.broker_id, {}, &node::id),
@@ -216,7 +219,6 @@ class fenced_brokers_listing : public item_operation {
   }
 
   std::vector<node> fenced_;
-  bool is_old_ = false;
 };
 
 /// Hands bytes through. The version is fixed, because the bytes are.

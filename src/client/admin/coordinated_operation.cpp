@@ -4,6 +4,8 @@
 #include <set>
 #include <utility>
 
+#include "client/cluster/coordinator_advice.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -98,6 +100,8 @@ void coordinated_operation::on_coordinator(const items& wanted, std::int16_t cod
   } else {
     coordinators_[group] = found;
   }
+  why = with_coordinator_advice(
+      why, kind_ == coordinated::group ? group_coordinator_advice : transaction_coordinator_advice);
   for (const std::size_t item : wanted) {
     if (!why) {
       go_on(item);

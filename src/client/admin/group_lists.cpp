@@ -4,6 +4,7 @@
 #include <map>
 
 #include "client/admin/broker_sweep.hpp"
+#include "protocol/kafka_releases.hpp"
 #include "protocol/messages/group_lists.hpp"
 
 namespace kafka::client {
@@ -39,8 +40,9 @@ class groups_listing : public broker_sweep {
     if (listed->error_code != 0)
       return {static_cast<broker_errc>(listed->error_code), "ListGroups to " + answer.broker};
     if (!filter_.states.empty() && answer.version < states_since) {
-      return {client_errc::unsupported_version,
-              "ListGroups to " + answer.broker + ": the broker does not report group states"};
+      return {client_errc::unsupported_version, "ListGroups to " + answer.broker +
+                                                    ": the broker does not report group states; that " +
+                                                    protocol::requirement_of(api_key::list_groups, states_since)};
     }
     take(*listed, answer.version, id);
     return {};

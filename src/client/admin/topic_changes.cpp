@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 // create_topics, delete_topics and create_partitions: changes that only the controller makes.
 #include <algorithm>
+#include <charconv>
 #include <map>
 #include <set>
 #include <unordered_map>
 
 #include "client/admin/item_operation.hpp"
+#include "protocol/kafka_releases.hpp"
+#include "protocol/messages/configs.hpp"
 #include "protocol/messages/topic_changes.hpp"
 
 namespace kafka::client {
@@ -141,6 +144,28 @@ std::vector<std::string> names_in(const std::vector<new_topic>& topics) {
   return names;
 }
 
+/// From this version on, CreateTopics can leave the numbers of partitions and replicas to the broker (KIP-464).
+constexpr std::int16_t broker_defaults_since = 4;
+
+/// Older versions can encode -1, but their brokers reject it.
+class creation_call final : public typed_call<protocol::create_topics_request> {
+ public:
+  using typed_call::typed_call;
+
+  error encode(std::int16_t version, protocol::encoded_message& out) const override {
+    const auto leaves_open = [](const auto& topic) {
+      return topic.assignments.empty() && (topic.num_partitions == -1 || topic.replication_factor == -1);
+    };
+    if (version >= broker_defaults_since || std::ranges::none_of(request.topics, leaves_open))
+      return typed_call::encode(version, out);
+    needs_defaults = true;
+    return {client_errc::value_not_encodable, "this version has no default partition count or replication factor"};
+  }
+
+  mutable bool needs_defaults = false;
+};
+
+/// If the controller is too old to apply its defaults, they are read from its configuration.
 class topics_creation : public topic_change {
  public:
   topics_creation(std::vector<new_topic> topics, bool validate_only)
@@ -155,6 +180,7 @@ class topics_creation : public topic_change {
   }
 
   question ask(const items& asked) override {
+    if (asks_for_defaults_) return ask_for_defaults(*item_operation::node_of(asked.front()));
     protocol::create_topics_request request;
     request.validate_only = is_only_validated();
     request.timeout_ms = timeout_ms();
@@ -173,12 +199,59 @@ class topics_creation : public topic_change {
         config.value = value;
       }
     }
-    return {remote(std::move(request))};
+    last_call_ = std::make_shared<creation_call>(std::move(request));
+    return {remote_request{last_call_}};
   }
 
   void on_answer(reply& answer, const items& asked) override {
+    if (const auto* configs = response_to<protocol::describe_configs_request>(answer.response))
+      return take_defaults(*configs, asked, answer.broker);
     const auto* response = response_to<protocol::create_topics_request>(answer.response);
     if (response) take(response->topics, asked, "CreateTopics to " + answer.broker);
+  }
+
+  bool finds_another_way(const items&, bool looks_up) override {
+    if (looks_up || !last_call_ || !std::exchange(last_call_->needs_defaults, false)) return false;
+    asks_for_defaults_ = true;
+    return true;
+  }
+
+  static question ask_for_defaults(std::int32_t controller) {
+    protocol::describe_configs_request request;
+    request.resources.push_back({static_cast<std::int8_t>(config_resource::kind::broker),
+                                 std::to_string(controller),
+                                 std::vector<std::string>{partitions_key, replicas_key},
+                                 {}});
+    return {remote(std::move(request))};
+  }
+
+  void take_defaults(const protocol::describe_configs_response& response, const items& asked,
+                     const std::string& broker) {
+    asks_for_defaults_ = false;
+    std::int32_t partitions = -1;
+    std::int16_t replicas = -1;
+    error refusal;
+    for (const auto& result : response.results) {
+      refusal = error(static_cast<broker_errc>(result.error_code));
+      for (const auto& one : result.configs) {
+        const std::string text = one.value.value_or("");
+        if (one.name == partitions_key) (void)std::from_chars(text.data(), text.data() + text.size(), partitions);
+        if (one.name == replicas_key) (void)std::from_chars(text.data(), text.data() + text.size(), replicas);
+      }
+    }
+    for (std::size_t item = 0; item < size(); ++item) {
+      new_topic& topic = topics_[item];
+      if (!is_open(item) || !topic.replicas.empty()) continue;
+      if (topic.partitions == -1) topic.partitions = partitions;
+      if (topic.replication_factor == -1) topic.replication_factor = replicas;
+      if (topic.partitions != -1 && topic.replication_factor != -1) continue;
+      complete(item,
+               {client_errc::unsupported_version,
+                "topic " + topic.name + ": specify the partition count and the replication factor; leaving them to " +
+                    broker + " " + protocol::requirement_of(api_key::create_topics, broker_defaults_since) +
+                    ", or the permission to describe its configuration" + (refusal ? ": " + refusal.message() : "")});
+    }
+    for (const std::size_t item : asked) go_on(item);
   }
 
   bool shows_done(std::size_t item, broker_errc code) const override {
@@ -194,7 +267,13 @@ class topics_creation : public topic_change {
     return leaderless_from(0, now);
   }
 
+  static constexpr const char* partitions_key = "num.partitions";
+  static constexpr const char* replicas_key = "default.replication.factor";
+
   std::vector<new_topic> topics_;
+  /// The controller gets one request at a time.
+  std::shared_ptr<creation_call> last_call_;
+  bool asks_for_defaults_ = false;
   /// By item: how often metadata did not know the topic since it was created.
   std::vector<unsigned> unseen_;
 };

@@ -6,7 +6,9 @@
 
 #include "base/assertion.hpp"
 #include "base/deadline.hpp"
+#include "client/cluster/older_brokers.hpp"
 #include "client/cluster/telemetry_meter.hpp"
+#include "protocol/kafka_releases.hpp"
 
 namespace kafka::client {
 
@@ -28,18 +30,10 @@ std::string request_name(api_key key, std::int16_t version) {
   return std::string(to_string(key)) + " v" + std::to_string(version);
 }
 
-/// Since this version OffsetFetch can ask for stable offsets only. Older brokers know no others.
-constexpr std::int16_t stable_offsets_since = 7;
-
 /// Kafka does not list REBOOTSTRAP_REQUIRED as retriable, because its client handles it below the requests. For those,
 /// it is a broker that cannot be reached.
 error as_misrouting(const error& why) {
   return why.with_severity(error_class::retriable);
-}
-
-void fit_to_version(any_request& request, std::int16_t version) {
-  auto* offsets = get_if<protocol::offset_fetch_request>(&request);
-  if (offsets && version < stable_offsets_since) offsets->require_stable = false;
 }
 
 }  // namespace
@@ -241,14 +235,20 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   const api_key key = key_of(request.request);
   const auto version = link.versions.best(key, request.version_max);
   if (!version) {
-    return fail(std::move(request), directory_.describe(node_id),
-                {client_errc::unsupported_version, "the broker supports no API version that can encode this request"},
-                write_outcome::not_written);
+    error why = explain_unsendable(request, key, link.versions);
+    return fail(std::move(request), directory_.describe(node_id), std::move(why), write_outcome::not_written);
   }
   fit_to_version(request.request, *version);
+  if (omits_fields_ && omit_as_librdkafka(request.request, *version) && !std::exchange(has_reported_omission_, true)) {
+    out_.log.push_back({log_level::warning, "group.instance.id has no effect on " + directory_.describe(node_id) +
+                                                ": it " + protocol::requirement_of(api_key::join_group, 5)});
+  }
   action::send_request send;
   const error failure = request.request.codec().encode(request.request.storage(), *version, send.request.body);
-  if (failure) return fail(std::move(request), directory_.describe(node_id), failure, write_outcome::not_written);
+  if (failure) {
+    error why = explain_unsendable(request, key, link.versions, failure);
+    return fail(std::move(request), directory_.describe(node_id), std::move(why), write_outcome::not_written);
+  }
   send.connection = link.id;
   send.request.id = request.id;
   send.request.key = key;

@@ -41,6 +41,8 @@ class router {
   /// Whether a connection has taken the request, and it has no reply yet.
   [[nodiscard]] bool is_sent(request_id id) const { return sent_.contains(id); }
 
+  /// From now on, requests lose the fields that librdkafka leaves out for older brokers; see omit_as_librdkafka.
+  void omit_unsupported_fields() noexcept { omits_fields_ = true; }
   /// Reports each response to the meter from now on.
   void measure_with(telemetry_meter& meter) noexcept { meter_ = &meter; }
   /// For the end of a client: forgets all requests but those of telemetry, and closes their connections.
@@ -119,6 +121,8 @@ class router {
   std::unordered_map<request_id, sent_request> sent_;
   take_back_function take_back_;
   telemetry_meter* meter_ = nullptr;
+  bool omits_fields_ = false;
+  bool has_reported_omission_ = false;
   network_actions& out_;
   replies replies_;
 };

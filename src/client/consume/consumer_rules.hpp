@@ -16,6 +16,8 @@ struct consumer_rules {
   bool patterns_match_internal_topics = false;
   /// See group::member_settings.
   bool times_own_session = false;
+  /// See router::omit_unsupported_fields.
+  bool omits_unsupported_fields = false;
   group::commit_retries commit_retries = {};
   bool checks_crcs = true;
   /// The pause after a failed fetch, instead of the growing retry back-off.

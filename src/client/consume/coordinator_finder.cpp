@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include "client/cluster/coordinator_advice.hpp"
+
 namespace kafka::client {
 
 std::optional<protocol::find_coordinator_request> coordinator_finder::next_request(const std::string& group_id,
@@ -20,7 +22,8 @@ std::optional<node> coordinator_finder::on_reply(const reply& answer, steady_tim
   error why = answer.failure;
   if (!why && !found) why = {client_errc::malformed_response, "FindCoordinator to " + answer.broker};
   if (!why && found->error_code != 0) {
-    why = {static_cast<broker_errc>(found->error_code), "FindCoordinator to " + answer.broker};
+    why = with_coordinator_advice({static_cast<broker_errc>(found->error_code), "FindCoordinator to " + answer.broker},
+                                  group_coordinator_advice);
   }
   if (!why && (found->node_id < 0 || found->host.empty())) {
     why = {client_errc::malformed_response,

@@ -15,6 +15,7 @@
 #include "base/error_parts.hpp"
 #include "client/config/login_settings.hpp"
 #include "client/diagnosis/diagnosis.hpp"
+#include "client/diagnosis/internal_topics.hpp"
 #include "client/diagnosis/route_advice.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/runtime/canonical_names.hpp"
@@ -103,6 +104,7 @@ class diagnosis {
     // Each broker leads some partitions, so clients need all of them.
     for (const node& server : brokers_) works = examine_broker(server) && works;
     report_address_map();
+    if (brokers_.size() < internal_topic_replicas) examine_internal_topics();
     if (!options_.group.empty()) works = examine_group() && works;
     return works && topic_works_;
   }
@@ -499,6 +501,16 @@ class diagnosis {
     return least;
   }
 
+  void examine_internal_topics() {
+    protocol::describe_configs_response answer;
+    if (loop_.is_late() || first_->ask(ask_about_internal_topics(brokers_), used_.connect_timeout, answer)) return;
+    const bool has_share_groups = first_->conversation().greeting().versions().feature_level("share.version") > 0;
+    const missing_coordinators missing =
+        explain_internal_topics(answer, brokers_.size(), has_share_groups, address_of(entry_points_.front().server));
+    for (const finding& each : missing.warnings) report_(each);
+    lacks_group_coordinator_ = missing.of_groups;
+  }
+
   bool examine_group() {
     stopwatch watch;
     protocol::describe_groups_response::group group;
@@ -511,11 +523,14 @@ class diagnosis {
 
   /// Retries, because the cluster may first have to choose the coordinator, or to load its state.
   error ask_coordinator(protocol::describe_groups_response::group& group) {
-    for (;;) {
+    for (error before;;) {
       const error failed = ask_coordinator_once(group);
+      // The last attempt may have had too little time.
+      if (before && loop_.is_late() && failed && failed.code().category() == client_category()) return before;
       const bool passes = failed == broker_errc::coordinator_not_available ||
                           failed == broker_errc::coordinator_load_in_progress || failed == broker_errc::not_coordinator;
-      if (!passes || !loop_.pause(coordinator_pause)) return failed;
+      if (!passes || lacks_group_coordinator_ || !loop_.pause(coordinator_pause)) return failed;
+      before = failed;
     }
   }
 
@@ -570,6 +585,8 @@ class diagnosis {
   std::string cluster_id_;
   std::vector<node> brokers_;
   bool topic_works_ = true;
+  /// Waiting will not bring one.
+  bool lacks_group_coordinator_ = false;
 };
 
 }  // namespace

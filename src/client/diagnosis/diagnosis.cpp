@@ -9,6 +9,7 @@
 #include <kafka/broker_errc.hpp>
 
 #include "base/error_parts.hpp"
+#include "client/cluster/coordinator_advice.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
 
@@ -422,6 +423,8 @@ finding explain_refusal(diagnosis_step what, const std::string& name, const erro
   if (why == broker_errc::unknown_topic_or_partition) {
     return about(what, name, verdict::failed, "the topic does not exist", "create it, or correct its name");
   }
+  if (why == broker_errc::coordinator_not_available)
+    return about(what, name, verdict::failed, why.message(), std::string(group_coordinator_advice));
   return about(what, name, verdict::failed, why.message(),
                why.retriable() ? "retry shortly" : "check the brokers' logs");
 }

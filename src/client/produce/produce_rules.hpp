@@ -49,6 +49,8 @@ struct produce_rules {
   /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
   /// `retries`, and which errors end a transactional producer.
   bool librdkafka_retries = false;
+  /// See router::omit_unsupported_fields.
+  bool omits_unsupported_fields = false;
   /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
   bool stops_at_gap = false;
   /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at

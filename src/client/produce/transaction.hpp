@@ -182,6 +182,8 @@ class transaction {
   error last_error_;
   error id_error_;  // of the last response to InitProducerId
   bool needs_epoch_ = false;
+  /// The coordinator can give this producer a new epoch without fencing a later one (KIP-360).
+  bool can_renew_epoch_ = true;
   bool touched_ = false;      // the coordinator may know of this transaction
   bool has_content_ = false;  // a broker has accepted records or offsets of it
   steady_time opened_at_{};

@@ -2,6 +2,7 @@
 // Handles the responses of the coordinators. transaction.cpp handles the user's calls and decides which request is due.
 #include <algorithm>
 
+#include "client/cluster/coordinator_advice.hpp"
 #include "client/produce/transaction.hpp"
 
 namespace kafka::client {
@@ -13,6 +14,9 @@ using namespace std::chrono_literals;
 /// The coordinator finishes writing the markers of the last transaction in a moment. A full back-off would take up most
 /// of the next transaction's time.
 constexpr std::chrono::milliseconds concurrent_backoff = 20ms;
+
+/// From this version on, InitProducerId can name the present id and epoch.
+constexpr std::int16_t epoch_renewal_since = 3;
 
 bool moved(broker_errc code) noexcept {
   return code == broker_errc::not_coordinator || code == broker_errc::coordinator_not_available;
@@ -51,6 +55,12 @@ bool denies_producer_id(broker_errc code) noexcept {
          code == broker_errc::transactional_id_authorization_failed;
 }
 
+/// The error of a producer that cannot get the new epoch that it needs, with the code that its interface has for that.
+error without_new_epoch(const error& why, bool is_librdkafka) {
+  const error coded = is_librdkafka ? error(client_errc::unsupported_version, why.cause()) : why;
+  return coded.with_context("the producer needs a new epoch after a failure in its last transaction");
+}
+
 /// Responses from version 6 on identify topics only by id.
 const std::string& name_of(const std::string& name, const uuid& id, const std::vector<group_offset>& sent) {
   const auto found = std::find_if(sent.begin(), sent.end(), [&](const auto& one) { return one.topic_id == id; });
@@ -69,7 +79,8 @@ void transaction::may_come_late(asked what) {
   // If it is applied during the next transaction, it ends that one, or adds its partitions or offsets to it.
   const bool concerns_the_next =
       what == asked::end || what == asked::partitions || what == asked::offsets_added || what == asked::offsets;
-  if (concerns_the_next && !second_version_) needs_epoch_ = true;
+  // Asking an older coordinator for an epoch ends the producer. librdkafka never takes this precaution, and goes on.
+  if (concerns_the_next && !second_version_ && (can_renew_epoch_ || !librdkafka_retries_)) needs_epoch_ = true;
 }
 
 void transaction::retry(std::chrono::milliseconds first, steady_time now) {
@@ -148,7 +159,9 @@ std::vector<node> transaction::on_coordinator(asked what, const protocol::find_c
                                               const std::string& broker, steady_time now) {
   const auto code = static_cast<broker_errc>(response.error_code);
   if (code != broker_errc::none) {
-    error why(code, "FindCoordinator to " + broker);
+    error why =
+        with_coordinator_advice({code, "FindCoordinator to " + broker},
+                                what == asked::coordinator ? transaction_coordinator_advice : group_coordinator_advice);
     if (!retried(what, code, why, now)) refused(what, code, std::move(why), now);
     return {};
   }
@@ -166,7 +179,8 @@ void transaction::on_producer_id(const protocol::init_producer_id_response& resp
                                  steady_time now) {
   const auto code = static_cast<broker_errc>(response.error_code);
   if (code != broker_errc::none) {
-    error why(code, "InitProducerId to " + whole.broker);
+    // The coordinator also responds so if its topic has too few in-sync replicas.
+    error why = with_coordinator_advice({code, "InitProducerId to " + whole.broker}, transaction_coordinator_advice);
     id_error_ = why;
     if (!retried(asked::producer_id, code, why, now)) refused(asked::producer_id, code, std::move(why), now);
     return;
@@ -179,6 +193,7 @@ void transaction::on_producer_id(const protocol::init_producer_id_response& resp
   failures_ = 0;
   identity_->set(response.producer_id, response.producer_epoch);
   second_version_ = whole.second_transactions;
+  can_renew_epoch_ = whole.version >= epoch_renewal_since;
   needs_epoch_ = false;
   const bool first = state_ == state::initializing;
   if (!first && state_ != state::renewing) return;  // after a move to another cluster; no call waits for this
@@ -291,7 +306,9 @@ std::vector<node> transaction::on_reply(reply& answer, steady_time now) {
     if (hopeless && answer.failure.code().category() == client_category() &&
         (answer.failure == client_errc::unsupported_version || answer.failure == client_errc::value_not_encodable)) {
       const bool may_be_committed = state_ == state::committing && may_be_ended_;
-      fail_fatally(answer.failure, may_be_committed ? write_outcome::unknown : write_outcome::not_written);
+      error why = answer.failure;
+      if (state_ == state::renewing && !can_renew_epoch_) why = without_new_epoch(why, librdkafka_retries_);
+      fail_fatally(why, may_be_committed ? write_outcome::unknown : write_outcome::not_written);
       return {};
     }
     // The caller may mend the reason, such as a refused login, and call again.

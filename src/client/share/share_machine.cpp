@@ -169,9 +169,11 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   outages_.observe(subject::brokers, breaks_connection(refusal) ? refusal : silence, core.now);
   outages_.observe(subject::group, breaks_connection(refusal) ? error() : refusal, core.now);
   outage_reporter::findings missing;
+  bool has_topic = false;
   for (const std::string& topic : topics_) {
     const topic_view* const known = core.topics.view().find(topic);
     if (known && known->failure) missing.emplace(topic, known->failure);
+    has_topic = has_topic || (known && !known->failure);
   }
   outages_.observe(subject::topics, std::move(missing), core.now);
 
@@ -179,6 +181,8 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   if (!is_wanted || outages_.has_reported(subject::brokers)) return;
   outage_reporter::findings stalled = unplaced_;
   for (auto& [id, session] : sessions_) session.find_stalls(core, stalled);
+  if (const error why = has_topic ? member_.why_unassigned() : error())
+    stalled.emplace("share group " + context_.config.group_id, why);
   std::erase_if(stalled_since_, [&](const auto& one) { return !stalled.contains(one.first); });
   std::erase_if(stalled, [&](const auto& one) {
     const steady_time since = stalled_since_.try_emplace(one.first, core.now).first->second;

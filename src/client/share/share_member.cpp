@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "client/cluster/coordinator_advice.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -23,6 +25,7 @@ void share_member::subscribe(std::set<std::string> topics) {
   topics_ = std::move(topics);
   if (topics_.empty()) assignment_.clear();
   has_changed_ = sends_all_ = true;
+  was_assigned_ = !assignment_.empty();
   send_at_ = subscribed_at_ = context_.now;
   failure_ = {};
 }
@@ -65,7 +68,8 @@ std::vector<node> share_member::on_reply(reply& answer) {
     }
     const auto code =
         found->error_code != 0 ? found->error_code : static_cast<std::int16_t>(broker_errc::coordinator_not_available);
-    on_failure(context_.error_of(code, {}, api_key::find_coordinator, answer));
+    on_failure(with_coordinator_advice(context_.error_of(code, {}, api_key::find_coordinator, answer),
+                                       group_coordinator_advice));
   } else if (const auto* const beat = response_to<protocol::share_group_heartbeat_request>(answer.response);
              beat->error_code != 0) {
     on_failure(context_.error_of(beat->error_code, beat->error_message, api_key::share_group_heartbeat, answer));
@@ -98,12 +102,22 @@ void share_member::on_heartbeat(const protocol::share_group_heartbeat_response& 
       for (const std::int32_t partition : topic.partitions) assignment_.emplace(topic.topic_id, partition);
     }
   }
+  was_assigned_ = was_assigned_ || !assignment_.empty();
   // The coordinator needs about a second to assign new members and topics, and the usual interval is five seconds.
   const auto early =
       std::chrono::floor<std::chrono::milliseconds>(context_.now - subscribed_at_) / (assignment_.empty() ? 10 : 1);
   if (!sends_all_) send_at_ = context_.now + std::max(heartbeat_pause_min, std::min(interval_, early));
   // An assignment is sent once, and may have gone to an earlier heartbeat that arrived late.
   if (is_new_epoch && !response.assignment) sends_all_ = true;
+}
+
+error share_member::why_unassigned() const {
+  // The first assignment of a cluster waits for the creation of the topic, which takes seconds.
+  constexpr std::chrono::seconds patience{20};
+  if (was_assigned_ || epoch_ == 0 || failure_ || context_.now - subscribed_at_ < patience) return {};
+  return with_coordinator_advice({broker_errc::coordinator_not_available,
+                                  "the group has assigned no partitions, for which it needs a share coordinator"},
+                                 share_coordinator_advice);
 }
 
 void share_member::on_failure(const error& why) {

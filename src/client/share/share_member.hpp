@@ -31,6 +31,9 @@ class share_member {
   [[nodiscard]] bool take_change() noexcept { return std::exchange(has_changed_, false); }
   /// Empty after a successful heartbeat.
   [[nodiscard]] const error& last_failure() const noexcept { return failure_; }
+  /// An error if the member has long been in its group without ever getting a partition. The group coordinator does not
+  /// report that it cannot initialize partitions. Also an error while the subscribed topics do not exist.
+  [[nodiscard]] error why_unassigned() const;
 
  private:
   void on_heartbeat(const protocol::share_group_heartbeat_response& response);
@@ -41,6 +44,7 @@ class share_member {
   std::set<std::string> topics_;
   std::set<share_key> assignment_;
   bool has_changed_ = false;
+  bool was_assigned_ = false;
   std::int32_t coordinator_ = -1;
   std::int32_t epoch_ = 0;
   std::int32_t sent_epoch_ = 0;

@@ -55,6 +55,8 @@ void describe(call& one, const created_topic& created, result& out) {
 result create(call& one, const wanted_topic& topic, bool is_duplicate, bool validate_only) {
   refusal refused;
   created_topic created;
+  // Before KIP-464, -1 is valid only with an assignment.
+  const bool lacks_defaults = one.state().versions().name < "2.4" && topic.assignments.empty();
   if (one.forced_error() != broker_errc::none) {
     refused = {one.forced_error(), {}};
   } else if (!may(one, acl_operation::create, resource_type::cluster, whole_cluster) &&
@@ -62,6 +64,10 @@ result create(call& one, const wanted_topic& topic, bool is_duplicate, bool vali
     refused = {broker_errc::topic_authorization_failed, "Authorization failed."};
   } else if (is_duplicate) {
     refused = {broker_errc::invalid_request, "Duplicate topic name."};
+  } else if (lacks_defaults && topic.num_partitions == -1) {
+    refused = {broker_errc::invalid_partitions, "Number of partitions must be larger than 0."};
+  } else if (lacks_defaults && topic.replication_factor == -1) {
+    refused = {broker_errc::invalid_replication_factor, "Replication factor must be larger than 0."};
   } else {
     refused = one.state().create_topic(plan_of(topic), validate_only, &created);
   }

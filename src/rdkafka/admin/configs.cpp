@@ -4,6 +4,7 @@
 #include <cctype>
 #include <list>
 #include <map>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -94,17 +95,48 @@ std::vector<kafka::config_alteration> alterations_of(rd_kafka_ConfigResource_t**
   return out;
 }
 
+/// Brokers before 2.3 lack IncrementalAlterConfigs. With this, a call whose changes replace whole configurations is
+/// repeated as AlterConfigs. That would clear the resources in `untouched`, so it does not name them.
+void fall_back_to_alter_configs(kafka::client::admin_operation& call, std::set<kafka::config_resource> untouched) {
+  using kafka::protocol::alter_configs_request;
+  using kafka::protocol::incremental_alter_configs_request;
+  const auto is_old = std::make_shared<bool>(false);
+  call.amend_with([is_old, untouched = std::move(untouched)](auto& sent) {
+    const auto* const changes = request_in<incremental_alter_configs_request>(sent);
+    if (!changes || !*is_old) return;
+    alter_configs_request whole{.validate_only = changes->validate_only};
+    for (const auto& one : changes->resources) {
+      if (untouched.contains({static_cast<kafka::config_resource::kind>(one.resource_type), one.resource_name}))
+        continue;
+      whole.resources.push_back({.resource_type = one.resource_type, .resource_name = one.resource_name});
+      for (const auto& key : one.configs) {
+        if (key.value) whole.resources.back().configs.push_back({.name = key.name, .value = key.value});
+      }
+    }
+    sent.what.request = kafka::client::remote(std::move(whole));
+  });
+  call.inspect_with([is_old](kafka::client::reply& answer) {
+    if (answer.failure == kafka::client_errc::unsupported_version && !std::exchange(*is_old, true))
+      answer.failure = answer.failure.with_severity(kafka::error_class::retriable);
+    auto* const response = kafka::client::response_to<alter_configs_request>(answer.response);
+    if (!response) return;
+    auto expected = std::make_shared<kafka::client::typed_call<incremental_alter_configs_request>>(
+        incremental_alter_configs_request());
+    expected->response.responses = std::move(response->responses);
+    answer.response = kafka::client::remote_response{std::move(expected)};
+  });
+}
+
 /// `refused`: for each resource, why it is to be left alone.
-void alter(const admin_order& order, std::vector<kafka::config_alteration> wanted,
+void alter(const admin_order& order, kafka::client::admin_call<std::vector<kafka::config_result>> call,
            const std::vector<kafka::error>& refused) {
-  order.start(admin_calls::alter_configs(std::move(wanted), order.options().validate_only),
-              [refused](const std::vector<kafka::config_result>& from) {
-                std::vector<rd_kafka_ConfigResource_t> out;
-                out.reserve(from.size());
-                for (const kafka::config_result& one : from)
-                  out.push_back(result_of(one.resource, refused[out.size()] ? refused[out.size()] : one.failure));
-                return out;
-              });
+  order.start(std::move(call), [refused](const std::vector<kafka::config_result>& from) {
+    std::vector<rd_kafka_ConfigResource_t> out;
+    out.reserve(from.size());
+    for (const kafka::config_result& one : from)
+      out.push_back(result_of(one.resource, refused[out.size()] ? refused[out.size()] : one.failure));
+    return out;
+  });
 }
 
 /// What a response says about a key beyond its value.
@@ -282,7 +314,8 @@ void rd_kafka_IncrementalAlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResourc
     }
   }
   if (std::any_of(resources, resources + count, is_broker)) order.ignore_broker();
-  alter(order, alterations_of(resources, count), std::vector<kafka::error>(count));
+  alter(order, admin_calls::alter_configs(alterations_of(resources, count), order.options().validate_only),
+        std::vector<kafka::error>(count));
 }
 const rd_kafka_ConfigResource_t** rd_kafka_IncrementalAlterConfigs_result_resources(
     const rd_kafka_IncrementalAlterConfigs_result_t* result, size_t* count) {
@@ -298,9 +331,13 @@ void rd_kafka_AlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** resou
                         named = alterations_of(resources, count)](const std::vector<kafka::config_description>& now) {
     std::vector<kafka::config_alteration> wanted = named;
     std::vector<kafka::error> refused;
+    std::set<kafka::config_resource> untouched;
     for (const kafka::config_description& one : now) {
       auto& changes = wanted[refused.size()].changes;
-      if (refused.emplace_back(one.failure)) changes.clear();
+      if (refused.emplace_back(one.failure)) {
+        changes.clear();
+        untouched.insert(one.resource);
+      }
       const rd_kafka_ResourceType_t type = result_of(one.resource, {}).type;
       const auto own = static_cast<kafka::config_source>(
           type == RD_KAFKA_RESOURCE_TOPIC   ? RD_KAFKA_CONFIG_SOURCE_DYNAMIC_TOPIC_CONFIG
@@ -311,7 +348,9 @@ void rd_kafka_AlterConfigs(rd_kafka_t* client, rd_kafka_ConfigResource_t** resou
         changes.push_back({entry.name, {}, kafka::config_change::operation::unset});
       }
     }
-    alter(order, std::move(wanted), refused);
+    auto call = admin_calls::alter_configs(std::move(wanted), order.options().validate_only);
+    fall_back_to_alter_configs(*call.operation, std::move(untouched));
+    alter(order, std::move(call), refused);
   };
   order.run(admin_calls::describe_configs(named_in(resources, count)), replace);
 }

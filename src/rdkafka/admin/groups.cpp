@@ -136,10 +136,13 @@ struct listed_groups {
   std::vector<const rd_kafka_error_t*> error_pointers;
 };
 
-std::vector<listed_groups> listing_of(const kafka::group_list& from) {
+/// `states`: those that are wanted; empty: all. As in librdkafka, that does not apply to brokers that report no states.
+std::vector<listed_groups> listing_of(const kafka::group_list& from, const std::vector<kafka::group_state>& states) {
   std::vector<listed_groups> out(1);
   listed_groups& all = out.front();
   for (const kafka::group_listing& one : from.groups) {
+    if (!states.empty() && one.state != kafka::group_state::unknown && std::ranges::count(states, one.state) == 0)
+      continue;
     if (is_simple(one.protocol_type) || one.protocol_type == "consumer") all.groups.push_back({one});
   }
   for (const auto& one : all.groups) all.group_pointers.push_back(&one);
@@ -176,9 +179,8 @@ const rd_kafka_topic_partition_list_t* rd_kafka_group_result_partitions(const rd
 
 void rd_kafka_ListConsumerGroups(rd_kafka_t* client, const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_LISTCONSUMERGROUPS_RESULT, options, queue);
-  kafka::group_filter filter;
-  if (options) filter = {options->states, options->types};
-  order.start(admin_calls::list_groups(std::move(filter)), listing_of);
+  order.start(admin_calls::list_groups({.types = order.options().types}),
+              [states = order.options().states](const kafka::group_list& from) { return listing_of(from, states); });
 }
 const rd_kafka_ConsumerGroupListing_t** rd_kafka_ListConsumerGroups_result_valid(
     const rd_kafka_ListConsumerGroups_result_t* result, size_t* count) {

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the coordinators that a small cluster can never start, because it cannot create their internal topics.
+#pragma once
+
+#include <cstddef>
+#include <string>
+#include <vector>
+
+#include <kafka/diagnosis.hpp>
+#include <kafka/types.hpp>
+
+#include "protocol/messages/configs.hpp"
+
+namespace kafka::client {
+
+/// Kafka's default replication factor of internal topics.
+inline constexpr std::size_t internal_topic_replicas = 3;
+
+/// Asks for the settings of whichever of these brokers gets the request, and whether the topics exist. Metadata cannot
+/// be used for that, because old brokers create an internal topic that it names.
+[[nodiscard]] protocol::describe_configs_request ask_about_internal_topics(const std::vector<node>& brokers);
+
+struct missing_coordinators {
+  /// One for each topic that does not exist and needs more brokers than there are.
+  std::vector<finding> warnings;
+  bool of_groups = false;
+};
+
+/// Finds nothing if the user may not see the settings. `server` is the subject of the findings.
+[[nodiscard]] missing_coordinators explain_internal_topics(const protocol::describe_configs_response& response,
+                                                           std::size_t brokers, bool has_share_groups,
+                                                           const std::string& server);
+
+}  // namespace kafka::client
