@@ -25,6 +25,13 @@ bool lacks_topic(const stall& one) {
   return one.last_error == broker_errc::unknown_topic_or_partition || one.last_error == broker_errc::unknown_topic_id;
 }
 
+/// Whether a broker has sent this error, or has shown that it is too old.
+bool follows_response(const error& why) {
+  if (why == client_errc::unsupported_version || why == client_errc::value_not_encodable) return true;
+  // The client has REBOOTSTRAP_REQUIRED for an address that leads to another broker.
+  return why && why.code().category() == broker_category() && why != broker_errc::rebootstrap_required;
+}
+
 template <class Metrics>
 std::size_t count_in(broker_state state, const Metrics& now) {
   const auto is_in = [state](const auto& each) { return each.second.state == state; };
@@ -43,6 +50,19 @@ std::optional<broker_state> overall_state(const Metrics& now) {
   return now.connections.failed > 0 ? std::optional(broker_state::unreachable) : std::nullopt;
 }
 
+template <class Metrics>
+error rejection_in(const Metrics& now) {
+  // The last error of a stall may be older than the loss of the brokers.
+  if (!now.brokers.empty() && count_in(broker_state::unreachable, now) == now.brokers.size()) return {};
+  error found;
+  for (const stall& one : now.stalls) {
+    if (breaks_connections(one.last_error)) return {};
+    if (found || only_waits(one) || !follows_response(one.last_error)) continue;
+    found = one.partition.topic.empty() ? one.last_error : one.last_error.with_context(to_string(one.partition));
+  }
+  return found;
+}
+
 /// The signs that producers and consumers have in common.
 template <class Metrics>
 outage::signs common_signs(const Metrics& now, bool awaited) {
@@ -51,6 +71,7 @@ outage::signs common_signs(const Metrics& now, bool awaited) {
     out.is_refused = out.is_refused || broker.last_error == client_errc::authentication_failed;
     out.requests_failed += broker.requests_failed;
   }
+  out.rejection = rejection_in(now);
   return out;
 }
 
@@ -150,7 +171,7 @@ void broker_watch::look(const std::stop_token& stop) {
   if (outage_.lasts() && outage_.why() == broker_state::unreachable) unreachable_at_ = now;
   report_pace(seen, news);
   report_outage(seen, news, stop);
-  if (timeout_ && !verdict() && !stop.stop_requested()) enforce(*timeout_);
+  if (timeout_ && !verdict() && !stop.stop_requested()) enforce(seen, *timeout_);
 }
 
 void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
@@ -168,7 +189,8 @@ void broker_watch::report_pace(const outage::signs& seen, outage::news news) {
 
 void broker_watch::report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop) {
   if (news == outage::news::ended && std::exchange(reported_, false))
-    say("brokers are available again after " + seconds_text(outage_.length()));
+    say((reported_rejection_ ? "resumed after " : "brokers are available again after ") +
+        seconds_text(outage_.length()));
   // The command's own error usually reports a refused login soon, and an outage if the timeout is short.
   if (news == outage::news::began)
     reported_from_ = seen.is_refused || outage_.has_failed_login() ? refusal_patience : 0ms;
@@ -178,14 +200,22 @@ void broker_watch::report_outage(const outage::signs& seen, outage::news news, c
   // Brokers respond, and the command reports this error itself.
   if (of_.stalled && lacks_topic(of_.stalled())) return;
   const std::string cause = last_cause();
-  const error why = of_.obstacle ? of_.obstacle() : error();
+  const error why = find_obstacle(seen);
   // Meanwhile the command may have ended, and said its last words.
   if (stop.stop_requested()) return;
   reported_ = true;
-  say(std::string("brokers are unreachable; ") + of_.consequence + ": " + (why ? why.what() : cause));
+  reported_rejection_ = follows_response(why);
+  const std::string state =
+      reported_rejection_ ? "brokers respond, but there is no progress; " : "brokers are unreachable; ";
+  say(state + of_.consequence + ": " + (why ? why.what() : cause));
 }
 
-void broker_watch::enforce(std::chrono::milliseconds timeout) {
+error broker_watch::find_obstacle(const outage::signs& seen) const {
+  const error why = of_.obstacle ? of_.obstacle() : error();
+  return why ? why : seen.rejection;
+}
+
+void broker_watch::enforce(const outage::signs& seen, std::chrono::milliseconds timeout) {
   const std::string length = seconds_text(timeout);
   const auto out_of_reach = [&length](const std::string& why) {
     return error(client_errc::timed_out, "brokers were unreachable for " + length + ": " + why);
@@ -208,7 +238,7 @@ void broker_watch::enforce(std::chrono::milliseconds timeout) {
     return;
   }
   const std::string cause = last_cause();
-  const error why = of_.obstacle ? of_.obstacle() : error();
+  const error why = find_obstacle(seen);
   end_with(why ? why.with_context("no progress for " + length) : out_of_reach(cause));
 }
 

@@ -58,8 +58,9 @@ inline constexpr const char* slow_notice = "brokers are slow, or the link to the
 [[nodiscard]] std::string seconds_text(std::chrono::milliseconds time);
 
 /// Reports on standard error when brokers become unreachable and when they are back, while the command continues. It
-/// reports once that they are slow, or that they throttle the client. If --timeout was given, that time without a
-/// response ends the command; pauses that brokers ask for do not count.
+/// does the same while they respond with an error. It reports once that they are slow, or that they throttle the
+/// client. If --timeout was given, that time without a response ends the command; pauses that brokers ask for do not
+/// count.
 class broker_watch {
  public:
   struct subject {
@@ -103,7 +104,9 @@ class broker_watch {
   void look(const std::stop_token& stop);
   void report_pace(const outage::signs& seen, outage::news news);
   void report_outage(const outage::signs& seen, outage::news news, const std::stop_token& stop);
-  void enforce(std::chrono::milliseconds timeout);
+  void enforce(const outage::signs& seen, std::chrono::milliseconds timeout);
+  /// Why nothing goes on, if more is known than that responses are missing. May take a second.
+  [[nodiscard]] error find_obstacle(const outage::signs& seen) const;
   [[nodiscard]] std::string last_cause() const;
   void say(const std::string& text) const;
   void end_with(error why);
@@ -113,6 +116,8 @@ class broker_watch {
   const subject of_;
   outage outage_;
   bool reported_ = false;
+  /// Whether that report was of an error that brokers respond with.
+  bool reported_rejection_ = false;
   bool reported_slow_ = false;
   bool reported_throttled_ = false;
   /// How long the outage must last before it is reported.

@@ -36,6 +36,8 @@ class outage {
     std::uint64_t logins_failed = 0;
     /// Whether a broker rejects the login.
     bool is_refused = false;
+    /// What stalls the client although brokers can be reached.
+    error rejection = {};
   };
 
   /// `patience`: how long a response may take while no connection fails.

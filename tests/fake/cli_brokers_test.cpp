@@ -11,6 +11,7 @@
 #include <kafka/producer.hpp>
 
 #include "cli/options.hpp"
+#include "support/captured_errors.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
 #include "unit/cli/pipes_and_signals.hpp"
@@ -676,6 +677,26 @@ TEST_CASE_METHOD(two_brokers, "verifiable-consumer and consume continue if it ta
           "a\nb\nc\n");
   }
   CHECK_FALSE(failure);
+}
+
+TEST_CASE_METHOD(two_brokers, "consume does not call brokers unreachable that respond without a coordinator") {
+  cluster.control(api_key::find_coordinator,
+                  [](fake_request& one) { return one.fail(broker_errc::coordinator_not_available); });
+  const std::string said = test::errors_of([this] { run({"consume", "t", "-g", "g", "--timeout", "20"}); });
+  CHECK_THAT(said, Catch::Matchers::Contains("brokers respond") && !Catch::Matchers::Contains("unreachable"));
+  CHECK(failure == broker_errc::coordinator_not_available);
+  CHECK_THAT(failure.message(), Catch::Matchers::Contains("offsets.topic.replication.factor"));
+}
+
+TEST_CASE_METHOD(two_brokers, "produce does not call brokers unreachable that reject its records") {
+  cluster.control(api_key::produce, [](fake_request& one) { return one.fail(broker_errc::not_enough_replicas); });
+  const temporary_file lines;
+  std::fputs("x\n", lines.file.get());
+  std::fflush(lines.file.get());
+  const std::string said =
+      test::errors_of([&] { run({"produce", "t", lines.folder.at("written"), "--timeout", "20"}); });
+  CHECK_THAT(said, Catch::Matchers::Contains("brokers respond") && Catch::Matchers::Contains("NOT_ENOUGH_REPLICAS"));
+  CHECK_THAT(said + failure.message(), !Catch::Matchers::Contains("unreachable"));
 }
 
 }  // namespace
