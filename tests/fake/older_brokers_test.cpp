@@ -90,7 +90,8 @@ std::map<std::string, std::function<void(cluster_of_release&)>> uses_of_features
       {"`transactional_processor`",
        [](old& in) {
          transactional_processor processor({.consumer = in.reading(), .producer = in.writing(), .topics = {"t"}});
-         processor.run([&processor](const record_view&, transactional_output&) { processor.stop(); });
+         processor.run([&processor](const record_view&, transactional_output&) { processor.stop(); }, {},
+                       [](const error& failure) { throw error(failure); });
        }},
       {"further transactions after a lost response",
        [](old& in) {

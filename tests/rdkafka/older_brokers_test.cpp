@@ -91,7 +91,7 @@ TEST_CASE_METHOD(on_kafka_2_1,
   // The embedded cluster does not offer that API either.
   const auto event =
       result(RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE, rd_kafka_AlterConfigs, &all, std::size_t{1}, nullptr);
-  CHECK_THAT(rd_kafka_event_error_string(event.get()), Catch::Matchers::Contains(" AlterConfigs to "));
+  CHECK_THAT(rd_kafka_event_error_string(event.get()), Catch::Matchers::Contains("(AlterConfigs to "));
 }
 
 }  // namespace

@@ -36,6 +36,11 @@ void fit_to_version(any_request& request, std::int16_t version) {
   constexpr std::int16_t stable_offsets_since = 7;
   auto* const offsets = get_if<protocol::offset_fetch_request>(&request);
   if (offsets && version < stable_offsets_since) offsets->require_stable = false;
+  // The responses then say that the authorized operations are not known.
+  if (auto* const topics = get_if<protocol::metadata_request>(&request); topics && version < 8)
+    topics->include_cluster_authorized_operations = topics->include_topic_authorized_operations = false;
+  if (auto* const groups = get_if<protocol::describe_groups_request>(&request); groups && version < 3)
+    groups->include_authorized_operations = false;
 }
 
 bool omit_as_librdkafka(any_request& request, std::int16_t version) {
@@ -44,10 +49,6 @@ bool omit_as_librdkafka(any_request& request, std::int16_t version) {
     offsets->member_id.clear();
     offsets->group_instance_id.reset();
   }
-  if (auto* const topics = get_if<protocol::metadata_request>(&request); topics && version < 8)
-    topics->include_cluster_authorized_operations = topics->include_topic_authorized_operations = false;
-  if (auto* const groups = get_if<protocol::describe_groups_request>(&request); groups && version < 3)
-    groups->include_authorized_operations = false;
   omit_instance_id<protocol::sync_group_request>(request, version, 3);
   omit_instance_id<protocol::heartbeat_request>(request, version, 3);
   omit_instance_id<protocol::offset_commit_request>(request, version, 7);

@@ -12,8 +12,7 @@ namespace kafka::client {
 void fit_to_version(any_request& request, std::int16_t version);
 
 /// Also resets those that librdkafka leaves out, although the request then does less: the member of a transaction's
-/// offsets, the instance id of a static member, and questions for authorized operations. Returns whether a JoinGroup
-/// request has lost its instance id.
+/// offsets, and the instance id of a static member. Returns whether a JoinGroup request has lost its instance id.
 bool omit_as_librdkafka(any_request& request, std::int16_t version);
 
 /// Why a request cannot be sent to this broker, with the release of Kafka that could take it. `why` is the error of
