@@ -679,13 +679,11 @@ TEST_CASE_METHOD(two_brokers, "verifiable-consumer and consume continue if it ta
   CHECK_FALSE(failure);
 }
 
-TEST_CASE_METHOD(two_brokers, "consume does not call brokers unreachable that respond without a coordinator") {
-  cluster.control(api_key::find_coordinator,
-                  [](fake_request& one) { return one.fail(broker_errc::coordinator_not_available); });
-  const std::string said = test::errors_of([this] { run({"consume", "t", "-g", "g", "--timeout", "20"}); });
+TEST_CASE_METHOD(two_brokers, "consume does not call brokers unreachable that respond with an error") {
+  cluster.control(api_key::list_offsets, [](fake_request& one) { return one.fail(broker_errc::offset_not_available); });
+  const std::string said = test::errors_of([this] { run({"consume", "t", "--timeout", "20"}); });
   CHECK_THAT(said, Catch::Matchers::Contains("brokers respond") && !Catch::Matchers::Contains("unreachable"));
-  CHECK(failure == broker_errc::coordinator_not_available);
-  CHECK_THAT(failure.message(), Catch::Matchers::Contains("offsets.topic.replication.factor"));
+  CHECK(failure == broker_errc::offset_not_available);
 }
 
 TEST_CASE_METHOD(two_brokers, "produce does not call brokers unreachable that reject its records") {
