@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What works with which release of Kafka, and what the errors say otherwise.
+#include <algorithm>
 #include <fstream>
 #include <functional>
 #include <map>
