@@ -104,8 +104,8 @@ class diagnosis {
     // Each broker leads some partitions, so clients need all of them.
     for (const node& server : brokers_) works = examine_broker(server) && works;
     report_address_map();
-    if (brokers_.size() < internal_topic_replicas) examine_internal_topics();
     if (!options_.group.empty()) works = examine_group() && works;
+    examine_internal_topics();
     return works && topic_works_;
   }
 
@@ -501,7 +501,9 @@ class diagnosis {
     return least;
   }
 
+  /// As late as possible, because a server that dislikes the request may close the connection that other checks need.
   void examine_internal_topics() {
+    if (brokers_.size() >= internal_topic_replicas || std::exchange(has_examined_internal_topics_, true)) return;
     protocol::describe_configs_response answer;
     if (loop_.is_late() || first_->ask(ask_about_internal_topics(brokers_), used_.connect_timeout, answer)) return;
     const bool has_share_groups = first_->conversation().greeting().versions().feature_level("share.version") > 0;
@@ -527,6 +529,7 @@ class diagnosis {
       const error failed = ask_coordinator_once(group);
       // The last attempt may have had too little time.
       if (before && loop_.is_late() && failed && failed.code().category() == client_category()) return before;
+      if (failed == broker_errc::coordinator_not_available) examine_internal_topics();
       const bool passes = failed == broker_errc::coordinator_not_available ||
                           failed == broker_errc::coordinator_load_in_progress || failed == broker_errc::not_coordinator;
       if (!passes || lacks_group_coordinator_ || !loop_.pause(coordinator_pause)) return failed;
@@ -585,6 +588,7 @@ class diagnosis {
   std::string cluster_id_;
   std::vector<node> brokers_;
   bool topic_works_ = true;
+  bool has_examined_internal_topics_ = false;
   /// Waiting will not bring one.
   bool lacks_group_coordinator_ = false;
 };
