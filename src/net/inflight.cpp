@@ -54,6 +54,10 @@ bool inflight::push(request&& what, const protocol::api_spec& api, bool internal
   made.expects_response = what.expects_response;
   made.internal = internal;
   made.done = false;
+  if (!made.expects_response) {
+    first_unanswered_ = std::min(first_unanswered_, end_);
+    last_unanswered_ = end_;
+  }
   deadline_bound_ = std::min(deadline_bound_, made.deadline);
   ++pending_;
   pending_bytes_ += body_bytes;
@@ -129,6 +133,16 @@ std::optional<inflight::entry> inflight::expected() const noexcept {
 void inflight::answered() noexcept {
   finish(at(expected_at_));
   step_over_done();
+}
+
+bool inflight::expects_none(std::int32_t id) const noexcept {
+  // Ids wrap, so this finds the latest request with that id.
+  const std::uint64_t latest = staged_end_ - 1;
+  const auto age = static_cast<std::uint64_t>(correlation_id(latest - static_cast<std::uint64_t>(id)));
+  if (id < 0 || age >= latest) return false;
+  const std::uint64_t index = latest - age;
+  if (index >= begin_) return !at(index).expects_response;
+  return index >= first_unanswered_ && index <= last_unanswered_;
 }
 
 std::optional<inflight::entry> inflight::expire(steady_time now, std::vector<entry>& dropped) {

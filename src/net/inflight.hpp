@@ -63,6 +63,9 @@ class inflight {
   [[nodiscard]] std::optional<entry> expected() const noexcept;
   /// The response to expected() has arrived. There must be an expected one.
   void answered() noexcept;
+  /// Whether this is the correlation id of a request that was sent and expects no response. Of requests that are done,
+  /// only the first and the last such id are remembered, and all between them count.
+  [[nodiscard]] bool expects_none(std::int32_t id) const noexcept;
 
   /// The earliest deadline, or an earlier time.
   [[nodiscard]] steady_time deadline() const noexcept { return deadline_bound_; }
@@ -133,7 +136,9 @@ class inflight {
   std::uint64_t write_at_ = 1;
   std::size_t write_piece_ = 0;
   std::size_t write_offset_ = 0;
-  std::uint64_t staged_end_ = 1;  // the transport was given bytes of all requests before this
+  std::uint64_t staged_end_ = 1;                 // the transport was given bytes of all requests before this
+  std::uint64_t first_unanswered_ = UINT64_MAX;  // of the requests that expect no response
+  std::uint64_t last_unanswered_ = 0;
   std::uint64_t written_bytes_ = 0;
   std::size_t pending_ = 0;
   std::size_t pending_bytes_ = 0;

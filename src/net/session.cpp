@@ -163,13 +163,19 @@ void session::take_frames(steady_time now) {
   }
   // A frame without a matching request is refused before it is read or memory is allocated for it.
   const auto begun = frames_.partial_correlation_id();
-  if (!begun) return;
+  if (!begun || inflight_.expects_none(*begun)) return;
   const auto expected = inflight_.expected();
   if (!expected || expected->correlation_id != *begun) end(wrong_correlation_id(*begun));
 }
 
 void session::take_frame(const shared_bytes& frame, steady_time now) {
   const std::int32_t got = protocol::correlation_id_of(frame);
+  if (inflight_.expects_none(got)) {
+    // Unlike Kafka, some servers respond to acks=0. The records were reported when they were written.
+    arriving_ = {};
+    response_began_at_ = now;
+    return;
+  }
   const auto expected = inflight_.expected();
   if (!expected || expected->correlation_id != got) return end(wrong_correlation_id(got));
   const std::int16_t header_version = protocol::find_api(expected->key)->response_header_version(expected->version);

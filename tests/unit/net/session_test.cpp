@@ -153,6 +153,39 @@ TEST_CASE("an answer that comes twice, or that nobody asked for, ends the connec
   CHECK(says(unasked.closed(), "none was expected"));
 }
 
+TEST_CASE("responses to requests that expect none are discarded, in one piece or in many") {
+  conversation with;
+  with.become_ready();
+  with.session.send(produce_unacknowledged(5), with.now);
+  with.session.send(produce_unacknowledged(6), with.now);
+  with.session.send(fetch(7), with.now);
+  with.session.send(produce_unacknowledged(8), with.now);
+  REQUIRE(with.written().size() == 4);
+  REQUIRE(with.events().size() == 3);
+  const std::string bytes =
+      answer(2, "ok") + answer(3, std::string(10'000, 'x')) + answer(4, "body") + answer(5, "late");
+  const std::size_t piece = GENERATE(as<std::size_t>(), 1, 100'000);
+  for (std::size_t at = 0; at < bytes.size(); at += piece) with.receive(bytes.substr(at, piece));
+  CHECK(with.events() == events{responded(7, "body")});
+  CHECK(with.session.is_ready());
+}
+
+TEST_CASE("a request that expects no response excuses no other correlation id") {
+  // The handshake's, that of the second Fetch, that of the unsent Produce, and two that were never used.
+  for (const std::int32_t wrong : {1, 4, 6, 7, INT32_MIN + 2}) {
+    conversation with;
+    with.become_ready();
+    with.session.send(produce_unacknowledged(5), with.now);
+    with.session.send(fetch(6), with.now);
+    with.session.send(fetch(7), with.now);
+    with.session.send(produce_unacknowledged(8), with.now);
+    REQUIRE(with.written().size() == 4);
+    with.session.send(produce_unacknowledged(9), with.now);
+    with.receive(answer(wrong, "body"));
+    CHECK(std::get<net::event::closed>(with.events().back()).why == client_errc::malformed_response);
+  }
+}
+
 TEST_CASE("a frame that belongs to nothing is refused at its correlation id, before memory is spent on it") {
   conversation with;
   with.become_ready();
