@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "protocol/codec.hpp"
 
+#include <algorithm>
 #include <cstring>
 
 #include "protocol/decoder.hpp"
@@ -58,21 +59,25 @@ void decoder::read_tagged_fields(void* out, tag_reader offer, tagged_fields* unk
   if (count == 0) return;
   if (count > input_.remaining() / 2) return input_.fail("more tagged fields than bytes");
   if (count > tagged_fields_max) return input_.fail("too many tagged fields", client_errc::limit_exceeded);
-  std::int64_t previous = -1;
+  std::vector<std::uint32_t> tags;
   for (std::uint32_t index = 0; index < count && input_.ok(); ++index) {
     input_.enter("tagged fields");
     const std::uint32_t tag = input_.unsigned_varint();
     const std::uint32_t size = input_.unsigned_varint();
-    if (tag <= previous) return input_.fail("tags are not in order");
-    previous = tag;
+    if (!tags.empty() && tag <= tags.back()) deviation("tags are not in order");
+    if (count > 1) tags.push_back(tag);
     const std::size_t end = input_.limit_to(size);
     if (!input_.ok()) return;
     if (!offer(*this, out, tag) && unknown && input_.charge(1, sizeof(unknown_tagged_field))) {
       unknown->push_back({tag, input_.take_shared(size)});
     }
-    if (input_.remaining() != 0) input_.fail("tagged field is longer than its content");
+    if (input_.remaining() != 0) deviation("tagged field is longer than its content");
+    input_.take(input_.remaining());
     input_.restore_end(end);
   }
+  std::ranges::sort(tags);
+  if (std::ranges::adjacent_find(tags) != tags.end()) input_.fail("a tag is repeated");
+  if (unknown) std::ranges::sort(*unknown, {}, &unknown_tagged_field::tag);
 }
 
 std::vector<shared_bytes> wire_sink::finish() && {
@@ -117,6 +122,12 @@ error check_version(std::string_view message, const api_spec& api, std::int16_t 
                                                 std::to_string(api.versions.max)};
 }
 
+/// Other servers than Kafka deviate in their responses and response headers, and other clients accept that. Requests
+/// are read as a broker would.
+deviations policy_for(std::string_view message) noexcept {
+  return message.find("Response") != std::string_view::npos ? deviations::tolerated : deviations::refused;
+}
+
 }  // namespace
 
 error encode(std::string_view name, const api_spec& api, message_writer write, const void* message,
@@ -141,7 +152,7 @@ error decode(std::string_view name, const api_spec& api, message_reader read, co
              std::int16_t version, void* out, trailing_bytes trailing, std::size_t* consumed) {
   if (error failure = check_version(name, api, version)) return failure;
   reader input(body);
-  decoder from(input, version, api.flexible(version));
+  decoder from(input, version, api.flexible(version), policy_for(name));
   read(from, out);
   if (consumed) *consumed = input.position();
   if (!input.ok()) return input.to_error(describe(name, version));

@@ -18,15 +18,21 @@ namespace kafka::protocol {
 inline constexpr std::uint64_t array_elements_max = 1'000'000;
 inline constexpr std::uint32_t tagged_fields_max = 10'000;
 
+/// What to do with input that breaks the protocol but has only one meaning.
+enum class deviations : std::uint8_t {
+  refused,
+  /// Null in a field that cannot be null reads as empty. Tags may come in any order. A tag of other versions is
+  /// skipped, and so are bytes after the content of a tagged field.
+  tolerated,
+};
+
 /// The visitor that reads a message of one version. Fields that the version lacks keep their defaults. Like Kafka's own
 /// readers, it reads any non-zero byte as true, any negative length as null and any non-negative marker as a struct
-/// that is present. It refuses a tag that the schema has only in other versions. Unlike Kafka's readers, it also
-/// refuses tags that are not in order, and known tagged fields that are shorter or longer than their size: in both
-/// cases the writer uses another schema.
+/// that is present. It always refuses a repeated tag, and a known tagged field whose content exceeds its size.
 class decoder {
  public:
-  decoder(reader& input, std::int16_t version, bool flexible) noexcept
-      : input_(input), version_(version), flexible_(flexible) {}
+  decoder(reader& input, std::int16_t version, bool flexible, deviations policy) noexcept
+      : input_(input), version_(version), flexible_(flexible), policy_(policy) {}
 
   template <described M>
   void message(M& out) {
@@ -62,7 +68,7 @@ class decoder {
       if (found || !spec.is_tagged || spec.tag != tag) return;
       found = true;
       self.input_.enter(name);
-      if (!spec.versions.contains(self.version_)) return self.input_.fail("tag is not valid in this version");
+      if (!spec.versions.contains(self.version_)) return self.deviation("tag is not valid in this version");
       self.field(value, spec);
     }
   };
@@ -89,9 +95,8 @@ class decoder {
       value = std::move(made);
     } else {
       const std::int64_t length = length_of<T>(flexible);
-      if (length >= 0) return contents(value.emplace(), static_cast<std::size_t>(length), flexible);
-      if (!nullable) input_.fail("null where null is not allowed");
-      value.reset();
+      if (length < 0 && nullable) return value.reset();
+      contents(value.emplace(), required_length(length), flexible);
     }
   }
 
@@ -109,10 +114,21 @@ class decoder {
     } else if constexpr (described<T>) {
       message(value);
     } else {
-      const std::int64_t length = length_of<T>(flexible);
-      if (length < 0) return input_.fail("null where null is not allowed");
-      contents(value, static_cast<std::size_t>(length), flexible);
+      contents(value, required_length(length_of<T>(flexible)), flexible);
     }
+  }
+
+  void deviation(const char* problem) noexcept {
+    if (policy_ == deviations::refused) input_.fail(problem);
+  }
+
+  /// The length of a field that cannot be null; 0 if it is null all the same.
+  std::size_t required_length(std::int64_t length) noexcept {
+    if (length >= 0) return static_cast<std::size_t>(length);
+    // No writer encodes null as another number than -1.
+    if (length < -1) input_.fail("negative length");
+    deviation("null where null is not allowed");
+    return 0;
   }
 
   /// A length or count, still unchecked, or a negative number for null. In 64 bits, so that nothing wraps.
@@ -171,6 +187,7 @@ class decoder {
   reader& input_;
   std::int16_t version_;
   bool flexible_;
+  deviations policy_;
 };
 
 }  // namespace kafka::protocol

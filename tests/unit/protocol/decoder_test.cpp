@@ -6,6 +6,7 @@
 
 #include "golden/golden.hpp"
 #include "protocol/codec_definitions.hpp"
+#include "protocol/messages/sasl.hpp"
 #include "support/catch.hpp"
 #include "support/heap_watch.hpp"
 
@@ -55,6 +56,10 @@ struct probe {
   bool operator==(const probe&) const = default;
 };
 
+struct probe_response : probe {
+  static constexpr const char* name = "ProbeResponse";
+};
+
 /// An array of whatever.
 template <class T>
 struct list_of {
@@ -96,7 +101,8 @@ shared_bytes bytes(std::string_view hex) {
   return shared_bytes::copy_of(std::string_view(golden::bytes_of_hex(digits)));
 }
 
-error read(probe& out, std::int16_t version, std::string_view hex) {
+template <class Probe>
+error read(Probe& out, std::int16_t version, std::string_view hex) {
   return decode(bytes(hex), version, out, trailing_bytes::refused);
 }
 
@@ -308,6 +314,40 @@ TEST_CASE("a tag that is known in other versions only is an error") {
   REQUIRE_FALSE(read(out, 3, "00 01 01 01 ff 01  09 01 01"));
   CHECK(out.late);
   CHECK(read(out, 2, "00 01 01 01 ff 01  09 01 01") == client_errc::malformed_response);
+}
+
+TEST_CASE("in a response, null in a field that cannot be null is read as empty") {
+  probe_response out;
+  REQUIRE_FALSE(read(out, 0, "00 ffff ffffffff 00000001 ffff ffffffff"));
+  CHECK(out.text == "");
+  CHECK(out.numbers.empty());
+  CHECK(out.items.at(0).text.empty());
+  REQUIRE_FALSE(read(out, 2, "00 00 00 00 ff 00"));
+  CHECK_FALSE(out.text);
+  CHECK(out.items.empty());
+
+  protocol::sasl_authenticate_response rejection;
+  REQUIRE_FALSE(decode(bytes("003a 0002 6e6f ffffffff"), 0, rejection));
+  CHECK(rejection.error_message == "no");
+  protocol::sasl_authenticate_request request;
+  CHECK(decode(bytes("ffffffff"), 0, request) == client_errc::malformed_response);
+}
+
+TEST_CASE("in a response, tags may be out of order, belong to other versions, or have bytes to spare") {
+  probe_response out;
+  REQUIRE_FALSE(read(out, 2, "00 01 01 01 ff 04  09 01 01  04 00  03 05 0000000800  01 01 aa"));
+  CHECK_FALSE(out.late);
+  CHECK(out.seven == 8);
+  REQUIRE(out.unknown_tagged_fields.size() == 2);
+  CHECK(out.unknown_tagged_fields[0].tag == 1);
+}
+
+TEST_CASE("a response with another negative length, a repeated tag or a truncated field is malformed") {
+  probe_response out;
+  CHECK(read(out, 0, "00 fffe 00000000 00000000") == client_errc::malformed_response);
+  CHECK(read(out, 0, "00 0000 80000000 00000000") == client_errc::malformed_response);
+  CHECK(read(out, 2, "00 01 01 01 ff 03  01 00  02 00  01 00") == client_errc::malformed_response);
+  CHECK(read(out, 2, "00 01 01 01 ff 01  03 03 000000") == client_errc::malformed_response);
 }
 
 TEST_CASE("more tagged fields than the bytes allow, or more than 10000, are an error") {
