@@ -137,7 +137,19 @@ void connection::start_tls() {
   error warning;
   stream_.protect_now(options_->tls->current(time(), warning), route_.advertised.host,
                       options_->stream.judge ? options_->stream.judge(peer_) : nullptr);
+  if (certificate_rejection_) stream_.withhold_certificate();
   if (warning && options_->warn) options_->warn(warning);
+}
+
+/// Java and librdkafka show no certificate whose CA the broker does not name, so they can connect where certificates
+/// are optional. Some brokers accept more CAs than they name, so this client tries with the certificate first.
+void connection::connect_without_certificate() {
+  certificate_rejection_ = stream_.tls_failure();
+  stream_.reset();
+  write_failure_ = {};
+  login_ = session_.start_over();
+  take(dialer_.again(time()));
+  run();
 }
 
 void connection::start_session() {
@@ -189,6 +201,7 @@ void connection::on_read(const io::status& failure, std::size_t count) {
     count = stream_.read_on(session_.prepare());
     if (count != 0) session_.commit(count, time());
   }
+  if (stream_.is_over() && stream_.tls()->was_unlisted_certificate_rejected()) return connect_without_certificate();
   // A failed write has a more precise reason than the end of the stream that follows it.
   if (failure || stream_.is_over()) on_lost(write_failure_ ? write_failure_ : failure);
   run();
@@ -196,7 +209,9 @@ void connection::on_read(const io::status& failure, std::size_t count) {
 }
 
 void connection::on_lost(const io::status& reason) {
-  if (const error why = stream_.tls_failure()) {
+  if (error why = stream_.tls_failure()) {
+    // The broker requires a certificate, so the trouble is the one that it has rejected.
+    if (certificate_rejection_ && error_parts::remedy_of(why) == remedy::keystore) why = certificate_rejection_;
     session_.close(error_parts::about(route_.name(), why), why.retriable() ? refusal::none : refusal::protection);
   } else if (const error early = stream_.ended_early()) {
     session_.lost_early(early);
@@ -227,7 +242,7 @@ void connection::wait_for_room() {
   stream_.async_wait_for_room([self = shared_from_this()](const io::status& failure) {
     self->waiting_for_room_ = false;
     if (self->session_.is_closed()) return;
-    if (failure) self->on_write_failure(failure);
+    if (failure && failure.outcome != io::outcome::cancelled) self->on_write_failure(failure);
     self->run();
   });
 }
@@ -289,7 +304,11 @@ void connection::deliver() {
       log_in_again();
       continue;
     }
-    if (auto* begun = std::get_if<event::ready>(&event)) begun->socket = stream_.descriptor();
+    if (auto* begun = std::get_if<event::ready>(&event)) {
+      begun->socket = stream_.descriptor();
+      if (certificate_rejection_ && options_->warn)
+        options_->warn(certificate_rejection_.with_context(route_.name() + ": connected without a client certificate"));
+    }
     if (auto* end = std::get_if<event::closed>(&event)) {
       end->why = route_.explained(end->why);
       if (end->why && !session_.was_ready()) dialer_.disappointed();

@@ -73,6 +73,7 @@ class connection : public std::enable_shared_from_this<connection> {
   void on_connected(unsigned attempt, const io::status& failure);
   void start_tls();
   void start_session();
+  void connect_without_certificate();
   void read();
   void on_read(const io::status& failure, std::size_t count);
   void flush();
@@ -120,6 +121,7 @@ class connection : public std::enable_shared_from_this<connection> {
   bool running_ = false;
   steady_time time_{};  // while running_
   io::status write_failure_;
+  error certificate_rejection_;  // of the first transport; the second one shows no certificate
 
   login_attempt login_;  // until the transport is connected
   std::chrono::system_clock::time_point login_expires_{};

@@ -51,6 +51,8 @@ class dialer {
   [[nodiscard]] step connect_failed(std::string_view why, steady_time now);
   /// The connect to the address of the last step succeeded.
   void connected();
+  /// Starts another connect to the connected address.
+  [[nodiscard]] step again(steady_time now) { return next_address(now); }
   /// No broker answered at the connected address, so the next attempt starts with another one.
   void disappointed() { memory_.worked = false; }
 

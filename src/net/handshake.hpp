@@ -92,6 +92,8 @@ class handshake {
 
   /// `login` starts when the versions are known.
   [[nodiscard]] step start(steady_time now, login_attempt login = {});
+  /// Returns the login, which must not have begun, for another start().
+  [[nodiscard]] login_attempt release_login() noexcept { return std::move(login_); }
   /// Logs in again after the handshake. Ends with the same versions.
   [[nodiscard]] step log_in_again(login_attempt login);
   [[nodiscard]] step answered(const shared_bytes& body, steady_time now);

@@ -50,6 +50,12 @@ void session::opened(steady_time now, login_attempt login) {
   take_step(handshake_.start(now, std::move(login)), now);
 }
 
+login_attempt session::start_over() {
+  state_ = state::unopened;
+  inflight_ = inflight(options_.client_id);
+  return handshake_.release_login();
+}
+
 void session::log_in(login_attempt login, steady_time now) {
   if (!is_ready() || renewal_ != renewal::wanted) return;
   renewal_ = renewal::under_way;

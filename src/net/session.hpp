@@ -68,6 +68,8 @@ class session {
 
   /// The transport is connected. Starts the handshake, including this login if there is one.
   void opened(steady_time now, login_attempt login = {});
+  /// Undoes opened(), for another transport, and returns the unused login. Nothing must have been received.
+  [[nodiscard]] login_attempt start_over();
   /// Logs in again on the same connection. Brokers accept no other request during a login, so requests sent meanwhile
   /// wait. The broker first answers the earlier ones.
   void log_in(login_attempt login, steady_time now);

@@ -47,6 +47,14 @@ class stream {
     tls_->start(std::move(judge));
     unreported_ = 0;
   }
+  /// See tls_channel. The connection must use TLS.
+  void withhold_certificate() noexcept { tls_->withhold_certificate(); }
+  /// Closes the connection. The next one begins without TLS.
+  void reset() noexcept {
+    close();
+    tls_.reset();
+    unreported_ = 0;
+  }
   [[nodiscard]] native_descriptor descriptor() noexcept { return socket_->descriptor(); }
   /// Null without TLS.
   [[nodiscard]] const tls_channel* tls() const noexcept { return tls_.get(); }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The whole client and listeners with TLS and logins: what brokers refuse, and what the user is told of it.
+#include <atomic>
 #include <chrono>
 #include <fstream>
 #include <kafka/admin.hpp>
@@ -207,12 +208,38 @@ TEST_CASE("mutual TLS requires a valid client certificate") {
     };
     CHECK_FALSE(try_it(cluster, showing(fake_certificate::valid)));
     CHECK_FALSE(try_it(cluster, showing(fake_certificate::with_intermediate)));
-    check_refusal(cluster, showing(fake_certificate::foreign_ca), {"certificate"});
+    check_refusal(cluster, showing(fake_certificate::foreign_ca), {"rejected our certificate"});
     check_refusal(cluster, showing(fake_certificate::expired), {"certificate"});
     security_config without = tls(cluster);
     without.tls_versions = version;
     check_refusal(cluster, without, {"certificate"});
   }
+}
+
+TEST_CASE("a client whose certificate is from an unlisted CA connects without it where certificates are optional") {
+  const fake_cluster cluster =
+      start({.protocol = security_protocol::sasl_ssl, .client_auth = fake_client_auth::requested});
+  security_config security = login("SCRAM-SHA-256");
+  security.protocol = security_protocol::sasl_ssl;
+  security.ca_pem = cluster.ca_pem();
+  security.tls_versions = GENERATE(as<std::string>(), "TLSv1.2", "TLSv1.3");
+  const auto showing = [&](fake_certificate kind) {
+    const fake_client_certificate own = cluster.make_client_certificate("client", kind);
+    security.certificate_pem = own.certificate_pem;
+    security.key_pem = own.key_pem;
+    return security;
+  };
+  std::atomic<bool> was_warned = false;
+  admin_config config{.bootstrap_servers = cluster.bootstrap_servers(),
+                      .connection = over(showing(fake_certificate::foreign_ca))};
+  config.log = [&](log_level level, std::string_view line) {
+    if (level == log_level::warning && line.find("without a client certificate") != std::string_view::npos)
+      was_warned = true;
+  };
+  CHECK(admin(config).list_topics().empty());
+  CHECK(was_warned);
+  // The broker names this one's CA, so the certificate is meant for it.
+  check_refusal(cluster, showing(fake_certificate::expired), {"rejected our certificate"});
 }
 
 TEST_CASE("a TLS mismatch between client and broker is reported as such") {

@@ -174,6 +174,19 @@ TEST_CASE("TLS accepts a certificate for the advertised name at a mapped or prox
   hidden.check_round_trip();
 }
 
+TEST_CASE("a client that gives up its unlisted certificate connects through the proxy again") {
+  hidden_cluster hidden("other.example", {.protocol = security_protocol::ssl,
+                                          .certificate = fake_certificate::other_host,
+                                          .client_auth = fake_client_auth::requested});
+  const fake_client_certificate own = hidden.cluster.make_client_certificate("app", fake_certificate::foreign_ca);
+  hidden.connection.security.ca_pem = hidden.cluster.ca_pem();
+  hidden.connection.security.certificate_pem = own.certificate_pem;
+  hidden.connection.security.key_pem = own.key_pem;
+  hidden.use_proxy();
+  hidden.check_round_trip();
+  CHECK(hidden.examine(hidden.first));
+}
+
 TEST_CASE("TLS rejects a certificate that is only for the mapped address or the proxy") {
   hidden_cluster hidden("kafka.invalid", {.protocol = security_protocol::ssl});
   hidden.connection.security.ca_pem = hidden.cluster.ca_pem();

@@ -51,6 +51,23 @@ void forget_errors() noexcept {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
+/// Whether the server has named the CAs that it accepts, and none of them has issued a certificate of our chain.
+bool has_unlisted_certificate(SSL* connection) noexcept {
+  const X509* const own = SSL_get_certificate(connection);
+  const STACK_OF(X509_NAME)* const accepted = SSL_get_client_CA_list(connection);
+  if (!own || sk_X509_NAME_num(accepted) <= 0) return false;
+  STACK_OF(X509)* chain = nullptr;
+  SSL_get0_chain_certs(connection, &chain);
+  for (int at = 0; at < sk_X509_NAME_num(accepted); ++at) {
+    const X509_NAME* const name = sk_X509_NAME_value(accepted, at);
+    if (X509_NAME_cmp(name, X509_get_issuer_name(own)) == 0) return false;
+    for (int link = 0; link < sk_X509_num(chain); ++link) {
+      if (X509_NAME_cmp(name, X509_get_issuer_name(sk_X509_value(chain, link))) == 0) return false;
+    }
+  }
+  return true;
+}
+
 }  // namespace
 
 struct tls_channel::state {
@@ -81,6 +98,7 @@ struct tls_channel::state {
   bool is_closed = false;
   bool was_asked = false;     // see tls_progress
   bool was_accepted = false;  // likewise
+  bool is_unlisted = false;   // our certificate
   error failure;
   /// What is wrong with the peer's certificate, and the chain that it sent. OpenSSL forgets both.
   error objection;
@@ -112,8 +130,9 @@ tls_channel::state::state(std::shared_ptr<const tls_context> shared, const std::
     SSL_set_verify(connection.get(), context->checks_certificate() ? SSL_VERIFY_PEER : SSL_VERIFY_NONE, &verified);
     SSL_set_cert_cb(
         connection.get(),
-        [](SSL*, void* self) {
+        [](SSL* asked, void* self) {
           static_cast<state*>(self)->was_asked = true;
+          static_cast<state*>(self)->is_unlisted = has_unlisted_certificate(asked);
           return 1;
         },
         this);
@@ -256,6 +275,10 @@ void tls_channel::start(certificate_judge judge) {
   if (!state_->is_over() && !state_->is_ready) static_cast<void>(state_->shake_hands());
 }
 
+void tls_channel::withhold_certificate() noexcept {
+  SSL_certs_clear(state_->connection.get());
+}
+
 std::size_t tls_channel::encrypt(std::span<const std::span<const std::byte>> pieces) {
   state& self = *state_;
   if (!self.is_ready || self.is_over()) return 0;
@@ -356,6 +379,10 @@ error tls_channel::ended_early() const {
       {client_errc::connection_lost, who + " closed the connection without responding to the TLS handshake: this is "
                                            "probably a plaintext port, or a port forward whose target is down"},
       " (" + setting_for(state_->peer(), "security.protocol") + ")");
+}
+
+bool tls_channel::was_unlisted_certificate_rejected() const noexcept {
+  return state_->is_unlisted && error_parts::remedy_of(state_->failure) == remedy::own_certificate;
 }
 
 void tls_channel::close() {

@@ -29,6 +29,8 @@ class tls_channel {
   ~tls_channel();
 
   void start(certificate_judge judge = {});
+  /// The client shows no certificate, although its context has one. Must be called before anything is received.
+  void withhold_certificate() noexcept;
 
   /// Encrypts plain bytes, in order, until about 256 KiB wait to be sent. Returns how many it took: none before the
   /// handshake is done, and none after the end.
@@ -56,6 +58,9 @@ class tls_channel {
   /// What is known if the transport ended without an error message before the handshake was done: the port may not use
   /// TLS.
   [[nodiscard]] error ended_early() const;
+
+  /// Whether failure() is the rejection of a client certificate whose CA is not among those that the server named.
+  [[nodiscard]] bool was_unlisted_certificate_rejected() const noexcept;
 
   /// Adds close_notify to outgoing(), once. Does not wait for anything.
   void close();

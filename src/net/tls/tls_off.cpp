@@ -101,6 +101,10 @@ const error& tls_channel::failure() const noexcept {
 error tls_channel::ended_early() const {
   return no_tls();
 }
+void tls_channel::withhold_certificate() noexcept {}
+bool tls_channel::was_unlisted_certificate_rejected() const noexcept {
+  return false;
+}
 void tls_channel::close() {}
 std::string tls_channel::description() const {
   return "";

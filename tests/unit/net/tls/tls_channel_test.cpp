@@ -253,6 +253,22 @@ TEST_CASE("SNI carries the host name without a trailing dot, and never an addres
   }
 }
 
+TEST_CASE("a server that accepts more CAs than it names gets the client's certificate") {
+  const auto own = make({.name = "client"}, &authority());
+  security_config config = trusting(authority());
+  config.certificate_pem = own.chain_pem;
+  config.key_pem = own.key_pem;
+  tls_channel client(client_with(config), "b1");
+  const auto named = make({.name = "Another CA", .is_authority = true});
+  plain_openssl_server server(server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), named.chain_pem));
+  SSL_set_verify(server.native(), SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT,
+                 [](int, X509_STORE_CTX*) { return 1; });
+  server.talk(client);
+  say(client, "question");
+  CHECK(server.talk(client) == "question");
+  CHECK_FALSE(client.was_unlisted_certificate_rejected());
+}
+
 TEST_CASE("key updates and session tickets do not close the connection or disturb application data") {
   tls_channel client(client_with(trusting(authority())), "b1");
   plain_openssl_server server(server_for({"b1"}));
