@@ -42,6 +42,16 @@ std::vector<topic_partition> flat(const std::vector<TopicData>& topics) {
   return out;
 }
 
+/// Some clients name a version whose last fields they do not write. Their topics count all the same.
+bool decode_subscription(const shared_bytes& bytes, protocol::consumer_protocol_subscription& out) {
+  if (!protocol::decode_embedded(bytes, out)) return true;
+  if (bytes.size() < 2) return false;
+  for (std::int16_t version = 0; version < protocol::consumer_protocol_subscription::api.versions.max; ++version) {
+    if (!protocol::decode(bytes.slice(2), version, out, protocol::trailing_bytes::refused)) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 shared_bytes subscription_bytes(const subscribed_member& member) {
@@ -61,7 +71,7 @@ subscribed_member read_subscription(const std::string& member_id, const std::opt
   out.member_id = member_id;
   out.instance_id = instance_id;
   protocol::consumer_protocol_subscription read;
-  if (protocol::decode_embedded(bytes, read)) return out;
+  if (!decode_subscription(bytes, read)) return out;
   out.topics = std::move(read.topics);
   out.user_data = text_of(read.user_data);
   out.owned = flat(read.owned_partitions);

@@ -749,6 +749,13 @@ TEST_CASE("a rebalance during SyncGroup begins anew") {
   group.expect<join_group_request>();
 }
 
+TEST_CASE("a subscription that lacks the last fields of its version keeps its topics") {
+  // Version 1 with the topic t and no user data, but without owned partitions.
+  const std::string_view bytes("\0\1\0\0\0\1\0\1t\xff\xff\xff\xff", 13);
+  CHECK(read_subscription("you", {}, shared_bytes::copy_of(bytes)).topics == std::vector<std::string>{"t"});
+  CHECK(read_subscription("you", {}, shared_bytes::copy_of(bytes.substr(0, 12))).topics.empty());
+}
+
 TEST_CASE("subscriptions of other programs that cannot be read count as empty") {
   const subscribed_member read = read_subscription("you", "desk-1", shared_bytes::copy_of("\x7f"));
   REQUIRE(read.member_id == "you");
