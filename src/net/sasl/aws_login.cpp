@@ -80,7 +80,8 @@ error check_aws_login() {
 
 std::string aws_region_of(std::string_view host) {
   if (host.ends_with(".cn")) host.remove_suffix(3);
-  constexpr std::string_view domain = ".amazonaws.com";
+  // Brokers that are reachable over IPv4 and IPv6 have the first domain.
+  const std::string_view domain = host.ends_with(".api.aws") ? ".api.aws" : ".amazonaws.com";
   if (!host.ends_with(domain)) return {};
   host.remove_suffix(domain.size());
   if (host.ends_with(".vpce")) host.remove_suffix(5);

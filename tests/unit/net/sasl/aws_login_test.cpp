@@ -92,6 +92,7 @@ TEST_CASE("the region of a token is that in the broker's name") {
       {"boot-abc.c1.kafka-serverless.us-east-2.amazonaws.com", "us-east-2"},
       {"b-1.orders.abc.c3.kafka.cn-north-1.amazonaws.com.cn", "cn-north-1"},
       {"vpce-0a.kafka.us-west-2.vpce.amazonaws.com", "us-west-2"},
+      {"b-1.orders.abc.c3.kafka.eu-north-1.api.aws", "eu-north-1"},
       {"kafka.example.com", ""},
   }));
   CHECK(net::aws_region_of(host) == region);
