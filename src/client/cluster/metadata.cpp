@@ -338,6 +338,9 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   known.name = *topic.name;
   add_change(known.name);
   on_response(asked->second, now);
+  // Kafka has no topic without partitions. If a server reports one, those who wait for it must ask again.
+  if (topic.error_code == 0 && topic.partitions.empty())
+    topic.error_code = static_cast<std::int16_t>(broker_errc::leader_not_available);
   const bool is_missing = static_cast<broker_errc>(topic.error_code) == broker_errc::unknown_topic_or_partition;
   known.missing_since = is_missing ? std::min(known.missing_since, asked_at_) : never;
   if (topic.error_code != 0) {
