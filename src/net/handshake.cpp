@@ -68,11 +68,12 @@ std::string sanitised_software_text(std::string_view text) {
 }
 
 handshake::handshake(std::string_view software_name, std::string_view software_version, handshake_memory& memory,
-                     broker_identity meant)
+                     broker_identity meant, protocol::version_limits limits)
     : software_name_(sanitised_software_text(software_name)),
       software_version_(sanitised_software_text(software_version)),
       memory_(memory),
-      meant_(std::move(meant)) {}
+      meant_(std::move(meant)),
+      limits_(std::move(limits)) {}
 
 handshake::step handshake::start(steady_time now, login_attempt login) {
   started_ = now;
@@ -82,7 +83,8 @@ handshake::step handshake::start(steady_time now, login_attempt login) {
   if (careful) return ask_api_versions(0);
   // Without a broker to name, the previous version is enough. That saves a second request to every broker that does
   // not support the newest.
-  return ask_api_versions(is_known(meant_) ? broker_named_since : broker_named_since - 1);
+  const std::int16_t wanted = is_known(meant_) ? broker_named_since : broker_named_since - 1;
+  return ask_api_versions(limits_.capped(api_key::api_versions, wanted));
 }
 
 handshake::step handshake::ask_api_versions(std::int16_t version) {
@@ -128,6 +130,8 @@ handshake::step handshake::take_versions(const shared_bytes& body, steady_time) 
   if (error failure = protocol::decode(body, version_, response)) return fail(std::move(failure));
   if (version_ > 0) forget_resets();
   const bool follows_login = versions_.range(api_key::api_versions).has_value();
+  for (auto& entry : response.api_keys)
+    entry.max_version = limits_.capped(static_cast<api_key>(entry.api_key), entry.max_version);
   versions_ = protocol::api_versions(response);
   pause_ = std::chrono::milliseconds(response.throttle_time_ms);
   if (login_.machine) return ask_for_mechanism(state::mechanism, login_.mechanism);

@@ -20,6 +20,7 @@
 #include "net/sasl/sasl.hpp"
 #include "protocol/api.hpp"
 #include "protocol/codec.hpp"
+#include "protocol/version_limits.hpp"
 
 namespace kafka::net {
 
@@ -86,9 +87,9 @@ class handshake {
   /// What comes next: a request, the end of the handshake (with the versions that the broker supports), or an error.
   using step = std::variant<question, protocol::api_versions, error>;
 
-  /// `memory` belongs to the endpoint and must outlive this.
+  /// `memory` belongs to the endpoint and must outlive this. A broker counts as supporting nothing above `limits`.
   handshake(std::string_view software_name, std::string_view software_version, handshake_memory& memory,
-            broker_identity meant = {});
+            broker_identity meant = {}, protocol::version_limits limits = {});
 
   /// `login` starts when the versions are known.
   [[nodiscard]] step start(steady_time now, login_attempt login = {});
@@ -136,6 +137,7 @@ class handshake {
   std::string software_version_;
   handshake_memory& memory_;
   broker_identity meant_;
+  protocol::version_limits limits_;
   state state_ = state::idle;
   std::int16_t version_ = 0;
   bool answered_ = false;

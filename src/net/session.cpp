@@ -38,7 +38,7 @@ std::string name_of(const inflight::entry& entry) {
 session::session(session_options options, handshake_memory& memory)
     : options_(std::move(options)),
       memory_(memory),
-      handshake_(options_.software_name, options_.software_version, memory, options_.broker),
+      handshake_(options_.software_name, options_.software_version, memory, options_.broker, options_.version_limits),
       inflight_(options_.client_id),
       frames_(options_.buffers) {}
 

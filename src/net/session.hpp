@@ -55,6 +55,8 @@ struct session_options {
   std::shared_ptr<buffer_pool> buffers = {};
   /// For observers: the transport has taken the last byte of this request. It must not call the session.
   std::function<void(request_id)> on_written = {};
+  /// Applies to the handshake's requests and to the versions that `ready` reports.
+  protocol::version_limits version_limits = {};
 };
 
 /// Pure and single-threaded. A driver calls opened() once the transport is connected. It reads into prepare() and calls

@@ -26,6 +26,7 @@ kafka_sources(asio_kafka_more_cold GROUP admin_messages messages/instantiate_adm
 kafka_sources(asio_kafka_more_cold GROUP share_messages messages/instantiate_share.cpp)
 kafka_sources(asio_kafka_cold GROUP otlp otlp.cpp)
 kafka_sources(asio_kafka_cold GROUP kafka_releases kafka_releases.cpp)
+kafka_sources(asio_kafka_cold GROUP version_limits version_limits.cpp)
 # Alone, like base/error.cpp: it has an error category.
 kafka_sources(asio_kafka_cold GROUP broker_errors broker_errors.cpp)
 

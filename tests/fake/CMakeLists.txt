@@ -78,6 +78,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     metric_list_test.cpp
     missing_coordinator_test.cpp
     older_brokers_test.cpp
+    other_servers_test.cpp
     request_metrics_test.cpp
     share_callbacks_test.cpp
     share_consumer_test.cpp

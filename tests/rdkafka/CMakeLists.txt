@@ -43,6 +43,7 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     conf_test.cpp
     connecting_test.cpp
     connections_test.cpp
+    deviations_test.cpp
     interceptors_test.cpp
     metadata_test.cpp
     mock_test.cpp

@@ -63,9 +63,19 @@ TEST_CASE("out-of-range values and the settings documented as unsupported are re
                                               {"error_cb", "1"},
                                               {"ut_handle_ProduceResponse", "1"},
                                               {"ssl.engine.id", "x"},
+                                              {"ssl.providers", "default,fips"},
+                                              {"api.max.versions", "Fetch=3"},
                                               {"sasl.oauthbearer.assertion.algorithm", "HS256"}}) {
     INFO(name << "=" << value);
     CHECK(rd_kafka_conf_set(conf.get(), name.c_str(), value.c_str(), nullptr, 0) == RD_KAFKA_CONF_INVALID);
+  }
+}
+
+TEST_CASE("the OpenSSL providers that old key stores need are accepted") {
+  for (const char* providers : {"default", "default,legacy", "legacy, default"}) {
+    rd_kafka_conf_t* const conf = conf_of({{"log_level", "0"}, {"ssl.providers", providers}});
+    CHECK(shown(conf, "ssl.providers") == providers);
+    make_client(RD_KAFKA_PRODUCER, conf);
   }
 }
 

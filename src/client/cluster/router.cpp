@@ -8,6 +8,7 @@
 #include "base/deadline.hpp"
 #include "client/cluster/older_brokers.hpp"
 #include "client/cluster/telemetry_meter.hpp"
+#include "client/config/consumer_group_versions.hpp"
 #include "protocol/kafka_releases.hpp"
 
 namespace kafka::client {
@@ -164,8 +165,9 @@ void router::finish(request_id id, reply&& done) {
   }
   if (sent.from == owner::group && link) {
     const auto& versions = link->versions;
+    const auto is_supported = [&](needed_version one) { return versions.at_least(one.key, one.version); };
     done.consumer_groups =
-        versions.feature_level("group.version") >= 1 && versions.at_least(api_key::consumer_group_heartbeat, 0);
+        versions.feature_level("group.version") >= 1 && std::ranges::all_of(consumer_group_versions, is_supported);
     done.commits_by_id = versions.at_least(api_key::offset_commit, 10);
   }
   if (done.failure) {

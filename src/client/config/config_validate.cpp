@@ -6,10 +6,12 @@
 #include "base/text.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
+#include "client/config/consumer_group_versions.hpp"
 #include "client/config/jaas.hpp"
 #include "client/config/route_settings.hpp"
 #include "group/assignors/assignor_kind.hpp"
 #include "protocol/compression/compression.hpp"
+#include "protocol/version_limits.hpp"
 
 namespace kafka::client {
 namespace {
@@ -60,6 +62,13 @@ error check_group_protocol(const consumer_config& config) {
   if (config.group_protocol == group_protocol::classic && !config.remote_assignor.empty())
     return invalid("group.remote.assignor: needs group.protocol=consumer");
   if (config.group_protocol != group_protocol::consumer) return {};
+  protocol::version_limits limits;
+  if (error failure = limits.add(config.connection.api_versions_max)) return failure;
+  for (const auto& [key, version] : consumer_group_versions) {
+    if (limits.capped(key, version) < version)
+      return invalid("api.max.versions: group.protocol=consumer needs version " + std::to_string(version) + " of " +
+                     std::string(to_string(key)));
+  }
   const auto refused = [](std::string_view key) {
     return invalid(std::string(key) + ": cannot be set with group.protocol=consumer, where the broker controls it");
   };
@@ -162,6 +171,7 @@ error validate(const connection_config& config) {
   if (error failure = check_rows(config)) return failure;
   route_settings routes;
   if (error failure = read_route_settings(config, routes)) return failure;
+  if (error failure = protocol::version_limits().add(config.api_versions_max)) return failure;
   return validate(config.security);
 }
 

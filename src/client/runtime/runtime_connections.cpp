@@ -88,6 +88,7 @@ connection_supply make_connection_supply(const runtime_options& options, const i
   out.session.handshake_timeout = std::min(options.connection.request_timeout, options.connection.connect_timeout);
   out.session.login_timeout = std::min(options.connection.request_timeout, login_timeout_max);
   out.session.frame_bytes_max = options.connection.response_bytes_max;
+  if (const error failure = out.session.version_limits.add(options.connection.api_versions_max)) throw failure;
   out.connect_timeout = options.connection.connect_timeout;
   out.connect_timeout_max = options.connection.connect_timeout_max;
   out.stream = {buffer_size(options.connection.send_buffer_bytes),

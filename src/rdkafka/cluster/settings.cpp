@@ -161,6 +161,7 @@ void set_common(rd_kafka_t& client, Config& config) {
   to.metadata_max_age =
       time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
                                                                             : "metadata.max.age.ms");
+  to.api_versions_max = texts.get("api.max.versions");
   to.push_metrics = texts.flag("enable.metrics.push");
   if (texts.number("rejected.login.timeout.ms") >= 0)
     to.security.rejected_login_timeout = time_of(texts, "rejected.login.timeout.ms");

@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "protocol/version_limits.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/base/words.hpp"
 #include "rdkafka/system/plugin.hpp"
@@ -43,12 +44,25 @@ constexpr std::string_view features =
     ;
 
 /// They decide who is trusted and how to log in, so a program must hear that they have no effect here.
-constexpr std::string_view unsupported[] = {"ssl.engine.id", "ssl.engine.location", "ssl.providers", "ssl.sigalgs.list",
+constexpr std::string_view unsupported[] = {"ssl.engine.id", "ssl.engine.location", "ssl.sigalgs.list",
                                             "ut_handle_ProduceResponse"};
 
 bool has_word(std::string_view words, std::string_view word) {
   return std::ranges::any_of(words_of(words, ", "),
                              [&](const std::string& one) { return equal_ignoring_case(one, word); });
+}
+
+/// What is wrong with the value of a text property; empty if nothing is.
+std::string problem_of_text(std::string_view name, const std::string& value) {
+  if (name == "api.max.versions") return protocol::version_limits().add(value).cause();
+  if (name != "ssl.providers") return {};
+  // The legacy provider is loaded for each key store that needs it.
+  for (const std::string& provider : words_of(value, ", \t")) {
+    if (provider != "default" && provider != "legacy")
+      return "Configuration property \"ssl.providers\" supports only default and legacy in this library, not " +
+             provider;
+  }
+  return {};
 }
 
 /// The normal form of a value; what is wrong with it goes to `problem`.
@@ -112,6 +126,7 @@ std::string check(const property_row& row, const std::string& value, const std::
       problem = "Property \"" + std::string(row.name) + "\" must be set through dedicated .._set_..() function";
       return {};
     default:
+      problem = problem_of_text(row.name, value);
       return value;
   }
 }

@@ -78,6 +78,7 @@ constexpr property_row rows[] = {
     {"ut_handle_ProduceResponse", scope::client, kind::object, "", 0, 0, "", ""},
     {"default_topic_conf", scope::client, kind::object, "", 0, 0, "", ""},
     {"internal.termination.signal", scope::client, kind::number, "0", 0, 128, "", ""},
+    {"api.max.versions", scope::client, kind::text, "", 0, 0, "", ""},
     {"api.version.request", scope::client, kind::flag, "true", 0, 0, "", ""},
     {"api.version.request.timeout.ms", scope::client, kind::number, "10000", 1, 300000, "", ""},
     {"api.version.fallback.ms", scope::client, kind::number, "0", 0, 604800000, "", ""},
