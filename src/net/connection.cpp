@@ -201,7 +201,10 @@ void connection::on_read(const io::status& failure, std::size_t count) {
     count = stream_.read_on(session_.prepare());
     if (count != 0) session_.commit(count, time());
   }
-  if (stream_.is_over() && stream_.tls()->was_unlisted_certificate_rejected()) return connect_without_certificate();
+  // Without a login, the certificate is the client's identity.
+  const bool is_optional = options_->login || options_->may_be_anonymous;
+  if (is_optional && stream_.is_over() && stream_.tls()->was_unlisted_certificate_rejected())
+    return connect_without_certificate();
   // A failed write has a more precise reason than the end of the stream that follows it.
   if (failure || stream_.is_over()) on_lost(write_failure_ ? write_failure_ : failure);
   run();

@@ -46,7 +46,7 @@ struct connection_options {
   std::shared_ptr<tls_source> tls = {};
   /// Null: no login.
   login_source login = {};
-  /// Called when changed certificate files cannot be used.
+  /// Called when changed certificate files cannot be used, and when a connection does without its certificate.
   std::function<void(const error&)> warn = {};
   /// Connects to literal addresses only if they are of this family: AF_INET or AF_INET6. AF_UNSPEC: to all.
   int family = system::any_family;
@@ -57,6 +57,8 @@ struct connection_options {
   /// Where connections go instead of a broker's own address. `resolve` and `family` apply to the first hop; see route.
   address_map addresses = {};
   socks_proxy proxy = {};
+  /// Whether a connection without a login may do without a rejected client certificate, and so have no identity.
+  bool may_be_anonymous = false;
 };
 
 /// All connections of one client. Every call, including the destructor, must be made on the given executor. The

@@ -216,7 +216,7 @@ TEST_CASE("mutual TLS requires a valid client certificate") {
   }
 }
 
-TEST_CASE("a client whose certificate is from an unlisted CA connects without it where certificates are optional") {
+TEST_CASE("a SASL client whose certificate is from an unlisted CA connects without it where that is optional") {
   const fake_cluster cluster =
       start({.protocol = security_protocol::sasl_ssl, .client_auth = fake_client_auth::requested});
   security_config security = login("SCRAM-SHA-256");
@@ -240,6 +240,21 @@ TEST_CASE("a client whose certificate is from an unlisted CA connects without it
   CHECK(was_warned);
   // The broker names this one's CA, so the certificate is meant for it.
   check_refusal(cluster, showing(fake_certificate::expired), {"rejected our certificate"});
+}
+
+TEST_CASE("a rejected certificate is reported if it is the client's only identity, or if the broker requires one") {
+  const bool has_login = GENERATE(false, true);
+  const security_protocol protocol = has_login ? security_protocol::sasl_ssl : security_protocol::ssl;
+  const fake_cluster cluster = start(
+      {.protocol = protocol, .client_auth = has_login ? fake_client_auth::required : fake_client_auth::requested});
+  const fake_client_certificate own = cluster.make_client_certificate("client", fake_certificate::foreign_ca);
+  security_config security = has_login ? login("PLAIN") : security_config();
+  security.protocol = protocol;
+  security.ca_pem = cluster.ca_pem();
+  security.certificate_pem = own.certificate_pem;
+  security.key_pem = own.key_pem;
+  security.tls_versions = GENERATE(as<std::string>(), "TLSv1.2", "TLSv1.3");
+  check_refusal(cluster, security, {"rejected our certificate"});
 }
 
 TEST_CASE("a TLS mismatch between client and broker is reported as such") {

@@ -175,9 +175,13 @@ TEST_CASE("TLS accepts a certificate for the advertised name at a mapped or prox
 }
 
 TEST_CASE("a client that gives up its unlisted certificate connects through the proxy again") {
-  hidden_cluster hidden("other.example", {.protocol = security_protocol::ssl,
+  hidden_cluster hidden("other.example", {.protocol = security_protocol::sasl_ssl,
                                           .certificate = fake_certificate::other_host,
-                                          .client_auth = fake_client_auth::requested});
+                                          .client_auth = fake_client_auth::requested,
+                                          .users = {{"app", "sesame"}}});
+  hidden.connection.security.mechanism = "PLAIN";
+  hidden.connection.security.username = "app";
+  hidden.connection.security.password = "sesame";
   const fake_client_certificate own = hidden.cluster.make_client_certificate("app", fake_certificate::foreign_ca);
   hidden.connection.security.ca_pem = hidden.cluster.ca_pem();
   hidden.connection.security.certificate_pem = own.certificate_pem;

@@ -97,14 +97,6 @@ class Security(ClusterTest):
                 return arguments, done
         return None
 
-    def test_a_listener_that_only_requests_a_certificate_is_reached_without_one_from_a_foreign_ca(self):
-        for version in ("TLSv1.2", "TLSv1.3"):
-            with self.subTest(version):
-                file = self.changed("ssl.conf", ssl_certificate_location=self.certificates / "foreign.crt",
-                                    ssl_key_location=self.certificates / "foreign.key", ssl_enabled_protocols=version)
-                code, _, complaints = self.run_with(file, "topics", "list")
-                self.assertEqual(code, 0, complaints)
-
     def test_a_new_user_authenticates_and_is_granted_permissions(self):
         """What kafka-cli grants is what the broker then allows, and what Kafka's own tool lists."""
         admin = self.clients / "sasl_ssl-scram-sha-512.properties"
@@ -181,6 +173,9 @@ class Security(ClusterTest):
             "client's from a foreign CA": (self.changed("mtls.conf", ssl_certificate_location=self.certificates / "foreign.crt",
                                                         ssl_key_location=self.certificates / "foreign.key", ssl_key_password=None),
                                            r"certificate"),
+            "client's from a foreign CA, where it is optional": (
+                self.changed("ssl.conf", ssl_certificate_location=self.certificates / "foreign.crt",
+                             ssl_key_location=self.certificates / "foreign.key"), r"certificate"),
             "key's password": (self.changed("mtls.conf", ssl_key_password="wrong"), r"ssl\.key\.password"),
             "key store's password": (self.changed("mtls.properties", ssl_keystore_password="wrong"), r"ssl\.keystore\.password"),
         })

@@ -34,6 +34,18 @@ TEST_CASE("messages are produced, consumed once and committed on a server that d
   CHECK(rd_kafka_commit(reader.get(), nullptr, 0) == no_error);
 }
 
+TEST_CASE("a client without SASL does without a certificate from an unlisted CA where that is optional") {
+  const fake_cluster brokers(
+      {.security = {.protocol = security_protocol::ssl, .client_auth = fake_client_auth::requested}});
+  const fake_client_certificate own = brokers.make_client_certificate("app", fake_certificate::foreign_ca);
+  const auto client =
+      make_client(RD_KAFKA_PRODUCER, conf_for(brokers, {{"security.protocol", "ssl"},
+                                                        {"ssl.ca.pem", brokers.ca_pem()},
+                                                        {"ssl.certificate.pem", own.certificate_pem},
+                                                        {"ssl.key.pem", std::string(own.key_pem.reveal())}}));
+  CHECK(reach(client.get()) == no_error);
+}
+
 TEST_CASE("a client with api.max.versions sends no higher version") {
   const fake_cluster brokers;
   const auto client = make_client(GENERATE(RD_KAFKA_PRODUCER, RD_KAFKA_CONSUMER),

@@ -108,6 +108,7 @@ void connector::prepare(net::connection_options& options) {
     };
   }
   if (conf.close_socket) options.stream.close = [&conf](int socket) { conf.close_socket(socket, conf.opaque); };
+  options.may_be_anonymous = true;
   if (conf.verify_certificate)
     options.stream.judge = [&client](const std::string& peer) { return judge_for(client, peer); };
   if (conf.resolve) {
