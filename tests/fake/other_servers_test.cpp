@@ -125,6 +125,33 @@ TEST_CASE("the consumer protocol is not used if api_versions_max rules out a ver
   CHECK_THAT(failure.cause(), Catch::Matchers::StartsWith("api.max.versions: group.protocol=consumer needs version"));
 }
 
+TEST_CASE("a share consumer is not created if api_versions_max rules out topic ids") {
+  const fake_cluster cluster;
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "workers"};
+  config.connection.api_versions_max = "Metadata=9";
+  CHECK_THROWS_WITH(share_consumer(config), Catch::Matchers::Contains("api.max.versions: a share consumer needs"));
+}
+
+TEST_CASE("the error of a request names api.max.versions only if a limit keeps it from being sent") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 2);
+  const bool is_limit_the_cause = GENERATE(true, false);
+  if (!is_limit_the_cause) cluster.cap_version(api_key::join_group, 4);
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g", .group_instance_id = "one"};
+  config.connection.api_versions_max = is_limit_the_cause ? "JoinGroup=4" : "JoinGroup=5";
+  consumer reader(config);
+  reader.subscribe({"t"});
+  error failure;
+  REQUIRE(test::wait_until([&] {
+    (void)reader.poll(100ms, failure);
+    return static_cast<bool>(failure);
+  }));
+  INFO(failure.message());
+  CHECK(failure == client_errc::value_not_encodable);
+  CHECK((failure.cause().find("api.max.versions limits JoinGroup to version") != std::string::npos) ==
+        is_limit_the_cause);
+}
+
 TEST_CASE("a client with an invalid api_versions_max is not created, and the error names the entry") {
   const auto [text, problem] = GENERATE(table<std::string, std::string>({
       {"Fetch", "\"Fetch\" is not of the form API=VERSION"},

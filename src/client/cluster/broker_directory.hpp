@@ -80,6 +80,7 @@ class broker_directory {
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
+  [[nodiscard]] const connection_config& config() const noexcept { return config_; }
   /// Replaces the bootstrap servers. Those that stay keep their connections.
   void set_bootstrap(std::vector<node> bootstrap, network_actions& out);
 

@@ -10,10 +10,25 @@
 #include "client/cluster/telemetry_meter.hpp"
 #include "client/config/consumer_group_versions.hpp"
 #include "protocol/kafka_releases.hpp"
+#include "protocol/version_limits.hpp"
 
 namespace kafka::client {
 
 namespace {
+
+/// Adds the user's limit to an error that a higher version of the request might have avoided.
+error with_version_limit(const error& why, const outgoing& request, const connection_config& config) {
+  const bool is_unencodable = why == client_errc::value_not_encodable;
+  protocol::version_limits limits;
+  if ((!is_unencodable && why != client_errc::unsupported_version) || limits.add(config.api_versions_max)) return why;
+  const api_key key = key_of(request.request);
+  const std::int16_t limit = limits.capped(key, request.version_max);
+  if (limit == request.version_max) return why;
+  protocol::encoded_message unused;
+  if (is_unencodable && !request.request.codec().encode(request.request.storage(), limit, unused)) return why;
+  return error(why.code(), why.cause() + "; api.max.versions limits " + std::string(to_string(key)) + " to version " +
+                               std::to_string(limit));
+}
 
 template <class Request>
 std::int32_t throttle_of(const Request& response) {
@@ -128,6 +143,7 @@ void router::fail_all(queue& waiting, const std::string& broker, const error& wh
 void router::fail(outgoing&& request, const std::string& broker, error why, write_outcome outcome) {
   KAFKA_ASSERT(!sent_.contains(request.id), "a request gets one reply");
   pacer_.failed(pacer::question_of(request), why);
+  why = with_version_limit(why, request, directory_.config());
   reply done;
   done.id = request.id;
   done.broker = broker;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/admin/operation.hpp"
+#include "protocol/version_limits.hpp"
 
 namespace kafka::client {
 
@@ -24,6 +25,12 @@ void check_for_sharing(const consumer_config& config) {
   };
   if (config.offset_reset != offset_reset::latest) refuse("auto.offset.reset");
   if (config.read_committed) refuse("isolation.level");
+  // Assignments identify topics by id.
+  constexpr std::int16_t topic_ids_since = 10;
+  protocol::version_limits limits;
+  if (const error failure = limits.add(config.connection.api_versions_max)) throw failure;
+  if (limits.capped(api_key::metadata, topic_ids_since) < topic_ids_since)
+    throw error(client_errc::invalid_config, "api.max.versions: a share consumer needs version 10 of Metadata");
 }
 
 error problem_of(const decided_range& failed) {
