@@ -3,6 +3,9 @@
 // simulations use these rules too.
 #pragma once
 
+#include <cstddef>
+#include <cstdint>
+
 #include "client/consume/consumer_rules.hpp"
 #include "client/produce/produce_rules.hpp"
 
@@ -10,6 +13,12 @@ namespace kafka::rdkafka {
 
 inline constexpr client::produce_rules fixed_produce_rules{
     .has_notes = true, .librdkafka_retries = true, .omits_unsupported_fields = true};
+
+/// Without idempotence, librdkafka's default for max.in.flight is a million. A thousand batches of a partition fill any
+/// link, and are quick to search.
+inline constexpr std::int32_t in_flight_default = 1000;
+/// With this limit, a record waits a twentieth of a round trip on average.
+inline constexpr std::size_t small_requests_default = 10;
 
 inline constexpr client::consumer_rules fixed_consumer_rules{
     .looks_up_assigned_offsets = false,

@@ -14,6 +14,7 @@
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
+#include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/system/system_log.hpp"
 #include "system/file.hpp"
 
@@ -263,8 +264,6 @@ producer_config producer_settings(rd_kafka_t& client) {
   producer_config config;
   set_common(client, config);
   config.idempotence = is_idempotent(texts) ? idempotence::on : idempotence::off;
-  // The default is a million. A thousand batches of a partition fill any link, and are quick to search.
-  constexpr std::int32_t in_flight_default = 1000;
   if (!is_idempotent(texts)) config.in_flight_max = in_flight_default;
   if (texts.is_set("max.in.flight")) config.in_flight_max = count_of(texts, "max.in.flight");
   config.retries = count_of(texts, "retries");

@@ -107,8 +107,6 @@ void producer::start() {
   rules.batch_records_max = static_cast<std::int32_t>(client_.conf->texts.number("batch.num.messages"));
   rules.missing_topic_max = propagation_;
   rules.stops_at_gap = is_gapless_;
-  // librdkafka's default sets no limit. With this one, a record waits a twentieth of a round trip on average.
-  constexpr std::size_t small_requests_default = 10;
   if (!client_.conf->texts.is_set("max.in.flight")) rules.small_requests_max = small_requests_default;
   auto running = brokers_of(client_).make_runtime(
       client::runtime_options_of(config),
