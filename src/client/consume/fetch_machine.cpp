@@ -433,7 +433,9 @@ fetch_wish fetch_machine::wish_for(entry& partition, const source& from) const {
   wish.ask.current_leader_epoch = state.asked_epoch = partition.second.seen.leader->leader_epoch;
   wish.ask.fetch_offset = state.offset;
   if (from.sent_last_epoch) wish.ask.last_fetched_epoch = state.fetched_epoch;
-  wish.ask.partition_max_bytes = from.size.in_whole_batches(config_.partition_fetch_bytes_max);
+  // A broker counts at most this limit against min_bytes. With less, it would wait although it has a backlog.
+  const std::int32_t most = config_.partition_fetch_bytes_max;
+  wish.ask.partition_max_bytes = std::max(from.size.in_whole_batches(most), std::min(config_.fetch_bytes_min, most));
   return wish;
 }
 

@@ -117,15 +117,18 @@ void share_session::update_partitions(share_fetch_request& request, share_ledger
 
 void share_session::fit_to_link(share_fetch_request& request, std::int32_t& records) const {
   const std::int32_t most = context_.config.fetch_bytes_max;
-  if (last_batches_.records == 0 || size_.takes_single_batches() || request.max_bytes == most) return;
-  // A broker divides max_bytes equally among the partitions. It returns nothing for a part that is smaller than a
-  // batch, and removes the batch that it has cut off only behind two complete ones. So each part gets room for three,
-  // and the number of records limits the response instead.
   const auto limit = static_cast<std::uint64_t>(request.max_bytes);
-  const std::uint64_t fitting = limit * last_batches_.records / last_batches_.bytes;
+  const auto least = static_cast<std::uint64_t>(request.min_bytes);
+  // A broker divides max_bytes equally among the partitions. It returns nothing for a part that is smaller than a
+  // batch, and removes the batch that it has cut off only behind two complete ones. It also counts at most one part
+  // per partition against min_bytes. So each part gets room for three batches and for min_bytes, and the number of
+  // records limits the response instead. While their size is unknown, that is one batch.
+  const bool takes_several = last_batches_.records != 0 && !size_.takes_single_batches();
+  if (request.max_bytes == most || (!takes_several && least * partitions_.size() <= limit)) return;
+  const std::uint64_t fitting = limit * last_batches_.records / std::max<std::size_t>(last_batches_.bytes, 1);
   records =
       static_cast<std::int32_t>(std::min(std::max<std::uint64_t>(fitting, 1), static_cast<std::uint64_t>(records)));
-  const std::uint64_t parts = std::uint64_t{3} * last_batches_.largest * partitions_.size();
+  const std::uint64_t parts = std::max(std::uint64_t{3} * last_batches_.largest, least) * partitions_.size();
   request.max_bytes = static_cast<std::int32_t>(std::clamp(parts, limit, static_cast<std::uint64_t>(most)));
 }
 
