@@ -17,8 +17,9 @@ constexpr int waits_per_transfer = 8;
 /// On a busy machine, a thread may pause for this long. A single wait that is longer counts with a part.
 constexpr std::chrono::milliseconds thread_pause{60};
 constexpr int single_wait_parts = 5;
-/// A burst may pass a slow link at once, so a small response proves little.
-constexpr double fetch_growth_max = 16;
+/// A burst may pass a slow link at once, so a small response proves little. The larger it is, the less likely that is:
+/// the next one may be so many times as large as it has KiB, or by this factor.
+constexpr double small_growth_max = 16;
 constexpr std::size_t fetch_bytes_least = 4U << 10U;
 /// A loss of one part in this many is acceptable, be it a round trip or the rest of a batch.
 constexpr int parts_per_loss = 12;
@@ -40,9 +41,10 @@ void batch_sizes::add(const shared_bytes& set) {
 std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
   // A limit below the size of the first batch returns that batch whole, and nothing else. It may be a smaller one.
   const std::size_t sent = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
-  const double wanted = static_cast<double>(sent) * inflation_;
-  if (wanted >= most) return most;
-  return std::min(std::max({static_cast<std::int32_t>(wanted), least, std::int32_t{1}}), most);
+  auto needed = static_cast<std::size_t>(std::max(least, 1));
+  if (batch_bytes_ != 0 && needed > batch_bytes_) needed = (needed + batch_bytes_ - 1) / batch_bytes_ * batch_bytes_;
+  const double wanted = std::max(static_cast<double>(sent) * inflation_, static_cast<double>(needed));
+  return wanted >= most ? most : static_cast<std::int32_t>(wanted);
 }
 
 std::int32_t fetch_size::in_whole_batches(std::int32_t bytes) const noexcept {
@@ -64,15 +66,16 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   const span target = std::min<span>(
       std::max<span>({usual_transfer, round_trips_per_transfer * round_trip_, waits_per_transfer * waits_.front()}),
       time_max);
-  const double growth = timing.transfer * fetch_growth_max <= target ? fetch_growth_max : target / timing.transfer;
+  const double growth_max = std::max(small_growth_max, static_cast<double>(timing.bytes) / 1024);
+  const double growth = timing.transfer * growth_max <= target ? growth_max : target / timing.transfer;
   const double fits = static_cast<double>(timing.bytes) * growth;
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
   const double counted = static_cast<double>(asked) / static_cast<double>(std::max<std::size_t>(timing.bytes, 1));
   // Responses also end at the end of a segment, or before a large batch. So one proves little, and a slow one that has
   // served all partitions is no reason to risk a much slower one.
-  const bool inflates = is_cut_short && (starves || 2 * growth >= fetch_growth_max);
-  const double step = !inflates ? 1 : has_inflated_ ? fetch_growth_max : 2;
+  const bool inflates = is_cut_short && (starves || 2 * growth >= small_growth_max);
+  const double step = !inflates ? 1 : has_inflated_ ? small_growth_max : 2;
   inflation_ = std::clamp(counted, 1.0, inflation_ * step);
   has_inflated_ = inflates;
 

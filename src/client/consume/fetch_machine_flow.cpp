@@ -59,7 +59,9 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   count_backlogs(sent, from);
   const steady_time::duration others = receiving_time_ - from.receiving_time_before;
   receiving_time_ += seen.timing.transfer;
-  if (had_backlog) seen.backlog_wait = seen.timing.wait - std::min(others, seen.timing.wait);
+  // Before a backlog appeared, the broker may have waited for records.
+  const steady_time::duration explained = had_backlog ? others : others + config_.fetch_wait_max;
+  if (had_backlog || from.backlogs > 0) seen.backlog_wait = seen.timing.wait - std::min(explained, seen.timing.wait);
   if (from.backlogs > 0) seen.limit = static_cast<std::size_t>(from.bytes_max);
   const auto per_partition = static_cast<std::size_t>(config_.partition_fetch_bytes_max);
   seen.is_cut_short = 2 * bytes < std::min(seen.limit, from.backlogs * per_partition) && !is_throttled;

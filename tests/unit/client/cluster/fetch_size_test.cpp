@@ -20,6 +20,7 @@ struct cutting_broker {
   /// Sizes are random between these.
   std::size_t batch_min = 0;
   std::size_t batch_max = 0;
+  std::int32_t bytes_min = 1;
   fetch_size size = {};
   random_source random{1};
 
@@ -28,7 +29,7 @@ struct cutting_broker {
     std::size_t useful = 0;
     std::chrono::duration<double> time{};
     for (int count = 0; count < responses; ++count) {
-      const auto limit = static_cast<std::size_t>(size.limit(1, response_limit));
+      const auto limit = static_cast<std::size_t>(size.limit(bytes_min, response_limit));
       const auto per_partition = static_cast<std::size_t>(size.in_whole_batches(1 << 20));
       std::size_t sent = 0;
       std::size_t largest = 0;
@@ -66,6 +67,20 @@ TEST_CASE("fetches use 90 percent of a link of 1 Mbit per second with batches of
   CAPTURE(round_trip.count(), batch);
   cutting_broker broker{125e3, round_trip, batch / 4, batch};
   CHECK(broker.read(200) >= 0.9);
+}
+
+TEST_CASE("fetches of at least fetch.min.bytes end with a whole batch on a slow link") {
+  cutting_broker broker{125e3, 20ms, 300'000, 300'000, 500'000};
+  CHECK(broker.read(200) >= 0.9);
+  CHECK(broker.size.limit(broker.bytes_min, response_limit) == 600'000);
+}
+
+TEST_CASE("a large response that arrives at once lifts the limit, but a small one may have been a burst") {
+  const auto [bytes, limit] =
+      GENERATE(std::pair{1U << 10U, 256 << 10}, std::pair{32U << 10U, 1 << 20}, std::pair{256U << 10U, response_limit});
+  fetch_size size;
+  size.on_response({{bytes, 1ms, 0ms}});
+  CHECK(size.limit(1, response_limit) == limit);
 }
 
 TEST_CASE("fetches reach their limit after two responses on a fast link, even if the broker is distant or slow") {
