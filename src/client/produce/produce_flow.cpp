@@ -24,6 +24,8 @@ constexpr auto long_gap = std::chrono::seconds(2);
 constexpr double gathering_part = 1.0 / 32;
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
+/// The first limit, for every usual_requests that the user allows. If the link is too thin for more, they wait in the
+/// connection, where their timeouts restart while bytes leave.
 constexpr std::size_t flow_bytes_first = 1U << 20U;
 /// The limit may grow to this, or to three quarters of a larger buffer. In the rest, the next batches fill.
 constexpr std::size_t flow_bytes_max = 24U << 20U;
@@ -40,7 +42,8 @@ produce_flow::produce_flow(const settings& allowed)
     : allowed_(allowed),
       horizon_(std::clamp<std::chrono::milliseconds>(allowed.request_timeout / 3, std::chrono::seconds(1),
                                                      std::chrono::seconds(10))),
-      bytes_limit_(flow_bytes_first) {}
+      bytes_limit_(flow_bytes_first *
+                   std::min(allowed.requests_max / usual_requests, flow_bytes_max / flow_bytes_first)) {}
 
 produce_flow::duration produce_flow::usual_time() const noexcept {
   if (!round_trip_) return first_response_time;
@@ -58,7 +61,9 @@ std::size_t produce_flow::requests_in_time() const noexcept {
 }
 
 std::size_t produce_flow::small_requests_limit() const noexcept {
-  return std::min({requests_limit_, allowed_.small_requests_max, requests_in_time()});
+  // Requests beyond the usual ones cover a distance. After a late response, they would only lengthen a queue.
+  const bool was_late = round_trip_ && recent_.front().took > usual_time();
+  return std::min({requests_limit_, was_late ? usual_requests : allowed_.small_requests_max, requests_in_time()});
 }
 
 bool produce_flow::is_overdue(bool is_small, steady_time now) const noexcept {
@@ -127,6 +132,10 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   const duration took = now - done.sent_at;
   const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
   const bool was_alone = done.all.requests == 1;
+  // If this gap and all recent ones but one are too short for a queue to explain the time, the distance has grown.
+  const duration queue_gap = took / (2 * static_cast<duration::rep>(done.all.requests));
+  const auto long_gaps = std::ranges::count_if(recent_, [&](const response& one) { return one.gap > queue_gap; });
+  if (took > usual_time() && gap <= queue_gap && long_gaps <= 1) round_trip_ = took;
   const bool is_late = round_trip_ && took > usual_time();
   // The broker has needed no more than the gap, and all of it if the request was waiting. One short pause proves
   // nothing.
@@ -135,7 +144,7 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   recent_.front() = {took, gap};
   round_trip_ = was_alone ? took : std::min(round_trip_.value_or(took), took);
   const bool is_queued = is_late && !was_alone;
-  if (!is_queued || 2 * gap * static_cast<duration::rep>(done.all.requests) <= took) unqueued_time_ = took;
+  if (!is_queued || gap <= queue_gap) unqueued_time_ = took;
 
   auto fitting = 1 + static_cast<std::size_t>(seconds_of(*round_trip_) / seconds_of(shortest(&response::gap)));
   if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // the short gaps may be old
