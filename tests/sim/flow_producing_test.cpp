@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The producer's flow control on random links, against Java's rule of five requests per connection.
+// The producer's flow control on random links, against the fixed rules of Java's client and of librdkafka.
 #include <deque>
 #include <memory>
 #include <string>
@@ -8,17 +8,22 @@
 #include "client/produce/produce_flow.hpp"
 #include "sim/random_link.hpp"
 #include "sim/seeds.hpp"
+#include "support/rule_sets.hpp"
 
 namespace kafka::test {
 namespace {
 
 using namespace std::chrono_literals;
 
-class five_requests final : public client::produce_flow {
+/// Sends each batch that is due at once, while fewer than so many requests are in flight.
+template <std::size_t Requests>
+class fixed_flow final : public client::produce_flow {
  public:
-  five_requests() : produce_flow({.request_timeout = 30s}) {}
+  static std::unique_ptr<produce_flow> make() { return std::make_unique<fixed_flow>(); }
+
+  fixed_flow() : produce_flow({.request_timeout = 30s}) {}
   [[nodiscard]] steady_time next_request(const amount& planned, bool, steady_time now) const noexcept override {
-    return in_flight().requests + planned.requests < 5 ? now : never;
+    return in_flight().requests + planned.requests < Requests ? now : never;
   }
   [[nodiscard]] bool takes_bytes(std::size_t, std::size_t) const noexcept override { return true; }
 };
@@ -30,13 +35,14 @@ struct produce_load {
     std::int32_t partition;
   };
 
-  produce_load(dice& draw, random_link& link, int phase_round_trips)
+  produce_load(dice& draw, random_link& link, int phase_round_trips, bool is_tuned)
       : is_file(draw.one_in(4)), partitions(draw.one_of({1, 3, 12, 50})) {
     config.idempotence = draw.one_in(2) ? idempotence::on : idempotence::off;
     config.linger = draw.one_of({0ms, 5ms, 5ms, 20ms});
     config.batch_bytes_max = draw.one_of({16'384U, 100'000U, 1'000'000U});
     if (draw.one_in(2)) config.request_bytes_max = draw.one_of({200'000, 1 << 20});
     if (draw.one_in(4)) config.buffer_memory = 4U << 20U;
+    if (is_tuned) tune(draw);
     config.delivery_timeout = 1h;  // a load may be more than the link carries
     const std::vector<fine_time> times = is_file ? draw_file(draw, link) : draw_stream(draw, link, phase_round_trips);
     // Records without a key stay with a partition until they have filled a batch.
@@ -50,6 +56,33 @@ struct produce_load {
     round_trip = link.round_trip + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
   }
 
+  /// Records with keys for librdkafka's defaults, one every `interval`.
+  produce_load(std::int32_t partition_count, std::size_t count, std::size_t bytes, fine_time interval = {})
+      : is_file(interval == fine_time()), partitions(partition_count), value_bytes(bytes) {
+    random_source keys(1);
+    for (std::size_t index = 0; index < count; ++index)
+      records.push_back(
+          {interval * index, static_cast<std::int32_t>(keys.below(static_cast<std::uint64_t>(partitions)))});
+    config.delivery_timeout = 5min;
+    use_librdkafka_defaults();
+  }
+
+  void tune(dice& draw) {
+    config.linger = whole_ms(fine_time(draw.between(0.001, 0.5)));
+    config.batch_bytes_max = static_cast<std::size_t>(draw.between(4e3, 4e6));
+    if (draw.one_in(2)) config.request_bytes_max = static_cast<std::int32_t>(draw.between(110e3, 8e6));
+    config.buffer_memory = std::max(config.buffer_memory, 4 * config.batch_bytes_max);
+  }
+  /// What librdkafka.so.1 makes of these sizes, if the other properties have their defaults.
+  void use_librdkafka_defaults() {
+    rules = produce_rules_of(rule_set::librdkafka);
+    rules.small_requests_max = rdkafka::small_requests_default;
+    config.idempotence = idempotence::off;
+    config.in_flight_max = rdkafka::in_flight_default;
+    config.request_bytes_max = config.request_bytes_max.value_or(1'000'000) + 1024;
+    config.buffer_memory = 1U << 30U;
+    config.connection.request_timeout = 61s;
+  }
   std::vector<fine_time> draw_file(dice& draw, random_link& link) {
     const auto batch = static_cast<double>(config.batch_bytes_max);
     const double bytes = std::min({draw.one_in(8) ? 60e6 : draw.between(1e6, 12e6), 20 * link.bandwidth, 300 * batch});
@@ -81,6 +114,12 @@ struct produce_load {
         static_cast<std::size_t>(partitions) * std::max(config.batch_bytes_max, value_bytes);
     return is_file && config.idempotence == idempotence::on && first_batches > 1U << 20U;
   }
+  /// Whether the buffer fills before the batches do. The first megabyte then splits it into pieces, which circulate in
+  /// requests of their own until eight responses have shown a slow broker's service time.
+  [[nodiscard]] bool splits_buffer() const {
+    const std::size_t batches = static_cast<std::size_t>(partitions) * config.batch_bytes_max;
+    return is_file && config.buffer_memory < std::min(batches, records.size() * value_bytes);
+  }
   [[nodiscard]] std::string describe() const {
     return std::to_string(records.size()) + (is_file ? " records at once, " : " records over time, ") +
            std::to_string(value_bytes) + " bytes, " + std::to_string(partitions) + " partitions, batches of " +
@@ -93,6 +132,9 @@ struct produce_load {
   bool is_file;
   std::int32_t partitions;
   producer_config config;
+  client::produce_rules rules;
+  /// The broker needs its time for each batch, as if each had a request of its own.
+  bool works_per_batch = false;
   std::size_t value_bytes = 0;
   std::vector<record> records;
   /// The longest time for one record that finds no queue.
@@ -101,8 +143,8 @@ struct produce_load {
 
 class loaded_producer : public producer_fixture {
  public:
-  loaded_producer(const produce_load& load, random_link link, const client::produce_rules& rules)
-      : producer_fixture(load.config, link.nodes, "4.4", rules),
+  loaded_producer(const produce_load& load, random_link link)
+      : producer_fixture(load.config, link.nodes, "4.4", load.rules),
         load_(load),
         link_(std::move(link)),
         value_(load.value_bytes, 'v'),
@@ -110,7 +152,12 @@ class loaded_producer : public producer_fixture {
     create_topic("t", load.partitions);
     // On a thin link, the oldest batch may wait for its turn while others are acknowledged, which is no stall.
     client.silence().watch_records([this] { return done_ < appended_ ? done_ + 1 : 0; });
-    cluster.control(api_key::produce, [this](fake::call&) { return link_.work(); });
+    cluster.control(api_key::produce, [this](fake::call& call) {
+      fake::verdict work = link_.work();
+      if (load_.works_per_batch)
+        work.duration *= std::ssize(call.as<protocol::produce_request>()->topic_data.front().partition_data);
+      return work;
+    });
     (void)link_.follow({}, cluster, client, api_key::produce);
     client.post(client::event::topic_wanted{"t"});
     client.run_for(whole_ms(5 * link_.round_trip));
@@ -138,8 +185,10 @@ class loaded_producer : public producer_fixture {
     for (; appended_ < load_.records.size() && load_.records[appended_].due <= elapsed(); ++appended_) {
       const auto [due, partition] = load_.records[appended_];
       const message record{.topic = "t", .value = value_, .timestamp = client.now().wall.time_since_epoch().count()};
-      if (records.append(records.queue_of("t", partition), {&record, 1}, record.timestamp, nullptr, false).count == 0)
-        return false;
+      client::accumulator::queue& to = records.queue_of("t", partition);
+      const auto result = load_.rules.has_notes ? records.append(to, record, client::record_note())
+                                                : records.append(to, {&record, 1}, record.timestamp, nullptr, false);
+      if (result.count == 0) return false;
       pending_[static_cast<std::size_t>(partition)].push_back(due);
     }
     return true;
@@ -167,27 +216,97 @@ class loaded_producer : public producer_fixture {
   load_result result_;
 };
 
+load_result run_like_java(produce_load load, const random_link& link, fine_time adapting) {
+  load.rules.make_flow = fixed_flow<5>::make;
+  return loaded_producer(load, link).run(adapting);
+}
+
+/// librdkafka sends a batch as soon as it is full or has lingered, in a request of its own, however many are in flight.
+/// It waits only for a full socket, which is not modelled. Here, the queue that this builds never makes a request fail.
+load_result run_like_librdkafka(produce_load load, const random_link& link, fine_time adapting) {
+  load.rules.make_flow = fixed_flow<SIZE_MAX>::make;
+  load.works_per_batch = true;
+  load.config.connection.request_timeout = load.config.delivery_timeout = 100h;
+  loaded_producer referee(load, link);
+  referee.client.on_storm([](const std::string&) {});
+  return referee.run(adapting);
+}
+
 TEST_CASE("a producer on a random link is at most 20 percent worse than with five requests in flight", "[seeded]") {
-  client::produce_rules fixed;
-  fixed.make_flow = []() -> std::unique_ptr<client::produce_flow> { return std::make_unique<five_requests>(); };
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231603057, 1231700839, 1231807993, 1231905936})) {
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {1231603057, 1231700839, 1231807993, 1231905936}))) {
     // The p90 of a few dozen bursts depends on luck. If it looks bad, a run that is ten times as long decides.
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
       random_link link(draw);
-      const produce_load load(draw, link, phase_round_trips);
+      const produce_load load(draw, link, phase_round_trips, is_tuned);
       INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
       const fine_time adapting = load.is_file ? fine_time() : 8 * load.round_trip;
-      const fine_time lost = load.round_trip * (3 * link.phases.size() + (load.starts_unevenly() ? 2 : 0));
-      load_result own = loaded_producer(load, link, {}).run(adapting);
-      load_result referee = loaded_producer(load, link, fixed).run(adapting);
+      const fine_time lost = load.round_trip * (3 * link.phases.size() + (load.starts_unevenly() ? 2 : 0) +
+                                                (load.splits_buffer() ? 4 : 0));
+      load_result own = loaded_producer(load, link).run(adapting);
+      load_result referee = run_like_java(load, link, adapting);
       if (phase_round_trips == 30 && !load.is_file && own.p90() - 2ms > 1.2 * referee.p90()) continue;
       record.compare(std::move(own), std::move(referee), lost, load.is_file ? lost : 2ms);
       break;
     }
   }
   record.print();
+}
+
+TEST_CASE("a producer with librdkafka's defaults is at most 20 percent worse than without any limit", "[seeded]") {
+  referee_record record;
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(100))) {
+    for (const int phase_round_trips : {30, 300}) {
+      dice draw{random_source(seed)};
+      random_link link(draw);
+      produce_load load(draw, link, phase_round_trips, is_tuned);
+      load.use_librdkafka_defaults();
+      INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
+      const fine_time adapting = load.is_file ? fine_time() : 4 * load.round_trip;
+      // Only five requests that are not full precede the first response, and each change of the link may cost as much.
+      const fine_time lost = load.round_trip * link.phases.size();
+      load_result own = loaded_producer(load, link).run(adapting);
+      load_result referee = run_like_librdkafka(load, link, adapting);
+      if (phase_round_trips == 30 && !load.is_file && own.p90() - 2ms > 1.2 * referee.p90()) continue;
+      record.compare(std::move(own), std::move(referee), lost, load.is_file ? lost : 2ms);
+      break;
+    }
+  }
+  record.print();
+}
+
+TEST_CASE("with librdkafka's defaults, a first load loses no round trip to a distant broker or to object storage") {
+  const link_phase distant{.distance = 300ms, .bandwidth = 200e6};
+  const link_phase storage{.distance = 1ms, .bandwidth = 200e6, .work = 100ms, .work_most = 500ms, .overlaps = true};
+  const random_link link({GENERATE(true, false) ? distant : storage}, 1h);
+  const produce_load load(GENERATE(1, 24), GENERATE(200U, 2000U), 10'000);
+  INFO(link.describe() << '\n' << load.describe());
+  CHECK(loaded_producer(load, link).run({}).time / run_like_librdkafka(load, link, {}).time <= 1.2);
+}
+
+TEST_CASE("with librdkafka's defaults, a first load uses 90 percent of a thin link, and nothing is sent twice") {
+  const double bandwidth = GENERATE(12'500, 125'000);
+  random_link link({{.distance = 30ms, .bandwidth = bandwidth}}, 1h);
+  link.nodes = GENERATE(1, 3);
+  const double bytes = 240 * bandwidth;  // four request timeouts
+  const produce_load load(6, static_cast<std::size_t>(bytes / 10'000), 10'000);
+  INFO(link.describe());
+  loaded_producer tested(load, link);
+  tested.client.set_send_buffer(GENERATE(std::size_t{64} << 10U, std::size_t{4} << 20U));
+  CHECK(tested.run({}).time.count() <= bytes / bandwidth / 0.9);
+  CHECK(static_cast<double>(tested.client.bytes_sent()) <= 1.01 * bytes);
+}
+
+TEST_CASE("with librdkafka's defaults, steady records wait at most 20 percent longer than with the better fixed rule") {
+  using phases = std::vector<link_phase>;
+  const phases moves_away{{.distance = 20ms, .bandwidth = 25e6}, {.distance = 400ms, .bandwidth = 25e6}};
+  const phases slow_follower{{.distance = 2ms, .bandwidth = 25e6, .work = 1ms, .work_most = 80ms}};
+  const random_link link(GENERATE(true, false) ? moves_away : slow_follower, 5s);
+  const produce_load load(24, 1000, 1000, 10ms);
+  INFO(link.describe());
+  const fine_time best = std::min(run_like_java(load, link, {}).p90(), run_like_librdkafka(load, link, {}).p90());
+  CHECK(loaded_producer(load, link).run({}).p90() / best <= 1.2);
 }
 
 }  // namespace

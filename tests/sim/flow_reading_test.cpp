@@ -41,6 +41,21 @@ struct read_load {
     // The simulated network rounds the transfer in each direction up to a whole millisecond.
     round_trip = link.round_trip + 2ms + fine_time(static_cast<double>(value_bytes) / link.bandwidth);
   }
+  /// A backlog of so many records of 100 KB in 24 partitions, which appears after recent records.
+  explicit read_load(std::size_t count)
+      : partitions(24), recent_records(5), counted_size(1), value_bytes(100'000), records(count) {}
+
+  /// Draws the sizes and waits of fetches, and partitions that stay empty.
+  void tune(dice draw) {
+    const auto size = [&](double least, double most) { return static_cast<std::int32_t>(draw.between(least, most)); };
+    if (draw.one_in(2)) config.partition_fetch_bytes_max = size(64e3, 8e6);
+    if (draw.one_in(2)) config.fetch_bytes_max = size(config.partition_fetch_bytes_max, 50e6);
+    if (!draw.one_in(3)) config.fetch_bytes_min = std::min(size(20e3, 4e6), config.partition_fetch_bytes_max);
+    // At the end of the log, a response is late only after this wait. The silence_watch allows for the default.
+    config.fetch_wait_max = draw.one_of({10ms, 100ms, 500ms, recent_records == 0 ? 2000ms : 500ms});
+    config.poll_records_max = draw.one_of({50U, 500U, 5000U});
+    empty_partitions = draw.one_of({0, 0, 11});
+  }
   /// Whether the link is faster than the application in one phase, and slower in the next.
   [[nodiscard]] bool is_overtaking(const random_link& link) const {
     const double rate = static_cast<double>(value_bytes) / handling.count();
@@ -57,7 +72,11 @@ struct read_load {
     return std::to_string(records) + " records of " + std::to_string(value_bytes) + " bytes, " +
            std::to_string(partitions) + " partitions, " + std::to_string(recent_records) + " before, sizes count " +
            std::to_string(counted_size) + " times, handling " + std::to_string(handling.count()) + " s, pauses of " +
-           std::to_string(pause.count()) + " s after " + std::to_string(pause_after);
+           std::to_string(pause.count()) + " s after " + std::to_string(pause_after) + "\n" +
+           std::to_string(empty_partitions) + " empty partitions, fetches of " +
+           std::to_string(config.fetch_bytes_min) + " to " + std::to_string(config.fetch_bytes_max) + " bytes, " +
+           std::to_string(config.partition_fetch_bytes_max) + " per partition, waits of " +
+           std::to_string(config.fetch_wait_max.count()) + " ms, polls of " + std::to_string(config.poll_records_max);
   }
 
   std::int32_t partitions;
@@ -65,6 +84,8 @@ struct read_load {
   int recent_records;
   /// The broker counts the decompressed size of records against the limits, which is so many times their size.
   int counted_size;
+  std::int32_t empty_partitions = 0;
+  consumer_config config;
   std::size_t value_bytes = 0;
   std::size_t records = 0;
   fine_time handling{};
@@ -74,13 +95,14 @@ struct read_load {
   fine_time round_trip{};
 };
 
-/// Writes `count` batches of one record, to each partition in turn.
-void write_records(cluster_fixture& to, std::size_t count, std::size_t value_bytes, instant now) {
+/// Writes `count` batches of one record, to each of the first `partitions` in turn.
+void write_records(cluster_fixture& to, std::int32_t partitions, std::size_t count, std::size_t value_bytes,
+                   instant now) {
   const std::vector<fake_record> record{{-1, 1000, std::nullopt, std::string(value_bytes, 'v'), {}}};
   const shared_bytes batch = fake::make_batch(record, now.wall, to.pool);
   fake::topic_state& topic = *to.cluster.state().find_topic("t");
   for (std::size_t index = 0; index < count; ++index) {
-    fake::partition_state& one = *topic.find_partition(static_cast<std::int32_t>(index % topic.partitions.size()));
+    fake::partition_state& one = *topic.find_partition(static_cast<std::int32_t>(index) % partitions);
     one.log.append(batch.span(), one.leader_epoch, std::nullopt);
     one.log.set_high_watermark(one.log.end_offset());
     to.cluster.state().signal(one.changed);
@@ -90,11 +112,14 @@ void write_records(cluster_fixture& to, std::size_t count, std::size_t value_byt
 class loaded_consumer : public consumer_fixture {
  public:
   loaded_consumer(const read_load& load, random_link link, bool is_fixed)
-      : consumer_fixture({}, nodes(link.nodes, "4.4"), {.checks_crcs = false}), load_(load), link_(std::move(link)) {
-    create_topic("t", load.partitions);
+      : consumer_fixture(load.config, nodes(link.nodes, "4.4"), {.checks_crcs = false}),
+        load_(load),
+        link_(std::move(link)) {
+    create_topic("t", load.partitions + load.empty_partitions);
     if (is_fixed) prefetch_like_java();
     cluster.control(api_key::fetch, [this, is_fixed](fake::call& call) {
       auto& request = to_change<protocol::fetch_request>(call);
+      check_settings(request);
       if (is_fixed) ask_for_most(request);
       request.max_bytes = std::max(1, request.max_bytes / load_.counted_size);
       return has_backlog_ ? link_.work() : fake::verdict();
@@ -114,7 +139,7 @@ class loaded_consumer : public consumer_fixture {
   load_result run(fine_time later = {}) {
     if (load_.recent_records > 0) read_recent();
     has_backlog_ = true;
-    write_records(*this, load_.records, load_.value_bytes, client.now());
+    write_records(*this, load_.partitions, load_.records, load_.value_bytes, client.now());
     if (load_.recent_records == 0) assign_all();
     const steady_time start = client.now().steady;
     load_result out;
@@ -141,6 +166,17 @@ class loaded_consumer : public consumer_fixture {
   }
 
  private:
+  void check_settings(const protocol::fetch_request& request) const {
+    bool fits = request.min_bytes == config.fetch_bytes_min && request.max_wait_ms <= config.fetch_wait_max.count() &&
+                request.max_bytes >= config.fetch_bytes_min && request.max_bytes <= config.fetch_bytes_max;
+    for (const auto& topic : request.topics) {
+      for (const auto& one : topic.partitions) {
+        fits = fits && one.partition_max_bytes >= config.fetch_bytes_min &&
+               one.partition_max_bytes <= config.partition_fetch_bytes_max;
+      }
+    }
+    if (!fits) FAIL("a fetch contradicts the settings");
+  }
   void ask_for_most(protocol::fetch_request& request) const {
     const auto room = static_cast<std::int32_t>(budget->room()) / std::min(link_.nodes, load_.partitions);
     request.max_bytes = std::clamp(room, config.partition_fetch_bytes_max, config.fetch_bytes_max);
@@ -150,14 +186,14 @@ class loaded_consumer : public consumer_fixture {
   }
   void assign_all() {
     client::event::partitions_assigned all;
-    for (std::int32_t index = 0; index < load_.partitions; ++index)
+    for (std::int32_t index = 0; index < load_.partitions + load_.empty_partitions; ++index)
       all.partitions.push_back({{"t", index}, position::at(0), 0});
     client.post(std::move(all));
   }
   void read_recent() {
     assign_all();
     for (int count = 1; count <= load_.recent_records; ++count) {
-      write_records(*this, 1, 100, client.now());
+      write_records(*this, 1, 1, 100, client.now());
       REQUIRE(run_until_received(static_cast<std::size_t>(count)));
     }
   }
@@ -173,9 +209,9 @@ class loaded_consumer : public consumer_fixture {
 /// `later`: how much of the link's phases has passed before.
 load_result read_shared(const read_load& load, random_link link, bool is_fixed, fine_time later = {}) {
   share_world world(link.nodes, 0);
-  world.create_topic("t", load.partitions);
-  write_records(world, load.records, load.value_bytes, world.network.now());
-  const consumer_config config;
+  world.create_topic("t", load.partitions + load.empty_partitions);
+  write_records(world, load.partitions, load.records, load.value_bytes, world.network.now());
+  const consumer_config& config = load.config;
   share_user user(world, config);
   const steady_time start = world.now();
   const auto follow = [&] {
@@ -183,6 +219,10 @@ load_result read_shared(const read_load& load, random_link link, bool is_fixed, 
   };
   world.cluster.control(api_key::share_fetch, [&](fake::call& call) {
     auto& request = to_change<protocol::share_fetch_request>(call);
+    // Kafka divides max_bytes among the partitions, and counts at most that part of each against min_bytes.
+    const auto parts = std::ranges::count(world.topic().partitions, call.node(), &fake::partition_state::leader);
+    if (request.max_bytes < parts * request.min_bytes || request.max_bytes > config.fetch_bytes_max)
+      FAIL("a fetch contradicts the settings");
     if (is_fixed && request.max_bytes > 0 && request.max_records > 0) {
       request.max_bytes = config.fetch_bytes_max;
       request.max_records = static_cast<std::int32_t>(config.poll_records_max);
@@ -210,13 +250,17 @@ bool is_late(load_result& own, load_result& referee, fine_time lost) {
 
 TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches", "[seeded]") {
   referee_record record;
-  for (const std::uint64_t seed : seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053})) {
+  for (const auto& [seed, is_tuned] :
+       with_tuning(seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053}))) {
     dice draw{random_source(seed)};
     random_link link(draw);
-    const read_load load(draw, link, 120e6);
+    read_load load(draw, link, 120e6);
+    if (is_tuned) load.tune(draw);
     INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
-    // The first fetches grow in three steps, and each change of the link may cost one more.
-    const fine_time lost = load.round_trip * (3 + link.phases.size());
+    // The first fetches grow in three steps, and each change of the link may cost one more. The last records of the
+    // backlog may be too few for fetch_bytes_min.
+    const auto last_wait = load.config.fetch_bytes_min > 1 ? load.config.fetch_wait_max : 0ms;
+    const fine_time lost = load.round_trip * (3 + link.phases.size()) + last_wait;
     load_result own = loaded_consumer(load, link, false).run();
     load_result referee = loaded_consumer(load, link, true).run();
     // These round trips may take the load into a slower phase. Then the referee begins as much later.
@@ -229,10 +273,17 @@ TEST_CASE("a consumer on a random link is at most 20 percent worse than with the
   record.print();
 }
 
+TEST_CASE("a backlog in cold storage takes one fetch more than with the largest fetches") {
+  const random_link link({{.distance = 1ms, .bandwidth = 1e9, .work = 800ms, .work_most = 800ms}}, 1h);
+  const read_load load(GENERATE(480U, 800U));
+  const fine_time more = loaded_consumer(load, link, false).run().time - loaded_consumer(load, link, true).run().time;
+  CHECK(more / link.round_trip < 1.1);
+}
+
 TEST_CASE_METHOD(consumer_fixture, "a topic whose remote reads time out does not starve the others") {
   const std::int32_t cold_partitions = GENERATE(1, 3, 20);
   create_topic("t", cold_partitions);
-  write_records(*this, 3 * static_cast<std::size_t>(cold_partitions), 100, client.now());
+  write_records(*this, cold_partitions, 3 * static_cast<std::size_t>(cold_partitions), 100, client.now());
   create_topic("warm", 1);
   const uuid cold = cluster.state().find_topic("t")->id;
   cluster.set_latency(api_key::fetch, {500ms, 500ms});
@@ -264,10 +315,14 @@ TEST_CASE_METHOD(consumer_fixture, "a topic whose remote reads time out does not
 
 TEST_CASE("a share consumer on a random link is at most 20 percent worse than with the largest fetches", "[seeded]") {
   referee_record record;
-  for (const std::uint64_t seed : seeds(50, {1231500064, 1231500400, 1231501521, 1231502129})) {
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(50, {1231500064, 1231500400, 1231501521, 1231502129}))) {
     dice draw{random_source(seed)};
     random_link link(draw);
-    const read_load load(draw, link, 30e6);
+    read_load load(draw, link, 30e6);
+    if (is_tuned) load.tune(draw);
+    // With more, not even the largest fetch would count enough bytes of one partition.
+    load.config.fetch_bytes_min =
+        std::min(load.config.fetch_bytes_min, load.config.fetch_bytes_max / (load.partitions + load.empty_partitions));
     INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
     const fine_time lost = load.round_trip * (2 + link.phases.size());
     load_result own = read_shared(load, link, false);

@@ -11,10 +11,12 @@
 #include <iostream>
 #include <sstream>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "base/backoff.hpp"
 #include "fake/control.hpp"
+#include "sim/seeds.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
@@ -36,6 +38,16 @@ struct dice {
 
   random_source random;
 };
+
+/// Each seed, and whether it also draws unusual settings. A seed that once failed runs both ways.
+inline std::vector<std::pair<std::uint64_t, bool>> with_tuning(const seeds& tried) {
+  std::vector<std::pair<std::uint64_t, bool>> out;
+  for (const std::uint64_t seed : tried) {
+    if (seed % 3 == 0 || tried.once_failed(seed)) out.emplace_back(seed, false);
+    if (seed % 3 != 0 || tried.once_failed(seed)) out.emplace_back(seed, true);
+  }
+  return out;
+}
 
 /// The way to the brokers, and how they work, for some time.
 struct link_phase {
@@ -76,9 +88,14 @@ class random_link {
       if ((changed & 2U) != 0) next.draw_bandwidth(draw);
       if ((changed & 4U) != 0) next.draw_work(draw);
       phases.push_back(next);
-      round_trip = std::max(round_trip, next.round_trip());
-      bandwidth = std::min(bandwidth, next.bandwidth);
+      include(next);
     }
+  }
+
+  /// These phases, to one node.
+  random_link(std::vector<link_phase> given, fine_time time_of_each)
+      : nodes(1), phases(std::move(given)), phase_time(time_of_each), work_seed_(1) {
+    for (const link_phase& one : phases) include(one);
   }
 
   /// Puts the phase into effect that `elapsed` lies in, and returns when the next one begins.
@@ -120,6 +137,11 @@ class random_link {
   fine_time phase_time{1};
 
  private:
+  void include(const link_phase& one) {
+    round_trip = std::max(round_trip, one.round_trip());
+    bandwidth = std::min(bandwidth, one.bandwidth);
+  }
+
   random_source work_seed_;
   std::size_t current_ = SIZE_MAX;
 };
