@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-# librdkafka.so.1: the interface of librdkafka on this library. Nothing below knows of it.
-add_library(asio_kafka_rdkafka SHARED)
-kafka_sources(asio_kafka_rdkafka GROUP messages
+# librdkafka.so.1 and librdkafka.a: the interface of librdkafka on this library. Nothing below knows of it.
+add_library(asio_kafka_rdkafka_objects OBJECT EXCLUDE_FROM_ALL)
+kafka_sources(asio_kafka_rdkafka_objects GROUP messages
   base/errors.cpp
   base/partitions.cpp
   base/queue.cpp
@@ -29,7 +29,7 @@ kafka_sources(asio_kafka_rdkafka GROUP messages
   produce/producer_statistics.cpp
   produce/sent_messages.cpp
   produce/transactions.cpp)
-kafka_sources(asio_kafka_rdkafka GROUP client
+kafka_sources(asio_kafka_rdkafka_objects GROUP client
   client.cpp
   client_functions.cpp
   cluster/brokers.cpp
@@ -40,13 +40,13 @@ kafka_sources(asio_kafka_rdkafka GROUP client
   share/share_functions.cpp
   statistics.cpp
   topic_functions.cpp)
-kafka_sources(asio_kafka_rdkafka GROUP system
+kafka_sources(asio_kafka_rdkafka_objects GROUP system
   system/addresses.cpp
   system/cancellation.cpp
   system/descriptors.cpp
   system/plugin.cpp
   system/system_log.cpp)
-kafka_sources(asio_kafka_rdkafka GROUP rare LEVEL COLD
+kafka_sources(asio_kafka_rdkafka_objects GROUP rare LEVEL COLD
   absent.cpp
   admin/access.cpp
   admin/cluster.cpp
@@ -62,9 +62,19 @@ kafka_sources(asio_kafka_rdkafka GROUP rare LEVEL COLD
   config/certificates.cpp
   config/conf.cpp
   config/property_rows.cpp
-  dump.cpp
+  dump.cpp)
+# The mock cluster has its own object, so that other programs do not link it (start_mock_cluster).
+kafka_sources(asio_kafka_rdkafka_objects GROUP mock LEVEL COLD
   mock/mock.cpp
   mock/mock_functions.cpp)
+kafka_library(asio_kafka_rdkafka_objects asio_kafka_rdkafka_objects)
+target_include_directories(asio_kafka_rdkafka_objects SYSTEM PRIVATE "${CMAKE_CURRENT_SOURCE_DIR}")
+target_link_libraries(asio_kafka_rdkafka_objects PRIVATE ${KAFKA_LINK_TARGETS})
+target_compile_options(asio_kafka_rdkafka_objects PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
+kafka_compile_together(asio_kafka_rdkafka_objects)
+
+add_library(asio_kafka_rdkafka SHARED $<TARGET_OBJECTS:asio_kafka_rdkafka_objects>)
+kafka_ensure_source(asio_kafka_rdkafka)
 kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1
@@ -82,15 +92,26 @@ endif()
 kafka_link_inside(asio_kafka_rdkafka)
 kafka_link_statically(asio_kafka_rdkafka)
 target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
-target_compile_options(asio_kafka_rdkafka PRIVATE $<${KAFKA_OPTIMIZED}:-O2>)
-kafka_compile_together(asio_kafka_rdkafka)
 
 if(BUILD_SHARED_LIBS)
-  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "${KAFKA_ORIGIN}/..")
+  # The second is for programs that load it through the link in the prefix (package/).
+  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "${KAFKA_ORIGIN}/..;${KAFKA_ORIGIN}/../..")
   kafka_link_shared_libraries_into("${CMAKE_BINARY_DIR}")
 else()
   set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "")
 endif()
 
-add_subdirectory(launcher)
-add_subdirectory(cpp)
+# The archive contains the client, because builds name only this file. These are the objects of libasio_kafka.a, so a program that
+# links both gets each of them once.
+set(objects $<TARGET_OBJECTS:asio_kafka_rdkafka_objects> ${kafka_client_objects} ${kafka_fake_objects})
+list(FILTER objects EXCLUDE REGEX "_async_")
+add_library(asio_kafka_rdkafka_static STATIC ${objects})
+kafka_ensure_source(asio_kafka_rdkafka_static)
+kafka_library(asio_kafka_rdkafka_static rdkafka)
+set_target_properties(asio_kafka_rdkafka_static PROPERTIES ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")
+target_include_directories(asio_kafka_rdkafka_static SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
+target_link_libraries(asio_kafka_rdkafka_static PRIVATE ${KAFKA_LINK_TARGETS})
+
+if(KAFKA_BUILD_RDKAFKA)
+  add_subdirectory(launcher)
+endif()

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <stdexcept>
 #include <utility>
 
 #include <kafka/error.hpp>
@@ -15,6 +16,7 @@
 #include "rdkafka/produce/producer.hpp"
 #include "rdkafka/statistics.hpp"
 #include "rdkafka/system/system_log.hpp"
+#include "rdkafka/system/weak.hpp"
 
 using namespace kafka::rdkafka;
 
@@ -38,6 +40,13 @@ void count_client(int change) {
 
 }  // namespace
 
+// In the same object as its caller, or the linker would search the archive for it, and could find the mock cluster.
+KAFKA_WEAK std::shared_ptr<rd_kafka_mock_cluster_t> kafka::rdkafka::start_mock_cluster(rd_kafka_t&) {
+  throw std::invalid_argument(
+      "test.mock.num.brokers needs the mock cluster, which is not linked into this program: call an rd_kafka_mock_* "
+      "function, pass `-u rd_kafka_mock_cluster_new` to the linker, or use the shared library");
+}
+
 client_instance::client_instance(rd_kafka_type_t what, const rd_kafka_conf_t& settings)
     : cluster_client(what, settings) {
   count_client(1);
@@ -51,10 +60,7 @@ void client_instance::start(const conf_interceptors& from, bool shares) {
     if (why != RD_KAFKA_RESP_ERR_NO_ERROR)
       log(severity::error, "ICFAIL", one.name + ": " + rd_kafka_err2str(why) + " " + problem);
   }
-  if (const auto nodes = static_cast<int>(conf->texts.number("test.mock.num.brokers")); nodes > 0) {
-    mock_ = std::make_unique<rd_kafka_mock_cluster_s>(this, nodes);
-    (void)rd_kafka_mock_broker_set_rtt(mock_.get(), -1, static_cast<int>(conf->texts.number("test.mock.broker.rtt")));
-  }
+  if (conf->texts.number("test.mock.num.brokers") > 0) mock_ = start_mock_cluster(*this);
   if (brokers().add(mock_ ? mock_->bootstrap_servers : conf->texts.get("metadata.broker.list")) == 0) {
     log(severity::notice, "CONFWARN",
         "No `bootstrap.servers` configured: this client cannot connect to a cluster until brokers are added");

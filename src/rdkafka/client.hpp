@@ -41,7 +41,7 @@ class client_instance final : public cluster_client {
   void emit_statistics();
   void keep_time();
 
-  std::unique_ptr<rd_kafka_mock_cluster_t> mock_;
+  std::shared_ptr<rd_kafka_mock_cluster_t> mock_;
   std::atomic<bool> is_over_{false};
   std::atomic<bool> has_last_results_{false};  // the background thread ends when it has served them
   std::mutex starting_;                        // guards the start of background_thread_

@@ -25,7 +25,7 @@ guest_test(the_exit_waits_for_a_kerberos_login_that_a_global_destructor_starts g
 
 if(NOT KAFKA_STATIC)  # its objects have no machine code yet
   set(objects "")
-  foreach(library IN LISTS KAFKA_PARTS ITEMS asio_kafka_rdkafka)
+  foreach(library IN LISTS KAFKA_PARTS ITEMS asio_kafka_rdkafka_objects)
     if(TARGET ${library})
       list(APPEND objects $<TARGET_OBJECTS:${library}>)
     endif()

@@ -7,6 +7,7 @@
 #include <deque>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <utility>
@@ -47,3 +48,12 @@ struct rd_kafka_mock_cluster_s {
 
   kafka::fake::tcp_server server;  // last: its thread ends first
 };
+
+namespace kafka::rdkafka {
+
+/// The brokers for a client with test.mock.num.brokers. Throws if ports cannot be opened. A program that links the
+/// archive and calls no function of the mock cluster gets the weak definition in client.cpp, which always throws.
+/// So nothing else outside mock/ may name the constructor, the destructor or those functions.
+[[nodiscard]] std::shared_ptr<rd_kafka_mock_cluster_t> start_mock_cluster(rd_kafka_t& client);
+
+}  // namespace kafka::rdkafka

@@ -87,6 +87,14 @@ std::vector<int> numbers_in(std::va_list* from, size_t count) {
 
 // --- the cluster
 
+std::shared_ptr<rd_kafka_mock_cluster_t> kafka::rdkafka::start_mock_cluster(rd_kafka_t& client) {
+  const auto& settings = client.conf->texts;
+  auto out =
+      std::make_shared<rd_kafka_mock_cluster_t>(&client, static_cast<int>(settings.number("test.mock.num.brokers")));
+  (void)rd_kafka_mock_broker_set_rtt(out.get(), -1, static_cast<int>(settings.number("test.mock.broker.rtt")));
+  return out;
+}
+
 rd_kafka_mock_cluster_t* rd_kafka_mock_cluster_new(rd_kafka_t* client, int broker_count) {
   try {
     return new rd_kafka_mock_cluster_t(client, broker_count);
