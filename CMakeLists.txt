@@ -46,7 +46,8 @@ endif()
 
 add_subdirectory(src)
 # An archive that no shared library is linked from may do without position-independent code.
-if(DEFINED CMAKE_POSITION_INDEPENDENT_CODE AND NOT (CMAKE_POSITION_INDEPENDENT_CODE OR BUILD_SHARED_LIBS OR KAFKA_BOTH_LIBRARIES))
+if(DEFINED CMAKE_POSITION_INDEPENDENT_CODE AND
+   NOT (CMAKE_POSITION_INDEPENDENT_CODE OR BUILD_SHARED_LIBS OR KAFKA_BOTH_LIBRARIES OR TARGET asio_kafka_rdkafka))
   set_target_properties(asio_kafka_client ${KAFKA_PARTS} asio_kafka_fake asio_kafka_registry
     PROPERTIES POSITION_INDEPENDENT_CODE OFF)
 endif()

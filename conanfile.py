@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The Conan 2 recipe. Boost, the codecs and OpenSSL come from the system on Linux, and from Conan packages elsewhere; the option
-system_libraries overrides that."""
+system_libraries overrides that. The option rdkafka adds librdkafka's API under librdkafka's names."""
 import re
 from pathlib import Path
 from typing import Any
@@ -8,11 +8,12 @@ from typing import Any
 from conan import ConanFile
 from conan.errors import ConanInvalidConfiguration
 from conan.tools.cmake import CMake, CMakeDeps, CMakeToolchain, cmake_layout
-from conan.tools.files import copy
+from conan.tools.files import copy, rm, save
 
 # The package and target names under which cmake/kafka_dependencies.cmake looks for each codec.
 CODECS = {"zlib": ("ZLIB", "ZLIB::ZLIB"), "lz4": ("lz4", "LZ4::lz4"), "zstd": ("zstd", "zstd::libzstd"),
           "snappy": ("Snappy", "Snappy::snappy")}
+RDKAFKA_PREFIX = "lib/asio-kafka"
 
 
 class AsioKafka(ConanFile):
@@ -22,8 +23,8 @@ class AsioKafka(ConanFile):
     topics = ("kafka", "asio")
     package_type = "library"
     settings: Any = "os", "arch", "compiler", "build_type"
-    options: Any = {"shared": [True, False], "fPIC": [True, False], "system_libraries": [True, False]}
-    default_options = {"shared": False, "fPIC": True}
+    options: Any = {"shared": [True, False], "fPIC": [True, False], "system_libraries": [True, False], "rdkafka": [True, False]}
+    default_options = {"shared": False, "fPIC": True, "rdkafka": False}
     exports_sources = "CMakeLists.txt", "LICENSE", "cmake/*", "include/*", "src/*", "cli/text/boost_json.cpp"
 
     def set_version(self) -> None:
@@ -44,6 +45,8 @@ class AsioKafka(ConanFile):
     def validate(self) -> None:
         if self.settings.os == "Windows" and self.options.shared:
             raise ConanInvalidConfiguration("asio-kafka has only static libraries on Windows")
+        if self.settings.os == "Windows" and self.options.rdkafka:
+            raise ConanInvalidConfiguration("asio-kafka does not have librdkafka's API on Windows")
 
     def requirements(self) -> None:
         if self.options.system_libraries:
@@ -60,11 +63,14 @@ class AsioKafka(ConanFile):
         toolchain = CMakeToolchain(self)
         toolchain.user_presets_path = False  # leaves nothing beside our own presets
         # The same features on every machine, because package_info names their libraries.
-        parts = ("BUILD_CLI", "BUILD_BENCH", "BUILD_EXAMPLES", "BUILD_RDKAFKA", "BUILD_TESTS")
+        parts = ("BUILD_CLI", "BUILD_BENCH", "BUILD_EXAMPLES", "BUILD_TESTS")
         for switch in ("BOTH_LIBRARIES", "WERROR", *parts):
             toolchain.cache_variables[f"KAFKA_{switch}"] = "OFF"
         for switch in ("SNAPPY", "TLS"):
             toolchain.cache_variables[f"KAFKA_WITH_{switch}"] = "ON"
+        toolchain.cache_variables["KAFKA_BUILD_RDKAFKA"] = bool(self.options.rdkafka)
+        if self.options.rdkafka:
+            toolchain.cache_variables["RDKAFKA_BUILD_STATIC"] = not self.options.shared
         toolchain.generate()
         if not self.options.system_libraries:
             # As find modules, which take precedence over those in cmake/find.
@@ -84,6 +90,15 @@ class AsioKafka(ConanFile):
     def package(self) -> None:
         CMake(self).install()
         copy(self, "LICENSE", self.source_folder, str(Path(self.package_folder, "licenses")))
+        if not self.options.rdkafka:
+            return
+        libraries = Path(self.package_folder, RDKAFKA_PREFIX, "lib")
+        if not self.options.shared:  # so that -lrdkafka finds the archive
+            for pattern in ("*.so", "*.dylib"):
+                rm(self, pattern, str(libraries))
+        if not self.options.system_libraries:  # Conan defines the targets, but in a package with one name
+            save(self, str(libraries / "cmake/RdKafka/RdKafkaConfig.cmake"),
+                 "include(CMakeFindDependencyMacro)\nfind_dependency(asio_kafka CONFIG)\n")
 
     def package_info(self) -> None:
         client = self.cpp_info.components["client"]
@@ -115,3 +130,25 @@ class AsioKafka(ConanFile):
             component.set_property("pkg_config_name", f"asio_kafka_{name}")
             component.libs = [f"asio_kafka_{name}"]
             component.requires = ["client"]
+        if self.options.rdkafka:
+            self._rdkafka_info()
+
+    def _rdkafka_info(self) -> None:
+        components = self.cpp_info.components
+        for name in ("rdkafka", "rdkafka++"):
+            component = components[name]
+            component.set_property("cmake_target_name", f"RdKafka::{name}")
+            component.set_property("pkg_config_name", name)
+            component.set_property("component_version", "2.16.0")
+            component.libs = [name]
+            component.includedirs = [f"{RDKAFKA_PREFIX}/include"]
+            component.libdirs = [f"{RDKAFKA_PREFIX}/lib"]
+            if not self.options.shared:
+                component.set_property("pkg_config_aliases", [f"{name}-static"])
+        components["rdkafka++"].requires = ["rdkafka"]
+        library = components["rdkafka"]
+        library.builddirs = [f"{RDKAFKA_PREFIX}/lib/cmake/RdKafka"]
+        if not self.options.shared:  # the archive contains the client, and the C compiler may link it
+            runtime = "stdc++" if "stdc++" in str(self.settings.get_safe("compiler.libcxx")) else "c++"
+            library.system_libs = [*components["client"].system_libs, runtime, "m"]
+            library.requires = [name for name in components["client"].requires if name != "boost::headers"]

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The installed package: libraries (static, shared or both), headers, CMake package, pkg-config files, programs.
-# Components: asio_kafka_static, asio_kafka_shared, asio_kafka_development, asio_kafka_programs; asio_kafka_rdkafka (src/rdkafka).
+# Components: asio_kafka_static, asio_kafka_shared, asio_kafka_development, asio_kafka_programs; in src/rdkafka,
+# asio_kafka_rdkafka and asio_kafka_rdkafka_development.
 include(CMakePackageConfigHelpers)
 
 set(package_folder "${CMAKE_INSTALL_LIBDIR}/cmake/asio_kafka")

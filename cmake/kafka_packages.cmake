@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# What `cpack` makes: an archive of everything that is installed and, where dpkg is found, four Debian packages: the shared
-# libraries alone, what compiling with them needs, the programs, and librdkafka's interface.
+# What `cpack` makes: an archive of everything that is installed and, where dpkg is found, five Debian packages: the shared
+# libraries alone, what compiling with them needs, the programs, librdkafka's interface, and what compiling with that needs.
 
 set(CPACK_PACKAGE_NAME asio-kafka)
 set(CPACK_PACKAGE_VENDOR asio-kafka)
@@ -73,9 +73,10 @@ endif()
 if(TARGET asio_kafka_rdkafka)
   debian_package(rdkafka asio-kafka-rdkafka libs
     "This package lets programs that were written for librdkafka run on asio-kafka: start them with asio-kafka-run." asio_kafka_rdkafka)
-  if(BUILD_SHARED_LIBS)
-    list(APPEND CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/src")
-    set(CPACK_DEBIAN_RDKAFKA_PACKAGE_DEPENDS "${runtime_package} (= ${PROJECT_VERSION})")
-  endif()
+  debian_package(rdkafka_development asio-kafka-rdkafka-dev libdevel
+    "This package lets projects that were written for librdkafka build against asio-kafka." asio_kafka_rdkafka_development)
+  list(FILTER KAFKA_DEBIAN_PACKAGES EXCLUDE REGEX "^lib(asio-kafka|boost)")
+  list(PREPEND KAFKA_DEBIAN_PACKAGES "asio-kafka-rdkafka (= ${PROJECT_VERSION})")
+  list(JOIN KAFKA_DEBIAN_PACKAGES ", " CPACK_DEBIAN_RDKAFKA_DEVELOPMENT_PACKAGE_DEPENDS)
 endif()
 include(CPack)

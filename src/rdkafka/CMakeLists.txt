@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # librdkafka.so.1 and librdkafka.a: the interface of librdkafka on this library. Nothing below knows of it.
+set(rdkafka_version 2.16.0)
 add_library(asio_kafka_rdkafka_objects OBJECT EXCLUDE_FROM_ALL)
 kafka_sources(asio_kafka_rdkafka_objects GROUP messages
   base/errors.cpp
@@ -79,6 +80,7 @@ kafka_library(asio_kafka_rdkafka rdkafka)
 set_target_properties(asio_kafka_rdkafka PROPERTIES
   VERSION 1
   SOVERSION 1  # of librdkafka, since its first version
+  INSTALL_RPATH ""
   LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")
 target_include_directories(asio_kafka_rdkafka SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 if(APPLE)
@@ -89,17 +91,14 @@ else()
   target_link_options(asio_kafka_rdkafka PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_SOURCE_DIR}/exports.map" LINKER:-Bsymbolic LINKER:-z,nodelete)
   set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
 endif()
-kafka_link_inside(asio_kafka_rdkafka)
-kafka_link_statically(asio_kafka_rdkafka)
-target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_fake ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
-
+# It always contains the client and the embedded cluster, because their shared libraries export too little.
 if(BUILD_SHARED_LIBS)
-  # The second is for programs that load it through the link in the prefix (package/).
-  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "${KAFKA_ORIGIN}/..;${KAFKA_ORIGIN}/../..")
-  kafka_link_shared_libraries_into("${CMAKE_BINARY_DIR}")
+  target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_rdkafka_static)
 else()
-  set_target_properties(asio_kafka_rdkafka PROPERTIES INSTALL_RPATH "")
+  target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_client asio_kafka_fake)
 endif()
+kafka_link_statically(asio_kafka_rdkafka)
+target_link_libraries(asio_kafka_rdkafka PRIVATE ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 
 # The archive contains the client, because builds name only this file. These are the objects of libasio_kafka.a, so a program that
 # links both gets each of them once.
@@ -114,4 +113,19 @@ target_link_libraries(asio_kafka_rdkafka_static PRIVATE ${KAFKA_LINK_TARGETS})
 
 if(KAFKA_BUILD_RDKAFKA)
   add_subdirectory(launcher)
+endif()
+add_subdirectory(cpp)
+if(NOT PROJECT_IS_TOP_LEVEL AND NOT KAFKA_INSTALL)
+  set_target_properties(asio_kafka_rdkafka_static asio_kafka_rdkafka_cpp PROPERTIES EXCLUDE_FROM_ALL ON)  # built where something links them
+endif()
+
+# What a link by the C compiler lacks.
+set(cxx_runtime ${CMAKE_CXX_IMPLICIT_LINK_LIBRARIES})
+list(FILTER cxx_runtime INCLUDE REGEX "c[+][+]|^m$")
+list(REMOVE_DUPLICATES cxx_runtime)
+if(KAFKA_PROVIDE_RDKAFKA)
+  include(package/subproject.cmake)
+endif()
+if(KAFKA_INSTALL AND KAFKA_BUILD_RDKAFKA)
+  add_subdirectory(package)
 endif()

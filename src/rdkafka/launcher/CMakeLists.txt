@@ -49,6 +49,7 @@ if(KAFKA_INSTALL)
     install(TARGETS asio_kafka_audit LIBRARY DESTINATION "${library}")
   endif()
   install(FILES "${made}/rdkafka/pkgconfig/rdkafka.pc" DESTINATION "${library}/pkgconfig")
-  install(DIRECTORY ../librdkafka DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/asio-kafka")
+  # Under the launcher, builds link the system's librdkafka++, so they need its header.
+  install(DIRECTORY ../librdkafka DESTINATION "${CMAKE_INSTALL_INCLUDEDIR}/asio-kafka" PATTERN rdkafkacpp.h EXCLUDE)
   install(PROGRAMS "${made}/bin/asio-kafka-run" DESTINATION "${CMAKE_INSTALL_BINDIR}")
 endif()

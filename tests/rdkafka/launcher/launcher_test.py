@@ -141,9 +141,7 @@ class Replacing(Case):
         run = self.folder / "prefix/bin/asio-kafka-run"
         headers = Path(self.output(run, "pkg-config", "--variable=includedir", "rdkafka")).resolve()
         self.assertEqual(headers, next(self.folder.glob("prefix/**/librdkafka/rdkafka.h")).parents[1])
-        # With BUILD_SHARED_LIBS, the C++ libraries are a component of their own.
-        variables = {**os.environ, "LD_LIBRARY_PATH": str(BUILD / "src")}
-        done = self.start(run, "--check", self.opener(), self.copy("librdkafka.so"), env=variables)
+        done = self.start(run, "--check", self.opener(), self.copy("librdkafka.so"))
         self.assertEqual((done.returncode, done.stdout), (0, OURS))
         self.assertRegex(done.stderr, rf"{re.escape(str(self.folder))}/prefix/\S+/asio-kafka/librdkafka.so.1 is loaded")
 
