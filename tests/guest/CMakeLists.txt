@@ -43,6 +43,10 @@ if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD
   target_link_libraries(guest_hidden_plugin PRIVATE asio_kafka_producer)
   guest_test(a_plugin_with_hidden_visibility_exports_nothing_of_the_library Python3::Interpreter -B
     "${CMAKE_CURRENT_SOURCE_DIR}/hidden_plugin.py" $<TARGET_FILE:guest_hidden_plugin>)
+  guest_program(errors_for_plugin asio_kafka_producer ${CMAKE_DL_LIBS})
+  set_target_properties(guest_errors_for_plugin PROPERTIES ENABLE_EXPORTS ON)
+  guest_test(a_plugin_with_its_own_copy_of_the_library_recognizes_the_errors_of_its_host guest_errors_for_plugin
+    $<TARGET_FILE:guest_hidden_plugin>)
   guest_test(the_producer_library_has_the_whole_producer_and_none_of_the_applications_asio Python3::Interpreter -B
     "${CMAKE_CURRENT_SOURCE_DIR}/minimal_library.py" $<TARGET_FILE:asio_kafka_producer> $<TARGET_FILE:asio_kafka_client>
     producer load_properties)
@@ -51,6 +55,17 @@ if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD
     producer consumer transactional_processor records load_properties)
   guest_test(a_producer_and_a_consumer_do_not_link_the_machines_of_the_other Python3::Interpreter -B
     "${CMAKE_CURRENT_SOURCE_DIR}/linked_parts.py" $<TARGET_FILE:guest_only_producer> $<TARGET_FILE:guest_only_consumer>)
+  if(TARGET asio_kafka_rdkafka_static)
+    guest_program(only_rdkafka_producer asio_kafka_rdkafka_static)
+    guest_test(a_producer_on_the_librdkafka_archive_links_neither_the_mock_cluster_nor_admin_calls Python3::Interpreter -B
+      "${CMAKE_CURRENT_SOURCE_DIR}/linked_rdkafka_parts.py" $<TARGET_FILE:guest_only_rdkafka_producer>
+      $<TARGET_FILE:asio_kafka_rdkafka_static>)
+    guest_test(mock_brokers_without_the_mock_cluster_fail_with_the_remedy guest_only_rdkafka_producer)
+    set_tests_properties(guest/mock_brokers_without_the_mock_cluster_fail_with_the_remedy PROPERTIES
+      PASS_REGULAR_EXPRESSION "test.mock.num.brokers needs the mock cluster.*-u rd_kafka_mock_cluster_new")
+    guest_program(both_apis asio_kafka_client asio_kafka_rdkafka_static)
+    guest_test(one_program_uses_the_native_api_and_the_librdkafka_archive guest_both_apis)
+  endif()
 endif()
 
 if(NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC)
@@ -90,6 +105,7 @@ guest_program(calls_without_exceptions asio_kafka_fake)
 target_compile_options(guest_calls_without_exceptions PRIVATE -fno-exceptions $<$<NOT:$<BOOL:${KAFKA_SANITIZE}>>:-fno-rtti>)
 guest_test(each_call_reports_its_error_in_an_application_without_exceptions guest_calls_without_exceptions)
 
-foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions OwnCodecs Visibility OldVersions Releases)
+foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions OwnCodecs OwnOpenSsl Librdkafka Visibility
+    OldVersions Releases)
   guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})
 endforeach()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A plugin with hidden visibility. Never run: hidden_plugin.py reads its symbols.
+// A plugin with hidden visibility. hidden_plugin.py reads its symbols, and errors_for_plugin.cpp calls it.
 #include <kafka/producer.hpp>
 
 extern "C" [[gnu::visibility("default")]] bool ship(const char* brokers) try {
@@ -7,4 +7,8 @@ extern "C" [[gnu::visibility("default")]] bool ship(const char* brokers) try {
   return true;
 } catch (const kafka::error&) {
   return false;
+}
+
+extern "C" [[gnu::visibility("default")]] bool should_retry(const kafka::error& why) {
+  return why == kafka::client_errc::timed_out || why == kafka::broker_errc::not_coordinator;
 }

@@ -223,6 +223,100 @@ class OwnCodecs(IncludingProject):
     def test_a_target_that_is_no_library_is_ignored(self) -> None:
         self.assertNotIn("the project's target", self.configure(f"add_custom_target(zlib)\nadd_executable(zstd program.cpp)\n{INCLUDE}"))
 
+    def codecs(self, *targets: str) -> str:
+        """Each argument has the name of a target and then its files. Returns the lines that define them."""
+        lines = "enable_language(C)\n"
+        for name, *files in map(str.split, targets):
+            (self.folder / name).mkdir(exist_ok=True)
+            for file in files:
+                (self.folder / name / file).touch()
+            sources = " ".join(f"{name}/{file}" for file in files if not file.endswith(".h"))
+            lines += f"""add_library({name} {"STATIC" if sources else "INTERFACE"} {sources})
+                target_include_directories({name} INTERFACE "$<BUILD_INTERFACE:{self.folder / name}>")
+                """
+        return lines
+
+    def test_a_part_of_a_codec_does_not_replace_the_installed_package(self) -> None:
+        parts = {"lz4 lz4.c lz4.h lz4frame.h": "lz4hc.c, lz4frame.c", "lz4_shared lz4.h": "lz4frame.h",
+                 "zlibstatic inflate.c zlib.h": "deflate.c", "zlib miniz.c": "deflate.c, inflate.c",
+                 "libzstd zstd_decompress.c zstd.h": "zstd_compress.c", "zstd zstddeclib.c zstd.h": "zstd_compress.c, zstd_decompress.c",
+                 "snappy snappy.c snappy.h": "snappy.cc"}
+        output = self.configure(self.codecs(*parts) + INCLUDE)
+        for part, lacking in parts.items():
+            self.assertIn(f"the target {part.split()[0]} lacks {lacking}, so it is not used", output)
+        self.assertNotIn("the project's target", output)
+        self.assertRegex(self.commands()[-1], r"/libz\..*/liblz4\..*/libzstd\.")
+
+    def test_a_complete_codec_is_used_however_it_is_put_together(self) -> None:
+        lines = self.codecs("lz4_static lz4.c", "blocks lz4.c lz4hc.c", "lz4 lz4frame.c", "zstd zstd.c zstd.h", "zlib inflate.c", "rest deflate.c")
+        self.configure(f"""{lines}target_link_libraries(lz4 PRIVATE blocks)
+            target_sources(zlib PRIVATE $<TARGET_OBJECTS:rest>)
+            {INCLUDE}""")
+        self.assert_links_only("lz4", "zstd", "zlib")
+
+    def test_the_usual_name_selects_a_target_that_looks_incomplete(self) -> None:
+        self.configure(self.codecs("own lz4.c lz4.h") + f"add_library(LZ4::lz4 ALIAS own)\n{INCLUDE}")
+        self.assertIn(" libown.a", self.commands()[-1])
+
+
+class OwnOpenSsl(IncludingProject):
+    def test_targets_that_the_project_builds_need_no_installed_package(self) -> None:
+        lines = "".join(f"add_library(own_{name} STATIC program.cpp)\nadd_library(OpenSSL::{name} ALIAS own_{name})\n" for name in ("SSL", "Crypto"))
+        self.configure(lines + INCLUDE, "-DKAFKA_INSTALL=ON", "-DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON")
+        self.assertRegex(self.commands()[-1], r" libown_SSL\.a .*libown_Crypto\.a")
+        self.assertIn("-fPIC", self.commands("own_Crypto")[0])
+
+    def test_targets_that_the_project_imports_need_no_installed_package(self) -> None:
+        lines = "".join(f"""add_library(OpenSSL::{name} INTERFACE IMPORTED)
+            target_link_libraries(OpenSSL::{name} INTERFACE own_{name})
+            """ for name in ("SSL", "Crypto"))
+        self.configure(lines + INCLUDE, "-DCMAKE_DISABLE_FIND_PACKAGE_OpenSSL=ON")
+        self.assertRegex(self.commands()[-1], " -lown_SSL .*-lown_Crypto")
+
+
+class Librdkafka(IncludingProject):
+    PROVIDE = f"set(KAFKA_PROVIDE_RDKAFKA ON)\n{INCLUDE}\n"
+
+    def test_without_the_options_nothing_of_it_is_compiled(self) -> None:
+        self.configure(INCLUDE, "-DKAFKA_INSTALL=ON")
+        self.assertNotIn("rdkafka", " ".join(self.commands("all")))
+
+    def test_building_the_shared_library_leaves_its_names_to_the_project(self) -> None:
+        self.configure(f"""{INCLUDE}
+            add_library(RdKafka::rdkafka INTERFACE IMPORTED)
+            add_library(rdkafka++ INTERFACE)""", "-DKAFKA_BUILD_RDKAFKA=ON")
+        self.assertEqual(set(re.findall(r"librdkafka[+]*\.(?:a|so\.1)", " ".join(self.commands("all")))), {"librdkafka.so.1"})
+
+    def test_a_cxx17_target_stays_so_and_gets_the_kind_that_it_asks_for(self) -> None:
+        lines = f"""set(CMAKE_CXX_STANDARD 17)
+            set(CMAKE_CXX_EXTENSIONS OFF)
+            {self.PROVIDE}
+            find_package(RdKafka 2.16 CONFIG REQUIRED)
+            add_library(user SHARED program.cpp)
+            target_link_libraries(user PUBLIC rdkafka RdKafka::rdkafka++)
+            install(TARGETS user EXPORT user)
+            install(EXPORT user DESTINATION cmake)"""
+        for static, wanted, other in ((False, "librdkafka.so.1", "librdkafka.a"), (True, "librdkafka.a", "librdkafka.so.1")):
+            self.configure(lines, f"-DRDKAFKA_BUILD_STATIC={static}")
+            compilation, link = (command for command in self.commands("user") if "user.dir" in command)
+            self.assertIn("-std=c++17", compilation)
+            first, second = map(Path, re.findall(r" -(?:I|isystem )(\S+)", compilation))
+            self.assertEqual([path.name for path in first.iterdir()], ["librdkafka"])
+            self.assertTrue((second / "rdkafkacpp.h").is_file())
+            self.assertRegex(link, rf"librdkafka\+\+\.a .*{wanted}")
+            self.assertNotIn(other, " ".join(self.commands("all")))
+
+    def test_a_project_without_cxx_links_the_cxx_runtime_with_the_archive(self) -> None:
+        subprocess.run(["cmake", "-G", "Ninja", "-S", ROOT / "tests/package/rdkafka_program", "-B", self.folder / "build", "-DLANGUAGE=C",
+                        f"-DCMAKE_CXX_COMPILER={COMPILER}", "-DHOW=FetchContent", f"-DASIO_KAFKA={ROOT}", "-DRDKAFKA_BUILD_STATIC=ON"],
+                       stdout=subprocess.DEVNULL, check=True)
+        self.assertRegex(self.commands()[-1], r"librdkafka\.a .*-l(std)?c\+\+")
+
+    def test_another_librdkafka_in_the_project_is_an_error(self) -> None:
+        code, output = self.try_configure(f"add_library(RdKafka::rdkafka INTERFACE IMPORTED)\n{self.PROVIDE}")
+        self.assertNotEqual(code, 0)
+        self.assertIn("add asio-kafka before anything that looks for librdkafka", output)
+
 
 class Visibility(IncludingProject):
     def test_only_hidden_plugins_and_targets_that_ask_hide_the_library(self) -> None:

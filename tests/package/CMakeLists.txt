@@ -28,6 +28,15 @@ foreach(kind IN LISTS kinds)
   set_tests_properties(package/${kind} PROPERTIES LABELS package TIMEOUT 900 RESOURCE_LOCK package_programs)
 endforeach()
 
+if(TARGET asio_kafka_rdkafka)
+  add_test(NAME package/projects_for_librdkafka_find_it_under_each_name
+    COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/rdkafka" "${CMAKE_CXX_COMPILER}" "${PROJECT_BINARY_DIR}")
+  set_tests_properties(package/projects_for_librdkafka_find_it_under_each_name PROPERTIES LABELS package TIMEOUT 900)
+  add_library(package_rdkafka_program OBJECT EXCLUDE_FROM_ALL rdkafka_program/program.cpp)  # never built: it gives the linter a command
+  set_target_properties(package_rdkafka_program PROPERTIES CXX_STANDARD 17 CXX_EXTENSIONS OFF)
+  target_link_libraries(package_rdkafka_program PRIVATE asio_kafka_rdkafka_cpp)
+endif()
+
 # beside_asio(NAME BOOST OPTION...). scripts/setup installs the other versions of Boost.
 set(cache "$ENV{HOME}/.cache/asio-kafka")
 if(DEFINED ENV{XDG_CACHE_HOME})

@@ -31,3 +31,23 @@ copy_sources() {
   git -C "$checkout" ls-files -z --cached --others --exclude-standard |
     tar -c -C "$checkout" --null --ignore-failed-read -T - | tar -x -C "$1"
 }
+
+# run_rdkafka_program static|shared PROGRAM: it has that kind of our librdkafka, and sends its record.
+run_rdkafka_program() {
+  local kind=static
+  [[ $(readelf -d "$2") != *NEEDED*librdkafka.so.1* ]] || kind=shared
+  [[ $kind == "$1" ]] || fail "$2 has the $kind librdkafka"
+  quietly "$2"
+  grep -q 'asio-kafka as librdkafka' "$work/log" || fail "$2 runs on another librdkafka"
+}
+
+# try_rdkafka_project static|shared C|CXX OPTION...: builds rdkafka_program with CMake, and runs it. The projects of one language
+# share a folder, so that CMake examines the compiler once.
+try_rdkafka_project() {
+  local folder=$work/rdkafka-${name:?}-$2
+  rm -f "$folder/program"
+  quietly cmake -G Ninja -S "${here:?}/rdkafka_program" -B "$folder" -DLANGUAGE="$2" -DCMAKE_CXX_COMPILER="${compiler:?}" \
+    -DCMAKE_BUILD_TYPE="${config?}" -U 'found_*' -U '__pkg_config_*' -U RDKAFKA_BUILD_STATIC "${@:3}"
+  quietly cmake --build "$folder" --target program
+  run_rdkafka_program "$1" "$folder/program"
+}
