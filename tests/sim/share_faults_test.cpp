@@ -222,6 +222,21 @@ TEST_CASE("a member that never gets partitions reports a stall that names the sh
   CHECK_THAT(user.problems[0].message(), Catch::Matchers::Contains("share.coordinator.state.topic.replication.factor"));
 }
 
+TEST_CASE("a member whose topic is created late waits three heartbeats for partitions without reporting a stall") {
+  share_world world(1, 0);
+  world.answer(api_key::share_group_heartbeat, fake::verdict::edited<protocol::share_group_heartbeat_response>(
+                                                   [](auto& beat) { beat.assignment.reset(); }));
+  share_user user(world);
+  REQUIRE(user.poll(60s).empty());
+  REQUIRE(user.problems.size() == 1);
+  CHECK(user.problems[0] == broker_errc::unknown_topic_or_partition);
+  world.create_topic("t");
+  REQUIRE(user.poll(16s).empty());
+  CHECK(user.problems.size() == 1);
+  REQUIRE(user.poll(60s).empty());
+  CHECK(user.problems.back() == broker_errc::coordinator_not_available);
+}
+
 TEST_CASE("records whose locks expired while the process was suspended are not returned") {
   share_world world;
   share_user user(world);

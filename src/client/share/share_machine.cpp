@@ -11,6 +11,9 @@ namespace {
 
 /// Each probe of an idle broker delays the backlog of another by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
+/// A topic may appear long after the member has joined. One heartbeat then starts the initialization of its partitions,
+/// which may have to create the share coordinator's topic, and a later one brings them.
+constexpr std::chrono::seconds unassigned_threshold{20};
 
 }  // namespace
 
@@ -181,12 +184,13 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   if (!is_wanted || outages_.has_reported(subject::brokers)) return;
   outage_reporter::findings stalled = unplaced_;
   for (auto& [id, session] : sessions_) session.find_stalls(core, stalled);
-  if (const error why = has_topic ? member_.why_unassigned() : error())
-    stalled.emplace("share group " + context_.config.group_id, why);
+  const std::string group = "share group " + context_.config.group_id;
+  if (const error why = has_topic ? member_.why_unassigned() : error()) stalled.emplace(group, why);
   std::erase_if(stalled_since_, [&](const auto& one) { return !stalled.contains(one.first); });
   std::erase_if(stalled, [&](const auto& one) {
     const steady_time since = stalled_since_.try_emplace(one.first, core.now).first->second;
-    return core.now - since < stall_threshold || one.second.code() == refusal.code();
+    const std::chrono::seconds threshold = one.first == group ? unassigned_threshold : stall_threshold;
+    return core.now - since < threshold || one.second.code() == refusal.code();
   });
   outages_.observe(subject::stalled, std::move(stalled), core.now);
 }

@@ -113,7 +113,7 @@ void share_member::on_heartbeat(const protocol::share_group_heartbeat_response& 
 
 error share_member::why_unassigned() const {
   // The first assignment of a cluster waits for the creation of the topic, which takes seconds.
-  constexpr std::chrono::seconds patience{20};
+  constexpr std::chrono::seconds patience{10};
   if (was_assigned_ || epoch_ == 0 || failure_ || context_.now - subscribed_at_ < patience) return {};
   return with_coordinator_advice({broker_errc::coordinator_not_available,
                                   "the group has assigned no partitions, for which it needs a share coordinator"},
