@@ -104,6 +104,7 @@ kafka_sources(kafka_cli_parts GROUP commands LEVEL QUICK
   session/confirmation.cpp
   session/live_view.cpp
   session/registry_session.cpp
+  session/retention_watch.cpp
   session/topic_choice.cpp
   session/topic_offsets.cpp
   session/topic_trouble.cpp)

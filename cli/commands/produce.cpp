@@ -15,6 +15,7 @@
 #include "cli/session/delivery_count.hpp"
 #include "cli/session/progress.hpp"
 #include "cli/session/rate_limit.hpp"
+#include "cli/session/retention_watch.hpp"
 #include "cli/session/send_window.hpp"
 #include "cli/session/topic_trouble.hpp"
 #include "cli/system/console.hpp"
@@ -170,6 +171,7 @@ class production {
         config_(config_of(options, reads_files, count_, lost_bytes_, warnings_, work.interrupted)),
         to_(config_),
         window_(config_.delivery_timeout),
+        retention_(options.cluster, options.topic, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {
     work.interrupted.set_last_words([this] { return "produce: interrupted: " + counts(); });
   }
@@ -198,6 +200,7 @@ class production {
     }
     for (const std::string& remark : input.remarks()) notice("produce: " + remark);
     remark_on_export(input);
+    if (goes_on() && (transactional() ? committed_ : count_.delivered() > 0)) retention_.check();
     report();
   }
 
@@ -356,6 +359,9 @@ class production {
         return;
       }
       window_.add(batch_bytes_of(*record));
+      retention_.note(record->timestamp);
+      // A long restore must not lose its first records before the user is told.
+      if (retention_.is_due() && count_.delivered() > 0) retention_.check();
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
@@ -573,6 +579,7 @@ class production {
   const producer_config config_;
   producer to_;
   send_window window_;
+  retention_watch retention_;
   std::uint64_t finished_before_ = 0;
   /// How long the input has waited for brokers, apart from outages. The watch reads whether that is long.
   std::chrono::steady_clock::duration held_up_{};
