@@ -11,6 +11,7 @@
 #include "cli/system/descriptors.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -108,6 +109,8 @@ void finish_consume(consume_options& options, const consume_words& given) {
   check_sharing(options, given);
   if (given.from && given.from_beginning) throw usage_error("--from and --from-beginning cannot be used together");
   options.range = parse_reading_range(given.from.value_or("oldest"), wall_clock_now());
+  if (const auto& [from, until] = options.range; until.what == range_end::kind::timestamp && until.value < from.value)
+    print_warning("consume", "the range " + *given.from + " is empty, because at this time it ends before it begins");
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
   if (options.topics.empty() == !options.pattern) throw usage_error("consume requires either topics or --pattern");
   if (options.follow_new) {

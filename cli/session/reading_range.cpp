@@ -8,12 +8,18 @@
 #include "cli/text/integer.hpp"
 #include "cli/text/iso_time.hpp"
 #include "cli/text/moment.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
 namespace {
 
 using from_kind = starting_point::kind;
 using until_kind = range_end::kind;
+
+[[noreturn]] void reject_reversed(std::string_view begin, std::string_view end) {
+  throw usage_error("--from: the range from " + std::string(begin) + " to " + std::string(end) +
+                    " ends before it begins");
+}
 
 /// Parses the text between `@` and a colon.
 std::optional<starting_point> parse_time_begin(std::string_view text, timestamp_ms now) {
@@ -43,6 +49,7 @@ std::optional<reading_range> parse_times(std::string_view text, timestamp_ms now
   if (text.empty()) return std::nullopt;
   if (const auto begin = parse_time_begin(text, now)) return reading_range{*begin, {}};
   std::optional<reading_range> found;
+  std::size_t found_at = 0;
   for (std::size_t colon = text.find(':'); colon != std::string_view::npos; colon = text.find(':', colon + 1)) {
     const std::string_view left = text.substr(0, colon);
     const std::string_view right = text.substr(colon + 1);
@@ -52,6 +59,13 @@ std::optional<reading_range> parse_times(std::string_view text, timestamp_ms now
     if (!end) continue;
     if (found) return std::nullopt;  // ambiguous
     found = reading_range{*begin, *end};
+    found_at = colon;
+  }
+  if (found && found->until.what == until_kind::timestamp && found->until.value < found->from.value) {
+    const std::string_view left = text.substr(0, found_at);
+    const std::string_view right = text.substr(found_at + 1);
+    // With only one side relative to now, as in `@08:00:-1h`, the same range is valid at another time.
+    if (left.starts_with('-') == right.starts_with('-') && !left.empty()) reject_reversed(left, right);
   }
   return found;
 }
@@ -75,6 +89,7 @@ std::optional<reading_range> parse_offsets(std::string_view text) {
   } else if (!end.empty()) {
     const auto offset = parse_count(end);
     if (!offset) return std::nullopt;
+    if (*offset < range.from.value) reject_reversed(begin, end);
     range.until = {until_kind::absolute, *offset};
   }
   return range;
