@@ -4,11 +4,13 @@
 #include <algorithm>
 #include <limits>
 #include <map>
+#include <stdexcept>
 #include <utility>
 
 #include <boost/json.hpp>
 
 #include "cli/commands/admin/replica_balance.hpp"
+#include "cli/schemas/json_value.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"
@@ -96,6 +98,18 @@ void keep_replicas(const partition_description& partition, broker_numbers& numbe
 
 usage_error no_plan(const std::string& why) {
   return usage_error("the plan is not in the format of kafka-reassign-partitions.sh: " + why);
+}
+
+/// Boost.JSON does not say where a text is wrong.
+usage_error unreadable_plan(std::string_view text, const boost::system::error_code& failure) {
+  if (text.find_first_not_of(" \t\r\n") == std::string_view::npos) return usage_error("the plan is empty");
+  try {
+    std::string unused;
+    append_compact_json(unused, text);
+  } catch (const std::runtime_error& wrong) {
+    return usage_error(std::string("cannot read the plan: ") + wrong.what());
+  }
+  return usage_error("cannot read the plan: invalid JSON: " + failure.message());
 }
 
 std::int32_t whole_number_of(const boost::json::value* value, const char* what) {
@@ -209,7 +223,8 @@ std::string plan_text(const std::vector<replica_placement>& plan) {
 std::vector<replica_placement> parse_plan(std::string_view text) {
   boost::system::error_code failure;
   const boost::json::value parsed = boost::json::parse(text, failure);
-  const boost::json::object* object = failure ? nullptr : parsed.if_object();
+  if (failure) throw unreadable_plan(text, failure);
+  const boost::json::object* object = parsed.if_object();
   const boost::json::value* partitions = object != nullptr ? object->if_contains("partitions") : nullptr;
   if (partitions == nullptr || !partitions->is_array()) throw no_plan("the list of partitions is missing");
   std::vector<replica_placement> out;
