@@ -8,9 +8,11 @@ import csv
 import io
 import json
 import os
+import select
 import subprocess
 import sys
 import tempfile
+import time
 import unittest
 from collections import Counter
 
@@ -45,6 +47,28 @@ class Plans(CliTest):
             self.out("reassign", "start", back, "--yes")
         self.assertEqual(self.replicas(topic), before)
 
+    def test_rejected_moves_leave_the_throttle_as_it_was_and_started_ones_keep_theirs(self):
+        def start(*moves):
+            plan = [{"topic": topic, "partition": number, "replicas": each} for number, each in enumerate(moves)]
+            self.run_cli("reassign", "start", "-", "--throttle", "5", "--yes", stdin=json.dumps({"partitions": plan}).encode(), code=1)
+            rows = (line.split("\t") for line in self.out("configs", "get", topic, "broker:1", "broker:2", "broker:3").decode().splitlines())
+            return {(row[0].split()[1], row[1].replace(".replication.throttled", "")): row[2] for row in rows if "throttled" in row[1]}
+
+        topic = self.placed([[1], [3]])
+        self.addCleanup(self.run_cli, "reassign", "unthrottle")
+        self.assertEqual(start([2, 9], [9]), {})
+        self.run_cli("configs", "set", "broker:3", "leader.replication.throttled.rate=777")
+        self.run_cli("configs", "set", topic, "leader.replication.throttled.replicas=1:3")
+        earlier = {("3", "leader.rate"): "777", (topic, "leader.replicas"): "1:3"}
+        self.assertEqual(start([2, 9], [9]), earlier)
+        rates = {(broker, side + ".rate"): "5" for broker in "12" for side in ("leader", "follower")}
+        self.assertEqual(start([2], [9]), earlier | rates | {(topic, "leader.replicas"): "1:3,0:1", (topic, "follower.replicas"): "0:2"})
+
+    def test_a_plan_that_is_not_json_gets_the_place_of_its_mistake(self):
+        for plan, says in ((b'{"partitions":[\n{"topic":"t"},\n]}\n', "invalid JSON: .* at line 3, column 1"), (b"\n", "the plan is empty"),
+                           (b"[" * 40 + b"]" * 40, "invalid JSON: too deep"), (b"{}", "the list of partitions is missing")):
+            self.assertRegex(self.run_cli("reassign", "start", "-", stdin=plan, code=2)[1], says)
+
     def test_another_replication_factor_moves_no_replica(self):
         topic = self.placed([[1]] * 4)
         self.out("topics", "alter", topic, "--replication-factor", "2")
@@ -54,6 +78,31 @@ class Plans(CliTest):
 
 
 class Precautions(CliTest):
+    def test_a_restore_warns_once_if_retention_will_delete_its_records(self):
+        topic, old = self.topic(), (int(time.time()) - 7200) * 1000
+        for settings, warnings in (("retention.ms=3h", 0), ("retention.ms=-1", 0), ("retention.ms=1h cleanup.policy=compact", 0),
+                                   ("cleanup.policy=delete message.timestamp.type=LogAppendTime", 0), ("message.timestamp.type=CreateTime", 1)):
+            self.run_cli("configs", "set", topic, *settings.split())
+            for form, lines in (("--json", b'{"value":"v","timestamp":%d}\n' % old * 3), ("--csv", b"value,timestamp\nv,%d\n" % old)):
+                told = self.run_cli("produce", topic, form, "-k", "k", "-q", stdin=lines)[1]
+                self.assertEqual(told.count("older than its retention.ms"), warnings, (settings, told))
+
+    def test_a_restore_warns_before_its_input_ends(self):
+        restore = self.start("produce", self.topic(), "--json", "-q", stdin=subprocess.PIPE)
+        deadline = time.monotonic() + PATIENCE
+        while not select.select([restore.stderr], [], [], 0.05)[0] and time.monotonic() < deadline:
+            os.write(restore.stdin.fileno(), b'{"value":"v","timestamp":1000}\n')
+        self.assertLess(time.monotonic(), deadline)
+        self.assertIn(b"retention.ms", restore.communicate(timeout=PATIENCE)[1])
+
+    def test_a_reversed_range_is_an_error_unless_that_depends_on_the_current_time(self):
+        topic = self.topic()
+        for text in ("9:5", "@2000:1000", "-24h:-48h", "@23:00:01:00"):
+            self.assertIn("ends before it begins", self.run_cli("consume", topic, "-o", text, code=2)[1])
+        self.assertIn("ends before it begins", self.run_cli("consume", topic, "-q", "-o", "@-1h:2020-01-01")[1])
+        for text in ("0:0", "@1000:1000"):
+            self.assertNotIn("ends before", self.run_cli("consume", topic, "-o", text)[1])
+
     def test_records_delete_says_how_many_records_it_deletes(self):
         topic = self.topic()
         self.out("produce", topic, stdin=b"x\n" * 731)

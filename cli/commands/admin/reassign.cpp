@@ -124,6 +124,47 @@ void save_rollback(const std::string& file, const std::vector<replica_placement>
   notice("to roll back, use kafka-cli reassign start " + file);
 }
 
+constexpr const char* throttle_stays =
+    "moves may have started despite the error, so the throttle stays until kafka-cli reassign unthrottle";
+
+/// Only the moves that have started, or may have, keep the throttle.
+std::vector<partition_result> start_throttled(admin_session& admin, const std::vector<replica_placement>& plan,
+                                              const replicas_by_partition& before, std::int64_t bytes_per_second) {
+  move_throttle throttle(admin, plan, before);
+  bool is_sent = false;
+  std::vector<partition_result> results;
+  try {
+    throttle.apply(bytes_per_second);
+    is_sent = true;
+    results = start_reassignments(admin, plan);
+  } catch (const error& failure) {
+    if (!is_sent || is_rejection(failure)) {
+      throttle.withdraw({});
+    } else {
+      print_warning("reassign start", throttle_stays);
+    }
+    throw;
+  }
+  std::set<topic_partition> rejected;
+  for (const partition_result& each : results) {
+    if (is_rejection(each.failure)) rejected.insert(each.partition);
+  }
+  std::vector<replica_placement> kept = plan;
+  std::erase_if(kept, [&](const replica_placement& each) { return rejected.contains(each.partition); });
+  if (!rejected.empty()) throttle.withdraw(kept);
+  if (std::ranges::any_of(results, [](const auto& each) { return each.failure && !is_rejection(each.failure); }))
+    print_warning("reassign start", throttle_stays);
+  return results;
+}
+
+/// A KRaft controller rejects the moves beyond its limit for a request, and does not say why.
+void explain_excess(const std::vector<partition_result>& results) {
+  constexpr std::size_t moves_max = 10'000;
+  const auto is_unexplained = [](const auto& each) { return each.failure == broker_errc::unknown_server_error; };
+  if (results.size() > moves_max && std::ranges::any_of(results, is_unexplained))
+    print_warning("reassign start", "a controller starts at most 10,000 moves per request; split the plan");
+}
+
 void start_moves(const reassign_start_options& options, context& work) {
   const std::vector<replica_placement> plan = parse_plan(whole_text(options.file, work.interrupted));
   run_on_named_cluster(options.cluster, work, [&](context& with) {
@@ -134,18 +175,19 @@ void start_moves(const reassign_start_options& options, context& work) {
     const std::string what = described_moves(plan);
     if (!options.yes) confirm("Move " + what + "?", "this would move " + what, with.interrupted);
     if (options.rollback_file) save_rollback(*options.rollback_file, plan, before);
-    if (options.throttle) limit_replication(admin, plan, before, *options.throttle);
+    const std::vector<partition_result> results =
+        options.throttle ? start_throttled(admin, plan, before, *options.throttle) : start_reassignments(admin, plan);
     failures wrong;
     std::size_t started = 0;
-    for (const partition_result& one : start_reassignments(admin, plan)) {
+    for (const partition_result& one : results) {
       if (wrong.passes(one.failure)) ++started;
     }
+    explain_excess(results);
     if (started > 0) {
       notice((started == plan.size() ? "started" : "started " + std::to_string(started) + " of them") +
              "; use kafka-cli reassign status --watch to follow the progress" +
              (options.throttle ? ", and reassign unthrottle to remove the throttle afterwards" : ""));
     }
-    if (started == 0 && options.throttle) notice("the throttle stays until kafka-cli reassign unthrottle");
     wrong.end(with.out);
   });
 }
@@ -335,7 +377,7 @@ void declare_reassign(command_set& program) {
 
   const shared_options<reassign_start_options> started;
   const command start = program.add("reassign start", "Start the reassignments in a plan", reassign_examples);
-  start.add("FILE", started->file, "Plan file, or - for standard input").required();
+  start.add("FILE", started->file, "Plan file of up to 256 MiB, or - for standard input").required();
   start
       .add("--throttle", started->throttle,
            "Limit the reassignment traffic of each broker to this many bytes per second")

@@ -82,12 +82,15 @@ std::vector<config_resource> broker_resources(admin_session& admin) {
   return out;
 }
 
-}  // namespace
-
-void limit_replication(admin_session& admin, const std::vector<replica_placement>& moves,
-                       const replicas_by_partition& before, std::int64_t bytes_per_second) {
+/// What some moves need to be throttled.
+struct throttled_parts {
   std::set<std::int32_t> brokers;
-  std::map<std::string, std::array<std::string, 2>> replicas;
+  /// By topic, the items such as `0:1` for each of replica_keys.
+  std::map<std::string, std::array<std::vector<std::string>, 2>> replicas;
+};
+
+throttled_parts parts_to_throttle(const std::vector<replica_placement>& moves, const replicas_by_partition& before) {
+  throttled_parts out;
   for (const replica_placement& each : moves) {
     const auto found = before.find(each.partition);
     // The cluster will reject its move.
@@ -95,18 +98,72 @@ void limit_replication(admin_session& admin, const std::vector<replica_placement
     // Old replicas send, and new ones take.
     const std::vector<std::int32_t>& old = found->second;
     const auto add = [&](std::size_t side, std::int32_t broker) {
-      brokers.insert(broker);
-      std::string& list = replicas[each.partition.topic].at(side);
-      list += (list.empty() ? "" : ",") + std::to_string(each.partition.partition) + ":" + std::to_string(broker);
+      out.brokers.insert(broker);
+      out.replicas[each.partition.topic].at(side).push_back(std::to_string(each.partition.partition) + ":" +
+                                                            std::to_string(broker));
     };
     for (const std::int32_t broker : old) add(0, broker);
     for (const std::int32_t broker : *each.replicas) {
       if (std::find(old.begin(), old.end(), broker) == old.end()) add(1, broker);
     }
   }
+  return out;
+}
+
+std::string throttle_list(const std::vector<std::string>& items) {
+  std::string list;
+  for (const std::string& each : items) list += (list.empty() ? "" : ",") + each;
+  return list;
+}
+
+/// Null if the broker or topic had no such setting of its own.
+const config_entry* own_throttle(const config_description& described, const char* key) {
+  const auto found = std::ranges::find(described.entries, std::string_view(key), &config_entry::name);
+  return found != described.entries.end() && is_throttle(described.resource, *found) ? &*found : nullptr;
+}
+
+/// Throws kafka::error if the broker has not told its earlier limit.
+std::vector<config_change> restored_rates(const config_description& earlier) {
+  std::vector<config_change> out;
+  for (const char* key : rate_keys) {
+    const config_entry* const rate = own_throttle(earlier, key);
+    if (rate && !rate->value) throw error(client_errc::unsupported_feature, "it does not report its earlier limit");
+    out.push_back(rate ? config_change{key, *rate->value} : config_change{key, {}, config_change::operation::unset});
+  }
+  return out;
+}
+
+std::vector<config_change> restored_replicas(const config_description& earlier, throttled_parts& added,
+                                             throttled_parts& kept) {
+  std::vector<config_change> out;
+  for (std::size_t side = 0; side < 2; ++side) {
+    const std::vector<std::string>& needed = kept.replicas[earlier.resource.name].at(side);
+    std::set<std::string> staying(needed.begin(), needed.end());
+    const config_entry* const list = own_throttle(earlier, replica_keys[side]);
+    std::istringstream items(list ? list->value.value_or("") : "");
+    for (std::string item; std::getline(items >> std::ws, item, ',');) staying.insert(item);
+    std::vector<std::string> removed = added.replicas[earlier.resource.name].at(side);
+    std::erase_if(removed, [&](const std::string& item) { return staying.contains(item); });
+    if (removed.empty()) continue;
+    out.push_back(staying.empty()
+                      ? config_change{replica_keys[side], {}, config_change::operation::unset}
+                      : config_change{replica_keys[side], throttle_list(removed), config_change::operation::subtract});
+  }
+  return out;
+}
+
+}  // namespace
+
+bool is_rejection(const error& failure) {
+  if (failure == broker_errc::unknown_topic_or_partition) return true;
+  return failure && !failure.retriable() && failure != client_errc::timed_out && failure != client_errc::closed;
+}
+
+void move_throttle::apply(std::int64_t bytes_per_second) {
+  auto [brokers, replicas] = parts_to_throttle(moves_, before_);
   std::vector<config_alteration> alterations;
   // A broker that is down cannot be configured, and its replicas must still be able to move.
-  for (const node& broker : admin->describe_cluster().brokers) {
+  for (const node& broker : admin_->describe_cluster().brokers) {
     if (brokers.erase(broker.id) == 0) continue;
     config_alteration& one = alterations.emplace_back();
     one.resource = {config_resource::kind::broker, std::to_string(broker.id)};
@@ -121,10 +178,47 @@ void limit_replication(admin_session& admin, const std::vector<replica_placement
     one.resource = {config_resource::kind::topic, topic};
     for (std::size_t side = 0; side < 2; ++side) {
       if (!lists.at(side).empty())
-        one.changes.push_back({replica_keys[side], lists.at(side), config_change::operation::append});
+        one.changes.push_back({replica_keys[side], throttle_list(lists.at(side)), config_change::operation::append});
     }
   }
-  throw_failure(admin->alter_configs(alterations));
+  std::vector<config_resource> resources;
+  resources.reserve(alterations.size());
+  for (const config_alteration& each : alterations) resources.push_back(each.resource);
+  earlier_ = admin_->describe_configs(resources);
+  const std::vector<config_result> results = admin_->alter_configs(alterations);
+  for (const config_result& each : results) {
+    if (is_rejection(each.failure))
+      std::erase_if(earlier_, [&](const config_description& one) { return one.resource == each.resource; });
+  }
+  throw_failure(results);
+}
+
+void move_throttle::withdraw(const std::vector<replica_placement>& kept) {
+  const auto warn = [](const std::string& what, const error& why) {
+    print_warning("reassign start",
+                  what + " may keep the new throttle until kafka-cli reassign unthrottle: " + why.message());
+  };
+  throttled_parts added = parts_to_throttle(moves_, before_);
+  throttled_parts needed = parts_to_throttle(kept, before_);
+  std::vector<config_alteration> alterations;
+  for (const config_description& each : earlier_) {
+    const bool of_broker = each.resource.type == config_resource::kind::broker;
+    if (of_broker && needed.brokers.contains(std::stoi(each.resource.name))) continue;
+    try {
+      if (each.failure) throw error(each.failure);
+      config_alteration one{each.resource, of_broker ? restored_rates(each) : restored_replicas(each, added, needed)};
+      if (!one.changes.empty()) alterations.push_back(std::move(one));
+    } catch (const error& unknown) {
+      warn(to_string(each.resource), unknown);
+    }
+  }
+  if (alterations.empty()) return;
+  error failure;
+  std::vector<config_result> results = admin_->alter_configs(alterations, false, failure);
+  if (failure) return warn("the cluster", failure);
+  std::erase_if(results, [](const config_result& each) { return !each.failure; });
+  for (const config_result& each : results) warn(to_string(each.resource), each.failure);
+  if (results.empty()) notice("removed the new throttle from the moves that did not start");
 }
 
 throttle_changes change_replication_limit(admin_session& admin, std::int64_t bytes_per_second) {

@@ -10,10 +10,31 @@
 
 namespace kafka::cli {
 
-/// Limits how many bytes a second each broker sends and takes for these moves (KIP-73). Keeps a limit that brokers have
-/// already for other moves, but for its value. Throws kafka::error.
-void limit_replication(admin_session& admin, const std::vector<replica_placement>& moves,
-                       const replicas_by_partition& before, std::int64_t bytes_per_second);
+/// Whether the cluster has certainly not carried out a request that failed in this way.
+[[nodiscard]] bool is_rejection(const error& failure);
+
+/// The throttle of one `reassign start` (KIP-73). It has to be in place before the cluster accepts or rejects the
+/// moves.
+class move_throttle {
+ public:
+  /// The arguments must outlive this.
+  move_throttle(admin_session& admin, const std::vector<replica_placement>& moves, const replicas_by_partition& before)
+      : admin_(admin), moves_(moves), before_(before) {}
+
+  /// Limits how many bytes a second each broker sends and takes for the moves. Keeps a limit that brokers have already
+  /// for other moves, but for its value. Throws kafka::error, and may then have changed some brokers and topics.
+  void apply(std::int64_t bytes_per_second);
+  /// Gives brokers and topics the settings that they had before apply(), except what the moves `kept` need. Prints a
+  /// warning for each that may keep its throttle.
+  void withdraw(const std::vector<replica_placement>& kept);
+
+ private:
+  admin_session& admin_;
+  const std::vector<replica_placement>& moves_;
+  const replicas_by_partition& before_;
+  /// The earlier settings of what apply() may have changed.
+  std::vector<config_description> earlier_;
+};
 
 struct throttle_changes {
   std::vector<config_resource> changed = {};
