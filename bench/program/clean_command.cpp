@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // `kafka-bench clean`: lists and deletes what runs have left.
 #include <algorithm>
+#include <chrono>
+#include <set>
 #include <stdexcept>
+#include <thread>
 
 #include <kafka/admin.hpp>
 
@@ -31,6 +34,38 @@ std::map<std::string, left_run> find_left_runs(admin& cluster) {
       runs[std::string(id)].groups.push_back(each.group_id);
   }
   return runs;
+}
+
+/// The runs whose topics get a record within a few seconds. A run without consumers shows no other sign of life.
+/// Partitions that cannot be asked do not count, so that a broker that is down does not prevent the cleaning.
+std::set<std::string> find_writing_runs(admin& cluster, const std::vector<std::string>& topics) {
+  constexpr int quiet_seconds = 5;
+  std::set<std::string> writing;
+  if (topics.empty()) return writing;
+  error untold;
+  std::vector<assignment> queries;
+  for (const topic_description& topic : cluster.describe_topics(topics, untold)) {
+    for (const partition_description& each : topic.partitions) {
+      if (each.leader >= 0) queries.push_back({topic.name, each.partition, position::newest()});
+    }
+  }
+  std::map<std::pair<std::string, std::int32_t>, std::int64_t> first_ends;
+  for (int second = 0; second <= quiet_seconds && !queries.empty(); ++second) {
+    if (second != 0) std::this_thread::sleep_for(std::chrono::seconds(1));
+    const std::vector<offset_result> ends = cluster.list_offsets(queries, untold);
+    std::vector<assignment> answered;
+    for (std::size_t index = 0; index < ends.size(); ++index) {
+      if (ends[index].failure) continue;
+      const assignment& asked = answered.emplace_back(queries[index]);
+      const std::int64_t end = ends[index].offset;
+      if (end > first_ends.try_emplace({asked.topic, asked.partition}, end).first->second)
+        writing.emplace(run_of_topic(asked.topic));
+    }
+    queries = std::move(answered);
+    std::erase_if(queries,
+                  [&](const assignment& each) { return writing.contains(std::string(run_of_topic(each.topic))); });
+  }
+  return writing;
 }
 
 void delete_left_run(admin& cluster, const std::string& id, const left_run& left) {
@@ -64,11 +99,15 @@ int clean(int argc, char** argv) {
 
   admin cluster(config);
   const std::map<std::string, left_run> runs = find_left_runs(cluster);
-  for (const std::string& id : ids) {
+  std::vector<std::string> topics;
+  for (const std::string& id : std::set(ids.begin(), ids.end())) {
     if (!runs.contains(id)) throw std::runtime_error("the cluster has no topic or group of a run " + id);
+    topics.insert(topics.end(), runs.at(id).topics.begin(), runs.at(id).topics.end());
   }
+  const std::set<std::string> writing = find_writing_runs(cluster, topics);
   for (const auto& [id, left] : runs) {
     if (ids.empty()) print_text(cli::visible(id) + '\n');
+    if (writing.contains(id)) throw std::runtime_error(id + " is in progress: its topics still get records");
     if (std::ranges::find(ids, id) != ids.end()) delete_left_run(cluster, id, left);
   }
   if (ids.empty())
