@@ -153,7 +153,8 @@ int run_workload(workload load, run_request wanted, client_settings defaults) {
           [&](const std::string& prefix) {
             stop.set_last_words("kafka-bench run: topics and groups that begin with " + prefix + " may be left\n");
           },
-      .on_interval = progress_printer(load)};
+      .on_interval = progress_printer(load),
+      .on_warning = [](const std::string& line) { cli::print_warning("kafka-bench: warning: " + line); }};
   try {
     load_test test(load, clients, listener, stop.token());
     return stop.exit_code(run_and_clean_up(test, wanted.outputs));
@@ -201,6 +202,7 @@ int run(int argc, char** argv) {
   if (app.count("WORKLOAD") != 0) warn(read_omb_workload(wanted.workload_file, load));
   if (app.count("--driver") != 0) warn(read_omb_driver(wanted.driver_file, load, defaults));
   options.apply(load);
+  if (load.sample && !load.sample->warning().empty()) warn({load.sample->warning()});
   if (wanted.dry_run) print_text(settings_text(describe(load)) + '\n');
   return run_workload(std::move(load), std::move(wanted), std::move(defaults));
 }

@@ -78,6 +78,7 @@ void load_test::mention_other_runs() {
 }
 
 void load_test::prepare() {
+  for (const std::string& each : topics_.warnings()) listener_.on_warning(each);
   if (load_.index == 0) mention_other_runs();
   if (load_.processes > 1) meet();
   if (load_.index == 0) {

@@ -23,6 +23,8 @@ struct load_listener {
   /// Before anything is created: the start of the names of the run's own topics and groups.
   std::function<void(const std::string& prefix)> on_names = [](const std::string& /*prefix*/) {};
   std::function<void(const progress& ended)> on_interval = {};
+  /// Before the load starts: the harm that it may do.
+  std::function<void(const std::string& line)> on_warning = [](const std::string& /*line*/) {};
 };
 
 /// One process's part of a run, from creating the topics to deleting them.

@@ -61,6 +61,20 @@ error remove_in_parts(std::vector<std::string>& names, std::size_t part, broker_
   return first;
 }
 
+/// Empty if no amount of new records makes the topic delete older ones.
+std::string displacement_warning(const config_description& topic) {
+  const std::string start = "--topic: the load may push the older records out of " + topic.resource.name;
+  if (topic.failure) return start + ", whose retention.bytes is unknown: " + topic.failure.message();
+  std::optional<double> bytes;
+  bool deletes = false;
+  for (const config_entry& each : topic.entries) {
+    if (each.name == "retention.bytes") bytes = parse_count(each.value.value_or(""));
+    if (each.name == "cleanup.policy") deletes = each.value.value_or("").find("delete") != std::string::npos;
+  }
+  if (!deletes || !bytes) return {};
+  return start + ", which keeps only " + bytes_text(*bytes) + " per partition (retention.bytes)";
+}
+
 std::string not_deleted(const char* kind, const std::vector<std::string>& names, const error& why) {
   return "could not delete the " + std::string(kind) + " " + names.front() +
          (names.size() > 2    ? " and " + count_text(names.size() - 2) + " more, up to "
@@ -138,6 +152,7 @@ void run_topics::check_existing_topics(admin& cluster) {
   resources.reserve(load_.existing_topics.size());
   for (const std::string& each : load_.existing_topics) resources.push_back({.name = each});
   for (const config_description& topic : cluster.describe_configs(resources, denied)) {
+    if (std::string warning = displacement_warning(topic); !warning.empty()) warnings_.push_back(std::move(warning));
     for (const config_entry& each : topic.entries) {
       if (each.name != "cleanup.policy") continue;
       const std::string policy = each.value.value_or("");

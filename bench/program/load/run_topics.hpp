@@ -23,6 +23,8 @@ class run_topics {
   run_topics(const workload& load, const client_settings& clients, std::stop_token stop);
 
   [[nodiscard]] std::size_t brokers() const noexcept { return brokers_; }
+  /// How the load may harm the records that existing topics have.
+  [[nodiscard]] const std::vector<std::string>& warnings() const noexcept { return warnings_; }
   /// How many clients a search may use, within the limits of the workload and of this process.
   [[nodiscard]] client_counts most_clients() const;
   /// The start of all names of the run with this tag.
@@ -61,6 +63,7 @@ class run_topics {
   std::stop_token stop_;
   std::size_t brokers_ = 0;
   std::vector<std::uint32_t> existing_partitions_;
+  std::vector<std::string> warnings_;
   std::vector<std::string> created_topics_;
   std::vector<std::string> created_groups_;
   admin asking_;

@@ -21,11 +21,24 @@ using json_kind = cli::json_value::kind;
 /// The indexes of the records, by the topic and partition from which they were exported.
 using sample_sources = std::map<std::string, std::vector<std::size_t>>;
 
-/// The user's own JSON may well have a "value", but hardly the other members too.
-bool is_exported_record(std::string_view line) {
+/// The user's own JSON may well have a "value" or a "payload", but hardly the other members too.
+bool is_exported_record(std::string_view line, std::string_view value_name) {
   try {
     const cli::json_value object = cli::parse_json(line);
-    return object.find("partition") && object.find("offset") && object.find("value");
+    return object.find("partition") && object.find("offset") && object.find(value_name);
+  } catch (const std::runtime_error&) {
+    return false;
+  }
+}
+
+/// False for several lines that are an array each.
+bool is_one_json_array(std::string_view text) {
+  const std::size_t first = text.find_first_not_of(" \t\r\n");
+  if (first == std::string_view::npos || text[first] != '[') return false;
+  try {
+    std::string unused;
+    cli::append_compact_json(unused, text);
+    return true;
   } catch (const std::runtime_error&) {
     return false;
   }
@@ -128,6 +141,9 @@ void sample::read_lines(std::string_view text) {
   // The magic numbers of gzip and zstd. Pieces of such a file would pass for incompressible values.
   if (text.starts_with("\x1f\x8b\x08") || text.starts_with("\x28\xb5\x2f\xfd"))
     throw cli::usage_error(path_ + " is compressed; decompress it first");
+  if (is_one_json_array(text))
+    warning_ =
+        path_ + " looks like a JSON array, but each line is sent as a value; jq -c '.[]' prints an element per line";
   sample_sources sources;
   for (std::size_t number = 1; !text.empty(); ++number) {
     std::string_view line = text.substr(0, text.find('\n'));
@@ -136,7 +152,12 @@ void sample::read_lines(std::string_view text) {
     if (line.empty()) continue;
     if (entries_.size() == records_max)
       throw cli::usage_error(path_ + " exceeds the limit of " + count_text(records_max) + " records");
-    if (entries_.empty()) is_export_ = is_exported_record(line);
+    if (entries_.empty()) {
+      is_export_ = is_exported_record(line, "value");
+      if (!is_export_ && is_exported_record(line, "payload"))
+        warning_ =
+            path_ + " looks like kcat's JSON, but each line is sent as a value; export with kafka-cli consume --json";
+    }
     if (!is_export_) {
       add({.value = storage_.emplace_back(line)});
       continue;

@@ -35,6 +35,8 @@ class sample {
 
   [[nodiscard]] const std::string& path() const noexcept { return path_; }
   [[nodiscard]] bool is_export() const noexcept { return is_export_; }
+  /// Why the lines of the file are probably not the values that the user means. Empty if nothing suggests that.
+  [[nodiscard]] const std::string& warning() const noexcept { return warning_; }
   /// At least one.
   [[nodiscard]] const std::vector<entry>& entries() const noexcept { return entries_; }
   [[nodiscard]] std::size_t with_key() const noexcept { return with_key_; }
@@ -50,6 +52,7 @@ class sample {
 
   std::string path_;
   bool is_export_ = false;
+  std::string warning_;
   std::deque<std::string> storage_;
   std::vector<entry> entries_;
   std::size_t with_key_ = 0;
