@@ -84,6 +84,27 @@ class Run(RunTest):
         self.bench("run", *SHORT, "--topic", "mine")
         self.assertEqual((self.in_topic("mine"), self.names("groups")), (100, []))
 
+    def test_a_named_topic_with_a_size_limit_gets_a_warning_even_in_a_quiet_run(self):
+        self.cli("topics", "create", "limited", "--config", "retention.bytes=2000000")
+        self.cli("topics", "create", "unlimited")
+        told = self.bench("run", *SHORT, "-q", "--topic", "limited", "--topic", "unlimited")[1]
+        self.assertIn("out of limited, which keeps only 2 MB per partition (retention.bytes)", told)
+        self.assertNotIn("unlimited", told)
+
+    def test_a_live_run_without_groups_is_not_cleaned(self):
+        self.await_load(self.start(BENCH, "run", *ENDLESS, "--groups", "0"))
+        alive, = self.bench("clean", code=0)[0].split()
+        self.assertIn("in progress", self.bench("clean", alive, code=1)[1])
+        self.assertEqual(self.names("topics"), [alive + "-0"])
+
+    def test_a_run_that_shares_its_core_records_how_long_it_waited(self):
+        self.addCleanup(os.sched_setaffinity, 0, os.sched_getaffinity(0))
+        os.sched_setaffinity(0, {min(os.sched_getaffinity(0))})
+        out, _ = self.bench("run", "--embedded", "--rate", "max", "-d", "0.3", "--warm-up", "0", "--threads", "2", "-s", "100",
+                            "-X", "buffer.memory=2000000", "--json")
+        self.assertIn("waited for a core", out)
+        self.assertGreater(json.loads(out)["phases"][0]["cpu_wait"], 0.1)
+
     def test_kept_topics_have_the_requested_shape_and_a_rate_in_bytes_counts_values(self):
         out, told = self.bench("run", "--rate", "100KiB/s", "-s", "1KiB", "-d", "500ms", "--warm-up", "0", "-p", "5", "--keep-topics",
                                "--topic-config", "retention.ms=123456789", "--json")
@@ -207,6 +228,12 @@ class Samples(RunTest):
         (self.folder / "sample").write_text('{"partition":0,"offset":0,"key":"k","value":"stale"}\n')
         self.assertIn("is compacted", self.bench("run", *SHORT[:-2], "--sample", "sample", "--topic", "customers", code=2)[1])
         self.assertEqual(self.in_topic("customers"), 0)
+
+    def test_a_json_array_or_the_output_of_kcat_gets_a_warning(self):
+        for lines, says in (('[{"a":1},{"a":2}]', ["a JSON array"]), ('[\n {"a":1}\n]\n', ["a JSON array"]), ("[1]\n[2]\n", []), ("[INFO] [x]", []),
+                            ('{"partition":0,"offset":0,"ts":1,"payload":"v"}\n', ["kcat's JSON"]), ('{"payload":"v"}\n', [])):
+            (self.folder / "sample").write_text(lines)
+            self.assertEqual(re.findall("looks like (.*?),", self.bench("run", "--sample", "sample", "--dry-run", "-q", code=0)[1]), says)
 
     def test_an_unusable_sample_is_refused_with_its_reason(self):
         first = '{"partition":0,"offset":0,"value":"v"}\n'

@@ -82,6 +82,17 @@ TEST_CASE("a rate whose queue grows is not sustained, and the verdict says what 
   CHECK_THAT(summary_text(run), Contains("was not sustained") && Contains(expected));
 }
 
+TEST_CASE("a search says that its threads waited for a core only if they did so in a trial that failed") {
+  run_result run = steady_result();
+  run.searched = true;
+  run.phases[0].cpu_wait = 0.4;
+  run.phases.push_back({.rate = 1200, .given_up = true, .rejected = true, .cpu_wait = 0.02});
+  CHECK_THAT(summary_text(run), !Contains("short of CPU"));
+  run.phases[1].cpu_wait = 0.6;
+  CHECK(judge(run).passed);
+  CHECK_THAT(judge(run).findings.at(0), Contains("At 1,200 records/s") && Contains("waited for a core for 60%"));
+}
+
 TEST_CASE("a queue that has recovered before the end does not fail a rate") {
   run_result run = steady_result();
   run.phases[0].waiting[8] = 450;

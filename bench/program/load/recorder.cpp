@@ -117,6 +117,7 @@ void recorder::end_phase(const pacing& times) {
     const double cpu = usage_[thread].cpu_seconds - before.cpu_seconds;
     ended.cpu_seconds += cpu;
     ended.busiest_thread = std::max(ended.busiest_thread, cpu / seconds);
+    ended.cpu_wait = std::max(ended.cpu_wait, (usage_[thread].cpu_wait_seconds - before.cpu_wait_seconds) / seconds);
     ended.blocked += (usage_[thread].blocked_seconds - before.blocked_seconds) / seconds /
                      static_cast<double>(shared_.load.own_share(shared_.load.topic_count() * times.producers));
   }
@@ -131,7 +132,7 @@ void recorder::collect() {
   for (const tally& seen : source_.take()) {
     add(seen);
     collected_ += seen.totals;
-    usage_.push_back({seen.time, seen.cpu_seconds, seen.blocked_seconds});
+    usage_.push_back({seen.time, seen.cpu_seconds, seen.blocked_seconds, seen.cpu_wait_seconds});
   }
 }
 

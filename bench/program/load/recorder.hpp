@@ -56,6 +56,7 @@ class recorder {
     std::int64_t time = 0;
     double cpu_seconds = 0;
     double blocked_seconds = 0;
+    double cpu_wait_seconds = 0;
   };
 
   /// Without flat-out phases.

@@ -20,6 +20,7 @@ void merge_phase(phase& into, const phase& other, double own_weight) {
   }
   into.cpu_seconds += other.cpu_seconds;
   into.busiest_thread = std::max(into.busiest_thread, other.busiest_thread);
+  into.cpu_wait = std::max(into.cpu_wait, other.cpu_wait);
   into.blocked = into.blocked * own_weight + other.blocked * (1 - own_weight);
 }
 

@@ -119,6 +119,8 @@ struct phase {
   double blocked = 0;
   /// Only in a search.
   client_counts clients = {};
+  /// The highest share of the time for which one of the generator's threads waited for a core. 0 if it is unknown.
+  double cpu_wait = 0;
 
   /// Adds what clients measure: the counts, the latencies, the brokers and `late_seconds`.
   void add_counts(const phase& other);

@@ -93,6 +93,7 @@ void keys(is<phase> auto& of, const auto& key) {
   key("late_seconds", of.late_seconds);
   key("blocked", of.blocked);
   key("clients", if_set{of.clients});
+  key("cpu_wait", if_set{of.cpu_wait});
 }
 
 void keys(is<interval> auto& of, const auto& key) {

@@ -100,6 +100,10 @@ void explain(const run_result& run, const phase& of, sentences& to) {
   const double overdue = real(of.due) - real(of.accepted);
   const bool generator_was_late =
       of.rate == 0 ? of.blocked < 0.1 : overdue > waiting / 2 && overdue > 2 * of.blocked * real(of.due);
+  if (of.cpu_wait >= 0.1 && (of.rate == 0 || !is_acceptable(run, of))) {
+    to.push_back("The generator's machine was short of CPU: a thread waited for a core for " +
+                 percent_text(of.cpu_wait) + " of the time. With free cores, the result may be better.");
+  }
   if (of.busiest_thread >= 0.85) {
     to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");

@@ -18,6 +18,8 @@ struct cpu_time {
 [[nodiscard]] cpu_time process_cpu_time();
 /// User and system time of the calling thread.
 [[nodiscard]] double thread_cpu_seconds();
+/// For how long the calling thread was ready to run, but had no core. 0 except on Linux.
+[[nodiscard]] double thread_cpu_wait_seconds();
 /// User and system time of each living thread, by its id. Empty except on Linux.
 [[nodiscard]] std::map<std::string, double> cpu_seconds_by_thread();
 

@@ -35,6 +35,13 @@ double thread_cpu_seconds() {
   return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
+double thread_cpu_wait_seconds() {
+  std::ifstream statistics("/proc/thread-self/schedstat");
+  double running_ns = 0;
+  double waiting_ns = 0;
+  return statistics >> running_ns >> waiting_ns ? waiting_ns / 1e9 : 0;
+}
+
 std::map<std::string, double> cpu_seconds_by_thread() {
   std::map<std::string, double> threads;
   std::error_code failure;

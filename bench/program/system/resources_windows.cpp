@@ -26,6 +26,10 @@ double thread_cpu_seconds() {
   return seconds_of(user) + seconds_of(system);
 }
 
+double thread_cpu_wait_seconds() {
+  return 0;
+}
+
 std::map<std::string, double> cpu_seconds_by_thread() {
   return {};
 }
