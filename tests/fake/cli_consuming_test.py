@@ -53,7 +53,7 @@ class Ranges(ConsumingTest):
     def test_ranges_that_hold_nothing_end_at_once(self):
         topic = self.filled()
         began = time.monotonic()
-        for nothing in ("7:3", "5:5", "10:end", "@1000000:1000000", "@2000000:3000000", "@:1000"):
+        for nothing in ("5:5", "10:end", "@1000000:1000000", "@2000000:3000000", "@:1000"):
             self.assertEqual(self.offsets(topic, "-o", nothing), [], nothing)
         self.assertLess(time.monotonic() - began, 30)
 

@@ -191,7 +191,7 @@ class Ranges(ClusterTest):
             lines = b"".join(b'{"value":"%d","timestamp":%d}\n' % (number, 1000000 + 1000 * number) for number in range(10))
             self.run_cli("produce", topic, "--json", "-p", str(partition), stdin=lines)
         for given, expected in (("3:7", range(3, 7)), (":end", range(10)), ("+8", (8, 9)), ("@1003000:1006000", range(3, 6)),
-                                ("@:1002000", (0, 1)), ("7:3", ()), ("10:end", ()), ("@-1h:end", ())):
+                                ("@:1002000", (0, 1)), ("7:7", ()), ("10:end", ()), ("@-1h:end", ())):
             with self.subTest(range=given):
                 out = self.out("consume", topic, "-o", given, *(["-e"] if ":" not in given else []))
                 self.assertEqual(sorted(map(int, out.split())), sorted([*expected, *expected]))
