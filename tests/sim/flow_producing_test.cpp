@@ -120,6 +120,12 @@ struct produce_load {
     const std::size_t batches = static_cast<std::size_t>(partitions) * config.batch_bytes_max;
     return is_file && config.buffer_memory < std::min(batches, records.size() * value_bytes);
   }
+  /// Whether a batch of each of a broker's partitions leaves room in a request. Only five such requests precede the
+  /// first response, and their number may then need two more round trips to grow.
+  [[nodiscard]] bool has_small_requests(std::int32_t nodes) const {
+    const auto batches = static_cast<std::size_t>(partitions / nodes + 1);
+    return is_file && std::cmp_less_equal(batches * config.batch_bytes_max, config.request_bytes_max.value_or(0));
+  }
   [[nodiscard]] std::string describe() const {
     return std::to_string(records.size()) + (is_file ? " records at once, " : " records over time, ") +
            std::to_string(value_bytes) + " bytes, " + std::to_string(partitions) + " partitions, batches of " +
@@ -256,16 +262,18 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
 
 TEST_CASE("a producer with librdkafka's defaults is at most 20 percent worse than without any limit", "[seeded]") {
   referee_record record;
-  for (const auto& [seed, is_tuned] : with_tuning(seeds(100))) {
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {50315, 70329}))) {
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
       random_link link(draw);
       produce_load load(draw, link, phase_round_trips, is_tuned);
       load.use_librdkafka_defaults();
+      // Unlike Kafka, the embedded cluster reads any number of requests ahead. The referee could move a whole file into
+      // that queue before the link changes, so a file gets only one phase.
+      if (load.is_file) link.phases.resize(1);
       INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
       const fine_time adapting = load.is_file ? fine_time() : 4 * load.round_trip;
-      // Only five requests that are not full precede the first response, and each change of the link may cost as much.
-      const fine_time lost = load.round_trip * link.phases.size();
+      const fine_time lost = load.round_trip * (link.phases.size() + (load.has_small_requests(link.nodes) ? 2 : 0));
       load_result own = loaded_producer(load, link).run(adapting);
       load_result referee = run_like_librdkafka(load, link, adapting);
       if (phase_round_trips == 30 && !load.is_file && own.p90() - 2ms > 1.2 * referee.p90()) continue;

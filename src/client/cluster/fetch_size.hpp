@@ -41,7 +41,7 @@ class fetch_size {
     response_timing timing;
     /// In bytes; may be 0 if the transfer took less than `slow_batch`.
     std::size_t largest_batch = 0;
-    /// Set if the broker is known to have had records: the part of the wait in which no other response arrived.
+    /// Set in a backlog: the part of the wait that neither other responses nor a wait for records can explain.
     std::optional<steady_time::duration> backlog_wait = {};
     /// What the request asked for, if the broker has more records now; otherwise 0.
     std::size_t limit = 0;

@@ -23,7 +23,8 @@ namespace kafka::client {
 /// within its service time, so it needs only round trip / service time requests, and one that waits. Jitter and
 /// overlapping requests make responses late as well, but bring some of them close together. The shortest recent gap
 /// between responses therefore stands for the service time. A late response sets the limit to what the broker needs by
-/// that measure, and a timely one allows twice as many requests as were in flight.
+/// that measure, and a timely one allows twice as many requests as were in flight. Responses that are late although
+/// they follow each other closely have found no queue, so their time is the new round trip.
 ///
 /// For example, a broker responds in 100 ms, and gets a request every 20 ms. It begins to need 500 ms for each. After
 /// eight responses no gap is shorter than that, and the limit falls to 100 / 500 + 1 = 1. The next request travels
