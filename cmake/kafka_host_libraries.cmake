@@ -2,19 +2,20 @@
 # Codecs and OpenSSL that the including project provides. Linking the system's too would put two versions of the same symbols into a
 # program.
 
-# Projects often copy only a part of a codec. For each: the header that we include, the sources that we need, and other sources that
-# show such a part.
+# Projects often copy only a part of a codec. For each: the header that we include, the sources that we need, and other sources and
+# headers that show such a part.
 set(kafka_ZLIB_header zlib.h)
 set(kafka_ZLIB_sources deflate.c inflate.c)
-set(kafka_ZLIB_parts adler32.c crc32.c miniz.c)
+set(kafka_ZLIB_parts adler32.c crc32.c miniz.c miniz.h)
 set(kafka_LZ4_header lz4frame.h)
 set(kafka_LZ4_sources lz4.c lz4hc.c lz4frame.c)
+set(kafka_LZ4_parts lz4.h)
 set(kafka_ZSTD_header zstd.h)
 set(kafka_ZSTD_sources zstd_compress.c zstd_decompress.c)
 set(kafka_ZSTD_parts zstddeclib.c)
 set(kafka_SNAPPY_header snappy.h)
 set(kafka_SNAPPY_sources snappy.cc)
-set(kafka_SNAPPY_parts snappy.c)
+set(kafka_SNAPPY_parts snappy.c snappy-c.h)
 
 # kafka_files_of(TARGET SOURCES HEADERS): the names of the sources, and of the headers in the include directories, of the target and of
 # those that it is made from. Generator expressions are not evaluated: every word in them counts.
@@ -53,16 +54,15 @@ function(kafka_files_of target sources_result headers_result)
 endfunction()
 
 # kafka_lacking_files(RESULT LZ4 TARGET): what the target is seen to lack of that codec. It cannot be compiled yet, so its sources
-# decide, and if none is known, its headers. One that shows neither, such as a wrapper of an ExternalProject, lacks nothing.
+# decide, and if none is known, its headers. One without any known file, such as a wrapper of an ExternalProject, lacks nothing.
 function(kafka_lacking_files result codec target)
   kafka_files_of(${target} sources headers)
   set(needed "")
-  if(headers)
-    set(needed ${kafka_${codec}_header})
-  endif()
   foreach(known IN LISTS kafka_${codec}_sources kafka_${codec}_parts)
-    if(known IN_LIST sources)
+    if(known MATCHES "[.]cc?$" AND known IN_LIST sources)
       set(needed ${kafka_${codec}_sources})
+    elseif(known IN_LIST headers AND NOT needed)
+      set(needed ${kafka_${codec}_header})
     endif()
   endforeach()
   list(REMOVE_ITEM needed ${sources} ${headers})

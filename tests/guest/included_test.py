@@ -254,6 +254,15 @@ class OwnCodecs(IncludingProject):
             {INCLUDE}""")
         self.assert_links_only("lz4", "zstd", "zlib")
 
+    def test_a_wrapper_of_a_codec_that_is_not_built_yet_is_used_despite_unrelated_headers(self) -> None:
+        (self.folder / "settings.h").touch()
+        self.configure(f"""include_directories(.)
+            add_library(zstd INTERFACE)
+            target_include_directories(zstd INTERFACE "{self.folder}/external/include")
+            target_link_libraries(zstd INTERFACE external_zstd)
+            {INCLUDE}""")
+        self.assertIn(" -lexternal_zstd", self.commands()[-1])
+
     def test_the_usual_name_selects_a_target_that_looks_incomplete(self) -> None:
         self.configure(self.codecs("own lz4.c lz4.h") + f"add_library(LZ4::lz4 ALIAS own)\n{INCLUDE}")
         self.assertIn(" libown.a", self.commands()[-1])
