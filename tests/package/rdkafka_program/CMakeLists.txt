@@ -23,7 +23,7 @@ if(HOW STREQUAL "FetchContent")
 elseif(HOW STREQUAL "find_package")
   find_package(RdKafka CONFIG REQUIRED)
   find_package(RdKafka CONFIG REQUIRED)  # as two dependencies of a project would
-  target_link_libraries(program PRIVATE RdKafka::rdkafka RdKafka::${name})
+  target_link_libraries(program PRIVATE RdKafka::rdkafka RdKafka::${name} Threads::Threads)  # librdkafka's package finds Threads
 elseif(HOW STREQUAL "pkg-config")
   find_package(PkgConfig REQUIRED)
   pkg_check_modules(found REQUIRED IMPORTED_TARGET ${MODULE}>=2.16)
