@@ -112,6 +112,14 @@ kafka_sources(kafka_cli_parts GROUP commands LEVEL QUICK
 kafka_sources(kafka_cli_parts GROUP jobs
   commands/admin/replica_balance.cpp
   commands/admin/replica_moves.cpp
+  commands/demo.cpp
+  commands/groups/record_times.cpp
+  commands/verifiable/verifiable_consumer.cpp
+  commands/verifiable/verifiable_events.cpp
+  commands/verifiable/verifiable_producer.cpp
+  commands/verifiable/verifiable_share_consumer.cpp
+  session/time_lookup.cpp)
+kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/copy_checks.cpp
   commands/copy/copy_cluster.cpp
   commands/copy/copy_command.cpp
@@ -124,14 +132,7 @@ kafka_sources(kafka_cli_parts GROUP jobs
   commands/copy/group_mover.cpp
   commands/copy/progress_page.cpp
   commands/copy/progress_topic.cpp
-  commands/copy/schema_comparison.cpp
-  commands/demo.cpp
-  commands/groups/record_times.cpp
-  commands/verifiable/verifiable_consumer.cpp
-  commands/verifiable/verifiable_events.cpp
-  commands/verifiable/verifiable_producer.cpp
-  commands/verifiable/verifiable_share_consumer.cpp
-  session/time_lookup.cpp)
+  commands/copy/schema_comparison.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
