@@ -120,6 +120,9 @@ kafka_sources(kafka_cli_parts GROUP jobs
   commands/verifiable/verifiable_share_consumer.cpp
   session/time_lookup.cpp)
 kafka_sources(kafka_cli_parts GROUP copy
+  commands/copy/batch_headers.cpp
+  commands/copy/cluster_watch.cpp
+  commands/copy/codec_choice.cpp
   commands/copy/copy_checks.cpp
   commands/copy/copy_cluster.cpp
   commands/copy/copy_command.cpp
@@ -127,12 +130,21 @@ kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/copy_options.cpp
   commands/copy/copy_plan.cpp
   commands/copy/copy_session.cpp
+  commands/copy/copy_status.cpp
+  commands/copy/copy_summary.cpp
   commands/copy/copy_topics.cpp
   commands/copy/copy_writer.cpp
   commands/copy/group_mover.cpp
+  commands/copy/other_writers.cpp
   commands/copy/progress_page.cpp
   commands/copy/progress_topic.cpp
-  commands/copy/schema_comparison.cpp)
+  commands/copy/schema_comparison.cpp
+  commands/copy/tail_match.cpp
+  commands/copy/target_topics.cpp
+  commands/copy/topic_claims.cpp
+  commands/copy/topic_copy.cpp
+  commands/copy/unlisted_records.cpp
+  commands/copy/writer_set.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)

@@ -88,11 +88,30 @@ void check_settings(const std::string& target_name, const topic_settings& source
   }
 }
 
+std::vector<std::string> weaker_settings(const topic_settings& source, const topic_settings& target) {
+  std::vector<std::string> texts;
+  const auto add_if = [&](const char* effect, const char* key, const auto& is_weaker) {
+    if (!source.contains(key) || !target.contains(key) || source.at(key) == target.at(key) || !is_weaker(key)) return;
+    texts.push_back(std::string(effect) + ": " + key + " is " + target.at(key) + ", and " + source.at(key) +
+                    " in the source");
+  };
+  const auto is_lower = [&](const char* key) { return limit_of(target, key) < limit_of(source, key); };
+  const auto is_higher = [&](const char* key) { return limit_of(target, key) > limit_of(source, key); };
+  constexpr const char* less_durable = "is less durable";
+  add_if(less_durable, "min.insync.replicas", is_lower);
+  add_if(less_durable, "unclean.leader.election.enable", [&](const char* key) { return target.at(key) == "true"; });
+  add_if(less_durable, "flush.messages", is_higher);
+  add_if(less_durable, "flush.ms", is_higher);
+  add_if("may take more space", "compression.type", [&](const char* key) { return target.at(key) != "producer"; });
+  return texts;
+}
+
 progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh, const partition_logs& logs,
                      findings& found) {
   progress_page page = fresh;
   if (stored && (stored->range == fresh.range || stored->records > 0 || stored->may_repeat)) {
     page = *stored;
+    page.version = format_version;
     page.is_appended = page.is_appended || fresh.is_appended;
     // Otherwise a partition that gets no more records would keep the flag, and never be searched for other records.
     if (logs.target_end == page.target_end()) page.may_repeat = false;

@@ -35,6 +35,10 @@ inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.r
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
                     std::int64_t age, findings& found);
 
+/// The settings with which the target is more likely to lose records than the source, or takes more space. Each text
+/// continues "the target NAME".
+[[nodiscard]] std::vector<std::string> weaker_settings(const topic_settings& source, const topic_settings& target);
+
 /// False if either is unknown, as before Kafka 2.8.
 [[nodiscard]] inline bool ids_differ(const uuid& one, const uuid& other) noexcept {
   return !one.is_zero() && !other.is_zero() && one != other;

@@ -3,22 +3,29 @@
 
 #include <algorithm>
 #include <chrono>
-#include <stdexcept>
+#include <utility>
 
-#include "cli/commands/consume_plan.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/session/topic_offsets.hpp"
 
 namespace kafka::cli::copying {
 
-copy_cluster::copy_cluster(const char* role, const cluster_options& selected, interrupts& interrupted)
-    : options(selected), admin(selected, interrupted), role_(role), interrupted_(interrupted) {
+copy_cluster::copy_cluster(const char* name, const cluster_options& selected, interrupts& interrupted)
+    : role(name), options(selected), admin(selected, interrupted), interrupted_(interrupted) {
   error failure;
   description = admin->describe_cluster(failure);
   check(failure);
 }
 
 void copy_cluster::check(const error& failure) const {
-  if (failure) throw failure.with_context(role_);
+  if (failure) throw failure.with_context(role);
+}
+
+bool copy_cluster::passes(const error& failure, const std::string& topic, topic_failures* failed) const {
+  if (!failure) return true;
+  if (!failed || is_transient(failure) || failure == client_errc::closed) check(failure);
+  failed->try_emplace(topic, failure.with_context(role));
+  return false;
 }
 
 void copy_cluster::pause() const {
@@ -26,50 +33,46 @@ void copy_cluster::pause() const {
   if (interrupted_) throw error(client_errc::closed);
 }
 
-std::optional<topic_description> copy_cluster::find_topic(const std::string& name) {
+std::vector<topic_description> copy_cluster::describe(const std::vector<std::string>& names, topic_failures* failed) {
+  if (names.empty()) return {};
   error failure;
-  const std::vector<topic_description> topics = admin->describe_topics({name}, failure);
+  std::vector<topic_description> topics = admin->describe_topics(names, failure);
   check(failure);
-  if (topics.at(0).failure == broker_errc::unknown_topic_or_partition) return std::nullopt;
-  check(topics[0].failure);
-  return topics[0];
-}
-
-topic_description copy_cluster::same_topic(const std::string& name, const uuid& id) {
-  const auto deadline = std::chrono::steady_clock::now() + options.timeout;
-  std::optional<topic_description> topic = find_topic(name);
-  for (; !topic && std::chrono::steady_clock::now() < deadline; topic = find_topic(name)) pause();
-  if (!topic || ids_differ(topic->id, id))
-    throw std::runtime_error("the " + role_ + ' ' + name + " was " + (topic ? "recreated" : "deleted") +
-                             " during the copy");
-  return *topic;
-}
-
-topic_settings copy_cluster::settings_of(const std::string& topic) {
-  const config_description described = admin->describe_configs({{config_resource::kind::topic, topic}}).at(0);
-  if (described.failure == broker_errc::topic_authorization_failed ||
-      described.failure == client_errc::unsupported_version)
-    return {};
-  check(described.failure);
-  topic_settings settings;
-  for (const config_entry& each : described.entries) {
-    if (each.value) settings[each.name] = *each.value;
+  for (std::size_t index = 0; index < names.size(); ++index) {
+    topic_description& topic = topics.at(index);
+    topic.name = names[index];
+    if (topic.failure != broker_errc::unknown_topic_or_partition) passes(topic.failure, topic.name, failed);
   }
-  return settings;
+  return topics;
 }
 
-partition_spans copy_cluster::logs_of(const std::vector<topic_partition>& partitions, up_to end) {
+std::vector<config_description> copy_cluster::configs_of(const std::vector<std::string>& names,
+                                                         topic_failures* failed) {
+  if (names.empty()) return {};
+  std::vector<config_resource> resources;
+  resources.reserve(names.size());
+  for (const std::string& name : names) resources.push_back({config_resource::kind::topic, name});
+  std::vector<config_description> configs = admin->describe_configs(resources);
+  for (const config_description& each : configs) {
+    if (each.failure != broker_errc::topic_authorization_failed && each.failure != client_errc::unsupported_version)
+      passes(each.failure, each.resource.name, failed);
+  }
+  return configs;
+}
+
+partition_spans copy_cluster::logs_of(const std::vector<topic_partition>& partitions, up_to end,
+                                      topic_failures* failed) {
   partition_spans logs;
   for (const auto& [where, log] : look_up_bounds(admin, partitions, {}, {}, end == up_to::last_stable)) {
-    check(log.bounds.failure);
-    logs[where] = {log.bounds.oldest, log.bounds.newest};
+    if (passes(log.bounds.failure, where.topic, failed)) logs[where] = {log.bounds.oldest, log.bounds.newest};
   }
   return logs;
 }
 
 consumer_config copy_cluster::reader_config() const {
-  consumer_config config =
-      make_config(options, consumer_config{.client_id = options.program, .prefetch_bytes_max = 8U << 20U});
+  consumer_config config = make_config(
+      options,
+      consumer_config{.client_id = options.program, .prefetch_bytes_max = 8U << 20U, .compression_threads = -1});
   config.group_id.clear();
   config.group_instance_id.clear();
   config.read_committed = true;
@@ -78,39 +81,69 @@ consumer_config copy_cluster::reader_config() const {
   return config;
 }
 
-void copy_cluster::scan(const partition_spans& spans, const std::function<bool(const record_view&)>& visit) {
-  topics_limits limits;
+void copy_cluster::scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed, up_to end) {
+  partition_spans open;
   std::vector<assignment> starts;
   for (const auto& [where, span] : spans) {
     if (span.from >= span.to) continue;
-    limits.of(where.topic).add(where.partition, span.from, span.to);
+    open.emplace(where, span);
     starts.push_back({where.topic, where.partition, position::at(span.from)});
   }
   if (starts.empty()) return;
   consumer_config config = reader_config();
+  config.read_committed = end == up_to::last_stable;
   // A fetch that waits at the end of one partition must not hold up the others.
   config.fetch_wait_max = std::chrono::milliseconds(20);
   consumer reader(config);
-  reader.assign(starts);
-  std::map<std::string, std::set<std::int32_t>, std::less<>> ended;
-  while (!limits.finished()) {
+  reader.assign(std::move(starts));
+  std::vector<topic_partition> finished;
+  const auto finish_if = [&](const auto& condition) {
+    std::erase_if(open, [&](const auto& each) {
+      if (!condition(each.first, each.second)) return false;
+      finished.push_back(each.first);
+      return true;
+    });
+  };
+  while (!open.empty()) {
     if (interrupted_) throw error(client_errc::closed);
     error failure;
     const records batch = reader.poll(config.fetch_wait_max, failure);
-    if (!is_transient(failure)) check(failure);
+    if (failure && !is_transient(failure)) {
+      if (!failure.partition()) check(failure);
+      const topic_partition& at = *failure.partition();
+      if (open.contains(at) && !(failure == client_errc::no_such_offset && skip_deleted(reader, at))) {
+        passes(failure, at.topic, failed);
+        finish_if([&at](const topic_partition& where, offset_span) { return where.topic == at.topic; });
+      }
+    }
+    topic_partition current;
+    auto span = open.end();
     for (const record_view& record : batch) {
-      const auto topic = ended.find(record.topic());
-      if (topic != ended.end() && topic->second.contains(record.partition())) continue;
-      if (!limits.take(record) || visit(record)) continue;
-      ended[std::string(record.topic())].insert(record.partition());
-      limits.of(record.topic()).set_position(record.partition(), INT64_MAX);
+      if (record.partition() != current.partition || record.topic() != current.topic) {
+        current = {std::string(record.topic()), record.partition()};
+        span = open.find(current);
+      }
+      if (span == open.end()) continue;
+      if (record.offset() < span->second.to && visit(current, record) && record.offset() + 1 < span->second.to)
+        continue;
+      finished.push_back(current);
+      open.erase(std::exchange(span, open.end()));
     }
     if (batch.empty()) {
-      limits.set_positions(reader);
+      finish_if([&reader](const topic_partition& where, offset_span wanted) {
+        return reader.position_of(where).value_or(0) >= wanted.to;
+      });
       check_stalls(reader);
     }
-    limits.pause_finished(reader);
+    if (!finished.empty()) reader.pause(std::exchange(finished, {}));
   }
+}
+
+bool copy_cluster::skip_deleted(consumer& reader, const topic_partition& where) {
+  const std::int64_t oldest = logs_of({where}, up_to::high_watermark).at(where).from;
+  if (oldest <= reader.position_of(where).value_or(0)) return false;
+  reader.seek(where, position::at(oldest));
+  return true;
 }
 
 void copy_cluster::check_stalls(const consumer& reader) const {
@@ -118,13 +151,23 @@ void copy_cluster::check_stalls(const consumer& reader) const {
   if (longest.lasts >= options.timeout) check({client_errc::timed_out, longest.last_error.message()});
 }
 
-std::map<topic_partition, std::int64_t> copy_cluster::first_records(const partition_spans& spans) {
+std::map<topic_partition, std::int64_t> copy_cluster::first_records(const partition_spans& spans,
+                                                                    topic_failures* failed) {
   std::map<topic_partition, std::int64_t> offsets;
-  scan(spans, [&offsets](const record_view& record) {
-    offsets[{std::string(record.topic()), record.partition()}] = record.offset();
+  const auto note = [&offsets](const topic_partition& where, const record_view& record) {
+    offsets[where] = record.offset();
     return false;
-  });
+  };
+  scan(spans, note, failed);
   return offsets;
+}
+
+topic_settings settings_in(const config_description& configs) {
+  topic_settings settings;
+  for (const config_entry& each : configs.entries) {
+    if (each.value) settings[each.name] = *each.value;
+  }
+  return settings;
 }
 
 bool is_transient(const error& failure) noexcept {

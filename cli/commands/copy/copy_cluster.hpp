@@ -10,7 +10,6 @@
 
 #include "cli/commands/copy/copy_checks.hpp"
 #include "cli/session/admin_session.hpp"
-#include "cli/session/topic_offsets.hpp"
 
 namespace kafka::cli::copying {
 
@@ -20,30 +19,38 @@ struct offset_span {
   std::int64_t to = 0;
 };
 using partition_spans = std::map<topic_partition, offset_span>;
+/// By topic, the errors that waiting does not resolve.
+using topic_failures = std::map<std::string, error>;
 
-/// The source or the target cluster. Calls throw kafka::error, with client_errc::closed after a signal.
+/// The source or the target cluster. Calls throw kafka::error, with client_errc::closed after a signal. If they get
+/// `failed`, they add the lasting errors of single topics to it instead, and have no results for those partitions.
 class copy_cluster {
  public:
-  /// `role` names the cluster in errors. The arguments must outlive this.
-  copy_cluster(const char* role, const cluster_options& selected, interrupts& interrupted);
-
-  /// Nothing if the topic does not exist.
-  [[nodiscard]] std::optional<topic_description> find_topic(const std::string& name);
-  /// For a topic that has existed. Waits for a broker that does not know it yet, and throws std::runtime_error if it
-  /// was deleted or recreated.
-  [[nodiscard]] topic_description same_topic(const std::string& name, const uuid& id);
-  /// Empty without the permission to describe them.
-  [[nodiscard]] topic_settings settings_of(const std::string& topic);
-
+  using record_visitor = std::function<bool(const topic_partition& where, const record_view& record)>;
   enum class up_to : std::uint8_t { high_watermark, last_stable };
-  [[nodiscard]] partition_spans logs_of(const std::vector<topic_partition>& partitions, up_to end);
+
+  /// `name` becomes `role`, which names the cluster in errors. The arguments must outlive this.
+  copy_cluster(const char* name, const cluster_options& selected, interrupts& interrupted);
+
+  /// In the order of the names. A topic that does not exist has no partitions.
+  [[nodiscard]] std::vector<topic_description> describe(const std::vector<std::string>& names,
+                                                        topic_failures* failed = nullptr);
+  /// In the order of the names. Without the permission to describe them, a topic has no entries.
+  [[nodiscard]] std::vector<config_description> configs_of(const std::vector<std::string>& names,
+                                                           topic_failures* failed = nullptr);
+
+  [[nodiscard]] partition_spans logs_of(const std::vector<topic_partition>& partitions, up_to end,
+                                        topic_failures* failed = nullptr);
 
   /// For a consumer of committed records that has no group and never moves its position by itself.
   [[nodiscard]] consumer_config reader_config() const;
-  /// Passes the committed records of each span to `visit`, until that returns false for the partition.
-  void scan(const partition_spans& spans, const std::function<bool(const record_view&)>& visit);
+  /// Passes the records of each span to `visit`, until that returns false for the partition. Skips records that are
+  /// deleted meanwhile. With `high_watermark`, includes those of open and aborted transactions.
+  void scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed = nullptr,
+            up_to end = up_to::last_stable);
   /// The offset of the first committed record of each span that has one.
-  [[nodiscard]] std::map<topic_partition, std::int64_t> first_records(const partition_spans& spans);
+  [[nodiscard]] std::map<topic_partition, std::int64_t> first_records(const partition_spans& spans,
+                                                                      topic_failures* failed = nullptr);
 
   /// Throws client_errc::timed_out if a partition could not be read for --timeout.
   void check_stalls(const consumer& reader) const;
@@ -51,15 +58,22 @@ class copy_cluster {
   void pause() const;
   /// Throws `failure`, if it is one, with the cluster's role.
   void check(const error& failure) const;
+  /// The same for an error of this topic. Returns whether there is none.
+  bool passes(const error& failure, const std::string& topic, topic_failures* failed) const;
 
+  const std::string role;
   const cluster_options& options;
   admin_session admin;
   cluster_description description;
 
  private:
-  const std::string role_;
+  /// Moves a reader whose position was deleted to the oldest record. Returns false if that is not the problem.
+  [[nodiscard]] bool skip_deleted(consumer& reader, const topic_partition& where);
+
   interrupts& interrupted_;
 };
+
+[[nodiscard]] topic_settings settings_in(const config_description& configs);
 
 /// Whether a consumer gets over this error of a poll by itself.
 [[nodiscard]] bool is_transient(const error& failure) noexcept;

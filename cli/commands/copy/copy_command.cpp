@@ -3,15 +3,15 @@
 
 #include <algorithm>
 #include <chrono>
-#include <span>
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/copy_session.hpp"
+#include "cli/commands/copy/copy_status.hpp"
+#include "cli/commands/copy/copy_summary.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
+#include "cli/commands/copy/target_topics.hpp"
 #include "cli/commands/target_cluster.hpp"
-#include "cli/session/progress.hpp"
 #include "cli/text/notice.hpp"
-#include "cli/text/table.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -19,135 +19,149 @@ namespace {
 class copy_run {
  public:
   copy_run(const copy_options& options, context& work)
-      : options_(options), out_(work.out), job_(options, work.interrupted), schemas_(job_), groups_(job_) {}
+      : options_(options),
+        out_(work.out),
+        job_(options, work.interrupted),
+        claims_(job_),
+        schemas_(job_),
+        groups_(job_),
+        watch_(job_, groups_) {}
 
   void run() {
+    job_.progress.check();
     notice("target: " + describe_target(job_.target.admin));
-    find_topics(job_);
-    findings found;
-    for (topic_copy& topic : job_.topics) {
-      plan_partitions(job_, topic, plan_stage::preview, found);
-      check_topic(job_, topic, schemas_, found);
-    }
-    groups_.preview();
-    if (options_.dry_run) print_plan();
-    job_.report(found);
-    if (options_.dry_run) return;
+    select_topics(job_);
+    topic_list topics = check_selected();
+    if (!topics.empty()) groups_.preview();
+    if (options_.dry_run) print_plan(job_, out_);
+    report(topics);
+    if (options_.dry_run) return job_.conclude();
+    admit(topics);
 
-    prepare_target();
-    copy_all();
-    // Before any output, because a closed pipe ends the command with success.
-    const findings unmoved = job_.interrupted ? findings() : groups_.move();
-    print_rows();
-    job_.report(unmoved);
+    progress_meter meter(true);
+    findings unmoved;
+    try {
+      copy_all(meter);
+      // Before any output, because a closed pipe ends the command with success.
+      if (!job_.interrupted && !job_.active().empty()) unmoved = groups_.move();
+    } catch (...) {
+      claims_.release_all();
+      throw;
+    }
+    claims_.release_all();
+    if (!job_.is_single() || job_.ended_count() == 0) print_summary(job_, watch_.left_out(), meter.elapsed(), out_);
     if (job_.interrupted && !options_.groups.empty())
       job_.warn("interrupted: the groups' offsets in the target may be out of date; a run without --follow moves them");
+    job_.conclude(unmoved);
   }
 
  private:
-  void prepare_target() {
+  /// Plans and checks the topics that are not admitted yet, and returns those that have not ended. Changes nothing in
+  /// either cluster, so a topic that fails here stays with the run that has it.
+  topic_list check_selected() {
+    topic_list topics = job_.active();
+    std::erase_if(topics, [](const topic_copy* topic) { return topic->stage != topic_stage::selected; });
+    if (topics.empty()) return topics;
+    find_pairs(job_, topics);
+    plan_partitions(job_, topics, plan_stage::preview);
+    claims_.refuse_loops(topics);
+    drop_ended(topics);
+    check_targets(job_, topics, schemas_);
+    job_.print_target_warnings();
+    return topics;
+  }
+
+  void report(topic_list& topics) {
+    for (topic_copy* topic : topics) job_.report(*topic);
+    drop_ended(topics);
+  }
+
+  void admit(topic_list& topics) {
+    if (topics.empty()) return;
     job_.progress.create_if_missing();
-    std::vector<std::string> ids;
-    for (topic_copy& topic : job_.topics) {
-      if (topic.to_create) create_target(job_, topic);
-      if (!topic.to_create) ids.push_back(job_.transactional_id(topic));
-    }
-    // A killed run may have left a transaction open that the first writer does not end, but would have to wait for.
-    error ignored;
-    if (!ids.empty() && (job_.topics.size() > 1 || options_.without_transactions) && !job_.progress.read_available())
-      job_.target.admin->fence_producers(ids, ignored);
+    create_targets(job_, topics);
+    job_.print_target_warnings();
+    drop_ended(topics);
+    for (topic_copy* topic : topics) topic->stage = topic_stage::admitted;
   }
 
-  void copy_all() {
-    progress_meter meter(true);
-    meter.show_time_left();
-    offsets_total_ = offsets_left();
-    if (options_.follows) {
-      copy(job_.topics, meter);
-    } else {
-      for (topic_copy& topic : job_.topics) copy({&topic, 1}, meter);
-    }
-    notice("copied " + summary_text(done_, meter.elapsed()));
-  }
-
-  /// Starts sessions until one reaches the end. Only an outage is waited for without limit.
-  void copy(std::span<topic_copy> topics, progress_meter& meter) {
+  /// Starts sessions until one reaches the end, or no topic is left. Only an outage is waited for without limit.
+  void copy_all(progress_meter& meter) {
     constexpr int failures_max = 5;
-    int failures = 0;
-    const auto on_commit = [&](std::uint64_t count, std::uint64_t bytes) {
-      if (count > 0) failures = 0;
-      done_.records += count;
-      done_.bytes += bytes;
+    meter.show_time_left();
+    const double offsets_total = offsets_left();
+    const auto on_commit = [&] {
       const double left = offsets_left();
-      done_.share = left > 0 ? std::optional(1 - left / std::max(left, offsets_total_)) : std::nullopt;
-      meter.update(done_);
+      job_.done.share = left > 0 ? std::optional(1 - left / std::max(left, offsets_total)) : std::nullopt;
+      meter.update(job_.done);
     };
-    while (!job_.interrupted) {
-      try {
-        if (copy_session(job_, topics, schemas_, groups_, on_commit).run()) return;
-      } catch (const error& failure) {
-        const bool gives_up =
-            failure == client_errc::timed_out ? options_.cluster.timeout_given : ++failures == failures_max;
-        if (gives_up || !is_transient(failure)) throw;
-        notice("kafka-cli: copy: continuing from the stored progress after an error: " + failure.message());
-        job_.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(1));
-        if (job_.interrupted) throw;
-      }
+    for (int failures = 0; !job_.interrupted && (options_.takes_new_topics || !job_.active().empty());) {
+      const std::uint64_t records = job_.done.records;
+      const std::size_t ended = job_.ended_count();
+      const error failure = try_session(on_commit);
+      if (is_done_ || job_.interrupted) return;
+      if (job_.done.records > records) failures = 0;
+      if (failure && !(job_.is_single() && failure == client_errc::timed_out)) look_for_ended_topics();
+      if (!failure || job_.ended_count() > ended) continue;
+      const bool gives_up =
+          failure == client_errc::timed_out ? options_.cluster.timeout_given : ++failures == failures_max;
+      if (gives_up || !is_transient(failure)) throw error(failure);
+      notice("kafka-cli: copy: continuing from the stored progress after an error: " + failure.message());
+      job_.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(1));
     }
   }
 
-  [[nodiscard]] double offsets_left() const {
+  error try_session(const std::function<void()>& on_commit) {
+    try {
+      if (job_.active().empty()) await_new_topics();
+      topic_list topics = check_selected();
+      report(topics);
+      admit(topics);
+      if (!job_.active().empty()) is_done_ = copy_session(job_, claims_, schemas_, watch_, on_commit).run();
+      return {};
+    } catch (const session_void& ended) {
+      return ended.cause ? ended.cause.with_severity(error_class::retriable) : error();
+    } catch (const error& failure) {
+      return failure;
+    }
+  }
+
+  void await_new_topics() {
+    claims_.release_ended();
+    while (!job_.interrupted && !watch_.find_new_topics())
+      job_.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
+  }
+
+  /// An error that names no topic may still be about one, which was deleted or taken over.
+  void look_for_ended_topics() {
+    try {
+      claims_.verify();
+      refresh_topics(job_, true);
+    } catch (const error&) {
+      return;  // the first error says more
+    }
+  }
+
+  [[nodiscard]] double offsets_left() {
     std::int64_t sum = 0;
-    for (const topic_copy& topic : job_.topics) {
-      for (const auto& [number, part] : topic.partitions)
-        sum += std::max<std::int64_t>(part.likely_end - part.page.next, 0);
-    }
+    for (const topic_copy* topic : job_.active()) sum += topic->lag();
     return static_cast<double>(sum);
-  }
-
-  void print_plan() {
-    for (const topic_copy& topic : job_.topics) {
-      if (!topic.to_create) continue;
-      std::string text = "would create topic " + topic.target.name + ": partitions " +
-                         std::to_string(topic.to_create->partitions) + ", replication factor " +
-                         std::to_string(topic.to_create->replication_factor);
-      for (const auto& [key, value] : topic.to_create->configs) text.append(", ").append(key).append("=").append(value);
-      notice(text);
-    }
-    print_rows();
-  }
-
-  void print_rows() {
-    const auto counted = [this](std::int64_t count) { return options_.dry_run ? std::nullopt : std::optional(count); };
-    if (!options_.json)
-      append_heading(out_.text, {"topic", "target", "partition", "from", "to", "read", "written", "total"});
-    for (const topic_copy& topic : job_.topics) {
-      for (const auto& [number, part] : topic.partitions) {
-        append_line(out_.text, options_.json,
-                    {{"topic", topic.source.name},
-                     {"target", topic.target.name},
-                     {"partition", number},
-                     {"from", part.first},
-                     {"to", options_.dry_run ? part.likely_end : part.page.next},
-                     {"read", counted(part.read)},
-                     {"written", counted(part.written)},
-                     {"total", part.page.records}});
-      }
-    }
   }
 
   const copy_options& options_;
   output& out_;
   copy_job job_;
+  topic_claims claims_;
   schema_comparison schemas_;
   group_mover groups_;
-  work_done done_;
-  double offsets_total_ = 0;
+  cluster_watch watch_;
+  bool is_done_ = false;
 };
 
 }  // namespace
 
 void copy_topics(const copy_options& options, context& work) {
+  if (options.shows_status) return show_status(options, work);
   copy_run(options, work).run();
 }
 

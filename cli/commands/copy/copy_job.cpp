@@ -3,11 +3,33 @@
 
 #include <algorithm>
 #include <chrono>
+#include <random>
 #include <stdexcept>
+#include <utility>
 
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
+namespace {
+
+std::optional<compression> codec_given(const copy_options& options) {
+  if (options.codec) return parse_compression(*options.codec);
+  // A property, even `none`, overrides both defaults.
+  const auto with_default = [&options](compression codec) {
+    return make_config(options.target, producer_config{.compression = codec}).compression;
+  };
+  const compression codec = with_default(compression::none);
+  return codec == with_default(compression::zstd) ? std::optional(codec) : std::nullopt;
+}
+
+std::string random_run() {
+  std::random_device random;
+  std::string text;
+  while (text.size() < 16) text += "0123456789abcdef"[random() % 16];
+  return text;
+}
+
+}  // namespace
 
 copy_job::copy_job(const copy_options& given, interrupts& signals)
     : options(given),
@@ -15,16 +37,81 @@ copy_job::copy_job(const copy_options& given, interrupts& signals)
       source("source", given.cluster, signals),
       target("target", given.target, signals),
       progress(target, given.progress_topic),
+      fixed_codec(codec_given(given)),
+      run(random_run()),
       closing_(signals, [this] {
         source.admin->close(std::chrono::milliseconds(0));
         target.admin->close(std::chrono::milliseconds(0));
       }) {}
 
-void copy_job::warn(const std::string& text) {
-  if (warnings_.insert(text).second) print_warning("kafka-cli: copy: warning: " + text);
+topic_copy& copy_job::add(const std::string& source_name) {
+  const auto [entry, is_new] = topics.try_emplace(source_name);
+  topic_copy& topic = entry->second;
+  if (!is_new) return topic;
+  topic.source.name = source_name;
+  topic.target.name = options.target_topic.value_or(source_name);
+  topic.name = copy_name(source.description.cluster_id, source_name, topic.target.name);
+  topic.codec = fixed_codec.value_or(compression::none);
+  topic.knows_codec = fixed_codec.has_value();
+  return topic;
 }
 
-void copy_job::report(const findings& found) {
+topic_list copy_job::active() {
+  topic_list list;
+  for (auto& [name, topic] : topics) {
+    if (!topic.has_ended()) list.push_back(&topic);
+  }
+  return list;
+}
+
+topic_copy& copy_job::with_target(std::string_view name) {
+  return options.target_topic ? topics.begin()->second : topics.at(std::string(name));
+}
+
+bool copy_job::is_selected(std::int32_t partition) const {
+  return options.partitions.empty() || std::ranges::count(options.partitions, partition) > 0;
+}
+
+std::vector<topic_partition> copy_job::selected(const topic_copy& topic) const {
+  std::vector<topic_partition> partitions;
+  for (std::int32_t each = 0; each < std::ssize(topic.source.partitions); ++each) {
+    if (is_selected(each)) partitions.push_back({topic.source.name, each});
+  }
+  return partitions;
+}
+
+void copy_job::end(topic_copy& topic, const std::string& cause, topic_stage stage) {
+  if (topic.has_ended()) return;
+  topic.stage = stage;
+  topic.cause = cause;
+  ++ended_count_;
+  if (!is_single()) print_warning("kafka-cli: copy: " + topic.source.name + ": " + cause);
+}
+
+void copy_job::end(const copy_cluster& cluster, const topic_failures& failed) {
+  for (const auto& [name, failure] : failed)
+    end(&cluster == &source ? topics.at(name) : with_target(name), failure.message());
+}
+
+void copy_job::conclude(const findings& found) {
+  const std::string refusal = refusal_in(found);
+  std::vector<std::string> ended;
+  for (const auto& [name, topic] : topics) {
+    if (topic.has_ended()) ended.push_back(name);
+  }
+  if (ended.empty() && refusal.empty()) return;
+  if (ended.empty()) throw std::runtime_error(refusal);
+  if (!refusal.empty()) print_warning("kafka-cli: copy: " + refusal);
+  if (is_single()) throw std::runtime_error(topics.begin()->second.cause);
+  throw std::runtime_error("gave up " + std::to_string(ended.size()) + " of " + std::to_string(topics.size()) +
+                           " topics: " + list_names(ended));
+}
+
+void copy_job::report(topic_copy& topic) {
+  if (const std::string refusal = refusal_in(std::exchange(topic.found, {})); !refusal.empty()) end(topic, refusal);
+}
+
+std::string copy_job::refusal_in(const findings& found) {
   using needs = finding::needs;
   std::string last;
   for (const auto& [remedy, text] : found) {
@@ -37,16 +124,39 @@ void copy_job::report(const findings& found) {
     last = text;
     if (remedy != needs::repair) last += remedy == needs::force ? "; --force copies anyway" : "; --append adds to them";
   }
-  if (!last.empty()) throw std::runtime_error(last);
+  return last;
 }
 
-std::vector<topic_partition> copy_job::selected(const topic_copy& topic) const {
-  std::vector<topic_partition> partitions;
-  for (std::int32_t each = 0; each < std::ssize(topic.source.partitions); ++each) {
-    if (options.partitions.empty() || std::ranges::count(options.partitions, each) > 0)
-      partitions.push_back({topic.source.name, each});
+void copy_job::warn(const std::string& text) {
+  if (warnings_.insert(text).second) print_warning("kafka-cli: copy: warning: " + text);
+}
+
+void copy_job::inform(const std::string& text) {
+  if (warnings_.insert(text).second) notice(text);
+}
+
+void copy_job::warn_about_target(const topic_copy& topic, const std::string& text) {
+  if (warnings_.insert(topic.name + ' ' + text).second) target_warnings_[text].push_back(topic.target.name);
+}
+
+void copy_job::print_target_warnings() {
+  for (auto& [text, names] : std::exchange(target_warnings_, {})) {
+    const std::string line = "the target " + names.front() + ' ' + text;
+    names.erase(names.begin());
+    warn(names.empty() ? line : line + " (also " + list_names(names) + ')');
   }
-  return partitions;
+}
+
+void copy_job::warn_about_markers(std::int64_t age) {
+  if (std::chrono::milliseconds(age) <= std::chrono::minutes(1) || std::exchange(has_warned_about_markers_, true))
+    return;
+  warn(
+      "transaction markers get the time of the copy, so lookups by time in the target will return older records too, "
+      "and its retention starts again; --no-transactions avoids that");
+}
+
+std::string transactional_id(const copy_options& options, const std::string& run, compression codec) {
+  return options.progress_topic + ":run:" + run + ':' + std::string(to_string(codec));
 }
 
 }  // namespace kafka::cli::copying

@@ -2,78 +2,90 @@
 // What the steps of a copy share.
 #pragma once
 
+#include <cstddef>
 #include <cstdint>
 #include <map>
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/commands/copy/copy_cluster.hpp"
 #include "cli/commands/copy/copy_options.hpp"
 #include "cli/commands/copy/progress_topic.hpp"
+#include "cli/commands/copy/topic_copy.hpp"
+#include "cli/session/progress.hpp"
 
 namespace kafka::cli::copying {
-
-struct partition_copy {
-  /// The last page as it is committed, and as it will be.
-  std::optional<progress_page> stored = {};
-  progress_page page = {};
-  /// The source offset at which reading ends, unless the copy follows the source. A range of time ends at `likely_end`
-  /// if timestamps ascend.
-  std::int64_t end = 0;
-  std::int64_t likely_end = 0;
-  position start = position::oldest();
-  /// Whether the record at `page.next` is outside the range. A later run with a wider range must begin there.
-  bool is_held = false;
-
-  /// Where this command began, and the records of its committed transactions.
-  std::int64_t first = 0;
-  std::int64_t read = 0;
-  std::int64_t written = 0;
-};
-
-struct topic_copy {
-  /// See copy_name.
-  std::string name = {};
-  topic_description source = {};
-  /// Has only its name while it is missing.
-  topic_description target = {};
-  std::optional<new_topic> to_create = {};
-  topic_settings target_settings = {};
-  std::map<std::int32_t, partition_copy> partitions = {};
-};
 
 class copy_job {
  public:
   /// Connects to both clusters. The arguments must outlive this.
   copy_job(const copy_options& given, interrupts& signals);
 
-  /// Prints the findings. Throws std::runtime_error if the options do not accept all of them.
-  void report(const findings& found);
-  /// Prints each text once, even with --quiet.
-  void warn(const std::string& text);
-
+  /// Adds a topic, unless it is there.
+  topic_copy& add(const std::string& source_name);
+  /// Those that have not ended.
+  [[nodiscard]] topic_list active();
+  [[nodiscard]] topic_copy& with_target(std::string_view name);
   /// The selected partitions of a topic's source.
   [[nodiscard]] std::vector<topic_partition> selected(const topic_copy& topic) const;
-  /// Does not depend on the range or on other topics, so that a run fences every earlier one that shares its progress.
-  [[nodiscard]] std::string transactional_id(const topic_copy& topic) const {
-    return options.progress_topic + ':' + topic.name;
-  }
+  [[nodiscard]] bool is_selected(std::int32_t partition) const;
+
+  /// Gives up a topic. The others continue.
+  void end(topic_copy& topic, const std::string& cause, topic_stage stage = topic_stage::failed);
+  /// The same for topics of `cluster`, which is `source` or `target`.
+  void end(const copy_cluster& cluster, const topic_failures& failed);
+  [[nodiscard]] std::size_t ended_count() const noexcept { return ended_count_; }
+  /// Whether the run is about one topic, whose error is then that of the command.
+  [[nodiscard]] bool is_single() const noexcept { return topics.size() == 1 && !options.takes_new_topics; }
+  /// Throws std::runtime_error if a topic has ended, or if there are findings that the options do not accept.
+  void conclude(const findings& found = {});
+
+  /// Prints the topic's findings, and ends it if the options do not accept all of them.
+  void report(topic_copy& topic);
+  /// Prints each text once, even with --quiet.
+  void warn(const std::string& text);
+  /// Prints each text once, as a notice.
+  void inform(const std::string& text);
+  /// Collects a warning that continues "the target NAME", so that print_target_warnings needs one line for many topics.
+  void warn_about_target(const topic_copy& topic, const std::string& text);
+  void print_target_warnings();
+  /// For a record of this age, in milliseconds, that is written in a transaction.
+  void warn_about_markers(std::int64_t age);
 
   const copy_options& options;
   interrupts& interrupted;
   copy_cluster source;
   copy_cluster target;
   progress_topic progress;
-  std::vector<topic_copy> topics;
+  /// By the name of the source.
+  std::map<std::string, topic_copy, std::less<>> topics;
+  /// From -z or the target's properties.
+  const std::optional<compression> fixed_codec;
+  /// See run_claim::run.
+  const std::string run;
   /// Unknown until the first producer has started.
   std::optional<bool> uses_transactions;
   bool gets_producer_ids = true;
+  /// The codecs whose producers may have left a transaction open.
+  std::set<compression> open_transactions;
+  /// The committed records, and the size of their keys and values.
+  work_done done;
 
  private:
+  /// Prints all findings but the last that the options do not accept, and returns that one.
+  [[nodiscard]] std::string refusal_in(const findings& found);
+
   interrupts::guard closing_;
   std::set<std::string> warnings_;
+  std::map<std::string, std::vector<std::string>> target_warnings_;
+  std::size_t ended_count_ = 0;
+  bool has_warned_about_markers_ = false;
 };
+
+/// Differs for each run, so that runs with different topics do not fence each other; see topic_claims.
+[[nodiscard]] std::string transactional_id(const copy_options& options, const std::string& run, compression codec);
 
 }  // namespace kafka::cli::copying

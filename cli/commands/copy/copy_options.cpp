@@ -18,10 +18,11 @@ constexpr const char* copy_examples =
     "  kafka-cli copy orders --to-profile production --groups billing\n"
     "  kafka-cli copy orders --to-topic recent -o -24h --dry-run\n"
     "  kafka-cli copy orders-dead --to-topic orders --append  replay dead letters\n"
+    "  kafka-cli copy --pattern 'ord.*' --to-profile production --status\n"
     "Copies committed records with their bytes, headers, timestamps and partitions, and creates a missing target. If "
     "you run the command again, it continues where it stopped. Read the target with isolation.level=read_committed.\n"
     "Columns: topic, target, partition, the source offsets from and to, the records read and written, and the total "
-    "of all runs.\n";
+    "of all runs. With --status: topic, target, state, lag and total.\n";
 
 /// Unlike the members of cluster_options, these tell an empty value from none.
 struct target_words {
@@ -53,6 +54,14 @@ cluster_options own_target(const cluster_options& source, const target_words& gi
   return target;
 }
 
+bool is_reversed(const reading_range& range) {
+  const bool has_offsets =
+      range.from.what == starting_point::kind::absolute && range.until.what == range_end::kind::absolute;
+  const bool has_times =
+      range.from.what == starting_point::kind::timestamp && range.until.what == range_end::kind::timestamp;
+  return (has_offsets || has_times) && range.until.value < range.from.value;
+}
+
 void finish_copy(copy_options& options, const target_words& given) {
   if (options.topics.empty() == !options.pattern) throw usage_error("copy requires either topics or --pattern");
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
@@ -61,6 +70,12 @@ void finish_copy(copy_options& options, const target_words& given) {
   options.range = parse_reading_range(options.range_text, wall_clock_now());
   if (options.follows && options.range.until != range_end{})
     throw usage_error("--follow cannot be used with a range that has an end");
+  if (is_reversed(options.range))
+    throw usage_error("--from: the range " + options.range_text + " ends before it begins");
+  if (options.takes_new_topics && !(options.pattern && options.follows))
+    throw usage_error("--new-topics requires --pattern and --follow");
+  if (options.watch.watch && !options.shows_status) throw usage_error("--watch requires --status");
+  options.watch.finish();
 
   options.has_own_target = given.brokers || given.file || given.profile || !given.properties.empty();
   if (options.has_own_target) {
@@ -82,6 +97,9 @@ void declare_source(const command& copy, copy_options& options) {
   copy.add("-o,--from,--offset", options.range_text,
            "The start or the range in each partition, as for consume, such as 5:9 or -48h:-24h (default: oldest)");
   copy.flag("--follow", options.follows, "Keep copying new records and partitions until interrupted");
+  copy.flag("--new-topics", options.takes_new_topics,
+            "With --pattern and --follow, also copy matching topics that are created later");
+  copy.add("--rate", options.rate, "Copy at most this many records per second").between(1e-3, 1e9);
   copy.add("--registry", options.source_registry.url,
            "URL of the source's schema registry, for comparing schema IDs (default: schema.registry.url)");
 }
@@ -97,7 +115,12 @@ void declare_target(const command& copy, copy_options& options, target_words& gi
   copy.add("--to-profile", given.profile, "Like -c, for the target cluster").excludes(file).under(heading);
   copy.repeatable("--to-property", given.properties, "Like -X, for the target cluster").under(heading);
   copy.add("--to-registry", options.target_registry.url, "Like --registry, for the target cluster").under(heading);
-  copy.add("-z,--compression", options.codec, "Compression: none (default), gzip, snappy, lz4 or zstd")
+  copy.add("-r,--replication-factor", options.replication_factor,
+           "Number of replicas of a target that is created (default: that of the source)")
+      .whole_from(1)
+      .under(heading);
+  copy.add("-z,--compression", options.codec,
+           "Compression: none, gzip, snappy, lz4 or zstd (default: that of the source)")
       .one_of({"none", "gzip", "snappy", "lz4", "zstd"})
       .under(heading);
   copy.add("--progress-topic", options.progress_topic,
@@ -105,7 +128,8 @@ void declare_target(const command& copy, copy_options& options, target_words& gi
            "Transactional IDs begin with its name.")
       .under(heading);
   copy.flag("--no-transactions", options.without_transactions,
-            "Write without transactions. A run after a failure may then repeat records.")
+            "Write without transactions, so that the target has no markers and no aborted records. A run after a "
+            "failure compares the end of the target with the source, and warns if it may repeat records.")
       .under(heading);
 }
 
@@ -127,7 +151,9 @@ void kafka::cli::declare_copy(command_set& program) {
   copy.flag("--force", options->forces,
             "Copy although records may be missing, changed, rejected or misread in the target");
   copy.flag("--dry-run", options->dry_run, "Show the plan and its problems, and change nothing");
-  copy.flag("--json", options->json, "Print one JSON object per partition");
+  copy.flag("--status", options->shows_status, "Show the state and the lag of each topic, and change nothing");
+  declare_watch(copy, options->watch);
+  copy.flag("--json", options->json, "Print one JSON object per partition, or with --status per topic");
   copying::declare_target(copy, *options, *given);
   copy.runs(copying::copy_topics, options, client_kind::both,
             [given](copying::copy_options& read) { copying::finish_copy(read, *given); });

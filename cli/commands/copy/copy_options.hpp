@@ -12,6 +12,8 @@
 
 namespace kafka::cli::copying {
 
+inline constexpr const char* default_progress_topic = "_kafka-cli-copy";
+
 struct copy_options {
   /// The source.
   cluster_options cluster;
@@ -30,14 +32,21 @@ struct copy_options {
   reading_range range;
   std::vector<std::string> groups;
 
-  std::string progress_topic = "_kafka-cli-copy";
+  std::string progress_topic = default_progress_topic;
   std::optional<std::string> codec;
+  /// Of new targets; -1: that of the source.
+  std::int16_t replication_factor = -1;
+  /// Records per second.
+  std::optional<double> rate;
   bool follows = false;
+  bool takes_new_topics = false;
   bool appends = false;
   bool forces = false;
   bool without_transactions = false;
   bool dry_run = false;
   bool json = false;
+  bool shows_status = false;
+  watch_options watch;
 };
 
 }  // namespace kafka::cli::copying

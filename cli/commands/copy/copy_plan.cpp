@@ -2,9 +2,12 @@
 #include "cli/commands/copy/copy_plan.hpp"
 
 #include <algorithm>
+#include <stdexcept>
 #include <utility>
 
 #include "cli/commands/consume_plan.hpp"
+#include "cli/commands/copy/other_writers.hpp"
+#include "cli/commands/copy/unlisted_records.hpp"
 #include "cli/commands/record_search.hpp"
 #include "cli/session/time_lookup.hpp"
 #include "cli/text/moment.hpp"
@@ -15,227 +18,382 @@ namespace {
 
 class planner {
  public:
-  planner(copy_job& job, topic_copy& topic)
-      : job_(job), topic_(topic), range_(job.options.range), sources_(job.selected(topic)) {
-    for (const topic_partition& each : sources_) {
-      if (each.partition < std::ssize(topic.target.partitions)) targets_.push_back(target_of(each.partition));
+  planner(copy_job& job, topic_list& topics, plan_stage stage) : job_(job), topics_(topics), stage_(stage) {}
+
+  void plan() {
+    const bool is_current = look_up_logs();
+    for (topic_copy* topic : topics_) take_progress(*topic);
+    drop_ended(topics_);
+    if (stage_ == plan_stage::fenced) add_unlisted();
+    look_up_ends();
+    look_up_starts();
+    for (topic_copy* topic : topics_) plan_topic(*topic);
+    if (!job_.options.appends) check_other_records(is_current);
+    for (topic_copy* topic : topics_) {
+      if (is_current || topic->target.partitions.empty()) {
+        topic->found = std::move(plans_.at(topic).found);
+      } else if (job_.options.dry_run) {
+        job_.warn(
+            "a copy has an open transaction, so the plan may be out of date and the target's partitions are not "
+            "checked");
+      }
     }
-  }
-
-  /// Returns false if the progress may be out of date. The order matters while another run is writing: the progress
-  /// covers all its records in `target_stable_`, and is not ahead of the logs that are looked up after it.
-  bool look_up(plan_stage stage) {
-    using up_to = copy_cluster::up_to;
-    target_stable_ = job_.target.logs_of(targets_, up_to::last_stable);
-    if (stage == plan_stage::fenced) job_.progress.read_all();
-    const bool is_current = stage == plan_stage::fenced || job_.progress.read_available();
-    target_logs_ = job_.target.logs_of(targets_, up_to::high_watermark);
-    source_logs_ = job_.source.logs_of(sources_, up_to::high_watermark);
-    take_progress();
-    const auto end_time = ends_by_time() ? std::optional(range_.until.value) : std::nullopt;
-    source_stable_ = look_up_bounds(job_.source.admin, sources_, {}, end_time, true);
-    for (const auto& [where, log] : source_stable_) job_.source.check(log.bounds.failure);
-    return is_current;
-  }
-
-  findings plan() {
-    check_partition_count();
-    for (const auto& [where, start] : range_starts()) plan_partition(where, start);
-    if (!job_.options.appends) check_other_records();
-    return std::move(found_);
   }
 
  private:
   using start_kind = starting_point::kind;
+  using up_to = copy_cluster::up_to;
 
-  [[nodiscard]] topic_partition target_of(std::int32_t partition) const { return {topic_.target.name, partition}; }
-  [[nodiscard]] bool ends_by_time() const { return range_.until.what == range_end::kind::timestamp; }
+  struct topic_plan {
+    reading_range range;
+    progress_topic::last_pages stored;
+    std::map<std::int32_t, unlisted_tail> tails;
+    findings found;
+    std::size_t too_short = 0;
+    /// The findings of partitions that would get none of the records that they lack.
+    std::vector<std::size_t> futile;
+  };
+
+  [[nodiscard]] bool ends_by_time() const { return job_.options.range.until.what == range_end::kind::timestamp; }
   [[nodiscard]] bool has_same_range(const progress_page& page) const { return page.range == job_.options.range_text; }
 
-  /// Keeps the pages that belong to today's topics.
-  void take_progress() {
-    const bool is_new = std::ranges::all_of(target_logs_, [](const auto& log) { return log.second.to == 0; });
-    for (const auto& [number, page] : job_.progress.pages_of(topic_.name)) {
-      if (topic_.target.partitions.empty() || ids_differ(page.target_id, topic_.target.id)) continue;
-      if (page.target_id.is_zero() && is_new && page.target_end() > 0) continue;
-      if (ids_differ(page.source_id, topic_.source.id)) {
-        job_.warn("the source " + topic_.source.name +
-                  " was recreated since the last run, whose progress no longer applies");
-        continue;
-      }
-      stored_[number] = page;
+  void end_failed(const copy_cluster& cluster, const topic_failures& failed) {
+    job_.end(cluster, failed);
+    drop_ended(topics_);
+  }
+
+  partition_spans logs_of(copy_cluster& cluster, up_to end) {
+    topic_failures failed;
+    partition_spans logs = cluster.logs_of(
+        &cluster == &job_.source ? source_partitions(job_, topics_) : target_partitions(job_, topics_), end, &failed);
+    end_failed(cluster, failed);
+    return logs;
+  }
+
+  /// Returns false if the progress may be out of date. The order matters while another run is writing: the progress
+  /// covers all its records in `target_stable_`, and is not ahead of the logs that are looked up after it.
+  bool look_up_logs() {
+    target_stable_ = logs_of(job_.target, up_to::last_stable);
+    if (stage_ == plan_stage::fenced) job_.progress.read_all();
+    const bool is_current = stage_ == plan_stage::fenced || job_.progress.read_available();
+    target_logs_ = logs_of(job_.target, up_to::high_watermark);
+    if (stage_ == plan_stage::fenced) await_markers();
+    source_logs_ = logs_of(job_.source, up_to::high_watermark);
+    for (const auto& [where, log] : logs_of(job_.source, up_to::last_stable))
+      source_stable_[where].bounds = {log.from, log.to, {}};
+    return is_current;
+  }
+
+  /// Markers follow shortly after a transaction has ended. Until then, its records look like another writer's.
+  void await_markers() {
+    const auto is_open = [this](const auto& log) { return log.second.to < target_logs_[log.first].to; };
+    for (int attempt = 0; attempt < 10 && std::ranges::any_of(target_stable_, is_open); ++attempt) {
+      job_.target.pause();
+      target_stable_ = logs_of(job_.target, up_to::last_stable);
+    }
+  }
+
+  void take_progress(topic_copy& topic) {
+    topic_plan& plan = plans_[&topic];
+    plan.range = job_.options.range;
+    plan.stored = valid_pages(job_, topic, target_logs_);
+    for (const auto& [number, page] : plan.stored) {
       if (!has_same_range(page) || !ends_by_time()) continue;
       // A range such as -48h:-24h keeps the meaning that it had in the first run.
-      if (range_.from.what == start_kind::timestamp) range_.from.value = page.time_from;
-      range_.until.value = page.time_to;
+      if (plan.range.from.what == start_kind::timestamp) plan.range.from.value = page.time_from;
+      plan.range.until.value = page.time_to;
     }
+  }
+
+  void add_unlisted() {
+    std::vector<unlisted_tail> tails;
+    for (const topic_copy* topic : topics_) {
+      for (const auto& [number, page] : plans_.at(topic).stored) {
+        const auto source = source_stable_.find({topic->source.name, number});
+        const offset_span target = target_stable_[{topic->target.name, number}];
+        if (!page.may_repeat || source == source_stable_.end() || target.to <= page.target_end()) continue;
+        const offset_bounds& log = source->second.bounds;
+        if (page.next < log.newest) tails.push_back({topic, {log.oldest, log.newest}, target, {.page = page}});
+      }
+    }
+    find_unlisted(job_, tails);
+    for (const unlisted_tail& tail : tails) plans_.at(tail.topic).tails[tail.match.page.partition] = tail;
+    drop_ended(topics_);
+  }
+
+  void look_up_ends() {
+    if (!ends_by_time()) return;
+    std::vector<assignment> queries;
+    for (const topic_copy* topic : topics_) {
+      for (const topic_partition& where : job_.selected(*topic))
+        queries.push_back({where.topic, where.partition, position::since(plans_.at(topic).range.until.value)});
+    }
+    if (queries.empty()) return;
+    topic_failures failed;
+    for (const offset_result& each : job_.source.admin->list_offsets(queries, true)) {
+      if (job_.source.passes(each.failure, each.topic, &failed))
+        source_stable_.at({each.topic, each.partition}).since_end = each.offset;
+    }
+    end_failed(job_.source, failed);
   }
 
   /// Whether the source got this partition after the copy had started.
-  [[nodiscard]] bool is_added(std::int64_t partition) const {
-    return std::ranges::any_of(stored_, [&](const auto& each) { return partition >= each.second.partitions; });
+  [[nodiscard]] static bool is_added(const topic_plan& plan, std::int64_t partition) {
+    return std::ranges::any_of(plan.stored, [&](const auto& each) { return partition >= each.second.partitions; });
   }
 
-  void check_partition_count() {
-    const auto has = std::ssize(topic_.target.partitions), wanted = std::ssize(topic_.source.partitions);
+  void look_up_starts() {
+    const starting_point from = job_.options.range.from;
+    const bool is_from_end = from.what == start_kind::newest || from.what == start_kind::last;
+    std::map<topic_partition, range_bounds> by_count;
+    std::vector<assignment> by_time;
+    for (const topic_copy* topic : topics_) {
+      const topic_plan& plan = plans_.at(topic);
+      for (const topic_partition& where : job_.selected(*topic)) {
+        const range_bounds& log = source_stable_.at(where);
+        const auto stored = plan.stored.find(where.partition);
+        if (stored != plan.stored.end() && has_same_range(stored->second)) {
+          starts_[where] = stored->second.begin;
+        } else if (from.what == start_kind::oldest || topic->is_new ||
+                   (is_added(plan, where.partition) && (is_from_end || job_.options.follows))) {
+          starts_[where] = log.bounds.oldest;
+        } else if (from.what == start_kind::newest || from.what == start_kind::absolute) {
+          starts_[where] = begin_of(from, log.bounds).value();
+        } else if (from.what == start_kind::timestamp) {
+          by_time.push_back({where.topic, where.partition, position::since(plan.range.from.value)});
+        } else {
+          by_count[where] = log;
+        }
+      }
+    }
+    if (!by_time.empty()) look_up_times(by_time);
+    if (!by_count.empty()) {
+      const auto side = from.what == start_kind::last ? record_search::side::last : record_search::side::first;
+      starts_.merge(find_records(job_.source.reader_config(), side, from.value, by_count, job_.source.options.timeout,
+                                 job_.interrupted));
+    }
+    if (job_.interrupted) throw error(client_errc::closed);
+  }
+
+  void look_up_times(const std::vector<assignment>& queries) {
+    topic_failures failed;
+    for (const offset_result& each :
+         list_checked_offsets(job_.source.admin, job_.source.options, job_.interrupted, queries)) {
+      const topic_partition where{each.topic, each.partition};
+      if (job_.source.passes(each.failure, each.topic, &failed))
+        starts_[where] = each.offset >= 0 ? each.offset : source_logs_.at(where).to;
+    }
+    end_failed(job_.source, failed);
+  }
+
+  void plan_topic(topic_copy& topic) {
+    topic_plan& plan = plans_.at(&topic);
+    const std::vector<topic_partition> sources = job_.selected(topic);
+    check_partition_count(topic, plan, sources.back().partition);
+    for (const topic_partition& where : sources) plan_partition(topic, plan, where, sources.size());
+    // With --force, the command would succeed although it copies nothing that was asked for.
+    if (job_.options.follows || (job_.options.range.until == range_end{} && topic.lag() > 0)) return;
+    for (const std::size_t index : plan.futile) {
+      plan.found[index].remedy = finding::needs::repair;
+      plan.found[index].text += "; this run would copy nothing there";
+      if (!plan.stored.empty()) plan.found[index].text += " (with another --progress-topic, a copy starts afresh)";
+    }
+  }
+
+  void check_partition_count(const topic_copy& topic, topic_plan& plan, std::int32_t last_selected) {
+    const auto has = std::ssize(topic.target.partitions), wanted = std::ssize(topic.source.partitions);
     const std::string counts =
         " partitions than its source (" + std::to_string(has) + " instead of " + std::to_string(wanted) + ")";
     if (has > wanted)
-      job_.warn("the target " + topic_.target.name + " has more" + counts +
+      job_.warn("the target " + topic.target.name + " has more" + counts +
                 ", so producers will send keys to other partitions than their copies");
-    if (has == 0 || targets_.size() == sources_.size() || (is_added(has) && !job_.options.appends)) return;
-    found_.push_back({finding::needs::repair, "the target " + topic_.target.name + " has fewer" + counts +
-                                                  "; use kafka-cli topics add-partitions"});
+    if (has == 0 || last_selected < has || (is_added(plan, has) && !job_.options.appends)) return;
+    plan.found.push_back({finding::needs::repair, "the target " + topic.target.name + " has fewer" + counts +
+                                                      "; use kafka-cli topics add-partitions"});
   }
 
-  std::map<topic_partition, std::int64_t> range_starts() {
-    const start_kind kind = range_.from.what;
-    std::map<topic_partition, std::int64_t> starts;
-    std::map<topic_partition, range_bounds> searched;
-    for (const auto& [where, log] : source_stable_) {
-      const auto stored = stored_.find(where.partition);
-      const bool is_from_end = kind == start_kind::newest || kind == start_kind::last;
-      if (stored != stored_.end() && has_same_range(stored->second)) {
-        starts[where] = stored->second.begin;
-      } else if (kind == start_kind::oldest || (is_added(where.partition) && (is_from_end || job_.options.follows))) {
-        starts[where] = log.bounds.oldest;
-      } else if (kind == start_kind::newest || kind == start_kind::absolute) {
-        starts[where] = begin_of(range_.from, log.bounds).value();
-      } else {
-        searched[where] = log;
-      }
-    }
-    if (!searched.empty())
-      starts.merge(kind == start_kind::timestamp ? starts_by_time(searched) : starts_by_count(searched));
-    if (job_.interrupted) throw error(client_errc::closed);
-    return starts;
-  }
-
-  std::map<topic_partition, std::int64_t> starts_by_count(const std::map<topic_partition, range_bounds>& logs) {
-    const auto side = range_.from.what == start_kind::last ? record_search::side::last : record_search::side::first;
-    return find_records(job_.source.reader_config(), side, range_.from.value, logs, job_.source.options.timeout,
-                        job_.interrupted);
-  }
-
-  std::map<topic_partition, std::int64_t> starts_by_time(const std::map<topic_partition, range_bounds>& logs) {
-    std::vector<assignment> queries;
-    queries.reserve(logs.size());
-    for (const auto& [where, log] : logs)
-      queries.push_back({where.topic, where.partition, position::since(range_.from.value)});
-    std::map<topic_partition, std::int64_t> starts;
-    for (const offset_result& each :
-         list_checked_offsets(job_.source.admin, job_.source.options, job_.interrupted, queries)) {
-      job_.source.check(each.failure);
-      const topic_partition where{each.topic, each.partition};
-      starts[where] = each.offset >= 0 ? each.offset : source_logs_.at(where).to;
-    }
-    return starts;
-  }
-
-  progress_page fresh_page(std::int32_t partition, std::int64_t start) {
+  progress_page fresh_page(const topic_copy& topic, const reading_range& range, std::int32_t partition,
+                           std::int64_t start) {
     return {.partition = partition,
             .started = wall_clock_now(),
-            .source_id = topic_.source.id,
-            .target_id = topic_.target.id,
-            .partitions = std::ssize(topic_.source.partitions),
+            .source_id = topic.source.id,
+            .target_id = topic.target.id,
+            .partitions = std::ssize(topic.source.partitions),
             .range = job_.options.range_text,
-            .time_from = ends_by_time() && range_.from.what == start_kind::timestamp
-                             ? std::max<timestamp_ms>(range_.from.value, 0)
+            .time_from = ends_by_time() && range.from.what == start_kind::timestamp
+                             ? std::max<timestamp_ms>(range.from.value, 0)
                              : -1,
-            .time_to = ends_by_time() ? std::max<timestamp_ms>(range_.until.value, 0) : -1,
+            .time_to = ends_by_time() ? std::max<timestamp_ms>(range.until.value, 0) : -1,
             .begin = start,
             .complete_from = start,
             .from = start,
             .next = start,
-            .target_from = target_stable_[target_of(partition)].to,
+            .target_from = target_stable_[{topic.target.name, partition}].to,
             .is_appended = job_.options.appends};
   }
 
-  void plan_partition(const topic_partition& where, std::int64_t start) {
+  /// Sets what `part` inherits from earlier runs, and returns the page that it continues.
+  std::optional<progress_page> inherit(partition_copy& part, const topic_plan& plan, std::int32_t partition) const {
+    part = {.first = part.first, .read = part.read, .written = part.written};
+    if (!plan.stored.contains(partition)) return std::nullopt;
+    progress_page page = part.stored.emplace(plan.stored.at(partition));
+    if (const auto tail = plan.tails.find(partition); tail != plan.tails.end()) {
+      page = tail->second.match.page;
+      part.full_pages = tail->second.match.full_pages;
+      part.watch.first_other = tail->second.match.first_other;
+      part.has_unlisted = !tail->second.is_exact;
+    }
+    if (stage_ == plan_stage::fenced) page.may_repeat = part.has_unlisted;
+    return page;
+  }
+
+  void plan_partition(topic_copy& topic, topic_plan& plan, const topic_partition& where, std::size_t selected_count) {
+    const std::int64_t start = starts_.at(where);
     const range_bounds& stable = source_stable_.at(where);
+    const topic_partition target{topic.target.name, where.partition};
     const partition_logs logs{to_string(where), stable.bounds.oldest, source_logs_.at(where).to,
-                              target_logs_[target_of(where.partition)].to};
-    if (range_.from.what == start_kind::absolute && start > logs.source_end) {
-      const bool is_fatal = job_.options.follows || ++too_short_ == sources_.size();
-      found_.push_back({is_fatal ? finding::needs::repair : finding::needs::nothing,
-                        describe_short(start, {{where, logs.source_end}})});
+                              target_logs_[target].to};
+    if (plan.range.from.what == start_kind::absolute && start > logs.source_end) {
+      const bool is_fatal = job_.options.follows || ++plan.too_short == selected_count;
+      plan.found.push_back({is_fatal ? finding::needs::repair : finding::needs::nothing,
+                            describe_short(start, {{where, logs.source_end}})});
       return;
     }
-    partition_copy& part = topic_.partitions[where.partition];
-    part.stored.reset();
-    if (stored_.contains(where.partition)) part.stored = stored_.at(where.partition);
-    part.page = resume(part.stored, fresh_page(where.partition, start), logs, found_);
-    part.is_held = false;
+    partition_copy& part = topic.partitions[where.partition];
+    const std::optional<progress_page> earlier = inherit(part, plan, where.partition);
+    if (earlier && topic.stage == topic_stage::started) {
+      part.read += earlier->records - part.stored->records;
+      part.written += earlier->records - part.stored->records;
+    }
+    const std::size_t first_finding = plan.found.size();
+    part.page = resume(earlier, fresh_page(topic, plan.range, where.partition, start), logs, plan.found);
+    part.watch.checked_to = std::max(target_stable_[target].to, part.page.target_end());
     if (part.read == 0) part.first = part.page.next;
-    part.likely_end = std::max(part.page.next, end_of(range_.until, stable, true).value_or(0));
+    const std::int64_t wanted_end = end_of(plan.range.until, stable, true).value_or(0);
+    part.likely_end = std::max(part.page.next, wanted_end);
     part.end = ends_by_time() ? stable.bounds.newest : part.likely_end;
     // The epoch lets the consumer detect a truncation, but is valid only directly after its record.
     const std::int64_t after_last = part.page.source_end();
     const bool has_epoch = after_last > std::max(part.page.complete_from, logs.source_oldest);
     part.start = has_epoch ? position::at(after_last, part.page.leader_epoch) : position::at(part.page.next);
 
+    const bool is_new_range = !earlier || !has_same_range(*earlier);
+    if (is_new_range && start < std::min(part.page.complete_from, wanted_end) && lag_of(part) == 0) {
+      for (std::size_t index = first_finding; index < plan.found.size(); ++index) plan.futile.push_back(index);
+    }
     if (!job_.options.follows && part.likely_end >= stable.bounds.newest && stable.bounds.newest < logs.source_end)
       job_.warn("an open transaction holds back the last records of " + logs.source_name +
                 "; run the command again when it has ended");
-    if (part.page.may_repeat)
-      job_.warn("a run without transactions did not finish, so the target " + topic_.target.name +
-                " may get some records twice");
   }
 
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
-  void check_other_records() {
+  void check_other_records(bool is_current) {
+    if (!is_current) return;
     partition_spans unknown;
-    std::set<topic_partition> others;
-    for (const auto& [number, part] : topic_.partitions) {
-      // Applications may have moved to a target that is complete.
-      if (part.page.may_repeat || (part.stored && part.page.next >= part.end && !job_.options.follows)) continue;
-      const topic_partition where = target_of(number);
-      const offset_span log = target_stable_[where];
-      unknown[where] = {std::max(log.from, part.stored ? part.stored->target_end() : 0), log.to};
-      if (!part.stored && log.to < target_logs_[where].to) others.insert(where);
-    }
-    try {
-      for (const auto& [where, offset] : job_.target.first_records(unknown)) others.insert(where);
-    } catch (const error& failure) {
-      if (failure != broker_errc::topic_authorization_failed) throw;
-      job_.warn("cannot search the target " + topic_.target.name + " for other records without the Read permission");
-      for (const auto& [where, span] : unknown) {
-        if (span.from < span.to && !stored_.contains(where.partition)) others.insert(where);
+    for (topic_copy* topic : topics_) {
+      for (auto& [number, part] : topic->partitions) {
+        const bool is_complete = part.stored && part.page.next >= part.end;
+        if (part.page.may_repeat || (is_complete && !job_.options.follows)) continue;
+        const topic_partition where{topic->target.name, number};
+        const offset_span log = target_stable_[where];
+        const std::int64_t listed_to = part.page.records > 0 ? part.page.target_end()
+                                       : part.stored         ? part.stored->target_end()
+                                                             : 0;
+        unknown[where] = {std::max(log.from, listed_to), log.to};
+        if (!part.stored && log.to < target_logs_[where].to) part.watch.first_other = log.to;
       }
     }
-    if (others.empty()) return;
-    found_.push_back(
-        {finding::needs::append,
-         "the target " + text_of(std::vector<topic_partition>(others.begin(), others.end())) + " has other records"});
+    topic_failures failed;
+    for (const auto& [where, offset] : job_.target.first_records(unknown, &failed))
+      job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
+    std::erase_if(failed, [&](const auto& each) {
+      if (each.second != broker_errc::topic_authorization_failed) return false;
+      topic_copy& topic = job_.with_target(each.first);
+      job_.warn_about_target(topic, "cannot be searched for other records without the Read permission");
+      for (auto& [number, part] : topic.partitions) {
+        const offset_span span = unknown[{each.first, number}];
+        if (span.from < span.to && !part.stored) part.watch.first_other = span.from;
+      }
+      return true;
+    });
+    end_failed(job_.target, failed);
+    for (topic_copy* topic : topics_) judge_other_records(*topic);
+  }
+
+  void judge_other_records(const topic_copy& topic) {
+    topic_plan& plan = plans_.at(&topic);
+    std::vector<topic_partition> refused;
+    for (const auto& [number, part] : topic.partitions) {
+      if (part.watch.first_other < 0) continue;
+      // Applications may have moved to a target that is complete.
+      const bool is_cut_over = part.stored && part.page.next >= part.end;
+      const auto tail = plan.tails.find(number);
+      const bool is_doubtful = tail != plan.tails.end() && tail->second.may_lack_originals;
+      if (is_cut_over) announce_other_writer(job_, topic);
+      if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage != topic_stage::started)
+        refused.push_back({topic.target.name, number});
+    }
+    if (!refused.empty())
+      plan.found.push_back({finding::needs::append, "the target " + text_of(refused) + " has other records"});
   }
 
   copy_job& job_;
-  topic_copy& topic_;
-  reading_range range_;
-  const std::vector<topic_partition> sources_;
-  /// Those that exist. The logs of the others count as empty.
-  std::vector<topic_partition> targets_;
+  topic_list& topics_;
+  const plan_stage stage_;
+  std::map<const topic_copy*, topic_plan> plans_;
   partition_spans source_logs_;
   std::map<topic_partition, range_bounds> source_stable_;
+  std::map<topic_partition, std::int64_t> starts_;
+  /// The logs of partitions that do not exist count as empty.
   partition_spans target_logs_;
   partition_spans target_stable_;
-  progress_topic::last_pages stored_;
-  std::size_t too_short_ = 0;
-  findings found_;
 };
 
 }  // namespace
 
-void plan_partitions(copy_job& job, topic_copy& topic, plan_stage stage, findings& found) {
-  planner planning(job, topic);
-  const bool is_current = planning.look_up(stage) || topic.target.partitions.empty();
-  const findings more = planning.plan();
-  if (is_current) {
-    found.insert(found.end(), more.begin(), more.end());
-  } else if (job.options.dry_run) {
-    job.warn(
-        "a copy has an open transaction, so the plan may be out of date and the target's partitions are not checked");
+void plan_partitions(copy_job& job, topic_list& topics, plan_stage stage) {
+  for (topic_copy* topic : topics) topic->found.clear();
+  planner(job, topics, stage).plan();
+}
+
+progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const partition_spans& target_logs) {
+  progress_topic::last_pages pages;
+  try {
+    pages = job.progress.pages_of(topic.name);
+  } catch (const std::runtime_error& unreadable) {
+    job.end(topic, unreadable.what());
   }
+  const bool is_empty = std::all_of(target_logs.lower_bound({topic.target.name, 0}),
+                                    target_logs.upper_bound({topic.target.name, INT32_MAX}),
+                                    [](const auto& log) { return log.second.to == 0; });
+  std::erase_if(pages, [&](const auto& each) {
+    const progress_page& page = each.second;
+    if (topic.target.partitions.empty() || ids_differ(page.target_id, topic.target.id)) return true;
+    if (page.target_id.is_zero() && is_empty && page.target_end() > 0) return true;
+    if (!ids_differ(page.source_id, topic.source.id)) return false;
+    job.warn("the source " + topic.source.name + " was recreated since the last run, whose progress no longer applies");
+    return true;
+  });
+  return pages;
+}
+
+std::vector<topic_partition> target_partitions(const copy_job& job, const topic_list& topics) {
+  std::vector<topic_partition> partitions;
+  for (const topic_copy* topic : topics) {
+    for (const topic_partition& each : job.selected(*topic)) {
+      if (each.partition < std::ssize(topic->target.partitions))
+        partitions.push_back({topic->target.name, each.partition});
+    }
+  }
+  return partitions;
+}
+
+std::vector<topic_partition> source_partitions(const copy_job& job, const topic_list& topics) {
+  std::vector<topic_partition> partitions;
+  for (const topic_copy* topic : topics) {
+    for (topic_partition& each : job.selected(*topic)) partitions.push_back(std::move(each));
+  }
+  return partitions;
 }
 
 }  // namespace kafka::cli::copying

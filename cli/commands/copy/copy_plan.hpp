@@ -14,7 +14,17 @@ enum class plan_stage : std::uint8_t {
   fenced,
 };
 
-/// Sets topic.partitions from the range and the stored progress. Changes nothing in either cluster.
-void plan_partitions(copy_job& job, topic_copy& topic, plan_stage stage, findings& found);
+/// Sets the partitions of the topics from the range and the stored progress, and adds findings. Drops the topics that
+/// it ends. Changes nothing in either cluster, and needs no more requests for many topics than for one.
+void plan_partitions(copy_job& job, topic_list& topics, plan_stage stage);
+
+/// The last pages that were read and belong to today's topics. `target_logs` includes those of the topic's target. Ends
+/// the topic if the pages cannot be decoded.
+[[nodiscard]] progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic,
+                                                     const partition_spans& target_logs);
+
+/// The partitions of the targets that exist and whose sources are selected.
+[[nodiscard]] std::vector<topic_partition> target_partitions(const copy_job& job, const topic_list& topics);
+[[nodiscard]] std::vector<topic_partition> source_partitions(const copy_job& job, const topic_list& topics);
 
 }  // namespace kafka::cli::copying

@@ -2,11 +2,12 @@
 #include "cli/commands/copy/copy_session.hpp"
 
 #include <algorithm>
-#include <stdexcept>
+#include <set>
 #include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
+#include "cli/commands/copy/target_topics.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
@@ -15,136 +16,222 @@ namespace {
 constexpr std::chrono::seconds commit_interval{1};
 constexpr std::chrono::seconds check_interval{2};
 
-}  // namespace
-
-copy_session::copy_session(copy_job& job, std::span<topic_copy> topics, schema_comparison& schemas, group_mover& groups,
-                           commit_handler on_commit)
-    : job_(job),
-      schemas_(schemas),
-      groups_(groups),
-      on_commit_(std::move(on_commit)),
-      reader_(job.source.reader_config()) {
-  for (topic_copy& topic : topics) writers_.try_emplace(topic.source.name, job, topic);
-  for (topic_copy& topic : topics) {
-    refresh_topic(job, topic);
-    plan_partitions(job, topic, plan_stage::fenced, found_);
-  }
-  job.report(std::exchange(found_, {}));
-  for (auto& [name, writer] : writers_) {
-    grow_target(job, writer.topic());
-    writer.start();
-  }
-  assign();
+consumer_config paced_reader_config(const copy_job& job) {
+  consumer_config config = job.source.reader_config();
+  if (job.options.rate)
+    config.poll_records_max =
+        std::clamp<std::size_t>(static_cast<std::size_t>(*job.options.rate / 10), 1, config.poll_records_max);
+  return config;
 }
 
-void copy_session::assign() {
+}  // namespace
+
+copy_session::copy_session(copy_job& job, topic_claims& claims, schema_comparison& schemas, cluster_watch& watch,
+                           std::function<void()> on_commit)
+    : job_(job),
+      claims_(claims),
+      schemas_(schemas),
+      watch_(watch),
+      on_commit_(std::move(on_commit)),
+      writers_(job, claims),
+      reader_(paced_reader_config(job)) {
+  claims.take_over();
+  refresh_topics(job, true);
+  topic_list topics = job.active();
+  plan_partitions(job, topics, plan_stage::fenced);
+  job.print_target_warnings();
+  for (topic_copy* topic : topics) {
+    topic->open_bytes = 0;
+    job.report(*topic);
+  }
+  drop_ended(topics);
+  grow_targets(job, topics);
+  drop_ended(topics);
+  claims.release_ended();
+  ended_count_ = job.ended_count();
+  needs_plan_ = topics.empty();
+  writers_.start(topics);
+  assign(topics);
+  committed_at_ = read_at_ = clock::now();
+}
+
+void copy_session::assign(const topic_list& topics) {
   std::vector<assignment> starts;
-  for (const auto& [name, writer] : writers_) {
-    for (const auto& [number, part] : writer.topic().partitions) {
-      starts.push_back({name, number, part.start});
-      if (!job_.options.follows) limits_.of(name).add(number, part.page.next, part.end);
-      if (part.page.time_to >= 0) limits_.set_times({part.page.time_from, part.page.time_to});
+  for (const topic_copy* topic : topics) {
+    for (const auto& [number, part] : topic->partitions) {
+      if (!job_.options.follows && part.page.next >= part.end) continue;
+      starts.push_back({topic->source.name, number, part.start});
+      if (!job_.options.follows) limits_[topic->source.name].add(number, part.page.next, part.end);
     }
   }
   reader_.assign(std::move(starts));
 }
 
 bool copy_session::run() {
-  bool has_all_partitions = true;
-  while (has_all_partitions && !limits_.finished() && !job_.interrupted) {
-    limits_.pause_finished(reader_);
-    const records batch = poll();
-    copy(batch);
-    if (batch.empty()) limits_.set_positions(reader_);
+  while (!is_finished() && !needs_plan_ && job_.ended_count() == ended_count_ && !job_.interrupted) {
+    read();
     const clock::time_point now = clock::now();
     if (now < committed_at_ + commit_interval && now < check_at_) continue;
     note_positions();
     commit();
-    if (now >= check_at_) has_all_partitions = check_clusters();
+    if (now >= check_at_) check_clusters();
   }
   note_positions();
   commit();
-  for (auto& [name, writer] : writers_) {
-    writer.finish();
-    if (!job_.interrupted) refresh_topic(job_, writer.topic());
-    if (limits_.bounded() && !limits_.of(name).cut_short().empty())
-      job_.warn("stopped reading " + name +
-                " after many records with later timestamps; records of the range that were written even later are not "
-                "copied");
-  }
-  return has_all_partitions;
+  writers_.finish();
+  if (job_.interrupted) return true;
+  if (!is_finished()) return false;
+  refresh_topics(job_, true);
+  watch_.find_new_topics();
+  return true;
 }
 
-records copy_session::poll() {
-  error failure;
+void copy_session::read() {
   // Offsets without a record do not end a poll, and may be the last ones of a range.
-  records batch = reader_.poll(std::chrono::milliseconds(job_.options.follows ? 200 : 20), failure);
-  if (failure && !is_transient(failure)) job_.source.check(failure);
-  if (failure) notice("kafka-cli: copy: waiting for the source: " + failure.message());
-  return batch;
+  const std::chrono::milliseconds timeout(job_.options.follows ? 200 : 20);
+  if (clock::now() < read_at_) return job_.interrupted.wait_until(std::min(read_at_, clock::now() + timeout));
+  error failure;
+  const records batch = reader_.poll(timeout, failure);
+  choose_codecs(batch);
+  copy(batch);
+  if (failure) handle(failure);
+  if (batch.empty() && !job_.options.follows) note_positions();
+  if (!job_.options.rate) return;
+  // The time of a commit is made up for, but not that of a longer pause.
+  read_at_ = std::max(read_at_, clock::now() - commit_interval / 2) +
+             std::chrono::duration_cast<clock::duration>(
+                 std::chrono::duration<double>(static_cast<double>(batch.size()) / *job_.options.rate));
+}
+
+void copy_session::handle(const error& failure) {
+  if (is_transient(failure)) return notice("kafka-cli: copy: waiting for the source: " + failure.message());
+  if (!failure.partition()) job_.source.check(failure);
+  topic_copy& topic = job_.topics.at(failure.partition()->topic);
+  // Retention has overtaken the copy. The next plan says which records are lost, and goes on with --force.
+  if (failure == client_errc::no_such_offset && ++topic.lost_positions <= 5) {
+    needs_plan_ = true;
+    return;
+  }
+  give_up(topic, failure.with_context(job_.source.role).message());
+}
+
+void copy_session::give_up(topic_copy& topic, const std::string& cause) {
+  commit();
+  job_.end(topic, cause);
+}
+
+void copy_session::choose_codecs(const records& batch) {
+  std::set<topic_copy*> unknown;
+  std::string_view last;
+  for (const record_view& record : batch) {
+    if (std::exchange(last, record.topic()) == record.topic()) continue;
+    topic_copy& topic = job_.topics.find(last)->second;
+    if (!topic.knows_codec) unknown.insert(&topic);
+  }
+  if (unknown.empty()) return;
+  // Two producers must not write to a partition at once.
+  if (std::ranges::any_of(unknown, &topic_copy::has_open_records)) commit();
+  topic_list topics = job_.active();
+  std::erase_if(topics, [](const topic_copy* topic) { return topic->has_open_records(); });
+  look_up_codecs(job_, topics);
+  for (topic_copy* topic : unknown) topic->knows_codec = true;
 }
 
 void copy_session::copy(const records& batch) {
-  copy_writer* writer = nullptr;
-  partition_copy* part = nullptr;
+  topic_partition where;
+  destination to;
   for (const record_view& record : batch) {
-    if (!part || part->page.partition != record.partition() || writer->topic().source.name != record.topic()) {
-      if (writer) writer->send();
-      writer = &writers_.find(record.topic())->second;
-      part = &writer->topic().partitions.at(record.partition());
+    if (record.partition() != where.partition || record.topic() != where.topic) {
+      writers_.send();
+      pause_finished(where.topic);
+      where = {std::string(record.topic()), record.partition()};
+      to = destination_of(where);
     }
-    if (limits_.take(record)) {
-      copy(record, *writer, *part);
-    } else if (!std::exchange(part->is_held, true)) {
-      part->page.next = std::max(part->page.next, std::min(record.offset(), part->end));
-    }
+    if (to.topic && !to.topic->has_ended()) copy(record, to);
   }
-  if (writer) writer->send();
+  writers_.send();
+  pause_finished(where.topic);
 }
 
-void copy_session::copy(const record_view& record, copy_writer& writer, partition_copy& part) {
-  schemas_.check(writer.topic(), record, found_);
-  if (!found_.empty()) job_.report(std::exchange(found_, {}));
+copy_session::destination copy_session::destination_of(const topic_partition& where) {
+  topic_copy& topic = job_.topics.at(where.topic);
+  partition_copy& part = topic.partitions.at(where.partition);
+  if (!topic.has_ended() && ids_differ(reader_.topic_id_of(where), part.page.source_id))
+    give_up(topic, "the source " + where.topic + " was recreated during the copy");
+  if (job_.options.follows) return {&topic, &part};
+  const auto limits = limits_.find(where.topic);
+  return limits == limits_.end() ? destination() : destination{&topic, &part, &limits->second};
+}
+
+void copy_session::copy(const record_view& record, const destination& to) {
+  partition_copy& part = *to.part;
+  const auto is_in_time = [&] {
+    return part.page.time_to < 0 ||
+           to.limits->take_time(record.partition(), {part.page.time_from, part.page.time_to}, record.timestamp(),
+                                record.timestamp_type(), record.key().size() + record.value().size());
+  };
+  if (to.limits && !(to.limits->take(record.partition(), record.offset()) && is_in_time())) {
+    if (!std::exchange(part.is_held, true))
+      part.page.next = std::max(part.page.next, std::min(record.offset(), part.end));
+    return;
+  }
+  schemas_.check(*to.topic, record, to.topic->found);
+  if (!to.topic->found.empty()) {
+    commit();
+    job_.report(*to.topic);
+    if (to.topic->has_ended()) return;
+  }
   if (std::exchange(part.is_held, false)) part.page.complete_from = record.offset();
   part.page.leader_epoch = record.leader_epoch();
-  ++open_.records;
-  open_.bytes += record.key().size() + record.value().size();
-  open_.memory += writer.add(record);
-  if (open_.memory >= size_.limit()) commit();
+  open_memory_ += writers_.add(*to.topic, part, record);
+  if (open_memory_ >= size_.limit()) commit();
 }
 
 void copy_session::note_positions() {
-  for (auto& [name, writer] : writers_) {
-    for (auto& [number, part] : writer.topic().partitions) {
-      const std::int64_t reached = part.is_held ? 0 : reader_.position_of({name, number}).value_or(0);
-      part.page.next = std::max(part.page.next, job_.options.follows ? reached : std::min(reached, part.end));
+  for (topic_copy* topic : job_.active()) {
+    const auto limits = limits_.find(topic->source.name);
+    for (auto& [number, part] : topic->partitions) {
+      const topic_partition where{topic->source.name, number};
+      const auto reached = reader_.position_of(where);
+      if (!reached || ids_differ(reader_.topic_id_of(where), part.page.source_id)) continue;
+      if (limits != limits_.end()) limits->second.set_position(number, *reached);
+      if (!part.is_held)
+        part.page.next = std::max(part.page.next, job_.options.follows ? *reached : std::min(*reached, part.end));
     }
+    pause_finished(topic->source.name);
   }
+}
+
+void copy_session::pause_finished(const std::string& topic) {
+  const auto limits = limits_.find(topic);
+  if (limits == limits_.end()) return;
+  std::vector<topic_partition> finished;
+  for (const std::int32_t partition : limits->second.take_finished()) finished.push_back({topic, partition});
+  if (!finished.empty()) reader_.pause(finished);
+  if (!limits->second.finished()) return;
+  if (!limits->second.cut_short().empty())
+    job_.warn("stopped reading " + topic +
+              " after many records with later timestamps; records of the range that were written even later are not "
+              "copied");
+  limits_.erase(limits);
 }
 
 void copy_session::commit() {
-  for (auto& [name, writer] : writers_) {
-    for (const auto& [number, part] : writer.topic().partitions) {
-      if (ids_differ(reader_.topic_id_of({name, number}), part.page.source_id))
-        throw std::runtime_error("the source " + name + " was recreated during the copy");
-    }
-    writer.commit();
-  }
+  writers_.commit();
   const clock::time_point now = clock::now();
-  size_.note_commit(open_.memory, now - std::exchange(committed_at_, now));
-  on_commit_(open_.records, open_.bytes);
-  open_ = {};
+  size_.note_commit(open_memory_, now - std::exchange(committed_at_, now));
+  if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
+  on_commit_();
+  // A run that takes over now finds every record listed.
+  if (!job_.interrupted) claims_.renew(commit_interval / 2);
 }
 
-bool copy_session::check_clusters() {
+void copy_session::check_clusters() {
   const clock::time_point began = clock::now();
   const bool has_timeout = job_.source.options.timeout_given;
   try {
-    if (has_timeout) job_.source.check_stalls(reader_);
-    for (auto& [name, writer] : writers_) {
-      if (refresh_topic(job_, writer.topic()) && job_.options.follows) return false;
-    }
-    for (const finding& each : job_.options.follows ? groups_.move() : findings()) job_.warn(each.text);
+    needs_plan_ = watch_.check() || needs_plan_;
+    if (has_timeout && job_.ended_count() == ended_count_) job_.source.check_stalls(reader_);
   } catch (const error& failure) {
     if (!job_.interrupted && (has_timeout || !is_transient(failure))) throw;
   }
@@ -152,7 +239,6 @@ bool copy_session::check_clusters() {
   committed_at_ = clock::now();
   check_at_ = committed_at_ +
               std::clamp<clock::duration>(4 * (committed_at_ - began), check_interval, std::chrono::seconds(30));
-  return true;
 }
 
 }  // namespace kafka::cli::copying

@@ -5,62 +5,77 @@
 #include <cstdint>
 #include <functional>
 #include <map>
-#include <span>
 #include <string>
 
 #include "cli/commands/consume_plan.hpp"
-#include "cli/commands/copy/copy_writer.hpp"
-#include "cli/commands/copy/group_mover.hpp"
+#include "cli/commands/copy/cluster_watch.hpp"
+#include "cli/commands/copy/codec_choice.hpp"
 #include "cli/commands/copy/schema_comparison.hpp"
 #include "cli/commands/copy/transaction_size.hpp"
+#include "cli/commands/copy/writer_set.hpp"
 
 namespace kafka::cli::copying {
 
-/// Copies some topics, from their stored progress on. After an exception, a new session continues as a new run would.
+/// Copies the active topics, from their stored progress on, for as long as they and their partitions stay the same.
+/// After that, or after an exception, a new session continues as a new run would.
 class copy_session {
  public:
-  /// Gets the number of records, and the size of their keys and values, after each commit.
-  using commit_handler = std::function<void(std::uint64_t records, std::uint64_t bytes)>;
+  /// Takes over from earlier runs, and stores the plan. The arguments must outlive this.
+  copy_session(copy_job& job, topic_claims& claims, schema_comparison& schemas, cluster_watch& watch,
+               std::function<void()> on_commit);
 
-  /// Fences earlier runs, and stores the plan. The arguments must outlive this.
-  copy_session(copy_job& job, std::span<topic_copy> topics, schema_comparison& schemas, group_mover& groups,
-               commit_handler on_commit);
-
-  /// Returns true at the end of the range or after a signal, and false if a followed source has new partitions.
+  /// Returns true at the end of the range or after a signal, and false if the topics need a new plan.
   [[nodiscard]] bool run();
 
  private:
   using clock = std::chrono::steady_clock;
 
-  void assign();
-  [[nodiscard]] records poll();
+  /// The records of one partition in a poll.
+  struct destination {
+    /// Null if the records are dropped.
+    topic_copy* topic = nullptr;
+    partition_copy* part = nullptr;
+    /// Null when following.
+    reading_limits* limits = nullptr;
+  };
+
+  void assign(const topic_list& topics);
+  [[nodiscard]] bool is_finished() const noexcept { return !job_.options.follows && limits_.empty(); }
+  void read();
+  void handle(const error& failure);
+  void choose_codecs(const records& batch);
   void copy(const records& batch);
-  void copy(const record_view& record, copy_writer& writer, partition_copy& part);
+  [[nodiscard]] destination destination_of(const topic_partition& where);
+  void copy(const record_view& record, const destination& to);
+  /// Commits what was read of the topic before it ends.
+  void give_up(topic_copy& topic, const std::string& cause);
   /// Moves the progress over offsets without a committed record. All polled records must have been copied.
   void note_positions();
+  /// Stops fetching the partitions that have reached their ends, and drops the topic's limits if all have.
+  void pause_finished(const std::string& topic);
   void commit();
-  /// Checks the topics and, when following, moves the groups. Returns false if there are new partitions to follow.
-  [[nodiscard]] bool check_clusters();
+  void check_clusters();
 
   copy_job& job_;
+  topic_claims& claims_;
   schema_comparison& schemas_;
-  group_mover& groups_;
-  const commit_handler on_commit_;
-  /// By source topic.
-  std::map<std::string, copy_writer, std::less<>> writers_;
+  cluster_watch& watch_;
+  const std::function<void()> on_commit_;
+  writer_set writers_;
   consumer reader_;
-  topics_limits limits_;
+  /// By source topic, for those that are not finished. Empty when following.
+  std::map<std::string, reading_limits> limits_;
   transaction_size size_;
-  findings found_;
+  size_comparison sizes_;
+  std::size_t ended_count_ = 0;
+  bool needs_plan_ = false;
 
-  /// What was added since the last commit.
-  struct {
-    std::uint64_t records = 0;
-    std::uint64_t bytes = 0;
-    std::uint64_t memory = 0;
-  } open_;
+  /// Of the records that were added since the last commit.
+  std::uint64_t open_memory_ = 0;
   clock::time_point committed_at_ = clock::now();
   clock::time_point check_at_ = clock::now();
+  /// When --rate allows the next poll.
+  clock::time_point read_at_ = clock::now();
 };
 
 }  // namespace kafka::cli::copying

@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/text/notice.hpp"
 
@@ -23,37 +24,66 @@ bool needs_new_producer(const error& failure) {
          failure == broker_errc::transaction_abortable || failure == broker_errc::invalid_txn_state;
 }
 
+/// Nothing if the error would hit other topics too.
+std::optional<const char*> advice_for_topic(const error& failure) {
+  if (failure == broker_errc::message_too_large || failure == broker_errc::record_list_too_large)
+    return "; raise the target's max.message.bytes, or compress more with -z";
+  if (failure == broker_errc::invalid_timestamp)
+    return "; raise the target's message.timestamp.after.max.ms or before.max.ms";
+  if (failure == broker_errc::unsupported_compression_type) return "; select another codec with -z";
+  if (failure == broker_errc::invalid_record || failure == broker_errc::topic_authorization_failed ||
+      failure == broker_errc::invalid_topic_exception || failure == broker_errc::policy_violation ||
+      failure == broker_errc::unsupported_for_message_format || failure == client_errc::record_too_large)
+    return "";
+  return std::nullopt;
+}
+
 }  // namespace
 
-copy_writer::copy_writer(copy_job& job, topic_copy& topic) : job_(job), topic_(topic) {
-  job.uses_transactions = job.uses_transactions.value_or(!job.options.without_transactions) && init_transactions();
-  if (!*job.uses_transactions) producer_.emplace(config_for(false));
+copy_writer::copy_writer(copy_job& job, std::optional<compression> codec) : job_(job), codec_(codec) {
+  if (codec) {
+    is_transactional_ = job.uses_transactions.value_or(!job.options.without_transactions) && init_transactions();
+    job.uses_transactions = is_transactional_;
+  }
+  if (!is_transactional_) producer_.emplace(config_for(false));
 }
 
 copy_writer::~copy_writer() {
-  error ignored;
-  if (open_since_) producer_->abort(ignored, job_.interrupted.closing_time());
+  if (!is_open_) return;
+  error failure;
+  if (is_transactional_) {
+    producer_->abort(failure, job_.interrupted.closing_time());
+    if (!failure) job_.open_transactions.erase(*codec_);
+  } else if (codec_) {
+    // The next writer must find these records in the target, and not get them between its own.
+    producer_->purge(purge::queued);
+    (void)producer_->flush(job_.interrupted.closing_time());
+  }
 }
 
 producer_config copy_writer::config_for(bool transactional) {
+  const cluster_options& options = job_.target.options;
   // The buffer has room for the largest record that a consumer reads. transaction_size limits its use.
-  producer_config config = make_config(job_.target.options, producer_config{.client_id = job_.target.options.program,
-                                                                            .linger = std::chrono::milliseconds(100),
-                                                                            .buffer_memory = 256U << 20U});
-  if (job_.target.options.timeout_given) config.max_block = job_.target.options.timeout;
-  if (job_.options.codec) config.compression = parse_compression(*job_.options.codec).value_or(config.compression);
+  producer_config config = make_config(options, producer_config{.client_id = options.program,
+                                                                .linger = std::chrono::milliseconds(100),
+                                                                .buffer_memory = 256U << 20U,
+                                                                .max_block = options.timeout,
+                                                                .metadata_max_idle = std::chrono::hours(24 * 20),
+                                                                .compression_threads = -1});
+  if (options.timeout_given) config.max_block = options.timeout;
+  config.compression = codec_.value_or(compression::none);
+  if (codec_ != job_.fixed_codec) config.compression_level.reset();
   lift_size_limit(config);
   // The properties may be an application's. They must neither weaken the guarantees nor fence its producers.
   config.acks = acks::all;
   config.allow_auto_create_topics = false;
   config.retries = producer_config().retries;
-  config.transactional_id = transactional ? job_.transactional_id(topic_) : "";
+  config.transactional_id = transactional ? transactional_id(job_.options, job_.run, *codec_) : "";
   config.transactions_optional = false;
   if (transactional) config.idempotence = idempotence::on;
   if (!job_.gets_producer_ids) config.idempotence = idempotence::off;
   config.in_flight_max = std::min(config.in_flight_max, config.idempotence == idempotence::off ? 1 : 5);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
-  transaction_timeout_ = config.transaction_timeout;
   return config;
 }
 
@@ -68,147 +98,126 @@ bool copy_writer::init_transactions() {
   const bool is_first = !job_.uses_transactions.has_value();
   if (is_first && denies_transactions(failure)) {
     job_.gets_producer_ids = failure == broker_errc::transactional_id_authorization_failed;
-    job_.warn("the target allows no transactions, so a run after a failure may repeat records: " + failure.message());
+    job_.warn("the target allows no transactions, so the copy works as with --no-transactions: " + failure.message());
     return false;
   }
   // A cluster with too few brokers for its transaction log never gets a coordinator.
   if (is_first && failure == client_errc::timed_out)
     throw std::runtime_error(failure.message() + "; if the target cannot have transactions, use --no-transactions");
   check(failure);
+  job_.open_transactions.erase(*codec_);
   return true;
 }
 
-void copy_writer::start() {
-  for (auto& [number, part] : topic_.partitions) {
-    if (!part.page.may_repeat) clean_.insert(number);
-    if (!*job_.uses_transactions) part.page.may_repeat = true;
-  }
-  commit();
-}
-
-void copy_writer::finish() {
-  commit();
-  for (const std::int32_t number : clean_) topic_.partitions.at(number).page.may_repeat = false;
-  commit();
-}
-
-std::uint64_t copy_writer::add(const record_view& record) {
-  if (record.timestamp() < 0 && !std::exchange(has_reported_timestamp_, true))
-    job_.warn("records of " + topic_.source.name + " without a timestamp get the time of the copy");
-  unsent_.push_back({.topic = topic_.target.name,
-                     .key = record.key(),
-                     .value = record.value(),
-                     .headers = record.headers(),
-                     .timestamp = std::max<timestamp_ms>(record.timestamp(), -1),
-                     .partition = record.partition(),
-                     .opaque = static_cast<std::uint64_t>(record.offset())});
-  ++pending_[record.partition()].read;
-  std::uint64_t bytes = sizeof(offset_run) + record.key().size() + record.value().size();
-  for (const header& each : unsent_.back().headers) bytes += each.key.size() + each.value.size();
-  return bytes;
+error copy_writer::await_topics(std::vector<std::string> names, std::chrono::milliseconds timeout) {
+  return producer_->wait_ready(std::move(names), timeout);
 }
 
 void copy_writer::begin() {
-  if (!*job_.uses_transactions || open_since_) return;
-  error failure;
-  producer_->begin(failure);
-  check(failure);
-  open_since_ = clock::now();
+  if (is_open_) return;
+  if (is_transactional_) {
+    error failure;
+    producer_->begin(failure);
+    check(failure);
+    job_.open_transactions.insert(*codec_);
+  }
+  is_open_ = true;
 }
 
-void copy_writer::send() {
-  if (unsent_.empty()) return;
+void copy_writer::send(std::span<const message> records) {
   begin();
   error failure;
-  producer_->send(std::span<const message>(unsent_), failure);
+  producer_->send(records, failure);
+  if (failure && !failure.partition() && failure.severity() != error_class::abortable)
+    failure = failure.with_partition({std::string(records.front().topic), *records.front().partition});
   check(failure);
-  unsent_.clear();
+}
+
+void copy_writer::send_progress(const std::string& key, bytes_view value) {
+  begin();
+  error failure;
+  producer_->send({.topic = job_.options.progress_topic, .key = key, .value = value, .partition = 0}, detached,
+                  failure);
+  check(failure);
 }
 
 void copy_writer::note_delivery(const delivery_batch& batch) {
   acknowledged_at_ = clock::now();
-  const std::lock_guard lock(mutex_);
-  if (!delivery_failure_) delivery_failure_ = batch.error();
-  if (delivery_failure_ || batch.topic() != topic_.target.name) return;
-  if (batch.base_offset() < 0) {
-    delivery_failure_ =
-        error(broker_errc::duplicate_sequence_number, "a response for " + topic_.target.name + " has no offset")
-            .with_severity(error_class::retriable);
-    return;
-  }
-  std::vector<offset_run>& runs = acknowledged_[batch.partition()];
+  topic_partition where{std::string(batch.topic()), batch.partition()};
   std::int64_t target = batch.base_offset();
-  for (const std::uint64_t source : batch.opaques()) {
-    const offset_run one{static_cast<std::int64_t>(source), target++, 1};
-    if (!runs.empty() && runs.back().continues_with(one)) {
-      ++runs.back().count;
-    } else {
-      runs.push_back(one);
+  const std::lock_guard lock(mutex_);
+  if (batch.error()) {
+    delivery_failures_.push_back(batch.error().with_partition(where));
+  } else if (where.topic == job_.options.progress_topic) {
+    if (target >= 0) progress_offsets_.push_back({target, target + static_cast<std::int64_t>(batch.count())});
+  } else if (target < 0) {
+    delivery_failures_.push_back(
+        error(broker_errc::duplicate_sequence_number, "a response for " + where.topic + " has no offset")
+            .with_severity(error_class::retriable));
+  } else {
+    std::vector<offset_run>& runs = acknowledged_[std::move(where)];
+    for (const std::uint64_t source : batch.opaques()) {
+      const offset_run one{static_cast<std::int64_t>(source), target++, 1};
+      if (!runs.empty() && runs.back().continues_with(one)) {
+        ++runs.back().count;
+      } else {
+        runs.push_back(one);
+      }
     }
   }
 }
 
-void copy_writer::flush() {
-  check(wait_for([this](std::chrono::milliseconds timeout) { return producer_->flush(timeout); }));
+void copy_writer::take_acknowledged(acknowledged_runs& runs) {
+  const std::lock_guard lock(mutex_);
+  runs.merge(acknowledged_);
 }
 
-void copy_writer::send_page(const progress_page& page) {
-  begin();
-  error failure;
-  producer_->send({.topic = job_.options.progress_topic,
-                   .key = page_key(topic_.name, page),
-                   .value = encode_page(page),
-                   .partition = 0},
-                  detached, failure);
-  check(failure);
+void copy_writer::take_progress_offsets(std::vector<offset_span>& spans) {
+  const std::lock_guard lock(mutex_);
+  spans.insert(spans.end(), progress_offsets_.begin(), progress_offsets_.end());
+  progress_offsets_.clear();
 }
 
-void copy_writer::add_runs(partition_copy& part, const std::vector<offset_run>& runs) {
-  const std::int32_t number = part.page.partition;
-  for (const offset_run& run : runs) {
-    if (run.target < part.page.target_end())
-      throw std::runtime_error("the target " + to_string(topic_partition{topic_.target.name, number}) +
-                               " was truncated or recreated during the copy");
-    if (const auto full = part.page.add(run)) send_page(*full);
-    pending_[number].written += run.count;
+void copy_writer::push() {
+  if (is_open_) (void)producer_->flush(std::chrono::milliseconds(1));
+}
+
+void copy_writer::flush(std::optional<std::chrono::milliseconds> patience) {
+  if (!is_open_) return;
+  int attempts = 0;
+  const auto attempt = [&](std::chrono::milliseconds timeout) {
+    if (codec_ && ++attempts % 4 == 0) look_for_deleted_targets();
+    return producer_->flush(timeout);
+  };
+  check(wait_for(attempt, patience));
+}
+
+void copy_writer::look_for_deleted_targets() {
+  if (clock::now() - acknowledged_at_.load() < std::chrono::seconds(1)) return;
+  const std::size_t ended = job_.ended_count();
+  try {
+    refresh_targets(job_);
+  } catch (const error&) {
+    return;  // the flush reports an outage
   }
-  clean_.insert(number);
+  if (job_.ended_count() != ended) throw session_void();
 }
 
 void copy_writer::commit() {
-  send();
-  flush();
-  std::unique_lock lock(mutex_);
-  auto acknowledged = std::exchange(acknowledged_, {});
-  lock.unlock();
-  for (auto& [number, runs] : acknowledged) {
-    // After a retry, batches may be reported in another order than they were written.
-    std::ranges::sort(runs, {}, &offset_run::source);
-    add_runs(topic_.partitions.at(number), runs);
-  }
-  for (const auto& [number, part] : topic_.partitions) {
-    if (part.page != part.stored) send_page(part.page);
-  }
-  flush();
-  if (open_since_) {
+  if (is_open_ && is_transactional_) {
     check(wait_for([this](std::chrono::milliseconds timeout) {
       error outcome;
       producer_->commit(outcome, timeout);
       return outcome;
     }));
-    open_since_.reset();
+    job_.open_transactions.erase(*codec_);
   }
-  for (auto& [number, part] : topic_.partitions) {
-    const pending_records counts = std::exchange(pending_[number], {});
-    part.stored = part.page;
-    part.read += counts.read;
-    part.written += counts.written;
-  }
+  is_open_ = false;
 }
 
 error copy_writer::wait_for(const std::function<error(std::chrono::milliseconds)>& call,
                             std::optional<std::chrono::milliseconds> patience) {
-  if (job_.target.options.timeout_given) patience = job_.target.options.timeout;
+  if (job_.target.options.timeout_given && (codec_ || !patience)) patience = job_.target.options.timeout;
   const clock::time_point began = clock::now();
   for (bool is_reported = false;;) {
     error failure = call(std::chrono::milliseconds(500));
@@ -223,19 +232,33 @@ error copy_writer::wait_for(const std::function<error(std::chrono::milliseconds)
 
 void copy_writer::check(const error& failure) {
   std::unique_lock lock(mutex_);
-  const error cause = delivery_failure_ ? delivery_failure_ : failure;
+  std::vector<error> causes = std::exchange(delivery_failures_, {});
   lock.unlock();
-  if (!cause) return;
-  // Brokers respond alike after they have aborted a transaction for its age. Only then may this run take over again.
-  const bool is_fenced = cause == broker_errc::producer_fenced || cause == broker_errc::invalid_producer_epoch;
-  if (is_fenced && (!open_since_ || clock::now() - *open_since_ < transaction_timeout_))
-    throw std::runtime_error("another run has taken over the copy of " + topic_.source.name + ": " + cause.message());
-  if (cause == broker_errc::message_too_large)
-    throw std::runtime_error(cause.message() +
-                             "; raise the target's max.message.bytes, or use -z if the source is compressed");
-  if (cause == broker_errc::invalid_timestamp)
-    throw std::runtime_error(cause.message() + "; raise the target's message.timestamp.after.max.ms or before.max.ms");
-  job_.target.check(is_fenced || needs_new_producer(cause) ? cause.with_severity(error_class::retriable) : cause);
+  if (failure) causes.push_back(failure);
+  if (causes.empty()) return;
+  if (is_transactional_ && is_open_ && causes.front().severity() == error_class::abortable) {
+    // The records of all topics fail with the same error. This call sends nothing, but names the partition at fault.
+    error reason;
+    producer_->send_offsets({}, {.group_id = job_.run}, reason, std::chrono::milliseconds(500));
+    if (reason.code() == causes.front().code() && reason.partition()) causes.front() = reason;
+  }
+  for (const error& cause : causes) {
+    if (end_rejected_topic(cause)) {
+      if (is_transactional_) throw session_void();
+      continue;
+    }
+    // Either another run has taken over a topic, or the transaction was too old. The claims tell which.
+    if (cause == broker_errc::producer_fenced || cause == broker_errc::invalid_producer_epoch)
+      throw session_void{cause.with_context(job_.target.role)};
+    job_.target.check(needs_new_producer(cause) ? cause.with_severity(error_class::retriable) : cause);
+  }
+}
+
+bool copy_writer::end_rejected_topic(const error& failure) {
+  const auto advice = advice_for_topic(failure);
+  if (!advice || !failure.partition() || failure.partition()->topic == job_.options.progress_topic) return false;
+  job_.end(job_.with_target(failure.partition()->topic), failure.with_context(job_.target.role).message() + *advice);
+  return true;
 }
 
 }  // namespace kafka::cli::copying

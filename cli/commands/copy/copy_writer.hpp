@@ -8,71 +8,82 @@
 #include <map>
 #include <mutex>
 #include <optional>
+#include <span>
+#include <string>
 #include <vector>
 
 #include <kafka/producer.hpp>
 
 #include "cli/commands/copy/copy_job.hpp"
+#include "cli/commands/copy/other_writers.hpp"
 
 namespace kafka::cli::copying {
 
-/// Writes the records of one topic, and commits them together with their pages. Without transactions, the pages are
-/// written after their records are acknowledged. After an exception, the topic needs a new writer and a new plan.
+/// Thrown if what is being written cannot be committed, because a topic has ended or the run was fenced. The other
+/// topics continue from their stored progress.
+struct session_void {
+  /// No error if a topic has ended.
+  error cause = {};
+};
+
+/// A producer for the target, and its open transaction. It ends a topic whose records the target rejects. After an
+/// exception, which is session_void or kafka::error, all its topics need a new writer and a new plan.
 class copy_writer {
  public:
-  /// Fences earlier runs and ends their transactions. The arguments must outlive this.
-  copy_writer(copy_job& job, topic_copy& topic);
+  /// Without a codec, it is for claims, and has no transactions. With one, it ends the transaction of this run's last
+  /// writer for that codec. `job` must outlive this.
+  copy_writer(copy_job& job, std::optional<compression> codec);
   copy_writer(const copy_writer&) = delete;
   copy_writer& operator=(const copy_writer&) = delete;
   /// Aborts an open transaction, which would hold up the target's readers.
   ~copy_writer();
 
-  [[nodiscard]] topic_copy& topic() const noexcept { return topic_; }
+  /// Looks the topics up together. Otherwise the first record of each waits for a request of its own.
+  [[nodiscard]] error await_topics(std::vector<std::string> names, std::chrono::milliseconds timeout);
 
-  /// Stores the plan, so that a later run finds the same start and knows whose records the target has.
-  void start();
-  /// The record must stay valid until send() or commit(). Returns about the memory that it needs until the commit.
-  std::uint64_t add(const record_view& record);
-  void send();
+  /// Records of one topic, with their source offsets as `opaque`.
+  void send(std::span<const message> records);
+  void send_progress(const std::string& key, bytes_view value);
+  /// Sends the open batches without waiting for them.
+  void push();
+  /// `patience`: see wait_for.
+  void flush(std::optional<std::chrono::milliseconds> patience = {});
+  /// Moves what was acknowledged since the last call.
+  void take_acknowledged(acknowledged_runs& runs);
+  void take_progress_offsets(std::vector<offset_span>& spans);
+  /// Call flush() first.
   void commit();
-  /// The last commit.
-  void finish();
+
+  [[nodiscard]] producer_metrics metrics() const { return producer_->metrics(); }
 
  private:
   using clock = std::chrono::steady_clock;
 
-  struct pending_records {
-    std::int64_t read = 0;
-    std::int64_t written = 0;
-  };
-
   [[nodiscard]] producer_config config_for(bool transactional);
   [[nodiscard]] bool init_transactions();
   void begin();
-  void flush();
   void note_delivery(const delivery_batch& batch);
-  void add_runs(partition_copy& part, const std::vector<offset_run>& runs);
-  void send_page(const progress_page& page);
   /// Repeats a call while it times out, but for at most `patience` without an acknowledgement.
   error wait_for(const std::function<error(std::chrono::milliseconds)>& call,
                  std::optional<std::chrono::milliseconds> patience = {});
-  /// Throws `failure`, if it is one. It is a retriable kafka::error if a new writer may succeed.
+  /// A deleted target would hold up the other topics until its records time out.
+  void look_for_deleted_targets();
+  /// Handles the failed deliveries, and `failure` if it is one. A kafka::error is retriable if a new writer may
+  /// succeed.
   void check(const error& failure);
+  /// Returns false if the error is not about the records of one topic.
+  [[nodiscard]] bool end_rejected_topic(const error& failure);
 
   copy_job& job_;
-  topic_copy& topic_;
-  std::vector<message> unsent_;
-  std::map<std::int32_t, pending_records> pending_;
-  /// The partitions in which no unlisted records of an earlier run follow the listed ones.
-  std::set<std::int32_t> clean_;
-  std::optional<clock::time_point> open_since_;
-  std::chrono::milliseconds transaction_timeout_{};
-  bool has_reported_timestamp_ = false;
+  const std::optional<compression> codec_;
+  bool is_transactional_ = false;
+  bool is_open_ = false;
 
-  /// Guards the next two, which the producer's thread sets.
+  /// Guards the next three, which the producer's thread sets.
   std::mutex mutex_;
-  std::map<std::int32_t, std::vector<offset_run>> acknowledged_;
-  error delivery_failure_;
+  acknowledged_runs acknowledged_;
+  std::vector<offset_span> progress_offsets_;
+  std::vector<error> delivery_failures_;
   std::atomic<clock::time_point> acknowledged_at_{};
   /// The last member, because its thread uses the others.
   std::optional<producer> producer_;

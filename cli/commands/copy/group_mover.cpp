@@ -11,17 +11,23 @@
 namespace kafka::cli::copying {
 namespace {
 
-bool has_members(copy_cluster& cluster, const std::string& group) {
-  const group_description described = cluster.admin->describe_groups({group}).at(0);
-  if (described.failure != broker_errc::group_id_not_found) cluster.check(described.failure);
-  return !described.members.empty();
+void check_no_members(const copy_cluster& cluster, const group_description& group) {
+  if (group.failure != broker_errc::group_id_not_found) cluster.check(group.failure);
+  if (!group.members.empty()) throw std::runtime_error("it has members in the " + cluster.role + " cluster");
+}
+
+std::vector<group_offsets> list_offsets_of(copy_cluster& cluster, const std::vector<group_query>& queries) {
+  if (queries.empty()) return {};
+  std::vector<group_offsets> listed = cluster.admin->list_group_offsets(queries, true);
+  const bool is_too_old = std::ranges::any_of(listed, [](const group_offsets& each) {
+    return each.failure == client_errc::unsupported_version || each.failure == client_errc::value_not_encodable;
+  });
+  return is_too_old ? cluster.admin->list_group_offsets(queries) : listed;
 }
 
 std::map<topic_partition, group_offset> committed_offsets(copy_cluster& cluster, const std::string& group,
                                                           const std::vector<topic_partition>& partitions) {
-  group_offsets listed = cluster.admin->list_group_offsets({{group, partitions}}, true).at(0);
-  if (listed.failure == client_errc::unsupported_version || listed.failure == client_errc::value_not_encodable)
-    listed = cluster.admin->list_group_offsets({{group, partitions}}).at(0);
+  const group_offsets listed = list_offsets_of(cluster, {{group, partitions}}).at(0);
   cluster.check(listed.failure);
   std::map<topic_partition, group_offset> offsets;
   for (const group_offset_result& each : listed.offsets) {
@@ -54,53 +60,102 @@ std::vector<topic_partition> partitions_in(const Positions& positions, Side side
 
 }  // namespace
 
+std::vector<group_mover::group_view> group_mover::look_up() {
+  const std::vector<std::string>& names = job_.options.groups;
+  if (names.empty()) return {};
+  const auto describe = [&names](copy_cluster& cluster) {
+    error failure;
+    std::vector<group_description> described = cluster.admin->describe_groups(names, failure);
+    if (failure == client_errc::closed) throw error(failure);
+    if (failure) described.assign(names.size(), {.failure = failure});
+    return described;
+  };
+  const std::vector<group_description> in_source = describe(job_.source), in_target = describe(job_.target);
+  std::vector<group_view> groups;
+  std::vector<group_query> queries;
+  for (std::size_t index = 0; index < names.size(); ++index) {
+    groups.push_back({names[index], in_source.at(index), in_target.at(index)});
+    if (in_source[index].members.empty()) queries.push_back({names[index]});
+  }
+  std::vector<group_offsets> listed = list_offsets_of(job_.source, queries);
+  auto next = listed.begin();
+  for (group_view& group : groups) {
+    if (group.in_source.members.empty()) group.offsets = std::move(*next++);
+  }
+  return groups;
+}
+
 void group_mover::preview() {
-  for (const std::string& group : job_.options.groups) {
-    const std::string obstacle = obstacle_of([&] { check_copied(positions_of(group), true); });
+  for (const group_view& group : look_up()) {
+    const std::string obstacle = obstacle_of([&] {
+      const group_positions positions = positions_of(group);
+      check_no_members(job_.target, group.in_target);
+      check_copied(positions, true);
+    });
     if (!obstacle.empty()) {
-      job_.warn("group " + group + " cannot be moved now: " + obstacle);
+      job_.warn("group " + group.name + " cannot be moved now: " + obstacle);
     } else if (job_.options.dry_run) {
-      notice("would move group " + group);
+      notice("would move group " + group.name);
     }
   }
 }
 
 findings group_mover::move() {
+  return move_for(std::chrono::steady_clock::duration::max());
+}
+
+findings group_mover::move_some() {
+  return move_for(std::chrono::seconds(1));
+}
+
+findings group_mover::move_for(std::chrono::steady_clock::duration time) {
+  const std::vector<group_view> groups = look_up();
+  const auto began = std::chrono::steady_clock::now();
   findings found;
-  for (const std::string& group : job_.options.groups) {
+  for (std::size_t count = 0; count < groups.size() && std::chrono::steady_clock::now() - began < time; ++count) {
+    const group_view& group = groups[std::exchange(next_, (next_ + 1) % groups.size())];
     const std::string obstacle = obstacle_of([&] { move(group); });
-    if (!obstacle.empty()) found.push_back({finding::needs::repair, "group " + group + " was not moved: " + obstacle});
+    if (!obstacle.empty())
+      found.push_back({finding::needs::repair, "group " + group.name + " was not moved: " + obstacle});
   }
   return found;
 }
 
-void group_mover::move(const std::string& group) {
+void group_mover::move(const group_view& group) {
   group_positions positions = positions_of(group);
   std::map<topic_partition, std::int64_t> offsets;
   for (const group_position& each : positions) offsets[each.source.partition] = each.source.offset;
-  if (offsets == moved_[group]) return;
+  if (offsets == moved_[group.name]) return;
+  check_no_members(job_.target, group.in_target);
   check_copied(positions, false);
   translate(positions);
-  skip_to_records(group, positions);
-  commit(group, positions);
-  moved_[group] = std::move(offsets);
+  check_other_records(positions);
+  skip_to_records(group.name, positions);
+  commit(group.name, positions);
+  moved_[group.name] = std::move(offsets);
 }
 
-group_mover::group_positions group_mover::positions_of(const std::string& group) {
-  if (has_members(job_.source, group)) throw std::runtime_error("it has members in the source cluster");
-  if (has_members(job_.target, group)) throw std::runtime_error("it has members in the target cluster");
+group_mover::group_positions group_mover::positions_of(const group_view& group) {
+  check_no_members(job_.source, group.in_source);
+  job_.source.check(group.offsets.failure);
   group_positions positions;
-  for (const topic_copy& topic : job_.topics) {
-    for (const auto& [where, offset] : committed_offsets(job_.source, group, job_.selected(topic))) {
-      const auto part = topic.partitions.find(where.partition);
-      if (part == topic.partitions.end()) throw std::runtime_error(to_string(where) + " is not copied");
-      if (part->second.page.is_appended)
-        throw std::runtime_error("it could skip other records, because a run had --append");
-      positions.push_back({&topic, &part->second, offset, {.partition = {topic.target.name, where.partition}}});
-    }
+  for (const group_offset_result& each : group.offsets.offsets) {
+    const topic_partition& where = each.stored.partition;
+    const auto found = job_.topics.find(where.topic);
+    if (found == job_.topics.end() || !job_.is_selected(where.partition)) continue;
+    job_.source.check(each.failure);
+    if (each.stored.offset < 0) continue;
+    const topic_copy& topic = found->second;
+    const auto part = topic.partitions.find(where.partition);
+    if (topic.has_ended()) throw std::runtime_error("this run has given up " + where.topic);
+    if (part == topic.partitions.end()) throw std::runtime_error(to_string(where) + " is not copied");
+    if (part->second.page.is_appended)
+      throw std::runtime_error("it could skip other records, because a run had --append");
+    positions.push_back({&topic, &part->second, each.stored, {.partition = {topic.target.name, where.partition}}});
   }
-  if (positions.empty()) throw std::runtime_error("it has no committed offsets for the source");
-  return positions;
+  if (!positions.empty()) return positions;
+  check_no_members(job_.target, group.in_target);
+  throw std::runtime_error("it has no committed offsets for the source");
 }
 
 /// An offset outside the copied range is as good as the nearest one inside, if there are no records between them.
@@ -138,7 +193,9 @@ void group_mover::translate(group_positions& positions) {
     }
   }
   if (earlier.empty()) return;
-  job_.progress.for_each_page([&](std::string_view copy, const progress_page& page) {
+  std::set<std::string_view> copies;
+  for (const auto& [where, position] : earlier) copies.insert(where.first);
+  job_.progress.for_each_page(copies, [&](std::string_view copy, const progress_page& page) {
     const auto found = earlier.find({copy, page.partition});
     if (found == earlier.end() || page.started != found->second->part->page.started) return;
     if (const auto offset = page.translate(offset_of(*found->second))) found->second->target.offset = *offset;
@@ -146,6 +203,17 @@ void group_mover::translate(group_positions& positions) {
   for (const group_position& each : positions) {
     if (each.target.offset < 0)
       throw std::runtime_error("the progress topic has lost its offset in " + to_string(each.source.partition));
+  }
+}
+
+void group_mover::check_other_records(const group_positions& positions) {
+  for (const group_position& each : positions) {
+    const std::int64_t others_from = each.part->page.others_from;
+    if (others_from >= 0 && each.target.offset > others_from)
+      throw std::runtime_error("at offset " + std::to_string(each.target.offset) + " of the target " +
+                               to_string(each.target.partition) +
+                               ", it would skip records of another writer from offset " + std::to_string(others_from) +
+                               " on; kafka-cli groups reset-offsets can set either offset");
   }
 }
 

@@ -12,7 +12,7 @@
 namespace kafka::cli::copying {
 namespace {
 
-constexpr std::int64_t page_version = 1;
+constexpr std::string_view claim_prefix = "run:";
 
 [[noreturn]] void reject_member(std::string_view name) {
   throw std::runtime_error('"' + std::string(name) + "\" is missing or invalid");
@@ -24,6 +24,17 @@ Number number_in(const json_value& page, std::string_view name, Number least = 0
   const auto number = parse_integer<Number>(member ? member->raw : "");
   if (!number || *number < least) reject_member(name);
   return *number;
+}
+
+std::int64_t version_in(const json_value& record) {
+  const auto version = number_in<std::int64_t>(record, "version", 1);
+  if (version > format_version)
+    throw std::runtime_error("version " + std::to_string(version) + " requires a newer kafka-cli");
+  return version;
+}
+
+std::string_view item_in(std::string_view key) noexcept {
+  return key.substr(key.rfind('/') + 1);
 }
 
 bool flag_in(const json_value& page, std::string_view name) {
@@ -107,6 +118,20 @@ std::string page_key(const std::string& copy, const progress_page& page) {
   return copy + '/' + std::to_string(page.partition) + ':' + std::to_string(page.number);
 }
 
+std::string claim_key(const std::string& copy, std::string_view run) {
+  return (copy + '/').append(claim_prefix).append(run);
+}
+
+std::string_view partition_in(std::string_view key) noexcept {
+  const std::string_view item = item_in(key);
+  return item.substr(0, item.find(':'));
+}
+
+std::optional<std::string_view> run_in(std::string_view key) noexcept {
+  const std::string_view item = item_in(key);
+  return item.starts_with(claim_prefix) ? std::optional(item.substr(claim_prefix.size())) : std::nullopt;
+}
+
 std::string_view copy_name_in(std::string_view key) noexcept {
   return key.substr(0, key.rfind('/'));
 }
@@ -114,7 +139,7 @@ std::string_view copy_name_in(std::string_view key) noexcept {
 std::string encode_page(const progress_page& page) {
   std::string text;
   append_line(text, true,
-              {{"version", page_version},
+              {{"version", format_version},
                {"partition", page.partition},
                {"page", page.number},
                {"started", page.started},
@@ -133,6 +158,7 @@ std::string encode_page(const progress_page& page) {
                {"records", page.records},
                {"appended", page.is_appended},
                {"may_repeat", page.may_repeat},
+               {"others_from", page.others_from},
                {"runs", encode_runs(page)}});
   text.pop_back();
   return text;
@@ -140,8 +166,7 @@ std::string encode_page(const progress_page& page) {
 
 progress_page decode_page(std::string_view text) {
   const json_value json = parse_json(text);
-  if (const std::int64_t version = number_in(json, "version"); version != page_version)
-    throw std::runtime_error("version " + std::to_string(version) + " requires a newer kafka-cli");
+  const std::int64_t version = version_in(json);
   progress_page page{.partition = number_in<std::int32_t>(json, "partition"),
                      .number = number_in(json, "page"),
                      .started = number_in(json, "started"),
@@ -159,10 +184,38 @@ progress_page decode_page(std::string_view text) {
                      .leader_epoch = number_in<std::int32_t>(json, "leader_epoch", -1),
                      .records = number_in(json, "records"),
                      .is_appended = flag_in(json, "appended"),
-                     .may_repeat = flag_in(json, "may_repeat")};
+                     .may_repeat = flag_in(json, "may_repeat"),
+                     .others_from = version == 1 ? -1 : number_in<std::int64_t>(json, "others_from", -1),
+                     .version = version};
   if (page.from < page.begin || page.next < page.from) reject_member("from");
   decode_runs(json.text_of("runs"), page);
   return page;
+}
+
+std::string encode_claim(const run_claim& claim) {
+  std::string text;
+  append_line(text, true,
+              {{"version", format_version},
+               {"run", claim.run},
+               {"turn", claim.turn},
+               {"follows", claim.follows},
+               {"transactions", claim.has_transactions},
+               {"ended", claim.has_ended},
+               {"error", claim.failure}});
+  text.pop_back();
+  return text;
+}
+
+run_claim decode_claim(std::string_view text) {
+  const json_value json = parse_json(text);
+  (void)version_in(json);
+  if (json.text_of("run").empty()) reject_member("run");
+  return {.run = std::string(json.text_of("run")),
+          .turn = number_in(json, "turn"),
+          .follows = flag_in(json, "follows"),
+          .has_transactions = flag_in(json, "transactions"),
+          .has_ended = flag_in(json, "ended"),
+          .failure = std::string(json.text_of("error"))};
 }
 
 }  // namespace kafka::cli::copying

@@ -13,6 +13,9 @@
 
 namespace kafka::cli::copying {
 
+/// What this release writes. 0.6.0 rejects it, and must: it would copy a topic that a run has claimed.
+inline constexpr std::int64_t format_version = 2;
+
 /// Records that have consecutive offsets in both the source and the target.
 struct offset_run {
   std::int64_t source = 0;
@@ -60,6 +63,10 @@ struct progress_page {
   /// Whether a run without transactions may have written records that no page lists.
   bool may_repeat = false;
   std::vector<offset_run> runs = {};
+  /// The target offset of the first record of another writer that copied records follow; -1: there is none.
+  std::int64_t others_from = -1;
+  /// Of the text that it was read from.
+  std::int64_t version = format_version;
 
   /// The offsets after the last copied record.
   [[nodiscard]] std::int64_t source_end() const noexcept {
@@ -77,14 +84,40 @@ struct progress_page {
   friend bool operator==(const progress_page&, const progress_page&) = default;
 };
 
+/// A run's statement that it copies a topic. Of the claims that have not ended, the one with the highest rank holds.
+struct run_claim {
+  /// Random. It is part of the run's transactional ids.
+  std::string run = {};
+  /// The offset up to which the run had read the progress topic, so a later run has a higher one.
+  std::int64_t turn = 0;
+  bool follows = false;
+  bool has_transactions = false;
+  bool has_ended = false;
+  /// Why the run gave up the topic. Empty if it did not.
+  std::string failure = {};
+
+  [[nodiscard]] bool outranks(const run_claim& other) const noexcept {
+    return turn != other.turn ? turn > other.turn : run > other.run;
+  }
+  friend bool operator==(const run_claim&, const run_claim&) = default;
+};
+
 /// Identifies a copy within its target cluster.
 [[nodiscard]] std::string copy_name(const std::string& source_cluster, const std::string& source,
                                     const std::string& target);
 [[nodiscard]] std::string page_key(const std::string& copy, const progress_page& page);
+[[nodiscard]] std::string claim_key(const std::string& copy, std::string_view run);
 [[nodiscard]] std::string_view copy_name_in(std::string_view key) noexcept;
+/// The text of the partition in the key of a page.
+[[nodiscard]] std::string_view partition_in(std::string_view key) noexcept;
+/// Nothing if it is not the key of a claim.
+[[nodiscard]] std::optional<std::string_view> run_in(std::string_view key) noexcept;
 
 [[nodiscard]] std::string encode_page(const progress_page& page);
 /// Throws std::runtime_error if the text is damaged or has an unknown version.
 [[nodiscard]] progress_page decode_page(std::string_view text);
+[[nodiscard]] std::string encode_claim(const run_claim& claim);
+/// Throws like decode_page.
+[[nodiscard]] run_claim decode_claim(std::string_view text);
 
 }  // namespace kafka::cli::copying

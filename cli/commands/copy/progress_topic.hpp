@@ -4,55 +4,78 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <set>
 #include <string>
 #include <string_view>
+#include <utility>
+#include <vector>
 
 #include "cli/commands/copy/copy_cluster.hpp"
 #include "cli/commands/copy/progress_page.hpp"
 
 namespace kafka::cli::copying {
 
-/// Reads the topic in which all copies to a cluster store their pages. Unlike a group's offsets, it never expires.
+/// Reads the topic in which all copies to a cluster store their pages and claims. Unlike a group's offsets, it never
+/// expires. A record is decoded only when it is asked for, which throws std::runtime_error if it is damaged or newer.
 class progress_topic {
  public:
   using last_pages = std::map<std::int32_t, progress_page>;
   using page_visitor = std::function<void(std::string_view copy, const progress_page& page)>;
 
-  /// Throws if the topic is unfit, or is missing and cannot be created. `target` must outlive this.
-  progress_topic(copy_cluster& target, const std::string& name);
+  /// `cluster` must outlive this.
+  progress_topic(copy_cluster& cluster, const std::string& name) : cluster_(cluster), place_{name, 0} {}
 
+  /// Throws if the topic is unfit, or is missing and cannot be created.
+  void check();
   void create_if_missing();
-  /// Selects a copy whose pages are read. Call it before anything is read.
-  void watch(const std::string& copy) { copies_[copy]; }
 
   /// Reads the new pages. Returns false if an open transaction may hide some.
   bool read_available();
   /// Reads the new pages, after the transactions that are open now have ended.
   void read_all();
-  [[nodiscard]] const last_pages& pages_of(const std::string& copy) const { return copies_.at(copy).pages; }
+  [[nodiscard]] last_pages pages_of(const std::string& copy) const;
   /// When the last of them was written.
-  [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return copies_.at(copy).written_at; }
+  [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return stored(copy).written_at; }
+  /// Reads the pages of these copies again, including versions that compaction has not removed yet.
+  void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
-  /// Reads all pages again, including versions that compaction has not removed yet.
-  void for_each_page(const page_visitor& visit);
+  /// Reads the new claims. They are written outside transactions, so this does not wait for any.
+  void read_claims();
+  /// Spares read_claims these offsets, which have only pages.
+  void skip_pages(std::vector<offset_span> spans);
+  [[nodiscard]] std::vector<run_claim> claims_of(const std::string& copy) const;
+  /// The offset up to which claims were read.
+  [[nodiscard]] std::int64_t claims_end() const noexcept { return claims_end_; }
 
  private:
+  struct stored_record {
+    std::int64_t offset = 0;
+    std::string text;
+  };
   struct stored_copy {
-    last_pages pages;
+    /// The last one of each partition, and of each run.
+    std::map<std::string, stored_record> pages;
+    std::map<std::string, stored_record> claims;
     timestamp_ms written_at = 0;
   };
 
+  [[nodiscard]] bool exists();
   void create(bool validate_only);
   [[nodiscard]] offset_span log(copy_cluster::up_to end);
   [[nodiscard]] offset_span settled_log();
   void read_new(offset_span span);
-  void read(offset_span span, const page_visitor& visit);
+  void note_claim(const record_view& record, std::string_view run);
+  [[nodiscard]] const stored_copy& stored(const std::string& copy) const;
+  template <class Decoded>
+  [[nodiscard]] Decoded decode(Decoded (*decoder)(std::string_view), std::int64_t offset, std::string_view text) const;
 
-  copy_cluster& target_;
+  copy_cluster& cluster_;
   const topic_partition place_;
   bool exists_ = false;
-  std::int64_t position_ = 0;
-  std::map<std::string, stored_copy, std::less<>> copies_;
+  std::int64_t pages_end_ = 0;
+  /// At least `pages_end_`.
+  std::int64_t claims_end_ = 0;
+  std::map<std::string, stored_copy> copies_;
 };
 
 }  // namespace kafka::cli::copying

@@ -6,6 +6,9 @@
 namespace kafka::cli::copying {
 namespace {
 
+/// Binary data that only looks like frames could have another id in each record.
+constexpr int unregistered_max = 100;
+
 /// Null if the registry does not have the id.
 registry::schema_ptr schema_in(registry_session& session, const std::string& subject, const registry::schema_id& id) {
   try {
@@ -31,7 +34,12 @@ std::string content_of(const registry::registered_schema& schema) {
 schema_comparison::schema_comparison(copy_job& job)
     : source_(job.options.cluster, job.options.source_registry, job.interrupted),
       target_(job.options.target, job.options.target_registry, job.interrupted),
-      is_active_(job.options.has_own_target) {}
+      is_active_(job.options.has_own_target),
+      forces_(job.options.forces) {}
+
+void schema_comparison::forget(const topic_copy& topic) {
+  for (const std::string_view suffix : {"-key", "-value"}) seen_.erase({&topic, suffix});
+}
 
 void schema_comparison::check_record(const topic_copy& topic, const record_view& record, findings& found) {
   const auto frame_of = [&record](bytes_view data, std::string_view header) {
@@ -56,16 +64,21 @@ void schema_comparison::check_record(const topic_copy& topic, const record_view&
     if (failure == client_errc::closed) throw;
     found.push_back(
         {finding::needs::force, "cannot compare the schemas of " + topic.source.name + ": " + failure.cause()});
-    is_active_ = false;
+    // Without --force, this topic ends, and the others are still checked.
+    is_active_ = !forces_;
+    if (const auto now = std::chrono::steady_clock::now(); now >= failure_until_) {
+      failure_ = failure;
+      failure_until_ = now + std::chrono::seconds(10);
+    }
+    for (const std::string_view suffix : {"-key", "-value"}) seen_[{&topic, suffix}].unregistered = unregistered_max;
   }
 }
 
 void schema_comparison::compare(const topic_copy& topic, std::string_view suffix, const registry::schema_id& id,
                                 findings& found) {
-  // Binary data that only looks like frames could have another id in each record.
-  constexpr int unregistered_max = 100;
   seen_ids& seen = seen_[{&topic, suffix}];
   if (seen.unregistered == unregistered_max || !seen.all.insert(id).second) return;
+  if (std::chrono::steady_clock::now() < failure_until_) throw error(failure_);
   const std::string subject = topic.source.name + std::string(suffix);
   const registry::schema_ptr original = schema_in(source_, subject, id);
   if (!original) {

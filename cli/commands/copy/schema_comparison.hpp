@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <map>
 #include <set>
 #include <string>
@@ -21,6 +22,8 @@ class schema_comparison {
   void check(const topic_copy& topic, const record_view& record, findings& found) {
     if (is_active_) check_record(topic, record, found);
   }
+  /// For a topic whose findings were discarded.
+  void forget(const topic_copy& topic);
 
  private:
   /// Of a topic's keys, or its values.
@@ -35,6 +38,10 @@ class schema_comparison {
   registry_session source_;
   registry_session target_;
   bool is_active_;
+  const bool forces_;
+  /// The last error of a registry. It also stands for the next lookups, so that not every topic waits for its own.
+  error failure_;
+  std::chrono::steady_clock::time_point failure_until_;
   std::map<std::pair<const topic_copy*, std::string_view>, seen_ids> seen_;
 };
 

@@ -28,17 +28,14 @@ struct topics_create_options {
 };
 
 /// The most common number of replicas; of equally common ones, the largest.
-std::int16_t replication_factor_of(admin_session& admin, const topic_description& topic) {
+std::int16_t replication_factor_of(const topic_description& topic, const std::vector<reassignment>& moves) {
   std::map<std::int32_t, std::size_t> replicas;
-  std::vector<topic_partition> partitions;
-  for (const partition_description& each : topic.partitions) {
-    replicas[each.partition] = each.replicas.size();
-    partitions.push_back({topic.name, each.partition});
+  for (const partition_description& each : topic.partitions) replicas[each.partition] = each.replicas.size();
+  // During a reassignment, metadata lists both the old and the new replicas.
+  for (const reassignment& each : moves) {
+    if (each.partition.topic == topic.name)
+      replicas[each.partition.partition] = each.replicas.size() - each.removing.size();
   }
-  // During a reassignment, metadata lists both the old and the new replicas. Not every user may ask which are which.
-  error ignored;
-  for (const reassignment& each : admin->list_reassignments(partitions, ignored))
-    replicas[each.partition.partition] = each.replicas.size() - each.removing.size();
   std::map<std::size_t, int, std::greater<>> counts;
   for (const auto& [partition, count] : replicas) ++counts[count];
   const auto common = std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
@@ -58,19 +55,13 @@ void complete_from(admin_session& admin, const std::string& source, new_topic& w
   if (topic.failure) throw topic.failure.with_context("--like");
   const std::vector<config_description> configs = admin->describe_configs({{config_resource::kind::topic, source}});
   if (configs.at(0).failure) throw configs[0].failure.with_context("--like");
-  if (wanted.partitions < 0) wanted.partitions = static_cast<std::int32_t>(topic.partitions.size());
-  if (wanted.replication_factor < 0) wanted.replication_factor = replication_factor_of(admin, topic);
-  for (const config_entry& each : configs[0].entries) {
-    const auto is_same = [&each](const auto& given) { return given.first == each.name; };
-    if (each.source != config_source::topic || std::ranges::any_of(wanted.configs, is_same)) continue;
-    if (!each.value) {
-      notice(each.name + " is not copied, because brokers do not report its value");
-    } else if (each.name.ends_with(".replication.throttled.replicas")) {
-      notice(each.name + " is not copied, because it names the replicas of " + source);
-    } else {
-      wanted.configs.emplace_back(each.name, *each.value);
-    }
-  }
+  std::vector<topic_partition> partitions;
+  partitions.reserve(topic.partitions.size());
+  for (const partition_description& each : topic.partitions) partitions.push_back({topic.name, each.partition});
+  error ignored;  // not every user may ask
+  complete_like(
+      wanted, topic, configs[0],
+      wanted.replication_factor < 0 ? admin->list_reassignments(partitions, ignored) : std::vector<reassignment>());
 }
 
 void create_topics(const topics_create_options& options, context& work) {
@@ -93,10 +84,21 @@ void create_topics(const topics_create_options& options, context& work) {
 
 }  // namespace
 
-new_topic topic_like(admin_session& admin, const std::string& source) {
-  new_topic like;
-  complete_from(admin, source, like);
-  return like;
+void complete_like(new_topic& wanted, const topic_description& topic, const config_description& configs,
+                   const std::vector<reassignment>& moves) {
+  if (wanted.partitions < 0) wanted.partitions = static_cast<std::int32_t>(topic.partitions.size());
+  if (wanted.replication_factor < 0) wanted.replication_factor = replication_factor_of(topic, moves);
+  for (const config_entry& each : configs.entries) {
+    const auto is_same = [&each](const auto& given) { return given.first == each.name; };
+    if (each.source != config_source::topic || std::ranges::any_of(wanted.configs, is_same)) continue;
+    if (!each.value) {
+      notice(each.name + " is not copied, because brokers do not report its value");
+    } else if (each.name.ends_with(".replication.throttled.replicas")) {
+      notice(each.name + " is not copied, because it names the replicas of " + topic.name);
+    } else {
+      wanted.configs.emplace_back(each.name, *each.value);
+    }
+  }
 }
 
 void declare_topics_create(command_set& program) {

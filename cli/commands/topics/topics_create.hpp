@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <string>
+#include <vector>
 
-#include "cli/session/admin_session.hpp"
+#include <kafka/admin.hpp>
 
 namespace kafka::cli {
 
-/// What `topics create --like` creates, without a name. Throws kafka::error.
-[[nodiscard]] new_topic topic_like(admin_session& admin, const std::string& source);
+/// Fills in what `wanted` leaves open, as `topics create --like` does. `moves` may include those of other topics.
+/// Throws kafka::error.
+void complete_like(new_topic& wanted, const topic_description& topic, const config_description& configs,
+                   const std::vector<reassignment>& moves);
 
 }  // namespace kafka::cli

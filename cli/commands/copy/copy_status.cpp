@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/copy_status.hpp"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "cli/commands/copy/copy_plan.hpp"
+#include "cli/commands/copy/copy_topics.hpp"
+#include "cli/text/table.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+/// Sets the partitions from the stored progress. The targets are looked up first and the sources last, so if the
+/// progress has reached the end of a source, it lists all copied records in the target's log.
+void look_up_progress(copy_job& job, topic_list& topics) {
+  using up_to = copy_cluster::up_to;
+  topic_failures in_source, in_target;
+  partition_spans targets = job.target.logs_of(target_partitions(job, topics), up_to::last_stable, &in_target);
+  job.progress.read_available();
+  partition_spans sources = job.source.logs_of(source_partitions(job, topics), up_to::high_watermark, &in_source);
+  job.end(job.target, in_target);
+  job.end(job.source, in_source);
+  drop_ended(topics);
+  partition_spans unlisted;
+  for (topic_copy* topic : topics) {
+    const progress_topic::last_pages pages = valid_pages(job, *topic, targets);
+    for (const topic_partition& where : job.selected(*topic)) {
+      partition_copy& part = topic->partitions[where.partition];
+      if (pages.contains(where.partition)) part.page = part.stored.emplace(pages.at(where.partition));
+      part.page.next = std::max(part.page.next, sources[where].from);
+      part.likely_end = sources[where].to;
+    }
+    for (const auto& [number, part] : topic->partitions) {
+      const topic_partition where{topic->target.name, number};
+      if (part.stored && !part.page.is_appended && topic->lag() == 0)
+        unlisted[where] = {std::max(targets[where].from, part.page.target_end()), targets[where].to};
+    }
+  }
+  topic_failures unreadable;  // the lag is known without the Read permission
+  for (const auto& [where, offset] : job.target.first_records(unlisted, &unreadable))
+    job.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
+}
+
+/// Why the last run gave up the topic. Empty if it did not, or if a run has claimed it since.
+std::string last_failure(copy_job& job, topic_copy& topic) {
+  try {
+    const std::vector<run_claim> claims = job.progress.claims_of(topic.name);
+    const auto last = std::ranges::min_element(claims, &run_claim::outranks);
+    return last == claims.end() ? "" : last->failure;
+  } catch (const std::runtime_error& unreadable) {
+    job.end(topic, unreadable.what());
+    return {};
+  }
+}
+
+void append_status(std::string& out, copy_job& job, topic_copy& topic) {
+  const std::string stored_failure = topic.has_ended() ? "" : last_failure(job, topic);
+  const std::string& failure = topic.has_ended() ? topic.cause : stored_failure;
+  std::int64_t total = 0;
+  for (const auto& [number, part] : topic.partitions) total += part.page.records;
+  const auto if_known = [&topic](std::int64_t count) {
+    return topic.has_ended() ? std::nullopt : std::optional(count);
+  };
+  append_line(out, job.options.json,
+              {{"topic", topic.source.name},
+               {"target", topic.target.name},
+               {"state", failure.empty() ? topic.state() : "failed"},
+               {"lag", if_known(topic.lag())},
+               {"total", if_known(total)},
+               {"error", failure.empty() ? bytes_view() : bytes_view(failure), cell::form::json}});
+}
+
+}  // namespace
+
+void show_status(const copy_options& options, context& work) {
+  copy_job job(options, work.interrupted);
+  watch(options.watch, work.out, work.interrupted, [&] {
+    job.topics.clear();
+    select_topics(job);
+    topic_list topics = job.active();
+    find_pairs(job, topics);
+    look_up_progress(job, topics);
+    if (!options.json) append_heading(work.out.text, {"topic", "target", "state", "lag", "total"});
+    for (auto& [name, topic] : job.topics) append_status(work.out.text, job, topic);
+    return true;
+  });
+  job.conclude();
+}
+
+}  // namespace kafka::cli::copying

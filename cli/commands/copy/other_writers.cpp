@@ -1,0 +1,84 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/other_writers.hpp"
+
+#include <algorithm>
+
+namespace kafka::cli::copying {
+namespace {
+
+partition_copy& part_at(copy_job& job, const topic_partition& target) {
+  return job.with_target(target.topic).partitions.at(target.partition);
+}
+
+bool is_watched(const partition_copy& part) {
+  return !part.page.is_appended && part.page.others_from < 0 && part.watch.first_other < 0;
+}
+
+std::int64_t expected_end(const target_watch& watch) {
+  return watch.checked_to + (watch.awaits_marker ? 1 : 0);
+}
+
+bool is_within(const std::vector<offset_run>& runs, std::int64_t offset) {
+  const auto after = std::ranges::upper_bound(runs, offset, {}, &offset_run::target);
+  return after != runs.begin() && offset < std::prev(after)->target + std::prev(after)->count;
+}
+
+/// Includes open transactions. A span that cannot be read counts as another writer's.
+void search_for_others(copy_job& job, const partition_spans& spans, const acknowledged_runs& own) {
+  const auto note = [&](const topic_partition& where, const record_view& record) {
+    const auto runs = own.find(where);
+    if (runs != own.end() && is_within(runs->second, record.offset())) return true;
+    part_at(job, where).watch.first_other = record.offset();
+    return false;
+  };
+  topic_failures failed;
+  job.target.scan(spans, note, &failed, copy_cluster::up_to::high_watermark);
+  for (const auto& [where, span] : spans) {
+    if (failed.contains(where.topic)) part_at(job, where).watch.first_other = span.from;
+  }
+}
+
+}  // namespace
+
+void check_gaps(copy_job& job, const acknowledged_runs& runs) {
+  partition_spans spans;
+  for (const auto& [where, own] : runs) {
+    const partition_copy& part = part_at(job, where);
+    if (!is_watched(part)) continue;
+    std::int64_t expected = expected_end(part.watch);
+    for (const offset_run& run : own) {
+      if (run.target > expected) spans[where] = {part.watch.checked_to, run.target};
+      expected = run.target + run.count;
+    }
+  }
+  search_for_others(job, spans, runs);
+  for (const auto& [where, own] : runs) {
+    partition_copy& part = part_at(job, where);
+    part.watch.checked_to = own.back().target + own.back().count;
+    part.watch.awaits_marker = *job.uses_transactions;
+    if (part.watch.first_other < 0 || part.page.others_from >= 0 || part.page.is_appended) continue;
+    part.page.others_from = part.watch.first_other;
+    job.warn("the target " + to_string(where) + " has records of another writer from offset " +
+             std::to_string(part.page.others_from) + " on, between the copied ones; no group is moved past them");
+  }
+}
+
+void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends) {
+  partition_spans spans;
+  for (const auto& [where, end] : ends) {
+    const partition_copy& part = part_at(job, where);
+    if (is_watched(part) && end > expected_end(part.watch)) spans[where] = {part.watch.checked_to, end};
+  }
+  search_for_others(job, spans, {});
+  for (const auto& [where, span] : spans) {
+    target_watch& watch = part_at(job, where).watch;
+    watch = {.checked_to = span.to, .first_other = watch.first_other};
+    if (watch.first_other >= 0) announce_other_writer(job, job.with_target(where.topic));
+  }
+}
+
+void announce_other_writer(copy_job& job, const topic_copy& topic) {
+  job.inform("the target " + topic.target.name + " has another writer; records that reach the source are still copied");
+}
+
+}  // namespace kafka::cli::copying

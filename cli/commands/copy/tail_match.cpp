@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/tail_match.hpp"
+
+#include <algorithm>
+#include <utility>
+
+namespace kafka::cli::copying {
+namespace {
+
+/// FNV-1a, because std::hash has only 32 bits on some systems. The size separates the parts, and null from empty.
+void add_to_hash(std::uint64_t& hash, bytes_view bytes) noexcept {
+  constexpr std::uint64_t prime = 0x100000001B3;
+  hash = (hash ^ (bytes.is_null() ? 0 : bytes.size() + 1)) * prime;
+  for (const char each : bytes.view()) hash = (hash ^ static_cast<unsigned char>(each)) * prime;
+}
+
+bool is_copy_of(const record_digest& original, const record_digest& copy) noexcept {
+  return original.content == copy.content &&
+         (original.timestamp == copy.timestamp || original.timestamp < 0 || copy.timestamp < 0);
+}
+
+}  // namespace
+
+std::uint64_t hash_of(const record_view& record) {
+  std::uint64_t hash = 0xCBF29CE484222325;
+  add_to_hash(hash, record.key());
+  add_to_hash(hash, record.value());
+  for (const header& each : record.headers()) {
+    add_to_hash(hash, each.key);
+    add_to_hash(hash, each.value);
+  }
+  return hash;
+}
+
+tail_match match_tail(const progress_page& page, std::span<const record_digest> source,
+                      std::span<const record_digest> target) {
+  std::vector<record_digest> by_content(source.begin(), source.end());
+  std::ranges::sort(by_content, {}, &record_digest::content);
+  const auto is_from_source = [&by_content](const record_digest& copy) {
+    return std::ranges::any_of(std::ranges::equal_range(by_content, copy.content, {}, &record_digest::content),
+                               [&copy](const record_digest& original) { return is_copy_of(original, copy); });
+  };
+  tail_match match{.page = page};
+  auto next = source.begin();
+  for (const record_digest& copy : target) {
+    if (next != source.end() && is_copy_of(*next, copy)) {
+      if (match.page.others_from < 0) match.page.others_from = match.first_other;
+      if (next->follows_omission) match.page.complete_from = next->offset;
+      match.page.leader_epoch = next->leader_epoch;
+      if (auto full = match.page.add({next->offset, copy.offset, 1})) match.full_pages.push_back(std::move(*full));
+      ++next;
+    } else if (is_from_source(copy)) {
+      ++match.repeats;
+    } else if (match.first_other < 0) {
+      match.first_other = copy.offset;
+    }
+  }
+  return match;
+}
+
+}  // namespace kafka::cli::copying

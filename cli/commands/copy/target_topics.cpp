@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/target_topics.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/commands/topics/topics_create.hpp"
+#include "cli/text/moment.hpp"
+#include "cli/text/notice.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+/// The settings for a new target, which must accept the source's records as they are and keep them as long.
+topic_settings settings_for(copy_job& job, const topic_copy& topic, const new_topic& like,
+                            const topic_settings& source) {
+  topic_settings settings(like.configs.begin(), like.configs.end());
+  const bool has_append_time = setting_of(source, "message.timestamp.type") == "LogAppendTime";
+  if (has_append_time) job.warn_about_target(topic, "gets message.timestamp.type=CreateTime, to keep the timestamps");
+  if (has_append_time || job.options.has_own_target) settings["message.timestamp.type"] = "CreateTime";
+  // Another cluster may have other defaults.
+  std::vector<const char*> inherited{"cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes",
+                                     "message.timestamp.after.max.ms"};
+  for (const char* key : compaction_delays) {
+    if (has_policy(source, "compact")) inherited.push_back(key);
+  }
+  // Kafka's defaults for these two are the weakest values, and must not replace those of the target cluster.
+  if (setting_of(source, "min.insync.replicas") != "1") inherited.push_back("min.insync.replicas");
+  if (setting_of(source, "compression.type") != "producer" && !job.fixed_codec) inherited.push_back("compression.type");
+  for (const char* key : inherited) {
+    if (job.options.has_own_target && source.contains(key)) settings[key] = source.at(key);
+  }
+  const auto omit = [&](const std::string& key, const char* cause) {
+    if (settings.erase(key) > 0) job.warn_about_target(topic, "does not get " + key + ", " + cause);
+  };
+  for (const char* key : {"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"})
+    omit(key, "which would reject old records");
+  if (limit_of(settings, "min.insync.replicas") > like.replication_factor)
+    omit("min.insync.replicas", "because it has too few replicas");
+  return settings;
+}
+
+void plan_target(copy_job& job, topic_copy& topic, const config_description& source,
+                 const std::vector<reassignment>& moves) {
+  if (source.entries.empty())
+    return job.end(topic, "cannot create the target without the DescribeConfigs permission on the source " +
+                              topic.source.name + "; create it with kafka-cli topics create");
+  new_topic wanted{.name = topic.target.name, .replication_factor = job.options.replication_factor};
+  complete_like(wanted, topic.source, source, moves);
+  const auto brokers = std::ssize(job.target.description.brokers);
+  if (job.options.replication_factor < 0 && brokers < wanted.replication_factor) {
+    job.warn_about_target(topic, "gets replication factor " + std::to_string(brokers) + " instead of " +
+                                     std::to_string(wanted.replication_factor) +
+                                     ", because its cluster has no more brokers");
+    wanted.replication_factor = static_cast<std::int16_t>(brokers);
+  }
+  const topic_settings settings = settings_for(job, topic, wanted, settings_in(source));
+  wanted.configs.assign(settings.begin(), settings.end());
+  topic.to_create = std::move(wanted);
+}
+
+topic_list missing_targets(topic_list topics) {
+  std::erase_if(topics, [](const topic_copy* topic) { return topic->has_ended() || !topic->to_create; });
+  return topics;
+}
+
+/// The outcome for each topic. A request is small enough for a controller to complete it within --timeout.
+std::vector<error> request_creation(copy_job& job, const topic_list& topics, bool validate_only) {
+  constexpr std::size_t request_size = 100;
+  std::vector<error> outcomes;
+  std::vector<new_topic> wanted;
+  for (const topic_copy* topic : topics) {
+    wanted.push_back(*topic->to_create);
+    if (wanted.size() < request_size && topic != topics.back()) continue;
+    for (const topic_result& each : job.target.admin->create_topics(std::exchange(wanted, {}), validate_only))
+      outcomes.push_back(each.failure);
+  }
+  return outcomes;
+}
+
+void end_unless_created(copy_job& job, topic_copy& topic, const error& outcome) {
+  // The request of a run that was killed may have arrived in the meantime.
+  if (outcome == broker_errc::topic_already_exists) return;
+  topic_failures failed;
+  job.target.passes(outcome, topic.target.name, &failed);
+  job.end(job.target, failed);
+}
+
+/// Finds the settings of the first topic that the target cluster rejects, and removes them from all.
+void remove_rejected_settings(copy_job& job, const topic_list& topics) {
+  new_topic trial = *topics.front()->to_create;
+  for (const auto& setting : std::exchange(trial.configs, {})) {
+    trial.configs.push_back(setting);
+    const error failure = job.target.admin->create_topics({trial}, true).at(0).failure;
+    if (failure != broker_errc::invalid_config) continue;
+    trial.configs.pop_back();
+    for (topic_copy* topic : topics) {
+      if (std::erase(topic->to_create->configs, setting) > 0)
+        job.warn_about_target(*topic, "does not get " + setting.first + ": " + failure.cause());
+    }
+  }
+}
+
+/// Another version of Kafka may not know some of the settings.
+void validate_creation(copy_job& job, topic_list topics) {
+  for (const topic_copy* examined = nullptr; !topics.empty();) {
+    const std::vector<error> outcomes = request_creation(job, topics, true);
+    topic_list rejected;
+    for (std::size_t index = 0; index < topics.size(); ++index) {
+      if (outcomes[index] == broker_errc::invalid_config && topics[index] != examined) {
+        rejected.push_back(topics[index]);
+      } else {
+        end_unless_created(job, *topics[index], outcomes[index]);
+      }
+    }
+    topics = std::move(rejected);
+    if (topics.empty()) return;
+    remove_rejected_settings(job, topics);
+    examined = topics.front();
+  }
+}
+
+/// Checks the schemas of the first records of each partition, and returns the age of the oldest of them in each topic.
+std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_list& topics,
+                                                   schema_comparison& schemas) {
+  constexpr int sample_size = 1000;
+  partition_spans spans;
+  for (const topic_copy* topic : topics) {
+    schemas.forget(*topic);
+    for (const auto& [number, part] : topic->partitions)
+      spans[{topic->source.name, number}] = {part.page.next, part.likely_end};
+  }
+  const timestamp_ms now = wall_clock_now();
+  std::map<std::string, std::int64_t> ages;
+  std::map<topic_partition, int> counts;
+  const auto check = [&](const topic_partition& where, const record_view& record) {
+    topic_copy& topic = job.topics.at(where.topic);
+    std::int64_t& age = ages[where.topic];
+    if (record.timestamp() >= 0) age = std::max(age, now - record.timestamp());
+    schemas.check(topic, record, topic.found);
+    return ++counts[where] < sample_size;
+  };
+  topic_failures failed;
+  job.source.scan(spans, check, &failed);
+  job.end(job.source, failed);
+  return ages;
+}
+
+/// Compaction leaves no trace of a tombstone, so only the time since the last run can tell.
+void check_tombstones(copy_job& job, const topic_copy& topic, const topic_settings& source) {
+  const bool continues = std::ranges::any_of(
+      topic.partitions, [](const auto& each) { return each.second.page.records > 0 && lag_of(each.second) > 0; });
+  if (continues && topic.is_source_compacted &&
+      wall_clock_now() - job.progress.written_at(topic.name) > limit_of(source, "delete.retention.ms"))
+    job.warn("the last copy of " + topic.source.name +
+             " is older than its delete.retention.ms, so the target may keep keys that were deleted since");
+}
+
+std::size_t fewest_replicas(const topic_description& topic) {
+  std::size_t fewest = SIZE_MAX;
+  for (const partition_description& each : topic.partitions) fewest = std::min(fewest, each.replicas.size());
+  return fewest;
+}
+
+/// For a target that exists.
+void compare_durability(copy_job& job, const topic_copy& topic, const topic_settings& source,
+                        const topic_settings& target) {
+  for (const std::string& text : weaker_settings(source, target)) job.warn_about_target(topic, text);
+  const std::size_t has = fewest_replicas(topic.target), wanted = fewest_replicas(topic.source);
+  if (has < wanted && job.options.replication_factor < 0)
+    job.warn_about_target(topic, "is less durable: its replication factor is " + std::to_string(has) + ", and " +
+                                     std::to_string(wanted) + " in the source");
+}
+
+std::map<const topic_copy*, config_description> configs_by_topic(copy_job& job, copy_cluster& cluster,
+                                                                 const topic_list& topics) {
+  topic_failures failed;
+  std::vector<config_description> configs = cluster.configs_of(
+      names_of(topics, &cluster == &job.source ? &topic_copy::source : &topic_copy::target), &failed);
+  job.end(cluster, failed);
+  std::map<const topic_copy*, config_description> by_topic;
+  for (std::size_t index = 0; index < topics.size(); ++index) by_topic[topics[index]] = std::move(configs.at(index));
+  return by_topic;
+}
+
+}  // namespace
+
+void check_targets(copy_job& job, topic_list& topics, schema_comparison& schemas) {
+  topic_list existing = topics;
+  std::erase_if(existing, [](const topic_copy* topic) { return topic->target.partitions.empty(); });
+  const auto sources = configs_by_topic(job, job.source, topics);
+  const auto targets = configs_by_topic(job, job.target, existing);
+  error ignored;  // not every user may ask
+  const std::vector<reassignment> moves =
+      existing.size() < topics.size() ? job.source.admin->list_reassignments({}, ignored) : std::vector<reassignment>();
+  for (topic_copy* topic : topics) {
+    topic->to_create.reset();
+    if (!targets.contains(topic)) plan_target(job, *topic, sources.at(topic), moves);
+  }
+  validate_creation(job, missing_targets(topics));
+  drop_ended(topics);
+  std::map<std::string, std::int64_t> ages = sample_records(job, topics, schemas);
+  drop_ended(topics);
+
+  for (topic_copy* topic : topics) {
+    const topic_settings source = settings_in(sources.at(topic));
+    const topic_settings target =
+        topic->to_create ? topic_settings(topic->to_create->configs.begin(), topic->to_create->configs.end())
+                         : settings_in(targets.at(topic));
+    if (!topic->to_create) {
+      if (source.empty() || target.empty())
+        job.warn_about_target(*topic, "cannot be compared with its source without the DescribeConfigs permission");
+      compare_durability(job, *topic, source, target);
+    }
+    topic->is_source_compacted = has_policy(source, "compact");
+    topic->has_size_retention = limit_of(target, "retention.bytes") < INT64_MAX;
+    const std::int64_t age = ages[topic->source.name];
+    check_settings(topic->target.name, source, target, age, topic->found);
+    check_tombstones(job, *topic, source);
+    if (!job.options.without_transactions) job.warn_about_markers(age);
+  }
+}
+
+void create_targets(copy_job& job, const topic_list& topics) {
+  topic_list missing = missing_targets(topics);
+  const std::vector<error> outcomes = request_creation(job, missing, false);
+  for (std::size_t index = 0; index < missing.size(); ++index) {
+    if (!outcomes[index]) notice("created topic " + missing[index]->target.name);
+    end_unless_created(job, *missing[index], outcomes[index]);
+  }
+  // Only now do brokers tell which defaults the new topics have.
+  drop_ended(missing);
+  try {
+    const auto sources = configs_by_topic(job, job.source, missing),
+               targets = configs_by_topic(job, job.target, missing);
+    for (const topic_copy* topic : missing)
+      compare_durability(job, *topic, settings_in(sources.at(topic)), settings_in(targets.at(topic)));
+  } catch (const error& failure) {
+    if (!is_transient(failure)) throw;
+    job.warn("cannot compare the settings of the new targets with their sources: " + failure.message());
+  }
+}
+
+void grow_targets(copy_job& job, const topic_list& topics) {
+  std::vector<new_partitions> wanted;
+  for (const topic_copy* topic : topics) {
+    if (!topic->partitions.empty() && topic->partitions.rbegin()->first >= std::ssize(topic->target.partitions))
+      wanted.push_back({topic->target.name, static_cast<std::int32_t>(topic->source.partitions.size())});
+  }
+  if (wanted.empty()) return;
+  const std::vector<topic_result> results = job.target.admin->create_partitions(wanted);
+  topic_failures failed;
+  for (std::size_t index = 0; index < wanted.size(); ++index) {
+    const new_partitions& each = wanted[index];
+    if (job.target.passes(results.at(index).failure, each.topic, &failed))
+      notice("the target " + each.topic + " now has " + std::to_string(each.count) + " partitions, like its source");
+  }
+  job.end(job.target, failed);
+}
+
+}  // namespace kafka::cli::copying

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/topic_copy.hpp"
+
+#include <algorithm>
+
+namespace kafka::cli::copying {
+
+bool topic_copy::has_open_records() const noexcept {
+  return std::ranges::any_of(partitions, [](const auto& each) { return each.second.open_read > 0; });
+}
+
+std::int64_t topic_copy::lag() const noexcept {
+  std::int64_t sum = 0;
+  for (const auto& [number, part] : partitions) sum += lag_of(part);
+  return sum;
+}
+
+const char* topic_copy::state() const noexcept {
+  if (stage == topic_stage::failed) return "failed";
+  if (stage == topic_stage::deleted) return "deleted";
+  if (stage == topic_stage::taken_over) return "taken-over";
+  const auto any = [this](const auto& condition) {
+    return std::ranges::any_of(partitions, [&condition](const auto& each) { return condition(each.second); });
+  };
+  if (!any([](const partition_copy& part) { return part.stored.has_value(); })) return "new";
+  if (any([](const partition_copy& part) { return part.page.others_from >= 0; })) return "mixed";
+  if (lag() > 0) return "behind";
+  return any([](const partition_copy& part) { return part.watch.first_other >= 0; }) ? "cut-over" : "current";
+}
+
+std::int64_t lag_of(const partition_copy& part) noexcept {
+  return std::max<std::int64_t>(part.likely_end - part.page.next, 0);
+}
+
+std::vector<std::string> names_of(const topic_list& topics, topic_description topic_copy::* side) {
+  std::vector<std::string> names;
+  names.reserve(topics.size());
+  for (const topic_copy* topic : topics) names.push_back((topic->*side).name);
+  return names;
+}
+
+void drop_ended(topic_list& topics) {
+  std::erase_if(topics, [](const topic_copy* topic) { return topic->has_ended(); });
+}
+
+std::string list_names(const std::vector<std::string>& names) {
+  const std::size_t named = std::min<std::size_t>(names.size(), 5);
+  std::string text;
+  for (std::size_t index = 0; index < named; ++index) text.append(index == 0 ? "" : ", ").append(names[index]);
+  if (named < names.size()) text += " and " + std::to_string(names.size() - named) + " more";
+  return text;
+}
+
+}  // namespace kafka::cli::copying

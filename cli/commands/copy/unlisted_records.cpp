@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/unlisted_records.hpp"
+
+#include <algorithm>
+#include <map>
+#include <utility>
+
+namespace kafka::cli::copying {
+namespace {
+
+/// Limits the memory. A run leaves far fewer unlisted records; see transaction_size.
+constexpr std::size_t target_records_max = 2'000'000;
+/// After a rejected batch, later records of the source may be in the target. This many more tell them from others.
+constexpr std::size_t look_ahead = 100'000;
+
+class tail_comparison {
+ public:
+  explicit tail_comparison(copy_job& job) : job_(job) {}
+
+  void add(unlisted_tail& tail) {
+    const progress_page& page = tail.match.page;
+    tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
+    // The original of a dead letter has the same bytes as its replay, which would then be skipped.
+    if (page.is_appended) return doubt(tail, "with --append, its records cannot be told from others");
+    if (tail.target_log.from > page.target_end()) return doubt(tail, "the target has deleted records of that run");
+    entries_[{tail.topic->source.name, page.partition}].tail = &tail;
+  }
+
+  void compare() {
+    read_targets();
+    for (const std::size_t more : {std::size_t{0}, look_ahead}) {
+      read_sources(more);
+      for (auto at = entries_.begin(); at != entries_.end();) {
+        const entry& each = at->second;
+        tail_match match = match_tail(each.tail->match.page, each.source, each.target);
+        if (more == 0 && match.first_other >= 0) {
+          ++at;
+          continue;
+        }
+        each.tail->match = std::move(match);
+        if (each.tail->match.repeats > 0) doubt(*each.tail, "it wrote records after one that is missing");
+        if (each.is_cut_short) doubt(*each.tail, "too many other records follow");
+        at = entries_.erase(at);
+      }
+    }
+  }
+
+ private:
+  struct entry {
+    unlisted_tail* tail = nullptr;
+    std::vector<record_digest> source;
+    std::vector<record_digest> target;
+    bool is_cut_short = false;
+    bool has_omitted = false;
+  };
+
+  void doubt(unlisted_tail& tail, const std::string& cause) {
+    tail.is_exact = false;
+    job_.warn_about_target(
+        *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
+  }
+
+  void read_targets() {
+    partition_spans spans;
+    for (const auto& [where, each] : entries_) {
+      spans[{each.tail->topic->target.name, where.partition}] = {each.tail->match.page.target_end(),
+                                                                 each.tail->target_log.to};
+    }
+    std::size_t count = 0;
+    const auto note = [&](const topic_partition& where, const record_view& record) {
+      entry& each = entries_.at({job_.with_target(where.topic).source.name, where.partition});
+      const bool has_own_time = record.timestamp_type() == timestamp_type::log_append_time;
+      each.target.push_back({record.offset(), hash_of(record), has_own_time ? -1 : record.timestamp()});
+      each.is_cut_short = ++count >= target_records_max;
+      return !each.is_cut_short;
+    };
+    topic_failures failed;
+    job_.target.scan(spans, note, &failed);
+    std::erase_if(entries_, [&](const auto& each) {
+      const auto failure = failed.find(each.second.tail->topic->target.name);
+      if (failure != failed.end()) doubt(*each.second.tail, "the target cannot be read: " + failure->second.name());
+      return failure != failed.end() || each.second.target.empty();
+    });
+  }
+
+  void read_sources(std::size_t more) {
+    partition_spans spans;
+    for (auto& [where, each] : entries_) {
+      spans[where] = {std::max(each.tail->match.page.next, each.tail->source_log.from), each.tail->source_log.to};
+      each.source.clear();
+      each.has_omitted = false;
+    }
+    const auto note = [&](const topic_partition& where, const record_view& record) {
+      entry& each = entries_.at(where);
+      const progress_page& page = each.tail->match.page;
+      if (page.time_to >= 0 && (record.timestamp() < page.time_from || record.timestamp() >= page.time_to)) {
+        each.has_omitted = true;
+        return true;
+      }
+      each.source.push_back({record.offset(), hash_of(record), record.timestamp(), record.leader_epoch(),
+                             std::exchange(each.has_omitted, false)});
+      return each.source.size() < each.target.size() + more;
+    };
+    topic_failures failed;
+    job_.source.scan(spans, note, &failed);
+    job_.end(job_.source, failed);
+  }
+
+  copy_job& job_;
+  /// By source partition.
+  std::map<topic_partition, entry> entries_;
+};
+
+}  // namespace
+
+void find_unlisted(copy_job& job, std::vector<unlisted_tail>& tails) {
+  tail_comparison comparison(job);
+  for (unlisted_tail& tail : tails) comparison.add(tail);
+  comparison.compare();
+  job.print_target_warnings();
+}
+
+}  // namespace kafka::cli::copying

@@ -1,0 +1,174 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/writer_set.hpp"
+
+#include <algorithm>
+#include <utility>
+
+#include "cli/text/moment.hpp"
+
+namespace kafka::cli::copying {
+
+writer_set::writer_set(copy_job& job, topic_claims& claims) : job_(job), claims_(claims) {
+  std::set<compression> codecs = job.open_transactions;
+  for (const topic_copy* topic : job.active()) codecs.insert(topic->codec);
+  for (const compression codec : codecs) writers_.try_emplace(codec, job, codec);
+}
+
+copy_writer& writer_set::writer_of(const topic_copy& topic) {
+  const auto [entry, is_new] = writers_.try_emplace(topic.codec, job_, topic.codec);
+  if (is_new) {
+    // A run that has taken over a topic could not fence this producer, which had not started yet.
+    claims_.verify();
+    look_up_targets(entry->second);
+  }
+  return entry->second;
+}
+
+void writer_set::look_up_targets(copy_writer& writer) {
+  // After a failure, the sends find out which topic is the cause.
+  (void)writer.await_topics(names_of(job_.active(), &topic_copy::target), job_.interrupted.closing_time());
+}
+
+void writer_set::start(topic_list topics) {
+  topics_ = std::move(topics);
+  if (!topics_.empty()) {
+    for (auto& [codec, writer] : writers_) look_up_targets(writer);
+  }
+  for (topic_copy* topic : topics_) {
+    for (auto& [number, part] : topic->partitions) part.page.may_repeat = part.has_unlisted || !*job_.uses_transactions;
+  }
+  commit();
+  for (topic_copy* topic : topics_) topic->stage = std::max(topic->stage, topic_stage::started);
+}
+
+void writer_set::finish() {
+  commit();
+  for (topic_copy* topic : topics_) {
+    for (auto& [number, part] : topic->partitions) part.page.may_repeat = part.has_unlisted;
+  }
+  commit();
+}
+
+std::uint64_t writer_set::add(topic_copy& topic, partition_copy& part, const record_view& record) {
+  unsent_topic_ = &topic;
+  unsent_.push_back({.topic = topic.target.name,
+                     .key = record.key(),
+                     .value = record.value(),
+                     .headers = record.headers(),
+                     .timestamp = std::max<timestamp_ms>(record.timestamp(), -1),
+                     .partition = record.partition(),
+                     .opaque = static_cast<std::uint64_t>(record.offset())});
+  ++part.open_read;
+  std::uint64_t bytes = record.key().size() + record.value().size();
+  topic.open_bytes += bytes;
+  for (const header& each : unsent_.back().headers) bytes += each.key.size() + each.value.size();
+  return bytes + sizeof(offset_run);
+}
+
+void writer_set::send() {
+  if (unsent_.empty()) return;
+  const timestamp_ms oldest = std::ranges::min(unsent_, {}, &message::timestamp).timestamp;
+  if (oldest < 0) {
+    job_.warn("records of " + unsent_topic_->source.name + " without a timestamp get the time of the copy");
+  } else if (*job_.uses_transactions) {
+    job_.warn_about_markers(wall_clock_now() - oldest);
+  }
+  copy_writer& writer = writer_of(*unsent_topic_);
+  claims_.renew(topic_claims::lease);
+  if (!unsent_topic_->has_ended()) writer.send(unsent_);
+  unsent_.clear();
+}
+
+void writer_set::flush() {
+  if (writers_.size() > 1) {
+    for (auto& [codec, writer] : writers_) writer.push();
+  }
+  for (auto& [codec, writer] : writers_) writer.flush();
+}
+
+acknowledged_runs writer_set::take_acknowledged() {
+  acknowledged_runs acknowledged;
+  for (auto& [codec, writer] : writers_) writer.take_acknowledged(acknowledged);
+  for (auto& [where, runs] : acknowledged) {
+    // After a retry, batches may be reported in another order than they were written.
+    std::ranges::sort(runs, {}, &offset_run::source);
+    topic_copy& topic = job_.with_target(where.topic);
+    std::int64_t end = topic.partitions.at(where.partition).page.target_end();
+    for (const offset_run& run : runs) {
+      if (run.target < std::exchange(end, run.target + run.count))
+        job_.end(topic, "the target " + to_string(where) + " was truncated or recreated during the copy");
+    }
+  }
+  std::erase_if(acknowledged, [this](const auto& each) { return job_.with_target(each.first.topic).has_ended(); });
+  return acknowledged;
+}
+
+void writer_set::add_runs(const acknowledged_runs& acknowledged) {
+  for (const auto& [where, runs] : acknowledged) {
+    partition_copy& part = job_.with_target(where.topic).partitions.at(where.partition);
+    for (const offset_run& run : runs) {
+      if (auto full = part.page.add(run)) part.full_pages.push_back(std::move(*full));
+      part.open_written += run.count;
+    }
+    part.has_unlisted = false;
+    if (*job_.uses_transactions) part.page.may_repeat = false;
+  }
+}
+
+void writer_set::send_pages(topic_copy& topic) {
+  for (auto& [number, part] : topic.partitions) {
+    if (part.page == part.stored) continue;
+    copy_writer& writer = writer_of(topic);
+    if (topic.has_ended()) return;
+    for (const progress_page& page : std::exchange(part.full_pages, {}))
+      writer.send_progress(page_key(topic.name, page), encode_page(page));
+    writer.send_progress(page_key(topic.name, part.page), encode_page(part.page));
+  }
+}
+
+void writer_set::note_committed(topic_copy& topic) {
+  if (topic.has_open_records()) topic.lost_positions = 0;
+  job_.done.bytes += std::exchange(topic.open_bytes, 0);
+  for (auto& [number, part] : topic.partitions) {
+    if (part.page != part.stored) part.stored = part.page;
+    job_.done.records += static_cast<std::uint64_t>(part.open_read);
+    part.read += std::exchange(part.open_read, 0);
+    part.written += std::exchange(part.open_written, 0);
+  }
+}
+
+void writer_set::commit() {
+  send();
+  flush();
+  const acknowledged_runs acknowledged = take_acknowledged();
+  check_gaps(job_, acknowledged);
+  add_runs(acknowledged);
+  claims_.renew(topic_claims::lease);
+  for (topic_copy* topic : topics_) {
+    if (!topic->has_ended()) send_pages(*topic);
+  }
+  // Records without their pages would be copied again.
+  const auto is_unlisted = [](const topic_copy* topic) { return topic->has_ended() && topic->has_open_records(); };
+  if (*job_.uses_transactions && std::ranges::any_of(topics_, is_unlisted)) throw session_void();
+  drop_ended(topics_);
+  flush();
+  std::vector<offset_span> pages;
+  for (auto& [codec, writer] : writers_) {
+    writer.commit();
+    writer.take_progress_offsets(pages);
+    for (topic_copy* topic : topics_) {
+      if (topic->codec == codec) note_committed(*topic);
+    }
+  }
+  job_.progress.skip_pages(std::move(pages));
+}
+
+std::map<std::string, std::uint64_t> writer_set::written_bytes() const {
+  std::map<std::string, std::uint64_t> bytes;
+  for (const auto& [codec, writer] : writers_) {
+    for (const auto& [name, counts] : writer.metrics().topics) bytes[name] += counts.bytes_delivered;
+  }
+  return bytes;
+}
+
+}  // namespace kafka::cli::copying

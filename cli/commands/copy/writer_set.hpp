@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <string>
+#include <vector>
+
+#include "cli/commands/copy/copy_writer.hpp"
+#include "cli/commands/copy/topic_claims.hpp"
+
+namespace kafka::cli::copying {
+
+/// Writes the records of all topics, with one producer for each codec, and commits them together with their pages.
+/// Without transactions, the pages are written after their records are acknowledged. Throws like copy_writer.
+class writer_set {
+ public:
+  /// Ends the transactions that this run has left open. The arguments must outlive this.
+  writer_set(copy_job& job, topic_claims& claims);
+
+  /// Stores the plans, so that a later run finds the same starts and knows whose records the targets have.
+  void start(topic_list topics);
+  /// The record must stay valid until send() or commit(). Call send() before a record of another topic. Returns about
+  /// the memory that it needs until the commit.
+  std::uint64_t add(topic_copy& topic, partition_copy& part, const record_view& record);
+  void send();
+  void commit();
+  /// The last commit.
+  void finish();
+
+  /// By target topic, the size of the batches that were written.
+  [[nodiscard]] std::map<std::string, std::uint64_t> written_bytes() const;
+
+ private:
+  /// A topic's codec must not change while it has open records.
+  [[nodiscard]] copy_writer& writer_of(const topic_copy& topic);
+  void look_up_targets(copy_writer& writer);
+  void flush();
+  [[nodiscard]] acknowledged_runs take_acknowledged();
+  void add_runs(const acknowledged_runs& acknowledged);
+  void send_pages(topic_copy& topic);
+  void note_committed(topic_copy& topic);
+
+  copy_job& job_;
+  topic_claims& claims_;
+  topic_list topics_;
+  std::map<compression, copy_writer> writers_;
+  std::vector<message> unsent_;
+  topic_copy* unsent_topic_ = nullptr;
+};
+
+}  // namespace kafka::cli::copying
