@@ -2,13 +2,16 @@
 // kafka-cli copy, run inside the test, between two embedded clusters whose logs and responses the test changes.
 #include <cstdio>
 #include <memory>
+#include <thread>
 
 #include <kafka/admin.hpp>
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
 
+#include "cli/commands/copy/batch_headers.hpp"
 #include "cli/options.hpp"
 #include "support/captured_errors.hpp"
+#include "support/wait_until.hpp"
 #include "unit/cli/pipes_and_signals.hpp"
 
 namespace kafka::cli {
@@ -207,7 +210,7 @@ TEST_CASE_METHOD(two_clusters, "copy writes each record once whether or not a fa
   commit(source, "g", 1);
   after_records(api_key::end_txn, {GENERATE(fake_verdict::kind::fail, fake_verdict::kind::apply_then_fail),
                                    broker_errc::producer_fenced});
-  CHECK_THAT(try_copy(), Contains("another run"));
+  copy();
   append("d");
   copy({"-g", "g"});
   CHECK(read(target) == "abcd");
@@ -350,6 +353,309 @@ TEST_CASE_METHOD(two_clusters, "copy creates a target that keeps the append time
   CHECK_THAT(said, Contains("replication factor 1 instead of 3"));
   CHECK(target.records("t", 0).at(0) == source.records("t", 0).at(0));
   CHECK(unread("g") == "xyz");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy fails despite force if it would copy nothing of its range") {
+  append("abcdefgh");
+  copy({"--append", "-o", "5:6"});
+  CHECK_THAT(try_copy({"--append", "--force", "-o", "2:3"}), Contains("would copy nothing"));
+  copy({"--append", "-o", "2:3", "--progress-topic", "second"});
+  copy({"--append", "--force", "-o", "5:6"});
+  source.delete_records_before("t", 0, 2);
+  CHECK_THAT(try_copy({"--append", "--force", "-o", "0:1", "--progress-topic", "third"}),
+             Contains("would copy nothing"));
+  CHECK(read(target) == "fc");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy with force continues if retention overtakes it") {
+  append("abcd");
+  // The run stores its plan before it reads the source.
+  target.control(
+      api_key::end_txn,
+      [this](fake_request& one) {
+        source.delete_records_before("t", 0, 2);
+        return one.delay(std::chrono::milliseconds(1));
+      },
+      1);
+  if (GENERATE(false, true)) {
+    CHECK_THAT(try_copy(), Contains("offsets 0 to 1 of t-0 were deleted"));
+  } else {
+    copy({"--force"});
+    CHECK(read(target) == "cd");
+  }
+}
+
+TEST_CASE_METHOD(two_clusters, "copy gives a new target the durability of the source and warns about the rest") {
+  source = fake_cluster({.nodes = 3, .broker_configs = {{"min.insync.replicas", "2"}}});
+  target = fake_cluster({.nodes = 3, .broker_configs = {{"unclean.leader.election.enable", "true"}}, .seed = 2});
+  source.create_topic("t", 1, {3});
+  copy({"-r", "2"});
+  CHECK_THAT(said, Contains("unclean.leader.election.enable is true") && !Contains("replication factor"));
+  CHECK(admin_of(target).describe_topics({"t"}).at(0).partitions.at(0).replicas.size() == 2);
+  run(target, {"configs", "get", "t"});
+  CHECK_THAT(printed, Contains("min.insync.replicas\t2"));
+  run(target, {"configs", "set", "t", "min.insync.replicas=1"});
+  copy();
+  CHECK_THAT(said, Contains("min.insync.replicas is 1, and 2") && Contains("replication factor is 2, and 3"));
+}
+
+TEST_CASE("copy fences a run of version 0.6.0 that has not stored anything yet") {
+  two_clusters both(GENERATE("2.8", "4.4"));
+  both.append("ab");
+  both.target.create_topic("t");
+  producer earlier(
+      {.bootstrap_servers = both.target.bootstrap_servers(),
+       .transactional_id = "_kafka-cli-copy:" + admin_of(both.source).describe_cluster().cluster_id + ":t:t"});
+  earlier.init_transactions();
+  both.copy();
+  earlier.begin();
+  CHECK_THROWS_AS(earlier.send("t", "a", "a"), error);
+}
+
+/// A run without transactions has copied "ab" and written "cd", but not their page.
+struct unlisted_records : two_clusters {
+  void fail_after_records(const words& line) {
+    append("ab");
+    copy(line);
+    append("cd");
+    target.control(api_key::produce, [this](fake_request& one) {
+      return target.end_offset("t", 0) < 4 ? one.pass() : one.fail(broker_errc::topic_authorization_failed);
+    });
+    REQUIRE_FALSE(try_copy(line).empty());
+    target.remove_all_controls();
+    append("e");
+  }
+};
+
+TEST_CASE_METHOD(unlisted_records, "copy finds the unlisted records of a run without transactions in the target") {
+  fail_after_records({"--no-transactions"});
+  commit(source, "g", 3);
+  const bool stays_plain = GENERATE(true, false);
+  copy(stays_plain ? words{"-g", "g", "--no-transactions"} : words{"-g", "g"});
+  CHECK_THAT(said, !Contains("twice"));
+  CHECK(printed == "t\tt\t0\t4\t5\t1\t1\t5\n");
+  CHECK(target.records("t", 0) == source.records("t", 0));
+  CHECK(target.end_offset("t", 0) == (stays_plain ? 5 : 6));
+  CHECK(unread("g") == "de");
+}
+
+TEST_CASE_METHOD(unlisted_records, "copy without transactions says why it cannot continue exactly and skips nothing") {
+  SECTION("with append") {
+    fail_after_records({"--no-transactions", "--append"});
+    copy({"--no-transactions", "--append"});
+    CHECK_THAT(said, Contains("twice") && Contains("--append"));
+    CHECK(read(target) == "abcdcde");
+  }
+  SECTION("after retention") {
+    fail_after_records({"--no-transactions"});
+    target.delete_records_before("t", 0, 3);
+    copy({"--no-transactions"});
+    CHECK_THAT(said, Contains("twice") && Contains("has deleted"));
+    CHECK(read(target) == "dcde");
+  }
+}
+
+TEST_CASE_METHOD(two_clusters, "copy with status shows the state and the lag and changes nothing") {
+  const auto status = [this] {
+    copy({"--status"});
+    return printed;
+  };
+  append("abc");
+  CHECK(status() == "t\tt\tnew\t3\t0\n");
+  CHECK(admin_of(target).list_topics().empty());
+  copy({"-o", ":1"});
+  CHECK(status() == "t\tt\tbehind\t2\t1\n");
+  copy();
+  CHECK(status() == "t\tt\tcurrent\t0\t3\n");
+  target.append("t", 0, {{.value = "X"}});
+  copy({"--status", "--json"});
+  CHECK(printed == R"({"topic":"t","target":"t","state":"cut-over","lag":0,"total":3,"error":null})"
+                   "\n");
+}
+
+/// Copies all topics of the source.
+struct many_topics : two_clusters {
+  using two_clusters::two_clusters;
+
+  std::string copy_all(words line = {}) {
+    line.insert(line.begin(), {"copy", "--pattern", ".*", "--to-brokers", target.bootstrap_servers()});
+    run(source, line);
+    return failure;
+  }
+  /// Calls `steps` during a run with --follow, and then ends that by deleting the source's topics.
+  void follow(words line, const std::function<bool()>& steps) {
+    bool has_succeeded = false;
+    std::thread other([&] {
+      has_succeeded = steps();
+      for (const std::string& name : admin_of(source).list_topics()) source.delete_topic(name);
+    });
+    line.emplace_back("--follow");
+    copy_all(line);
+    other.join();
+    INFO(said << failure);
+    REQUIRE(has_succeeded);
+  }
+  /// Appends a record to the source, and waits until the target has it, committed or not.
+  bool passes(const std::string& topic, const std::string& value) {
+    source.append(topic, 0, {{.value = value}});
+    return test::wait_until([&] {
+      return target.topic_id(topic) && std::ranges::count(target.records(topic, 0), value, &fake_record::value) > 0;
+    });
+  }
+  std::string committed(const std::string& topic) {
+    run(target, {"consume", topic, "-e", "--read-committed", "-f", "%s"});
+    return printed;
+  }
+
+  void fill(const std::string& topic, compression codec, int count) {
+    producer writer({.bootstrap_servers = source.bootstrap_servers(), .batch_bytes_max = 50'000, .compression = codec});
+    const std::string value(1000, 'v');
+    while (count-- > 0) writer.send({.topic = topic, .value = value}, detached);
+    REQUIRE_FALSE(writer.close());
+  }
+  copying::bytes_by_codec target_bytes(const std::string& topic) {
+    const auto response = admin_of(target).request(
+        {api_key::fetch, copying::header_fetch_version, copying::encode_header_fetch({{{topic, 0}, 0}}, 4 << 20), 1});
+    return copying::decode_header_fetch(response).at({topic, 0}).bytes;
+  }
+};
+
+TEST_CASE("copy needs no more requests and connections for forty topics than for four") {
+  const auto requests_for = [](int count) {
+    many_topics both;
+    for (int each = 0; each < count; ++each) {
+      both.source.create_topic(std::to_string(each), 3);
+      both.source.append(std::to_string(each), 1, {{.value = "a"}});
+    }
+    REQUIRE(both.copy_all().empty());
+    CHECK(both.target.records(std::to_string(count - 1), 1).size() == 1);
+    CHECK(admin_of(both.target).list_transactions().transactions.size() == 1);
+    // A new connection begins with a request too. How often a client fetches depends on time.
+    const auto is_counted = [](const recorded_request& one) { return one.key != api_key::fetch; };
+    return std::ranges::count_if(both.source.requests(), is_counted) +
+           std::ranges::count_if(both.target.requests(), is_counted);
+  };
+  CHECK(requests_for(40) < requests_for(4) + 30);
+}
+
+TEST_CASE_METHOD(many_topics, "copy keeps the codec of each topic unless an option or a property selects one") {
+  for (const compression codec : {compression::none, compression::lz4, compression::zstd})
+    fill(std::string(to_string(codec)), codec, 100);
+  const words line = GENERATE(words{}, words{"-z", "none"}, words{"--to-property", "compression.type=none"});
+  REQUIRE(copy_all(line).empty());
+  for (const compression codec : {compression::none, compression::lz4, compression::zstd}) {
+    CHECK(copying::main_codec(target_bytes(std::string(to_string(codec)))) ==
+          (line.empty() ? codec : compression::none));
+    CHECK(committed(std::string(to_string(codec))).size() == 100'000);
+  }
+}
+
+TEST_CASE_METHOD(many_topics, "copy follows a source that begins to compress, and warns if it must not") {
+  source.create_topic("logs", 1, {.configs = {{"retention.bytes", "100000000"}}});
+  fill("logs", compression::none, 100);
+  fill("logs", compression::zstd, 3000);
+  if (GENERATE(true, false)) {
+    REQUIRE(copy_all().empty());
+    CHECK(target_bytes("logs")[0] < 1'000'000);
+    CHECK(committed("logs").size() == 3'100'000);
+  } else {
+    REQUIRE(copy_all({"-z", "none"}).empty());
+    CHECK_THAT(said, Contains("less compressed than its source"));
+  }
+}
+
+TEST_CASE("copy gives up a topic whose records are rejected, and copies the others once") {
+  many_topics both(GENERATE("2.8", "4.4"));
+  const words mode = GENERATE(words{"--force"}, words{"--force", "--no-transactions"});
+  both.append("abc");
+  for (const char* name : {"large", "z"}) both.source.create_topic(name);
+  both.target.create_topic("large", 1, {.configs = {{"max.message.bytes", "200"}}});
+  both.source.append("large", 0, {{.value = std::string(300, 'v')}});
+  both.source.append("z", 0, {{.value = "z"}});
+  CHECK(both.copy_all(mode) == "gave up 1 of 3 topics: large");
+  CHECK_THAT(both.said, Contains("MESSAGE_TOO_LARGE") && Contains("current: t, z") && !Contains("twice"));
+  CHECK(both.committed("t") + both.committed("z") == "abcz");
+  CHECK(both.copy_all({"--status", "--json"}).empty());
+  CHECK_THAT(both.printed, Contains(R"("state":"failed","lag":1,"total":0,"error":"MESSAGE_TOO_LARGE)"));
+}
+
+TEST_CASE("copy gives up only the topic that it may not write to") {
+  const std::string version = GENERATE("2.8", "4.4");
+  many_topics both(version);
+  both.target = fake_cluster(
+      {.broker_version = version,
+       .broker_configs = {{"authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer"},
+                          {"allow.everyone.if.no.acl.found", "true"}},
+       .seed = 2});
+  for (const char* name : {"a", "denied"}) both.source.create_topic(name);
+  both.target.create_topic("denied");
+  admin_of(both.target)
+      .create_acls({{.name = "denied", .principal = "User:ANONYMOUS", .operation = acl_operation::read}});
+  for (const char* name : {"a", "denied", "t"}) both.source.append(name, 0, {{.value = name}});
+  CHECK(both.copy_all() == "gave up 1 of 3 topics: denied");
+  CHECK(both.committed("a") + both.committed("t") == "at");
+}
+
+TEST_CASE_METHOD(many_topics, "a follower continues with the other topics if a source or a target is deleted") {
+  for (const char* name : {"no-source", "no-target"}) source.create_topic(name);
+  follow(GENERATE(words{}, words{"--no-transactions"}), [&] {
+    if (!passes("t", "a") || !passes("no-target", "a")) return false;
+    source.delete_topic("no-source");
+    target.delete_topic("no-target");
+    source.append("no-target", 0, {{.value = "b"}});
+    const auto began = std::chrono::steady_clock::now();
+    source.create_topic("late");
+    return passes("t", "b") &&
+           test::wait_until([&] { return std::chrono::steady_clock::now() > began + std::chrono::seconds(15); }) &&
+           passes("t", "c");
+  });
+  CHECK_THAT(said, Contains("the source no-source was deleted") && Contains("the target no-target was deleted") &&
+                       Contains("the new topic late matches"));
+  CHECK_FALSE(target.topic_id("late"));
+  CHECK(committed("t") == "abc");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy moves no group past a record that another producer has written during the copy") {
+  words line = GENERATE(words{}, words{"--no-transactions"});
+  append("ab");
+  copy(line);
+  append("cd");
+  // The codec is looked up after the plan, so only the acknowledged offsets show this record.
+  source.control(
+      api_key::fetch,
+      [this](fake_request& one) {
+        if (one.version() != copying::header_fetch_version) return one.pass();
+        target.append("t", 0, {{.value = "X"}});
+        return one.delay(std::chrono::milliseconds(1));
+      },
+      1);
+  copy(line);
+  CHECK_THAT(said, Contains("records of another writer"));
+  commit(source, "before", 1);
+  commit(source, "after", 3);
+  line.insert(line.end(), {"-g", "before,after"});
+  CHECK_THAT(try_copy(line), Contains("group after was not moved") && Contains("another writer"));
+  CHECK_FALSE(target.committed_offset("after", "t", 0));
+  CHECK(unread("before") == "bXcd");
+  copy({"--status"});
+  CHECK_THAT(printed, Contains("mixed"));
+}
+
+TEST_CASE_METHOD(many_topics, "a follower keeps to its rate and warns that the lag grows") {
+  std::size_t copied = 0;
+  follow({"--rate", "10"}, [&] {
+    if (!passes("t", "a")) return false;
+    const auto began = std::chrono::steady_clock::now();
+    for (int second = 1; second <= 30; ++second) {
+      source.append("t", 0, std::vector<fake_record>(50));
+      test::wait_until([&] { return std::chrono::steady_clock::now() >= began + std::chrono::seconds(second); });
+    }
+    copied = target.records("t", 0).size();
+    return true;
+  });
+  CHECK(copied > 100);
+  CHECK(copied < 330);
+  CHECK_THAT(said, Contains("the lag grows"));
 }
 
 }  // namespace

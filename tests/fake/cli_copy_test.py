@@ -25,14 +25,14 @@ class TwoClusters(SchemaTest):
     def copied(self, *arguments):
         return self.out("consume", self.name, "--read-committed", *arguments, brokers=self.target).decode().split()
 
+    def wait_for(self, process, text):
+        self.assertTrue(any(text in line.decode() for line in process.stderr), text)
+
 
 class CopyProcesses(TwoClusters):
     def follow(self, *arguments):
         self.run_cli("topics", "create", self.name, "--if-not-exists", brokers=self.target)
         return self.start(*self.copy, "--follow", *arguments)
-
-    def wait_for(self, process, text):
-        self.assertTrue(any(text in line.decode() for line in process.stderr), text)
 
     def test_a_follower_copies_new_records_and_partitions_and_moves_a_group_again(self):
         self.produce(lines="ab")
@@ -58,16 +58,22 @@ class CopyProcesses(TwoClusters):
         self.run_cli(*self.copy)
         self.assertEqual(self.copied("-e"), ["a", "b"])
 
-    def test_killed_runs_leave_each_record_once_and_in_order(self):
+    def check_kills(self, counts, *mode):
         lines = [f"{number:0100}" for number in range(20_000)]
         self.produce(lines=lines)
-        for count in (1, 5000, 12_000):
-            run = self.follow()
+        for count in counts:
+            run = self.follow(*mode)
             self.out("consume", self.name, "-n", str(count), brokers=self.target)
             run.kill()
             run.wait()
-        self.run_cli(*self.copy)
+        self.run_cli(*self.copy, *mode)
         self.assertTrue(self.copied("-e") == lines)
+
+    def test_killed_runs_leave_each_record_once_and_in_order(self):
+        self.check_kills((1, 5000, 12_000))
+
+    def test_a_killed_run_without_transactions_leaves_each_record_once_and_in_order(self):
+        self.check_kills((5000,), "--no-transactions")
 
     def test_a_run_without_transactions_that_is_killed_while_idle_leaves_the_checks_on(self):
         self.produce(lines="a")
@@ -131,8 +137,64 @@ class CopyProcesses(TwoClusters):
 
     def test_a_target_without_brokers_and_conflicting_options_are_usage_errors(self):
         for arguments in ((), ("--to-brokers", ""), ("--to-topic", "b", "--to-profile", ""), ("--to-property", "client.id=a"),
-                          ("more", "--to-topic", "b"), ("--to-topic", "b", "--follow", "-o", "1:2"), ("--to-topic", "b", "--append", "-g", "g")):
+                          ("more", "--to-topic", "b"), ("--to-topic", "b", "--follow", "-o", "1:2"), ("--to-topic", "b", "--append", "-g", "g"),
+                          ("--to-topic", "b", "-o", "9:5"), ("--to-topic", "b", "-o", "-1h:-2h"), ("--to-topic", "b", "--follow-new"),
+                          ("--to-topic", "b", "--watch")):
             self.run_cli("copy", self.name, *arguments, code=2)
+
+
+class CopyMigrations(TwoClusters):
+    def setUp(self):
+        super().setUp()
+        self.other = f"{self.name}-other"
+        self.run_cli("topics", "create", self.other)
+        self.run_cli("topics", "create", self.name, self.other, brokers=self.target)
+        self.both = ("copy", "--pattern", f"{self.name}.*", "--to-brokers", self.target, "--timeout", "60")
+
+    def read(self, topic, *arguments):
+        return self.out("consume", topic, "--read-committed", *arguments, brokers=self.target).decode().split()
+
+    def check_overlap(self, *mode):
+        lines = [str(number) for number in range(3000)]
+        for topic in (self.name, self.other):
+            self.run_cli("produce", topic, stdin="\n".join(lines).encode())
+        first = self.start(*self.both, "--follow", "--rate", "2000", *mode)
+        self.copied("-n", "1")
+        self.run_cli(*self.copy, *mode)
+        for topic in (self.name, self.other):
+            self.run_cli("produce", topic, "-v", "last")
+        self.assertTrue(self.read(self.other, "-n", "3001") == [*lines, "last"])
+        first.send_signal(signal.SIGINT)
+        self.assertIn("gave up 1 of 2 topics", first.communicate(timeout=PATIENCE)[1].decode())
+        self.assertTrue(self.copied("-e") == lines)
+
+    def test_a_second_run_takes_over_one_topic_and_the_first_keeps_the_other(self):
+        self.check_overlap()
+
+    def test_a_second_run_without_transactions_takes_over_one_topic_and_the_first_keeps_the_other(self):
+        self.check_overlap("--no-transactions")
+
+    def test_a_new_topic_joins_from_its_beginning_after_another_was_cut_over(self):
+        self.produce(lines="a")
+        self.run_cli(*self.both)
+        self.run_cli("produce", self.name, "-v", "moved", brokers=self.target)
+        follower = self.start(*self.both, "--follow-new")
+        self.wait_for(follower, "has another writer")
+        self.run_cli("produce", f"{self.name}-new", "-v", "b")
+        self.wait_for(follower, "created topic")
+        self.assertEqual(self.read(f"{self.name}-new", "-n", "1"), ["b"])
+        rows = [row.split()[2:] for row in self.out(*self.both, "--status").decode().splitlines()]
+        self.assertEqual((rows[0], rows[2]), (["cut-over", "0", "1"], ["current", "0", "0"]))
+
+    def test_a_copy_in_the_other_direction_is_refused_until_the_first_has_ended(self):
+        self.produce(lines="a")
+        forward = self.start(*self.copy, "--follow")
+        self.copied("-n", "1")
+        back = ("copy", self.name, "--to-brokers", self.fake.brokers, "--append", "--force", "-o", "newest")
+        self.assertIn("would loop", self.run_cli(*back, "--follow", brokers=self.target, code=1)[1])
+        forward.send_signal(signal.SIGINT)
+        forward.wait(PATIENCE)
+        self.run_cli(*back, brokers=self.target)
 
 
 class CopySchemas(TwoClusters):

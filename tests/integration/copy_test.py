@@ -2,7 +2,8 @@
 """kafka-cli copy from one cluster to another with SASL_SSL, while it is killed repeatedly and both brokers restart.
 
 KAFKA_TEST_RECORDS is the number of committed records, a multiple of 1000. The full size is KAFKA_TEST_RECORDS=1000000
-KAFKA_TEST_KILLS=10.
+KAFKA_TEST_KILLS=10. KAFKA_TEST_TOPICS is the number of applications that a migration moves; its full size is KAFKA_TEST_TOPICS=100
+KAFKA_TEST_KILLS=5.
 """
 
 import json
@@ -10,6 +11,8 @@ import os
 import random
 import signal
 import subprocess
+import tempfile
+import threading
 import time
 from pathlib import Path
 
@@ -18,6 +21,7 @@ from support import PATIENCE, ClusterTest, main
 
 RECORDS = int(os.environ.get("KAFKA_TEST_RECORDS", "30000"))
 KILLS = int(os.environ.get("KAFKA_TEST_KILLS", "3"))
+TOPICS = int(os.environ.get("KAFKA_TEST_TOPICS", "4"))
 PARTITIONS, VALUE_BYTES = 3, 100
 # A run writes on until its signal arrives, and records must remain for the restart.
 RUN_BYTES = RECORDS * VALUE_BYTES // max(KILLS, 10)
@@ -27,6 +31,137 @@ PATIENT = ("--timeout", "60")
 def line(number, value=None):
     return b'{"partition":%d,"key":"%d","value":"%s","headers":[["h","%d"]]}\n' % (
         number % PARTITIONS, number, value or b"%0*d" % (VALUE_BYTES, number), number % 7)
+
+
+class Application:
+    """A topic with a producer and a group of the same name. Its records are numbers, which go to the partitions in turn."""
+
+    def __init__(self, test, name, folder):
+        self.test, self.name, self.output = test, name, folder / name
+        self.sent, self.lock = 0, threading.Lock()
+        self.producer = self.consumer = None
+
+    def start(self, brokers):
+        with self.output.open("ab") as output:
+            self.consumer = self.test.start("consume", self.name, "-g", self.name, "--read-committed", "-q", "-b", brokers, stdout=output)
+        self.producer = self.test.start("produce", self.name, "--json", "--keep-partition", "-q", "-b", brokers, *PATIENT, stdin=subprocess.PIPE)
+
+    def feed(self):
+        with self.lock:
+            if self.producer:
+                numbers = range(self.sent, self.sent + PARTITIONS)
+                self.producer.stdin.write(b"".join(b'{"partition":%d,"value":"%d"}\n' % (each % PARTITIONS, each) for each in numbers))
+                self.producer.stdin.flush()
+                self.sent += PARTITIONS
+
+    def stop_producer(self):
+        with self.lock:
+            producer, self.producer = self.producer, None
+        producer.stdin.close()
+        self.test.assertEqual(producer.wait(PATIENCE), 0)
+
+    def stop_consumer(self):
+        self.consumer.send_signal(signal.SIGINT)
+        self.test.assertEqual(self.consumer.wait(PATIENCE), 130)
+
+    def consumed(self):
+        return self.output.read_bytes().split()
+
+    def check(self, values, what):
+        def by_partition(numbers):
+            return sorted(numbers, key=lambda each: each % PARTITIONS)
+
+        self.test.assert_same(by_partition(map(int, values)), by_partition(range(self.sent)), f"{what} {self.name}")
+
+
+class Migration:
+    """Moves applications one after another, while a copy follows all topics and is killed now and then."""
+
+    def __init__(self, test, prefix, mode):
+        self.test, self.target = test, test.target.brokers()
+        folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
+        self.log = folder / "log"
+        self.applications = [Application(test, f"{prefix}-{number:03}", folder) for number in range(TOPICS)]
+        self.names = [each.name for each in self.applications]
+        self.options = ("--to-brokers", self.target, "--timeout", "300", *mode)
+        self.copy = ("copy", "--pattern", f"{prefix}-.*", *self.options)
+        self.follower, self.stopped = None, threading.Event()
+
+    def run(self):
+        self.test.run_cli("topics", "create", *self.names, "-p", str(PARTITIONS), *PATIENT)
+        for each in self.applications:
+            each.start(self.test.brokers)
+        feeder = threading.Thread(target=self.feed)
+        feeder.start()
+        try:
+            self.test.wait_until(lambda: all(each.consumed() for each in self.applications), "all groups consume")
+            self.follow()
+            self.move_all()
+        finally:
+            self.stopped.set()
+            feeder.join()
+            print(*(line for line in self.log.read_text().splitlines() if "kafka-cli:" in line and "has members" not in line), sep="\n")
+        for each in self.applications:
+            each.feed()
+            each.stop_producer()
+        self.test.wait_until(lambda: all(len(each.consumed()) >= each.sent for each in self.applications), "the groups have all records")
+        for each in self.applications:
+            each.stop_consumer()
+        self.test.assertEqual({row["state"] for row in self.status()}, {"cut-over"})
+        self.follower.kill()
+
+    def feed(self):
+        while not self.stopped.wait(0.5):
+            for each in self.applications:
+                each.feed()
+
+    def follow(self):
+        with self.log.open("ab") as log:
+            self.follower = self.test.start(*self.copy, "--follow", "--groups", ",".join(self.names), stdout=subprocess.DEVNULL, stderr=log)
+
+    def status(self):
+        return [json.loads(row) for row in self.test.out(*self.copy, "--status", "--json").splitlines()]
+
+    def kill_while_writing(self):
+        def size():
+            return sum(path.stat().st_size for path in self.test.target.data_folder().glob(f"{self.names[-1]}-*/*.log"))
+
+        before, deadline = size(), time.monotonic() + PATIENCE
+        while size() == before:
+            self.test.assertLess(time.monotonic(), deadline, "the copy makes no progress")
+            time.sleep(0.01)
+        self.follower.kill()
+        self.test.assertEqual(self.follower.wait(), -signal.SIGKILL)
+        self.follow()
+
+    def move_all(self):
+        kills = [number * (TOPICS - 1) // KILLS for number in range(KILLS)]
+        moving = []
+        for number, each in enumerate(self.applications):
+            for _ in range(kills.count(number)):
+                self.kill_while_writing()
+            each.stop_consumer()
+            each.feed()  # for the group to read in the target
+            each.stop_producer()
+            if number % 10 == 1:
+                # A second run takes the topic from the follower.
+                self.test.run_cli("copy", each.name, "--groups", each.name, *self.options)
+                each.start(self.target)
+            else:
+                moving.append(each)
+            self.test.wait_until(lambda: self.start_moved(moving) < 10, "the follower moves a group")
+        self.test.wait_until(lambda: self.start_moved(moving) == 0, "the follower moves the last groups")
+
+    def start_moved(self, moving):
+        """Starts the applications whose topics and groups the follower has moved. Returns how many are left."""
+        said = self.log.read_text()
+        ready = [each for each in moving if f"moved group {each.name}:" in said or f"group {each.name} needs no move" in said]
+        lags = {row["topic"]: row["lag"] for row in self.status()} if ready else {}
+        for each in ready:
+            if lags[each.name] == 0:
+                each.start(self.target)
+                moving.remove(each)
+        return len(moving)
 
 
 class Copy(ClusterTest):
@@ -39,6 +174,12 @@ class Copy(ClusterTest):
             cls.addClassCleanup(cluster.stop)
             cluster.start(os.getpid(), secure=cluster is cls.target)
         super().setUpClass()
+
+    def start(self, *arguments, **more):
+        process = subprocess.Popen([self.cli, *arguments], env=self.environment(), **more)
+        self.addCleanup(process.wait)
+        self.addCleanup(process.kill)
+        return process
 
     def load(self, lines, *arguments, code=0):
         self.run_cli("produce", "orders", "--json", "--keep-partition", *PATIENT, *arguments, stdin=b"".join(lines), code=code)
@@ -69,9 +210,7 @@ class Copy(ClusterTest):
     def start_and_let_write(self, command, count):
         """Returns a run that has written that many bytes, or has finished."""
         goal, deadline = self.target_bytes() + count, time.monotonic() + PATIENCE
-        process = subprocess.Popen([self.cli, *command], env=self.environment())
-        self.addCleanup(process.wait)
-        self.addCleanup(process.kill)
+        process = self.start(*command)
         while process.poll() is None and self.target_bytes() < goal:
             self.assertLess(time.monotonic(), deadline, "the copy makes no progress")
             time.sleep(0.002)
@@ -111,6 +250,24 @@ class Copy(ClusterTest):
         self.assertEqual(len(source), RECORDS)
         self.assert_same(self.read_with_java(self.target, "new"), source, "the copy")
         self.assert_same(self.read_with_java(self.target, "billing"), [each for each in source if each.split()[1] not in done], "the group")
+
+    def migrate(self, prefix, mode, isolation):
+        migration = Migration(self, prefix, mode)
+        migration.run()
+        values = {name: [] for name in migration.names}
+        for row in self.out("consume", *migration.names, "-e", "-f", "%t %s\\n", "-X", f"isolation.level={isolation}", *PATIENT,
+                            brokers=migration.target).decode().splitlines():
+            values[row.split()[0]].append(row.split()[1])
+        for each in migration.applications:
+            each.check(each.consumed(), "the group")
+            each.check(values[each.name], "the target")
+        print(f"{sum(each.sent for each in migration.applications)} records in {TOPICS} topics", flush=True)
+
+    def test_a_migration_with_transactions_loses_and_repeats_no_record(self):
+        self.migrate("committed", (), "read_committed")
+
+    def test_a_migration_without_transactions_loses_and_repeats_no_record_even_for_uncommitted_reads(self):
+        self.migrate("plain", ("--no-transactions",), "read_uncommitted")
 
 
 if __name__ == "__main__":

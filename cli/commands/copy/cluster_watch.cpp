@@ -2,6 +2,7 @@
 #include "cli/commands/copy/cluster_watch.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/copy/other_writers.hpp"
@@ -9,53 +10,102 @@
 
 namespace kafka::cli::copying {
 
+cluster_watch::~cluster_watch() {
+  if (!thread_.joinable()) return;
+  for (copy_cluster* cluster : {&job_.source, &job_.target}) cluster->admin->close(std::chrono::milliseconds(0));
+  thread_.join();
+}
+
 bool cluster_watch::check() {
-  if (refresh_topics(job_, false) && job_.options.follows) return true;
-  if (find_new_topics()) return true;
-  if (!job_.options.follows) return false;
-  check_lag();
-  check_target_ends(job_, ends_in(job_.target));
+  const clock::time_point began = clock::now();
+  if (!thread_.joinable() && began >= look_at_) start_looking();
+  if (!has_looked_.exchange(false)) return false;
+  thread_.join();
+  const clock::duration took = view_.took;
+  const bool has_news = apply(std::move(view_));
+  // Brokers and this run must keep most of their time for records.
+  const clock::time_point now = clock::now();
+  look_at_ = now + std::min<clock::duration>(3 * (took + (now - began)), std::chrono::seconds(30));
+  return has_news;
+}
+
+void cluster_watch::start_looking() {
+  view_ = {.source = {watched_names(job_, job_.source)}, .target = {watched_names(job_, job_.target)}};
+  thread_ = std::thread([this] {
+    const clock::time_point began = clock::now();
+    try {
+      look_at(job_.target, view_.target);
+      look_at(job_.source, view_.source);
+      view_.listed = listed_topics(job_);
+    } catch (...) {
+      view_.failure = std::current_exception();
+    }
+    view_.took = clock::now() - began;
+    has_looked_ = true;
+  });
+}
+
+void cluster_watch::look_at(copy_cluster& cluster, side_view& side) const {
+  side.topics = cluster.describe(side.names, &side.failed);
+  std::vector<assignment> queries;
+  for (const topic_description& topic : side.topics) {
+    for (const partition_description& each : topic.partitions) {
+      if (each.leader >= 0 && job_.options.follows) queries.push_back({topic.name, each.partition, position::newest()});
+    }
+  }
+  if (queries.empty()) return;
+  for (const offset_result& each : cluster.admin->list_offsets(queries)) {
+    if (!each.failure) side.ends[{each.topic, each.partition}] = each.offset;
+  }
+}
+
+bool cluster_watch::apply(cluster_view view) {
+  if (view.failure) std::rethrow_exception(view.failure);
+  note_topics(job_, job_.target, std::move(view.target.topics), view.target.failed);
+  if (note_topics(job_, job_.source, std::move(view.source.topics), view.source.failed).has_grown &&
+      job_.options.follows)
+    return true;
+  if (note_new_topics(std::move(view.listed))) return true;
+  if (!job_.options.follows || job_.active().empty()) return false;
+  drop_unplanned(job_.source, view.source.ends);
+  check_lag(view.source.ends);
+  drop_unplanned(job_.target, view.target.ends);
+  check_target_ends(job_, view.target.ends);
   for (const finding& each : groups_.move_some()) job_.warn(each.text);
   return false;
 }
 
 bool cluster_watch::find_new_topics() {
-  const std::vector<std::string> names = unselected_topics(job_);
+  return note_new_topics(listed_topics(job_));
+}
+
+bool cluster_watch::note_new_topics(std::vector<std::string> listed) {
+  const std::vector<std::string> names = unselected_among(job_, std::move(listed));
   for (const std::string& name : names) {
-    if (job_.options.takes_new_topics) {
+    if (job_.options.follows_new) {
       job_.add(name).is_new = true;
       notice("copying the new topic " + name);
     } else if (left_out_.insert(name).second) {
       job_.warn("the new topic " + name + " matches the pattern, but is not copied; run the command again" +
-                (job_.options.follows ? ", or use --new-topics" : ""));
+                (job_.options.follows ? ", or use --follow-new" : ""));
     }
   }
-  return job_.options.takes_new_topics && !names.empty();
+  return job_.options.follows_new && !names.empty();
 }
 
-std::map<topic_partition, std::int64_t> cluster_watch::ends_in(copy_cluster& cluster) {
-  const bool is_source = &cluster == &job_.source;
-  std::vector<assignment> queries;
-  for (const topic_copy* topic : job_.active()) {
-    // A lookup would wait for the topic, or for a leader, and hold up the copy.
-    if (is_source ? topic->source_missing_since : topic->target_missing_since) continue;
-    const topic_description& side = is_source ? topic->source : topic->target;
-    for (const partition_description& each : side.partitions) {
-      if (each.leader >= 0 && topic->partitions.contains(each.partition))
-        queries.push_back({side.name, each.partition, position::newest()});
-    }
-  }
-  std::map<topic_partition, std::int64_t> ends;
-  if (queries.empty()) return ends;
-  for (const offset_result& each : cluster.admin->list_offsets(queries)) {
-    if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
-  }
-  return ends;
+void cluster_watch::drop_unplanned(const copy_cluster& cluster, std::map<topic_partition, std::int64_t>& ends) {
+  std::erase_if(ends, [&](const auto& each) {
+    const topic_partition& where = each.first;
+    const topic_copy& topic = &cluster == &job_.source ? job_.topics.at(where.topic) : job_.with_target(where.topic);
+    return topic.has_ended() || !topic.partitions.contains(where.partition);
+  });
 }
 
-void cluster_watch::check_lag() {
-  for (const auto& [where, end] : ends_in(job_.source))
-    job_.topics.at(where.topic).partitions.at(where.partition).likely_end = end;
+void cluster_watch::check_lag(const std::map<topic_partition, std::int64_t>& ends) {
+  for (const auto& [where, end] : ends) {
+    std::int64_t& known = job_.topics.at(where.topic).partitions.at(where.partition).likely_end;
+    known = std::max(known, end);
+  }
   const topic_list topics = job_.active();
   std::int64_t lag = 0, end = 0;
   for (const topic_copy* topic : topics) {

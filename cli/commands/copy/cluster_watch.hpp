@@ -1,23 +1,33 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
+#include <chrono>
+#include <exception>
 #include <map>
 #include <set>
 #include <string>
+#include <thread>
+#include <vector>
 
 #include "cli/commands/copy/group_mover.hpp"
 #include "cli/commands/copy/lag_trend.hpp"
 
 namespace kafka::cli::copying {
 
-/// What a run looks at every few seconds, between two transactions.
+/// What a run looks at every few seconds. A thread of its own asks the clusters, because with many topics that takes as
+/// long as a transaction.
 class cluster_watch {
  public:
   /// The arguments must outlive this.
   cluster_watch(copy_job& job, group_mover& groups) : job_(job), groups_(groups) {}
+  cluster_watch(const cluster_watch&) = delete;
+  cluster_watch& operator=(const cluster_watch&) = delete;
+  /// Closes the job's admin clients if the thread still waits for them.
+  ~cluster_watch();
 
-  /// Checks the topics and, when following, the lag and other writers, and moves the groups. Returns whether there are
-  /// new topics or partitions to follow.
+  /// Call it after a commit. If the clusters have responded, checks the topics and, when following, the lag and other
+  /// writers, and moves the groups. Returns whether there are new topics or partitions to follow.
   [[nodiscard]] bool check();
   /// Selects the new topics that match the pattern, or warns about them. Returns whether it has selected any.
   bool find_new_topics();
@@ -25,14 +35,40 @@ class cluster_watch {
   [[nodiscard]] const std::set<std::string>& left_out() const noexcept { return left_out_; }
 
  private:
-  /// The end offsets of the copied partitions that have a leader.
-  [[nodiscard]] std::map<topic_partition, std::int64_t> ends_in(copy_cluster& cluster);
-  void check_lag();
+  using clock = std::chrono::steady_clock;
+
+  struct side_view {
+    std::vector<std::string> names = {};
+    std::vector<topic_description> topics = {};
+    topic_failures failed = {};
+    /// When following, of the partitions that have a leader.
+    std::map<topic_partition, std::int64_t> ends = {};
+  };
+  struct cluster_view {
+    side_view source = {};
+    side_view target = {};
+    std::vector<std::string> listed = {};
+    std::exception_ptr failure = {};
+    clock::duration took = {};
+  };
+
+  void start_looking();
+  /// On the thread.
+  void look_at(copy_cluster& cluster, side_view& side) const;
+  [[nodiscard]] bool apply(cluster_view view);
+  bool note_new_topics(std::vector<std::string> listed);
+  void drop_unplanned(const copy_cluster& cluster, std::map<topic_partition, std::int64_t>& ends);
+  void check_lag(const std::map<topic_partition, std::int64_t>& ends);
 
   copy_job& job_;
   group_mover& groups_;
   lag_trend trend_;
   std::set<std::string> left_out_;
+  clock::time_point look_at_ = clock::now();
+  /// Belongs to the thread until it is joined.
+  cluster_view view_;
+  std::atomic<bool> has_looked_ = false;
+  std::thread thread_;
 };
 
 }  // namespace kafka::cli::copying

@@ -95,7 +95,7 @@ class copy_run {
       job_.done.share = left > 0 ? std::optional(1 - left / std::max(left, offsets_total)) : std::nullopt;
       meter.update(job_.done);
     };
-    for (int failures = 0; !job_.interrupted && (options_.takes_new_topics || !job_.active().empty());) {
+    for (int failures = 0; !job_.interrupted && (options_.follows_new || !job_.active().empty());) {
       const std::uint64_t records = job_.done.records;
       const std::size_t ended = job_.ended_count();
       const error failure = try_session(on_commit);
@@ -136,7 +136,7 @@ class copy_run {
   void look_for_ended_topics() {
     try {
       claims_.verify();
-      refresh_topics(job_, true);
+      refresh_topics(job_);
     } catch (const error&) {
       return;  // the first error says more
     }

@@ -39,7 +39,7 @@ class copy_job {
   void end(const copy_cluster& cluster, const topic_failures& failed);
   [[nodiscard]] std::size_t ended_count() const noexcept { return ended_count_; }
   /// Whether the run is about one topic, whose error is then that of the command.
-  [[nodiscard]] bool is_single() const noexcept { return topics.size() == 1 && !options.takes_new_topics; }
+  [[nodiscard]] bool is_single() const noexcept { return topics.size() == 1 && !options.follows_new; }
   /// Throws std::runtime_error if a topic has ended, or if there are findings that the options do not accept.
   void conclude(const findings& found = {});
 

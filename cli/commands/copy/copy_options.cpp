@@ -67,13 +67,13 @@ void finish_copy(copy_options& options, const target_words& given) {
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
   if (options.target_topic && options.topics.size() != 1) throw usage_error("--to-topic requires exactly one topic");
   if (std::ranges::count(options.groups, std::string()) > 0) throw usage_error("--groups: a name is empty");
+  options.follows = options.follows || options.follows_new;
   options.range = parse_reading_range(options.range_text, wall_clock_now());
   if (options.follows && options.range.until != range_end{})
     throw usage_error("--follow cannot be used with a range that has an end");
   if (is_reversed(options.range))
     throw usage_error("--from: the range " + options.range_text + " ends before it begins");
-  if (options.takes_new_topics && !(options.pattern && options.follows))
-    throw usage_error("--new-topics requires --pattern and --follow");
+  if (options.follows_new && !options.pattern) throw usage_error("--follow-new requires --pattern");
   if (options.watch.watch && !options.shows_status) throw usage_error("--watch requires --status");
   options.watch.finish();
 
@@ -97,8 +97,8 @@ void declare_source(const command& copy, copy_options& options) {
   copy.add("-o,--from,--offset", options.range_text,
            "The start or the range in each partition, as for consume, such as 5:9 or -48h:-24h (default: oldest)");
   copy.flag("--follow", options.follows, "Keep copying new records and partitions until interrupted");
-  copy.flag("--new-topics", options.takes_new_topics,
-            "With --pattern and --follow, also copy matching topics that are created later");
+  copy.flag("--follow-new", options.follows_new,
+            "Like --follow, and also copy topics that match --pattern and are created later");
   copy.add("--rate", options.rate, "Copy at most this many records per second").between(1e-3, 1e9);
   copy.add("--registry", options.source_registry.url,
            "URL of the source's schema registry, for comparing schema IDs (default: schema.registry.url)");

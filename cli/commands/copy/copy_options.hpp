@@ -39,7 +39,7 @@ struct copy_options {
   /// Records per second.
   std::optional<double> rate;
   bool follows = false;
-  bool takes_new_topics = false;
+  bool follows_new = false;
   bool appends = false;
   bool forces = false;
   bool without_transactions = false;

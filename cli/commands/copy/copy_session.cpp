@@ -14,7 +14,6 @@ namespace kafka::cli::copying {
 namespace {
 
 constexpr std::chrono::seconds commit_interval{1};
-constexpr std::chrono::seconds check_interval{2};
 
 consumer_config paced_reader_config(const copy_job& job) {
   consumer_config config = job.source.reader_config();
@@ -36,7 +35,7 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
       writers_(job, claims),
       reader_(paced_reader_config(job)) {
   claims.take_over();
-  refresh_topics(job, true);
+  refresh_topics(job);
   topic_list topics = job.active();
   plan_partitions(job, topics, plan_stage::fenced);
   job.print_target_warnings();
@@ -52,7 +51,7 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
   needs_plan_ = topics.empty();
   writers_.start(topics);
   assign(topics);
-  committed_at_ = read_at_ = clock::now();
+  committed_at_ = checked_at_ = read_at_ = clock::now();
 }
 
 void copy_session::assign(const topic_list& topics) {
@@ -70,18 +69,17 @@ void copy_session::assign(const topic_list& topics) {
 bool copy_session::run() {
   while (!is_finished() && !needs_plan_ && job_.ended_count() == ended_count_ && !job_.interrupted) {
     read();
-    const clock::time_point now = clock::now();
-    if (now < committed_at_ + commit_interval && now < check_at_) continue;
+    if (clock::now() < std::min(committed_at_, checked_at_ + commit_interval) + commit_interval) continue;
     note_positions();
     commit();
-    if (now >= check_at_) check_clusters();
+    check_clusters();
   }
   note_positions();
   commit();
   writers_.finish();
   if (job_.interrupted) return true;
   if (!is_finished()) return false;
-  refresh_topics(job_, true);
+  refresh_topics(job_);
   watch_.find_new_topics();
   return true;
 }
@@ -227,7 +225,6 @@ void copy_session::commit() {
 }
 
 void copy_session::check_clusters() {
-  const clock::time_point began = clock::now();
   const bool has_timeout = job_.source.options.timeout_given;
   try {
     needs_plan_ = watch_.check() || needs_plan_;
@@ -235,10 +232,7 @@ void copy_session::check_clusters() {
   } catch (const error& failure) {
     if (!job_.interrupted && (has_timeout || !is_transient(failure))) throw;
   }
-  // With many topics and groups, most of the time must remain for records.
-  committed_at_ = clock::now();
-  check_at_ = committed_at_ +
-              std::clamp<clock::duration>(4 * (committed_at_ - began), check_interval, std::chrono::seconds(30));
+  committed_at_ = checked_at_ = clock::now();
 }
 
 }  // namespace kafka::cli::copying

@@ -73,7 +73,7 @@ class copy_session {
   /// Of the records that were added since the last commit.
   std::uint64_t open_memory_ = 0;
   clock::time_point committed_at_ = clock::now();
-  clock::time_point check_at_ = clock::now();
+  clock::time_point checked_at_ = clock::now();
   /// When --rate allows the next poll.
   clock::time_point read_at_ = clock::now();
 };

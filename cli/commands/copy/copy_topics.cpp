@@ -31,30 +31,29 @@ std::string obstacle_to_pair(const copy_job& job, const topic_copy& topic) {
   return {};
 }
 
-struct refresh_result {
-  bool has_grown = false;
-  bool has_missing = false;
-};
+}  // namespace
 
-refresh_result refresh_side(copy_job& job, copy_cluster& cluster) {
-  const bool is_source = &cluster == &job.source;
-  const auto side = is_source ? &topic_copy::source : &topic_copy::target;
+std::vector<std::string> watched_names(copy_job& job, const copy_cluster& cluster) {
   topic_list topics = job.active();
   std::erase_if(topics, [](const topic_copy* topic) { return topic->stage == topic_stage::selected; });
-  topic_failures failed;
-  std::vector<topic_description> described = cluster.describe(names_of(topics, side), &failed);
+  return names_of(topics, &cluster == &job.source ? &topic_copy::source : &topic_copy::target);
+}
+
+topic_news note_topics(copy_job& job, const copy_cluster& cluster, std::vector<topic_description> described,
+                       const topic_failures& failed) {
+  const bool is_source = &cluster == &job.source;
   job.end(cluster, failed);
   const auto now = std::chrono::steady_clock::now();
-  refresh_result result;
-  for (std::size_t index = 0; index < topics.size(); ++index) {
-    topic_copy& topic = *topics[index];
+  topic_news result;
+  for (topic_description& each : described) {
+    topic_copy& topic = is_source ? job.topics.at(each.name) : job.with_target(each.name);
     if (topic.has_ended()) continue;
-    topic_description& known = topic.*side;
+    topic_description& known = is_source ? topic.source : topic.target;
     auto& missing_since = is_source ? topic.source_missing_since : topic.target_missing_since;
     const auto end = [&](const char* event, topic_stage stage) {
       job.end(topic, "the " + cluster.role + ' ' + known.name + " was " + event + " during the copy", stage);
     };
-    if (described[index].partitions.empty()) {
+    if (each.partitions.empty()) {
       missing_since = missing_since.value_or(now);
       const bool was_just_created = known.partitions.empty();
       if (now - *missing_since >= (was_just_created ? cluster.options.timeout : std::chrono::seconds(3))) {
@@ -62,36 +61,44 @@ refresh_result refresh_side(copy_job& job, copy_cluster& cluster) {
       } else {
         result.has_missing = true;
       }
-    } else if (ids_differ(described[index].id, known.id)) {
+    } else if (ids_differ(each.id, known.id)) {
       end("recreated", topic_stage::failed);
     } else {
       missing_since.reset();
-      result.has_grown = result.has_grown || described[index].partitions.size() > known.partitions.size();
-      if (described[index].partitions.size() >= known.partitions.size()) known = std::move(described[index]);
+      result.has_grown = result.has_grown || each.partitions.size() > known.partitions.size();
+      if (each.partitions.size() >= known.partitions.size()) known = std::move(each);
     }
   }
   return result;
 }
 
-}  // namespace
+topic_news refresh_side(copy_job& job, copy_cluster& cluster) {
+  topic_failures failed;
+  std::vector<topic_description> described = cluster.describe(watched_names(job, cluster), &failed);
+  return note_topics(job, cluster, std::move(described), failed);
+}
 
 void select_topics(copy_job& job) {
   const copy_options& options = job.options;
-  for (const std::string& name : options.takes_new_topics
-                                     ? unselected_topics(job)
+  for (const std::string& name : options.follows_new
+                                     ? unselected_among(job, listed_topics(job))
                                      : named_or_matching(job.source.admin, options.topics, options.pattern)) {
     if (!options.pattern || name != options.progress_topic) job.add(name);
   }
-  if (job.topics.empty() && !options.takes_new_topics)
+  if (job.topics.empty() && !options.follows_new)
     throw std::runtime_error("only the progress topic matches the pattern");
 }
 
-std::vector<std::string> unselected_topics(copy_job& job) {
+std::vector<std::string> listed_topics(copy_job& job) {
   if (!job.options.pattern) return {};
-  const name_filter filter("--pattern", job.options.pattern);
   error failure;
   std::vector<std::string> names = job.source.admin->list_topics(false, failure);
   job.source.check(failure);
+  return names;
+}
+
+std::vector<std::string> unselected_among(const copy_job& job, std::vector<std::string> names) {
+  const name_filter filter("--pattern", job.options.pattern);
   std::erase_if(names, [&](const std::string& name) {
     return job.topics.contains(name) || name == job.options.progress_topic || !filter.passes(name);
   });
@@ -112,16 +119,11 @@ void find_pairs(copy_job& job, topic_list& topics) {
   drop_ended(topics);
 }
 
-bool refresh_topics(copy_job& job, bool waits) {
-  for (bool has_grown = false;; job.source.pause()) {
-    const refresh_result target = refresh_side(job, job.target), source = refresh_side(job, job.source);
-    has_grown = has_grown || source.has_grown;
-    if (!waits || !(target.has_missing || source.has_missing)) return has_grown;
+void refresh_topics(copy_job& job) {
+  for (;; job.source.pause()) {
+    const topic_news target = refresh_side(job, job.target), source = refresh_side(job, job.source);
+    if (!target.has_missing && !source.has_missing) return;
   }
-}
-
-void refresh_targets(copy_job& job) {
-  refresh_side(job, job.target);
 }
 
 }  // namespace kafka::cli::copying

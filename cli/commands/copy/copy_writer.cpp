@@ -196,7 +196,7 @@ void copy_writer::look_for_deleted_targets() {
   if (clock::now() - acknowledged_at_.load() < std::chrono::seconds(1)) return;
   const std::size_t ended = job_.ended_count();
   try {
-    refresh_targets(job_);
+    refresh_side(job_, job_.target);
   } catch (const error&) {
     return;  // the flush reports an outage
   }

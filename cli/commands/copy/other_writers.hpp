@@ -16,7 +16,8 @@ using acknowledged_runs = std::map<topic_partition, std::vector<offset_run>>;
 /// Updates the watch of each partition from the gaps before and between its new runs. A gap that this run's last marker
 /// does not explain is read, because a coordinator may write a marker twice.
 void check_gaps(copy_job& job, const acknowledged_runs& runs);
-/// The same for what follows the copied records, up to these end offsets. All records must be committed.
+/// The same for what follows the copied records, up to these end offsets. All records that were sent
+/// before these were looked up must be committed.
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends);
 
 /// Says once that a topic's producers have moved.

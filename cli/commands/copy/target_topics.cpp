@@ -66,7 +66,7 @@ topic_list missing_targets(topic_list topics) {
 
 /// The outcome for each topic. A request is small enough for a controller to complete it within --timeout.
 std::vector<error> request_creation(copy_job& job, const topic_list& topics, bool validate_only) {
-  constexpr std::size_t request_size = 100;
+  const std::size_t request_size = validate_only ? 1000 : 100;
   std::vector<error> outcomes;
   std::vector<new_topic> wanted;
   for (const topic_copy* topic : topics) {

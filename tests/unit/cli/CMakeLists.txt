@@ -12,6 +12,7 @@ if(TARGET kafka_cli_parts)
       commands/client_files_test.cpp
       commands/consume_plan_test.cpp
       commands/copy_checks_test.cpp
+      commands/copy_records_test.cpp
       commands/demo_records_test.cpp
       commands/followed_topics_test.cpp
       commands/member_ends_test.cpp

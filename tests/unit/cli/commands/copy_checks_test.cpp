@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/copy/copy_checks.hpp"
 
+#include "cli/commands/copy/lag_trend.hpp"
 #include "cli/commands/copy/transaction_size.hpp"
 #include "support/catch.hpp"
 
@@ -54,6 +55,35 @@ TEST_CASE("a copy resumes at its progress and reports what the target would lack
   expect(10, {"t", 0, 30, 9}, 20, needs::repair);
   stored.records = 0;
   expect(0, {"t", 0, 30, 0}, 0, {});
+}
+
+TEST_CASE("only settings that make a target less durable or larger than its source are named") {
+  const auto is_named = [](const char* key, const char* source, const char* target) {
+    return !weaker_settings({{key, source}}, {{key, target}}).empty();
+  };
+  for (const auto& [key, strong, weak] : {std::array{"min.insync.replicas", "2", "1"},
+                                          {"unclean.leader.election.enable", "false", "true"},
+                                          {"flush.messages", "1", "9223372036854775807"},
+                                          {"compression.type", "producer", "uncompressed"}}) {
+    CHECK(is_named(key, strong, weak));
+    CHECK_FALSE(is_named(key, weak, strong));
+    CHECK_FALSE(is_named(key, weak, weak));
+  }
+  CHECK(weaker_settings({{"min.insync.replicas", "2"}}, {}).empty());
+}
+
+TEST_CASE("the lag of a copy causes a warning if it keeps growing, but not after a burst or with noise") {
+  // The source gets 1,000 offsets a second.
+  const auto warnings_for = [](std::int64_t (*lag_at)(std::int64_t)) {
+    lag_trend trend;
+    int count = 0;
+    for (std::int64_t second = 0; second < 100; ++second)
+      count += trend.grows(lag_at(second), 1000 * second, lag_trend::time_point(std::chrono::seconds(second)));
+    return count;
+  };
+  CHECK(warnings_for([](std::int64_t second) { return 200 * second; }) == 2);
+  CHECK(warnings_for([](std::int64_t second) { return second < 10 ? 0 : 100'000 - second; }) == 0);
+  CHECK(warnings_for([](std::int64_t second) { return second * 37 % 900; }) == 0);
 }
 
 TEST_CASE("transactions of a copy grow only while they are full and fast") {

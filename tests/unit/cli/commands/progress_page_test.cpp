@@ -15,6 +15,37 @@ constexpr std::string_view page_of_version_1 =
     R"("target_id":"AAAAAAAAAAAAAAAAAAAAAA","partitions":6,"range":"oldest","time_from":-1,"time_to":-1,"begin":100,)"
     R"("complete_from":100,"from":100,"next":120,"target_from":0,"leader_epoch":2,"records":15,"appended":false,)"
     R"("may_repeat":true,"runs":"0 0 10 4 1 5"})";
+constexpr std::string_view page_of_version_2 =
+    R"({"version":2,"partition":3,"page":0,"started":1767225600000,"source_id":"AQIDBAUGBwgJCgsMDQ4PEA",)"
+    R"("target_id":"AAAAAAAAAAAAAAAAAAAAAA","partitions":6,"range":"oldest","time_from":-1,"time_to":-1,"begin":100,)"
+    R"("complete_from":100,"from":100,"next":120,"target_from":0,"leader_epoch":2,"records":15,"appended":false,)"
+    R"("may_repeat":true,"others_from":10,"runs":"0 0 10 4 1 5"})";
+constexpr std::string_view claim_of_version_2 =
+    R"({"version":2,"run":"0123456789abcdef","turn":42,"follows":true,"transactions":false,"ended":true,"error":"why"})";
+
+TEST_CASE("the progress of a copy in version 2 keeps its keys and its meaning") {
+  progress_page page = decode_page(page_of_version_1);
+  page.others_from = 10;
+  page.version = 2;
+  CHECK(decode_page(page_of_version_2) == page);
+  CHECK(encode_page(page) == page_of_version_2);
+  const run_claim claim{.run = "0123456789abcdef", .turn = 42, .follows = true, .has_ended = true, .failure = "why"};
+  CHECK(decode_claim(claim_of_version_2) == claim);
+  CHECK(encode_claim(claim) == claim_of_version_2);
+  // 0.6.0 finds the name of its copy in this key, and therefore rejects the version.
+  const std::string key = claim_key("east/1:orders:new", claim.run);
+  CHECK(key == "east/1:orders:new/run:0123456789abcdef");
+  CHECK(std::string(copy_name_in(key)) == "east/1:orders:new");
+  CHECK((run_in(key) == claim.run));
+  CHECK_FALSE(run_in("east/run:orders:new/3:0").has_value());
+}
+
+TEST_CASE("of two claims for a copy the later one or else exactly one has the higher rank") {
+  const run_claim first{.run = "b", .turn = 1}, later{.run = "a", .turn = 2}, rival{.run = "c", .turn = 1};
+  CHECK((later.outranks(first) && !first.outranks(later)));
+  CHECK(first.outranks(rival) != rival.outranks(first));
+  CHECK_FALSE(first.outranks(first));
+}
 
 TEST_CASE("the progress of a copy in version 1 keeps its key and its meaning") {
   const progress_page page{.partition = 3,
@@ -29,9 +60,9 @@ TEST_CASE("the progress of a copy in version 1 keeps its key and its meaning") {
                            .leader_epoch = 2,
                            .records = 15,
                            .may_repeat = true,
-                           .runs = {{100, 0, 10}, {114, 11, 5}}};
+                           .runs = {{100, 0, 10}, {114, 11, 5}},
+                           .version = 1};
   CHECK(decode_page(page_of_version_1) == page);
-  CHECK(encode_page(page) == page_of_version_1);
   CHECK(page_key(copy_name("east/1", "orders", "new"), page) == "east/1:orders:new/3:0");
   CHECK(std::string(copy_name_in("east/1:orders:new/3:0")) == "east/1:orders:new");
 }
@@ -40,7 +71,7 @@ TEST_CASE("the progress of a copy is rejected if it is damaged or newer") {
   const auto with = [](std::string_view old, const char* changed) {
     return decode_page(std::string(page_of_version_1).replace(page_of_version_1.find(old), old.size(), changed));
   };
-  CHECK_THROWS_WITH(with(":1,", ":2,"), "version 2 requires a newer kafka-cli");
+  CHECK_THROWS_WITH(with(":1,", ":3,"), "version 3 requires a newer kafka-cli");
   for (const char* runs : {"", "0 0", "0 0 21", "-1 0 1", "0 9223372036854775807 1", "x"})
     CHECK_THROWS_AS(with("0 0 10 4 1 5", runs), std::runtime_error);
   CHECK_THROWS_AS(with("120", "99"), std::runtime_error);

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+// What kafka-cli copy concludes from the records and batches of a log.
+#include <kafka/error.hpp>
+
+#include "cli/commands/copy/batch_headers.hpp"
+#include "cli/commands/copy/tail_match.hpp"
+#include "support/catch.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+/// A letter is a record, and a dot an offset without one.
+std::vector<record_digest> digests_of(std::string_view log) {
+  std::vector<record_digest> digests;
+  for (std::size_t offset = 0; offset < log.size(); ++offset) {
+    if (log[offset] != '.')
+      digests.push_back({static_cast<std::int64_t>(offset), static_cast<std::uint8_t>(log[offset]), 5});
+  }
+  return digests;
+}
+
+tail_match match_of(std::string_view source, std::string_view target) {
+  return match_tail({}, digests_of(source), digests_of(target));
+}
+
+TEST_CASE("the end of a target is listed as far as it has the source's records in order") {
+  const tail_match exact = match_of("ab.aac", "abaa");
+  CHECK(exact.page.runs == std::vector<offset_run>{{0, 0, 2}, {3, 2, 2}});
+  CHECK((exact.page.next == 5 && exact.repeats == 0 && exact.first_other == -1));
+
+  const tail_match after_hole = match_of("abcd", "acd");
+  CHECK((after_hole.page.next == 1 && after_hole.repeats == 2 && after_hole.first_other == -1));
+
+  const tail_match between = match_of("abc", "aXbY");
+  CHECK((between.page.next == 2 && between.page.others_from == 1 && between.repeats == 0));
+
+  const tail_match cut_over = match_of("abc", "abX");
+  CHECK((cut_over.page.others_from == -1 && cut_over.first_other == 2));
+}
+
+TEST_CASE("a record with another timestamp is not a copy unless one side has lost it") {
+  const auto is_listed = [](timestamp_ms source, timestamp_ms target) {
+    return match_tail({}, std::array{record_digest{0, 1, source}}, std::array{record_digest{0, 1, target}}).page.next ==
+           1;
+  };
+  CHECK_FALSE(is_listed(5, 6));
+  CHECK(is_listed(-1, 6));
+  CHECK(is_listed(5, -1));
+}
+
+TEST_CASE("unlisted records fill pages and keep what a range of time has left out") {
+  std::string source;
+  for (std::size_t each = 0; each <= progress_page::runs_max; ++each) source += "a.";
+  std::vector<record_digest> originals = digests_of(source);
+  originals[3].follows_omission = true;
+  const tail_match match = match_tail({}, originals, digests_of(std::string(originals.size(), 'a')));
+  CHECK(match.full_pages.size() == 1);
+  CHECK(match.page.records == std::ssize(originals));
+  CHECK(match.page.complete_from == 6);
+}
+
+struct fetch_bytes : std::vector<std::byte> {
+  fetch_bytes& put(std::int64_t number, int size) {
+    while (size-- > 0) push_back(static_cast<std::byte>(size < 8 ? number >> (8 * size) : 0));
+    return *this;
+  }
+  /// The fields up to the last offset delta. `size` counts from the leader epoch.
+  fetch_bytes& put_batch(std::int64_t offset, std::int64_t size, int attributes, int last_delta) {
+    return put(offset, 8).put(size, 4).put(0, 4).put(2, 1).put(0, 4).put(attributes, 2).put(last_delta, 4);
+  }
+};
+
+TEST_CASE("the headers of fetched batches give the codec, also of a batch that is cut off") {
+  fetch_bytes response;
+  response.put(0, 10).put(1, 4).put(1, 2).put('t', 1).put(1, 4);
+  response.put(3, 4).put(0, 2).put(100, 8).put(0, 16).put(-1, 4).put(3 * 27, 4);
+  response.put_batch(10, 15, 0, 1).put_batch(12, 15, 0x30, 0).put_batch(13, 5000, 0x14, 6);
+  const batch_summary summary = decode_header_fetch(response).at({"t", 3});
+  CHECK(summary.bytes == bytes_by_codec{15, 0, 0, 0, 5000});
+  CHECK((summary.next == 20 && summary.end == 100));
+  for (std::size_t size = 0; size < response.size(); ++size)
+    CHECK_THROWS_AS(decode_header_fetch(std::span(response.data(), size)), error);
+
+  CHECK((main_codec({900, 0, 0, 20, 10}) == compression::lz4));
+  CHECK((main_codec({900, 0, 0, 0, 0}) == compression::none));
+}
+
+}  // namespace
+}  // namespace kafka::cli::copying
