@@ -6,6 +6,7 @@ KAFKA_TEST_KILLS=10. KAFKA_TEST_TOPICS is the number of applications that a migr
 KAFKA_TEST_KILLS=5.
 """
 
+import itertools
 import json
 import os
 import random
@@ -26,6 +27,8 @@ PARTITIONS, VALUE_BYTES = 3, 100
 # A run writes on until its signal arrives, and records must remain for the restart.
 RUN_BYTES = RECORDS * VALUE_BYTES // max(KILLS, 10)
 PATIENT = ("--timeout", "60")
+# A hundred idle consumers must not keep a broker busy.
+SPARING = ("-X", "fetch.max.wait.ms=10000", "-X", "heartbeat.interval.ms=14000", "-X", "auto.commit.interval.ms=20000")
 
 
 def line(number, value=None):
@@ -43,7 +46,7 @@ class Application:
 
     def start(self, brokers):
         with self.output.open("ab") as output:
-            self.consumer = self.test.start("consume", self.name, "-g", self.name, "--read-committed", "-q", "-b", brokers, stdout=output)
+            self.consumer = self.test.start("consume", self.name, "-g", self.name, "--read-committed", "-q", "-b", brokers, *SPARING, stdout=output)
         self.producer = self.test.start("produce", self.name, "--json", "--keep-partition", "-q", "-b", brokers, *PATIENT, stdin=subprocess.PIPE)
 
     def feed(self):
@@ -81,6 +84,7 @@ class Migration:
         self.test, self.target = test, test.target.brokers()
         folder = Path(test.enterContext(tempfile.TemporaryDirectory()))
         self.log = folder / "log"
+        self.log.touch()
         self.applications = [Application(test, f"{prefix}-{number:03}", folder) for number in range(TOPICS)]
         self.names = [each.name for each in self.applications]
         self.options = ("--to-brokers", self.target, "--timeout", "300", *mode)
@@ -100,7 +104,7 @@ class Migration:
         finally:
             self.stopped.set()
             feeder.join()
-            print(*(line for line in self.log.read_text().splitlines() if "kafka-cli:" in line and "has members" not in line), sep="\n")
+            print(*(line for line in self.log.read_text().splitlines() if "kafka-cli:" in line and "has members" not in line), sep="\n", flush=True)
         for each in self.applications:
             each.feed()
             each.stop_producer()
@@ -111,9 +115,10 @@ class Migration:
         self.follower.kill()
 
     def feed(self):
-        while not self.stopped.wait(0.5):
-            for each in self.applications:
-                each.feed()
+        for each in itertools.cycle(self.applications):
+            if self.stopped.wait(0.1):
+                return
+            each.feed()
 
     def follow(self):
         with self.log.open("ab") as log:
@@ -123,11 +128,12 @@ class Migration:
         return [json.loads(row) for row in self.test.out(*self.copy, "--status", "--json").splitlines()]
 
     def kill_while_writing(self):
-        def size():
-            return sum(path.stat().st_size for path in self.test.target.data_folder().glob(f"{self.names[-1]}-*/*.log"))
-
-        before, deadline = size(), time.monotonic() + PATIENCE
-        while size() == before:
+        last = self.applications[-1]
+        log = self.test.target.data_folder() / f"{last.name}-0" / f"{0:020}.log"
+        self.test.wait_until(log.exists, "the target exists")
+        before, deadline = log.stat().st_size, time.monotonic() + PATIENCE
+        last.feed()
+        while log.stat().st_size == before:
             self.test.assertLess(time.monotonic(), deadline, "the copy makes no progress")
             time.sleep(0.01)
         self.follower.kill()
@@ -144,13 +150,18 @@ class Migration:
             each.feed()  # for the group to read in the target
             each.stop_producer()
             if number % 10 == 1:
-                # A second run takes the topic from the follower.
-                self.test.run_cli("copy", each.name, "--groups", each.name, *self.options)
+                self.take_over(each.name)
                 each.start(self.target)
             else:
                 moving.append(each)
             self.test.wait_until(lambda: self.start_moved(moving) < 10, "the follower moves a group")
         self.test.wait_until(lambda: self.start_moved(moving) == 0, "the follower moves the last groups")
+
+    def take_over(self, name):
+        """A follower that has just been restarted may claim the topic later than this run, which then fails once."""
+        command = ("copy", name, "--groups", name, *self.options)
+        if f"moved group {name}:" not in self.test.run_cli(*command, code=None)[1]:
+            self.test.run_cli(*command)
 
     def start_moved(self, moving):
         """Starts the applications whose topics and groups the follower has moved. Returns how many are left."""
@@ -176,8 +187,7 @@ class Copy(ClusterTest):
         super().setUpClass()
 
     def start(self, *arguments, **more):
-        process = subprocess.Popen([self.cli, *arguments], env=self.environment(), **more)
-        self.addCleanup(process.wait)
+        process = self.enterContext(subprocess.Popen([self.cli, *arguments], env=self.environment(), **more))
         self.addCleanup(process.kill)
         return process
 

@@ -147,7 +147,7 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
     if (each.stored.offset < 0) continue;
     const topic_copy& topic = found->second;
     const auto part = topic.partitions.find(where.partition);
-    if (topic.has_ended()) throw std::runtime_error("this run has given up " + where.topic);
+    if (topic.has_ended()) throw std::runtime_error("this run has given up " + where.topic + ": " + topic.cause);
     if (part == topic.partitions.end()) throw std::runtime_error(to_string(where) + " is not copied");
     if (part->second.page.is_appended)
       throw std::runtime_error("it could skip other records, because a run had --append");
@@ -173,6 +173,8 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
     if (each.part->page.complete_from > log.to)
       throw std::runtime_error("an open transaction precedes the range in " + to_string(where));
     before[where] = {std::max(each.source.offset, log.from), each.part->page.complete_from};
+    // A run that follows catches up with any group.
+    if (is_preview && job_.options.follows) continue;
     after[where] = {std::max(is_preview ? each.part->likely_end : each.part->page.next, log.from), each.source.offset};
   }
   if (const auto unread = job_.source.first_records(before); !unread.empty())
