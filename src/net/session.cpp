@@ -189,7 +189,10 @@ void session::take_frame(const shared_bytes& frame, steady_time now) {
   if (error failure = protocol::read_response_prefix(frame, header_version, prefix)) {
     return end(failure.with_context("response to " + name_of(*expected)));
   }
+  const std::size_t pending_bytes = inflight_.pending_bytes();
   inflight_.answered();
+  // If a proxy buffers the requests, only their responses show that they are moving.
+  if (pending_bytes - inflight_.pending_bytes() >= transfer_watch::step_bytes) inflight_.restart_timeouts(0, now);
   arriving_ = {};
   const steady_time::duration transfer = now - std::exchange(response_began_at_, now);
   last_activity_ = now;
