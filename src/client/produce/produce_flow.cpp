@@ -25,7 +25,7 @@ constexpr double gathering_part = 1.0 / 32;
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
 /// The first limit, for every usual_requests that the user allows. If the link is too thin for more, they wait in the
-/// connection, where their timeouts restart while bytes leave.
+/// connection or in a proxy, and their timeouts restart while bytes leave or large requests get responses.
 constexpr std::size_t flow_bytes_first = 1U << 20U;
 /// The limit may grow to this, or to three quarters of a larger buffer. In the rest, the next batches fill.
 constexpr std::size_t flow_bytes_max = 24U << 20U;
@@ -95,7 +95,14 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   const double part = is_small
                           ? static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit)
                           : gathering_part;
-  const auto spread = std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
+  auto spread = std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
+  // Requests beyond the usual ones must last until the next response. Otherwise a large one gathers in the pause, the
+  // next ones queue behind it on the link, and their responses arrive together and cause the same pause again.
+  if (is_small && before >= usual_requests && !flights_.empty()) {
+    const duration left = flights_.front().sent_at + recent_.front().took - unfilled_sent_at_;
+    const auto intervals = static_cast<duration::rep>(limit - before + 1);
+    spread = std::max(spread, std::chrono::round<std::chrono::milliseconds>(left / intervals));
+  }
   return std::max(refilled, unfilled_sent_at_ + spread);
 }
 
