@@ -249,7 +249,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
       INFO(again(seed) << '\n' << link.describe() << '\n' << load.describe());
       const fine_time adapting = load.is_file ? fine_time() : 8 * load.round_trip;
       const fine_time lost = load.round_trip * (3 * link.phases.size() + (load.starts_unevenly() ? 2 : 0) +
-                                                (load.splits_buffer() ? 4 : 0));
+                                                (is_tuned && load.splits_buffer() ? 4 : 0));
       load_result own = loaded_producer(load, link).run(adapting);
       load_result referee = run_like_java(load, link, adapting);
       if (phase_round_trips == 30 && !load.is_file && own.p90() - 2ms > 1.2 * referee.p90()) continue;
@@ -262,7 +262,7 @@ TEST_CASE("a producer on a random link is at most 20 percent worse than with fiv
 
 TEST_CASE("a producer with librdkafka's defaults is at most 20 percent worse than without any limit", "[seeded]") {
   referee_record record;
-  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {50315, 70329}))) {
+  for (const auto& [seed, is_tuned] : with_tuning(seeds(100, {50315, 70329, 80583}))) {
     for (const int phase_round_trips : {30, 300}) {
       dice draw{random_source(seed)};
       random_link link(draw);
@@ -304,6 +304,18 @@ TEST_CASE("with librdkafka's defaults, a first load uses 90 percent of a thin li
   tested.client.set_send_buffer(GENERATE(std::size_t{64} << 10U, std::size_t{4} << 20U));
   CHECK(tested.run({}).time.count() <= bytes / bandwidth / 0.9);
   CHECK(static_cast<double>(tested.client.bytes_sent()) <= 1.01 * bytes);
+}
+
+TEST_CASE("with librdkafka's defaults, a first load is sent once through a proxy that buffers it before a thin link") {
+  // The client sees a fast link, and a response whenever the thin one has carried another request of a megabyte.
+  const fine_time per_request = GENERATE(8s, 40s);
+  const random_link link({{.distance = 30ms, .bandwidth = 200e6, .work = per_request, .work_most = per_request}}, 1h);
+  produce_load load(GENERATE(1, 6), 1200, 10'000);
+  load.config.delivery_timeout = 1h;
+  INFO(link.describe() << '\n' << load.describe());
+  loaded_producer tested(load, link);
+  (void)tested.run({});
+  CHECK(tested.client.bytes_sent() <= 12'120'000);
 }
 
 TEST_CASE("with librdkafka's defaults, steady records wait at most 20 percent longer than with the better fixed rule") {
