@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // kafka-cli copy, run inside the test, between two embedded clusters whose logs and responses the test changes.
+#include <atomic>
 #include <cstdio>
 #include <memory>
 #include <thread>
@@ -9,6 +10,7 @@
 #include <kafka/producer.hpp>
 
 #include "cli/commands/copy/batch_headers.hpp"
+#include "cli/commands/copy/progress_page.hpp"
 #include "cli/options.hpp"
 #include "support/captured_errors.hpp"
 #include "support/wait_until.hpp"
@@ -412,6 +414,16 @@ TEST_CASE("copy fences a run of version 0.6.0 that has not stored anything yet")
   CHECK_THROWS_AS(earlier.send("t", "a", "a"), error);
 }
 
+TEST_CASE_METHOD(two_clusters, "copy with transactions needs no permission for idempotent writes") {
+  target.control(api_key::init_producer_id, [](fake_request& one) {
+    const bool has_id = one.body_json().find("_kafka-cli-copy") != std::string::npos;
+    return has_id ? one.pass() : one.fail(broker_errc::cluster_authorization_failed);
+  });
+  append("ab");
+  copy();
+  CHECK(read(target) == "ab");
+}
+
 /// A run without transactions has copied "ab" and written "cd", but not their page.
 struct unlisted_records : two_clusters {
   void fail_after_records(const words& line) {
@@ -453,6 +465,17 @@ TEST_CASE_METHOD(unlisted_records, "copy without transactions says why it cannot
     CHECK_THAT(said, Contains("twice") && Contains("has deleted"));
     CHECK(read(target) == "dcde");
   }
+}
+
+TEST_CASE_METHOD(unlisted_records, "copy warns if it finds records that the source lacks between unlisted ones") {
+  run(source, {"configs", "set", "t", "cleanup.policy=compact"});
+  fail_after_records({"--no-transactions"});
+  source.append("t", 0, {{.key = "c", .value = "C"}});
+  append("f");
+  source.compact("t", 0);
+  copy({"--no-transactions"});
+  CHECK_THAT(said, Contains("another writer from offset 2") && Contains("that the source has removed"));
+  CHECK(read(target) == "abcdeCf");
 }
 
 TEST_CASE_METHOD(two_clusters, "copy with status shows the state and the lag and changes nothing") {
@@ -536,6 +559,63 @@ TEST_CASE("copy needs no more requests and connections for forty topics than for
            std::ranges::count_if(both.target.requests(), is_counted);
   };
   CHECK(requests_for(40) < requests_for(4) + 30);
+}
+
+TEST_CASE_METHOD(many_topics, "copy creates many large topics although that takes longer than the timeout") {
+  for (int each = 0; each < 11; ++each) source.create_topic(std::to_string(each), 1000);
+  target.control(api_key::create_topics, [](fake_request& one) {
+    const std::string body = one.body_json();
+    int count = 0;
+    for (std::size_t at = 0; (at = body.find(R"("numPartitions":1000)", at)) != std::string::npos; ++at) ++count;
+    const bool is_real = body.find(R"("validateOnly":false)") != std::string::npos;
+    return is_real ? one.delay(std::chrono::seconds(10 * count)) : one.pass();
+  });
+  CHECK(copy_all({"-p", "0"}).empty());
+}
+
+TEST_CASE_METHOD(many_topics, "copy does not fetch a large batch of every topic before its first record") {
+  for (int each = 0; each < 12; ++each) {
+    source.create_topic(std::to_string(each));
+    source.append(std::to_string(each), 0, {{.value = std::string(300'000, 'v')}});
+  }
+  std::atomic<int> early_fetches = 0;
+  source.control(api_key::fetch, [&](fake_request& one) {
+    if (one.version() != copying::header_fetch_version) return one.pass();
+    std::int64_t written = 0;
+    for (int each = 0; each < 12; ++each) written += target.end_offset(std::to_string(each), 0);
+    if (written == 0) ++early_fetches;
+    return one.pass();
+  });
+  REQUIRE(copy_all({"--rate", "10"}).empty());
+  source.remove_all_controls();
+  CHECK(early_fetches <= 2);
+}
+
+TEST_CASE_METHOD(many_topics, "a slow run without transactions stops writing a topic that is taken over") {
+  source.create_topic("z");
+  for (const char* name : {"t", "z"}) {
+    target.create_topic(name, 1, {.configs = {{"retention.ms", "-1"}}});
+    for (int each = 0; each < 30; ++each)
+      source.append(name, 0, {{.value = std::to_string(each) + std::string(1000, 'v')}});
+  }
+  const std::string key =
+      copying::claim_key(copying::copy_name(admin_of(source).describe_cluster().cluster_id, "t", "t"), "later");
+  target.control(
+      api_key::produce,
+      [&](fake_request& one) {
+        if (target.end_offset("t", 0) == 0) return one.pass();
+        target.append("_kafka-cli-copy", 0,
+                      {{.key = key, .value = copying::encode_claim({.run = "later", .turn = 1000})}});
+        return one.delay(std::chrono::seconds(1));
+      },
+      1);
+  target.control(api_key::produce, [](fake_request& one) { return one.delay(std::chrono::seconds(1)); });
+  CHECK(copy_all({"--no-transactions", "--to-property", "batch.size=1100", "--to-property",
+                  "max.in.flight.requests.per.connection=1"}) == "gave up 1 of 2 topics: t");
+  target.remove_all_controls();
+  CHECK_THAT(said, !Contains("twice") && !Contains("another writer"));
+  CHECK(target.end_offset("t", 0) <= 5);
+  CHECK(target.records("z", 0) == source.records("z", 0));
 }
 
 TEST_CASE_METHOD(many_topics, "copy keeps the codec of each topic unless an option or a property selects one") {

@@ -2,7 +2,7 @@
 #include "cli/commands/copy/codec_choice.hpp"
 
 #include <algorithm>
-#include <set>
+#include <functional>
 #include <utility>
 
 #include "cli/commands/copy/batch_headers.hpp"
@@ -43,7 +43,7 @@ void set_codec(topic_copy& topic, compression codec) {
 
 }  // namespace
 
-void look_up_codecs(copy_job& job, const topic_list& topics) {
+void look_up_codecs(copy_job& job, const topic_list& topics, const std::set<topic_copy*>& needed) {
   next_offsets open;
   for (const topic_copy* topic : topics) {
     for (const auto& [number, part] : topic->partitions) {
@@ -66,11 +66,13 @@ void look_up_codecs(copy_job& job, const topic_list& topics) {
       if (sum != bytes_by_codec{}) set_codec(job.topics.at(name), main_codec(sum));
     }
     if (!has_advanced) return;
-    // One partition of each topic is enough, now that it is known which have batches.
+    // One partition of each topic is enough, now that it is known which have batches. A large limit lets few topics
+    // fill a response, so asking for all would hold up the copy for a round trip for each.
     std::set<std::string> asked;
     open.clear();
     for (const auto& [where, next] : later) {
-      if (!job.topics.at(where.topic).knows_codec && asked.insert(where.topic).second) open[where] = next;
+      topic_copy& topic = job.topics.at(where.topic);
+      if (!topic.knows_codec && needed.contains(&topic) && asked.insert(where.topic).second) open[where] = next;
     }
   }
 }

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 #include <map>
+#include <set>
 #include <string>
 
 #include "cli/commands/copy/copy_job.hpp"
@@ -11,8 +12,9 @@
 namespace kafka::cli::copying {
 
 /// Sets the codec of the topics that do not know theirs, from the next batches of their sources. Leaves a topic as it
-/// is if it has none, or if they cannot be fetched. No topic may have open records.
-void look_up_codecs(copy_job& job, const topic_list& topics);
+/// is if it has none, or if they cannot be fetched. No topic may have open records. Only for those that are `needed`
+/// does it ask more than once.
+void look_up_codecs(copy_job& job, const topic_list& topics, const std::set<topic_copy*>& needed);
 
 /// Notices that a target takes more space than its source, as when the source's producers have changed their codec.
 class size_comparison {

@@ -131,7 +131,7 @@ void copy_session::choose_codecs(const records& batch) {
   if (std::ranges::any_of(unknown, &topic_copy::has_open_records)) commit();
   topic_list topics = job_.active();
   std::erase_if(topics, [](const topic_copy* topic) { return topic->has_open_records(); });
-  look_up_codecs(job_, topics);
+  look_up_codecs(job_, topics, unknown);
   for (topic_copy* topic : unknown) topic->knows_codec = true;
 }
 

@@ -81,7 +81,8 @@ producer_config copy_writer::config_for(bool transactional) {
   config.transactional_id = transactional ? transactional_id(job_.options, job_.run, *codec_) : "";
   config.transactions_optional = false;
   if (transactional) config.idempotence = idempotence::on;
-  if (!job_.gets_producer_ids) config.idempotence = idempotence::off;
+  // A claim may be written twice. Before Kafka 2.8, idempotence needs a permission that transactions do not.
+  if (!job_.gets_producer_ids || !codec_) config.idempotence = idempotence::off;
   config.in_flight_max = std::min(config.in_flight_max, config.idempotence == idempotence::off ? 1 : 5);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
   return config;
@@ -182,14 +183,21 @@ void copy_writer::push() {
   if (is_open_) (void)producer_->flush(std::chrono::milliseconds(1));
 }
 
-void copy_writer::flush(std::optional<std::chrono::milliseconds> patience) {
+void copy_writer::drop_queued() {
+  is_void_ = true;
+  producer_->purge(purge::queued);
+}
+
+void copy_writer::flush(std::optional<std::chrono::milliseconds> patience, const std::function<void()>& on_delay) {
   if (!is_open_) return;
   int attempts = 0;
   const auto attempt = [&](std::chrono::milliseconds timeout) {
+    if (on_delay && attempts > 0) on_delay();
     if (codec_ && ++attempts % 4 == 0) look_for_deleted_targets();
     return producer_->flush(timeout);
   };
-  check(wait_for(attempt, patience));
+  const error failure = wait_for(attempt, patience);
+  if (!is_void_) check(failure);
 }
 
 void copy_writer::look_for_deleted_targets() {

@@ -46,8 +46,11 @@ class copy_writer {
   void send_progress(const std::string& key, bytes_view value);
   /// Sends the open batches without waiting for them.
   void push();
-  /// `patience`: see wait_for.
-  void flush(std::optional<std::chrono::milliseconds> patience = {});
+  /// `patience`: see wait_for. Calls `on_delay` after every half second of waiting.
+  void flush(std::optional<std::chrono::milliseconds> patience = {}, const std::function<void()>& on_delay = {});
+  /// Drops the records that are not sent yet. After that, flush() only waits for the others, and nothing may be
+  /// committed.
+  void drop_queued();
   /// Moves what was acknowledged since the last call.
   void take_acknowledged(acknowledged_runs& runs);
   void take_progress_offsets(std::vector<offset_span>& spans);
@@ -78,6 +81,7 @@ class copy_writer {
   const std::optional<compression> codec_;
   bool is_transactional_ = false;
   bool is_open_ = false;
+  bool is_void_ = false;
 
   /// Guards the next three, which the producer's thread sets.
   std::mutex mutex_;

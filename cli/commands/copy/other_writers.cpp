@@ -58,9 +58,13 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs) {
     part.watch.awaits_marker = *job.uses_transactions;
     if (part.watch.first_other < 0 || part.page.others_from >= 0 || part.page.is_appended) continue;
     part.page.others_from = part.watch.first_other;
-    job.warn("the target " + to_string(where) + " has records of another writer from offset " +
-             std::to_string(part.page.others_from) + " on, between the copied ones; no group is moved past them");
+    warn_about_mixing(job, where, part.page.others_from);
   }
+}
+
+void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from) {
+  job.warn("the target " + to_string(target) + " has records of another writer from offset " +
+           std::to_string(others_from) + " on, between the copied ones; no group is moved past them");
 }
 
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends) {

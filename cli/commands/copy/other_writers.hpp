@@ -20,6 +20,8 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs);
 /// before these were looked up must be committed.
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends);
 
+/// For a page that has just got its others_from.
+void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from);
 /// Says once that a topic's producers have moved.
 void announce_other_writer(copy_job& job, const topic_copy& topic);
 

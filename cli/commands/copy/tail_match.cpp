@@ -35,10 +35,12 @@ std::uint64_t hash_of(const record_view& record) {
 tail_match match_tail(const progress_page& page, std::span<const record_digest> source,
                       std::span<const record_digest> target) {
   std::vector<record_digest> by_content(source.begin(), source.end());
-  std::ranges::sort(by_content, {}, &record_digest::content);
+  std::ranges::sort(by_content, {}, [](const record_digest& each) { return std::pair(each.content, each.timestamp); });
   const auto is_from_source = [&by_content](const record_digest& copy) {
-    return std::ranges::any_of(std::ranges::equal_range(by_content, copy.content, {}, &record_digest::content),
-                               [&copy](const record_digest& original) { return is_copy_of(original, copy); });
+    const auto same = std::ranges::equal_range(by_content, copy.content, {}, &record_digest::content);
+    // One without a timestamp comes first.
+    return !same.empty() && (is_copy_of(same.front(), copy) ||
+                             std::ranges::binary_search(same, copy.timestamp, {}, &record_digest::timestamp));
   };
   tail_match match{.page = page};
   auto next = source.begin();

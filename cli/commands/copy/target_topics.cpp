@@ -64,17 +64,28 @@ topic_list missing_targets(topic_list topics) {
   return topics;
 }
 
-/// The outcome for each topic. A request is small enough for a controller to complete it within --timeout.
+/// The outcome for each topic. A request is small enough for a controller to complete it within --timeout, which
+/// takes a metadata record for each topic, partition and setting.
 std::vector<error> request_creation(copy_job& job, const topic_list& topics, bool validate_only) {
-  const std::size_t request_size = validate_only ? 1000 : 100;
+  const std::int64_t records_max = validate_only ? 10'000 : 1000;
   std::vector<error> outcomes;
   std::vector<new_topic> wanted;
-  for (const topic_copy* topic : topics) {
-    wanted.push_back(*topic->to_create);
-    if (wanted.size() < request_size && topic != topics.back()) continue;
+  const auto request = [&] {
+    if (wanted.empty()) return;
     for (const topic_result& each : job.target.admin->create_topics(std::exchange(wanted, {}), validate_only))
       outcomes.push_back(each.failure);
+  };
+  std::int64_t sum = 0;
+  for (const topic_copy* topic : topics) {
+    const std::int64_t count = 1 + std::ssize(topic->source.partitions) + std::ssize(topic->to_create->configs);
+    sum += count;
+    if (sum > records_max) {
+      request();
+      sum = count;
+    }
+    wanted.push_back(*topic->to_create);
   }
+  request();
   return outcomes;
 }
 

@@ -112,6 +112,14 @@ void topic_claims::renew(clock::duration age_max) {
   if (!*job_.uses_transactions && clock::now() - verified_at_ > age_max) verify();
 }
 
+void topic_claims::try_renew() {
+  try {
+    renew(lease / 4);
+  } catch (const error&) {
+    return;  // the producer's own retries repeat no record, unlike those of a new one
+  }
+}
+
 /// A run of 0.6.0 has an id for each topic, and starts its producer before it reads the progress. So it either has
 /// that id by now, or fails at the claim.
 std::set<std::string> topic_claims::ids_of_older_release(const topic_list& topics) {

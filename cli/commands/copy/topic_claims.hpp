@@ -38,6 +38,8 @@ class topic_claims {
   void verify();
   /// The same for a run without transactions, if it was last done longer ago than this.
   void renew(clock::duration age_max);
+  /// Does so while the run waits for the target. Ignores errors.
+  void try_renew();
 
   /// Ends the claims of the topics that have ended.
   void release_ended();

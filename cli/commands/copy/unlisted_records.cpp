@@ -5,6 +5,8 @@
 #include <map>
 #include <utility>
 
+#include "cli/commands/copy/other_writers.hpp"
+
 namespace kafka::cli::copying {
 namespace {
 
@@ -37,6 +39,7 @@ class tail_comparison {
           ++at;
           continue;
         }
+        warn_about_others(*each.tail, match);
         each.tail->match = std::move(match);
         if (each.tail->match.repeats > 0) doubt(*each.tail, "it wrote records after one that is missing");
         if (each.is_cut_short) doubt(*each.tail, "too many other records follow");
@@ -58,6 +61,16 @@ class tail_comparison {
     tail.is_exact = false;
     job_.warn_about_target(
         *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
+  }
+
+  /// `tail` still has the stored page.
+  void warn_about_others(const unlisted_tail& tail, const tail_match& match) {
+    if (match.page.others_from != tail.match.page.others_from)
+      warn_about_mixing(job_, {tail.topic->target.name, match.page.partition}, match.page.others_from);
+    if (match.first_other >= 0 && tail.may_lack_originals)
+      job_.warn_about_target(*tail.topic,
+                             "has records that count as another writer's, but may be copies of records that the source "
+                             "has removed since a run without transactions failed");
   }
 
   void read_targets() {

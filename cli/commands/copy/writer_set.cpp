@@ -83,7 +83,19 @@ void writer_set::flush() {
   if (writers_.size() > 1) {
     for (auto& [codec, writer] : writers_) writer.push();
   }
-  for (auto& [codec, writer] : writers_) writer.flush();
+  // On a slow link, the queued records would still be written after a run that takes over has stopped waiting.
+  bool has_lost = false;
+  const auto stop_if_taken_over = [&] {
+    if (has_lost) return;
+    claims_.try_renew();
+    has_lost = std::ranges::any_of(topics_, [](const topic_copy* topic) {
+      return topic->stage == topic_stage::taken_over && topic->has_open_records();
+    });
+    if (!has_lost) return;
+    for (auto& [codec, writer] : writers_) writer.drop_queued();
+  };
+  for (auto& [codec, writer] : writers_) writer.flush({}, stop_if_taken_over);
+  if (has_lost) throw session_void();
 }
 
 acknowledged_runs writer_set::take_acknowledged() {

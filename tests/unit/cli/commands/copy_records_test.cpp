@@ -48,6 +48,15 @@ TEST_CASE("a record with another timestamp is not a copy unless one side has los
   CHECK(is_listed(5, -1));
 }
 
+TEST_CASE("many records that differ only in their timestamps are told from others after a missing one") {
+  std::vector<record_digest> source;
+  for (std::int64_t each = 0; each < 500'000; ++each) source.push_back({each, 1, 1'000'000 - each});
+  std::vector<record_digest> target(source.begin() + 1, source.end());
+  target.push_back({500'000, 1, 7});
+  const tail_match match = match_tail({}, source, target);
+  CHECK((match.page.next == 0 && match.repeats == 499'999 && match.first_other == 500'000));
+}
+
 TEST_CASE("unlisted records fill pages and keep what a range of time has left out") {
   std::string source;
   for (std::size_t each = 0; each <= progress_page::runs_max; ++each) source += "a.";
