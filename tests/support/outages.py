@@ -3,7 +3,8 @@
 
 import re
 
-_OUTAGE = re.compile(r"kafka-cli: [\w-]+: brokers are (slow|unreachable|available again after)\b.*\n")
+_OUTAGE = re.compile(
+    r"kafka-cli: [\w-]+: (brokers are (slow|unreachable|available again after)|brokers respond, but|resumed after)\b.*\n")
 _SLOW = re.compile(r"kafka-cli: [\w-]+: brokers are slow\b.*\n")
 # No command calls its brokers slow before this time.
 _PATIENCE_SECONDS = 1
