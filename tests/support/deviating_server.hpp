@@ -59,7 +59,7 @@ class deviating_server {
   using fetched = protocol::fetch_response;
 
   template <class Response>
-  static edit each(std::function<void(Response&)> change, std::size_t times = SIZE_MAX) {
+  static edit each(const std::function<void(Response&)>& change, std::size_t times = SIZE_MAX) {
     return [change, times](fake::cluster& cluster) {
       return cluster.control(Response::api.key, [change](auto&) { return fake::verdict::edited(change); }, times);
     };

@@ -50,6 +50,7 @@ TEST_CASE("a record with another timestamp is not a copy unless one side has los
 
 TEST_CASE("many records that differ only in their timestamps are told from others after a missing one") {
   std::vector<record_digest> source;
+  source.reserve(500'000);
   for (std::int64_t each = 0; each < 500'000; ++each) source.push_back({each, 1, 1'000'000 - each});
   std::vector<record_digest> target(source.begin() + 1, source.end());
   target.push_back({500'000, 1, 7});
