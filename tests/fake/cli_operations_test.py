@@ -64,6 +64,15 @@ class Plans(CliTest):
         rates = {(broker, side + ".rate"): "5" for broker in "12" for side in ("leader", "follower")}
         self.assertEqual(start([2], [9]), earlier | rates | {(topic, "leader.replicas"): "1:3,0:1", (topic, "follower.replicas"): "0:2"})
 
+    def test_a_rejected_plan_keeps_no_throttle_for_partitions_that_get_no_new_replica(self):
+        topic = self.placed([[1, 2], [3]])
+        self.addCleanup(self.run_cli, "reassign", "unthrottle")
+        for replicas, is_change in (([1, 2], False), ([2, 1], True)):
+            plan = [{"topic": topic, "partition": number, "replicas": each} for number, each in enumerate((replicas, [3, 9]))]
+            _, told = self.run_cli("reassign", "start", "-", "--throttle", "5", "--yes", stdin=json.dumps({"partitions": plan}).encode(), code=1)
+            self.assertNotIn(b"throttled", self.out("configs", "get", topic, "broker:1", "broker:2", "broker:3"))
+            self.assertEqual("started 1 of them" in told, is_change)
+
     def test_a_plan_that_is_not_json_gets_the_place_of_its_mistake(self):
         for plan, says in ((b'{"partitions":[\n{"topic":"t"},\n]}\n', "invalid JSON: .* at line 3, column 1"), (b"\n", "the plan is empty"),
                            (b"[" * 40 + b"]" * 40, "invalid JSON: too deep"), (b"{}", "the list of partitions is missing")):

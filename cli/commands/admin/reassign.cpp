@@ -127,7 +127,14 @@ void save_rollback(const std::string& file, const std::vector<replica_placement>
 constexpr const char* throttle_stays =
     "moves may have started despite the error, so the throttle stays until kafka-cli reassign unthrottle";
 
-/// Only the moves that have started, or may have, keep the throttle.
+bool adds_replica(const replica_placement& move, const replicas_by_partition& before) {
+  const auto old = before.find(move.partition);
+  return old == before.end() || std::ranges::any_of(*move.replicas, [&](std::int32_t broker) {
+           return std::ranges::count(old->second, broker) == 0;
+         });
+}
+
+/// After a rejection, only the moves that copy a replica, or may do so, keep the throttle.
 std::vector<partition_result> start_throttled(admin_session& admin, const std::vector<replica_placement>& plan,
                                               const replicas_by_partition& before, std::int64_t bytes_per_second) {
   move_throttle throttle(admin, plan, before);
@@ -150,7 +157,9 @@ std::vector<partition_result> start_throttled(admin_session& admin, const std::v
     if (is_rejection(each.failure)) rejected.insert(each.partition);
   }
   std::vector<replica_placement> kept = plan;
-  std::erase_if(kept, [&](const replica_placement& each) { return rejected.contains(each.partition); });
+  std::erase_if(kept, [&](const replica_placement& each) {
+    return rejected.contains(each.partition) || !adds_replica(each, before);
+  });
   if (!rejected.empty()) throttle.withdraw(kept);
   if (std::ranges::any_of(results, [](const auto& each) { return each.failure && !is_rejection(each.failure); }))
     print_warning("reassign start", throttle_stays);
@@ -163,6 +172,18 @@ void explain_excess(const std::vector<partition_result>& results) {
   const auto is_unexplained = [](const auto& each) { return each.failure == broker_errc::unknown_server_error; };
   if (results.size() > moves_max && std::ranges::any_of(results, is_unexplained))
     print_warning("reassign start", "a controller starts at most 10,000 moves per request; split the plan");
+}
+
+/// A cluster also accepts the partitions that the plan leaves as they are.
+bool has_accepted_change(const std::vector<replica_placement>& plan, const replicas_by_partition& before,
+                         const std::vector<partition_result>& results) {
+  std::set<topic_partition> unchanged;
+  for (const replica_placement& each : plan) {
+    const auto old = before.find(each.partition);
+    if (old != before.end() && old->second == *each.replicas) unchanged.insert(each.partition);
+  }
+  return std::ranges::any_of(results,
+                             [&](const auto& each) { return !each.failure && !unchanged.contains(each.partition); });
 }
 
 void start_moves(const reassign_start_options& options, context& work) {
@@ -183,7 +204,7 @@ void start_moves(const reassign_start_options& options, context& work) {
       if (wrong.passes(one.failure)) ++started;
     }
     explain_excess(results);
-    if (started > 0) {
+    if (started > 0 && (started == plan.size() || has_accepted_change(plan, before, results))) {
       notice((started == plan.size() ? "started" : "started " + std::to_string(started) + " of them") +
              "; use kafka-cli reassign status --watch to follow the progress" +
              (options.throttle ? ", and reassign unthrottle to remove the throttle afterwards" : ""));
