@@ -611,7 +611,7 @@ TEST_CASE_METHOD(many_topics, "a slow run without transactions stops writing a t
       1);
   target.control(api_key::produce, [](fake_request& one) { return one.delay(std::chrono::seconds(1)); });
   CHECK(copy_all({"--no-transactions", "--to-property", "batch.size=1100", "--to-property",
-                  "max.in.flight.requests.per.connection=1"}) == "gave up 1 of 2 topics: t");
+                  "max.in.flight.requests.per.connection=1"}) == "another run has taken over 1 of 2 topics: t");
   target.remove_all_controls();
   CHECK_THAT(said, !Contains("twice") && !Contains("another writer"));
   CHECK(target.end_offset("t", 0) <= 5);

@@ -160,12 +160,15 @@ class CopyMigrations(TwoClusters):
             self.run_cli("produce", topic, stdin="\n".join(lines).encode())
         first = self.start(*self.both, "--follow", "--rate", "2000", *mode)
         self.copied("-n", "1")
-        self.run_cli(*self.copy, *mode)
+        self.assertIn(f"no longer followed, because this run takes over: {self.name};", self.run_cli(*self.copy, *mode)[1])
         for topic in (self.name, self.other):
             self.run_cli("produce", topic, "-v", "last")
         self.assertTrue(self.read(self.other, "-n", "3001") == [*lines, "last"])
         first.send_signal(signal.SIGINT)
-        self.assertIn("gave up 1 of 2 topics", first.communicate(timeout=PATIENCE)[1].decode())
+        told = first.communicate(timeout=PATIENCE)[1].decode()
+        self.assertIn("another run has taken over 1 of 2 topics", told)
+        self.assertNotIn("gave up", told)
+        self.assertEqual(first.returncode, 130)
         self.assertTrue(self.copied("-e") == lines)
 
     def test_a_second_run_takes_over_one_topic_and_the_first_keeps_the_other(self):
@@ -173,6 +176,37 @@ class CopyMigrations(TwoClusters):
 
     def test_a_second_run_without_transactions_takes_over_one_topic_and_the_first_keeps_the_other(self):
         self.check_overlap("--no-transactions")
+
+    def test_a_cut_over_that_cannot_move_its_group_says_that_following_ends_and_can_be_repeated(self):
+        self.produce(lines="a")
+        follower = self.start(*self.both, "--follow-new", "--no-transactions")
+        self.copied("-n", "1")
+        cut_over = (*self.copy, "--no-transactions", "--groups", "late")
+        self.assertRegex(self.run_cli(*cut_over, "-q", code=1)[1], "no longer followed.*repeat this command")
+        self.wait_for(follower, "another run has taken over")
+        self.produce(lines="b")
+        self.out("consume", self.name, "-g", "late", "-n", "1")
+        self.assertNotIn("no longer followed", self.run_cli(*cut_over)[1])
+        self.assertEqual(self.copied("-e"), ["a", "b"])
+
+    def test_a_follower_warns_once_about_a_recreated_topic_and_lists_it_apart_from_one_that_was_taken_over(self):
+        self.produce(lines="a")
+        follower = self.start(*self.both, "--follow-new", "--no-transactions")
+        self.copied("-n", "1")
+        self.run_cli(*self.copy, "--no-transactions")
+        self.wait_for(follower, "another run has taken over")
+        self.run_cli("topics", "delete", self.other, "--yes")
+        self.wait_for(follower, "was deleted during the copy")
+        self.run_cli("topics", "create", self.other)
+        self.wait_for(follower, f"{self.other} was deleted and recreated")
+        self.run_cli("produce", f"{self.name}-new", "-v", "b")
+        self.run_cli("topics", "create", f"{self.name}-new", "--if-not-exists", brokers=self.target)
+        self.read(f"{self.name}-new", "-n", "1")
+        follower.send_signal(signal.SIGINT)
+        follower.wait(PATIENCE)
+        told = follower.stderr.read().decode()
+        self.assertNotIn("deleted and recreated", told)
+        self.assertIn(f"gave up 1 of 3 topics: {self.other}; another run has taken over 1 of 3 topics: {self.name}", told)
 
     def test_a_new_topic_joins_from_its_beginning_after_another_was_cut_over(self):
         self.produce(lines="a")

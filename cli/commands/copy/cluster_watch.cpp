@@ -2,6 +2,7 @@
 #include "cli/commands/copy/cluster_watch.hpp"
 
 #include <algorithm>
+#include <string_view>
 #include <utility>
 
 #include "cli/commands/copy/copy_topics.hpp"
@@ -79,7 +80,22 @@ bool cluster_watch::find_new_topics() {
   return note_new_topics(listed_topics(job_));
 }
 
+void cluster_watch::warn_about_recreated(const std::vector<std::string>& listed) {
+  if (job_.ended_count() == 0) return;
+  const std::set<std::string_view> existing(listed.begin(), listed.end());
+  for (auto& [name, topic] : job_.topics) {
+    if (!topic.has_ended()) continue;
+    if (!existing.contains(name)) {
+      topic.source_missing_since = topic.source_missing_since.value_or(clock::now());
+    } else if (topic.source_missing_since) {
+      job_.warn("the topic " + name +
+                " was deleted and recreated, and is not copied; copy it with --append, or after deleting its target");
+    }
+  }
+}
+
 bool cluster_watch::note_new_topics(std::vector<std::string> listed) {
+  warn_about_recreated(listed);
   const std::vector<std::string> names = unselected_among(job_, std::move(listed));
   for (const std::string& name : names) {
     if (job_.options.follows_new) {

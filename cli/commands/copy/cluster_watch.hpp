@@ -56,6 +56,8 @@ class cluster_watch {
   /// On the thread.
   void look_at(copy_cluster& cluster, side_view& side) const;
   [[nodiscard]] bool apply(cluster_view view);
+  /// A topic that has ended is not selected again.
+  void warn_about_recreated(const std::vector<std::string>& listed);
   bool note_new_topics(std::vector<std::string> listed);
   void drop_unplanned(const copy_cluster& cluster, std::map<topic_partition, std::int64_t>& ends);
   void check_lag(const std::map<topic_partition, std::int64_t>& ends);

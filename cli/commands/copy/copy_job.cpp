@@ -95,16 +95,20 @@ void copy_job::end(const copy_cluster& cluster, const topic_failures& failed) {
 
 void copy_job::conclude(const findings& found) {
   const std::string refusal = refusal_in(found);
-  std::vector<std::string> ended;
+  std::vector<std::string> given_up, taken_over;
   for (const auto& [name, topic] : topics) {
-    if (topic.has_ended()) ended.push_back(name);
+    if (topic.has_ended()) (topic.stage == topic_stage::taken_over ? taken_over : given_up).push_back(name);
   }
-  if (ended.empty() && refusal.empty()) return;
-  if (ended.empty()) throw std::runtime_error(refusal);
+  if (ended_count_ == 0 && refusal.empty()) return;
+  if (ended_count_ == 0) throw std::runtime_error(refusal);
   if (!refusal.empty()) print_warning("kafka-cli: copy: " + refusal);
   if (is_single()) throw std::runtime_error(topics.begin()->second.cause);
-  throw std::runtime_error("gave up " + std::to_string(ended.size()) + " of " + std::to_string(topics.size()) +
-                           " topics: " + list_names(ended));
+  const auto counted = [this](const std::vector<std::string>& names) {
+    return std::to_string(names.size()) + " of " + std::to_string(topics.size()) + " topics: " + list_names(names);
+  };
+  std::string text = given_up.empty() ? "" : "gave up " + counted(given_up);
+  if (!taken_over.empty()) text += (text.empty() ? "" : "; ") + ("another run has taken over " + counted(taken_over));
+  throw std::runtime_error(text);
 }
 
 void copy_job::report(topic_copy& topic) {

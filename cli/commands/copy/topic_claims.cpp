@@ -90,6 +90,20 @@ void topic_claims::claim_new_topics() {
   for (const topic_copy* topic : topics) entries.push_back({claim_key(topic->name, job_.run), encode_claim(claim)});
   write(entries);
   for (topic_copy* topic : topics) own_[topic] = claim;
+  if (!job_.options.follows) warn_about_followers(topics);
+}
+
+/// Call it before the claims are read again, because a follower ends its claim as soon as it sees that of this run.
+void topic_claims::warn_about_followers(const topic_list& topics) {
+  const auto is_following = [](const run_claim& claim) { return claim.follows && !claim.has_ended; };
+  std::vector<std::string> names;
+  for (topic_copy* topic : topics) {
+    if (std::ranges::any_of(claims_in(job_.progress, topic->name, *topic), is_following))
+      names.push_back(topic->source.name);
+  }
+  if (names.empty()) return;
+  job_.warn("no longer followed, because this run takes over: " + list_names(names) +
+            "; repeat this command to copy later records");
 }
 
 void topic_claims::verify() {

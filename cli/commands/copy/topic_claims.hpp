@@ -56,6 +56,7 @@ class topic_claims {
   [[nodiscard]] std::vector<run_claim> claims_in(const progress_topic& progress, const std::string& copy,
                                                  topic_copy& topic);
   void claim_new_topics();
+  void warn_about_followers(const topic_list& topics);
   [[nodiscard]] std::set<std::string> ids_of_older_release(const topic_list& topics);
   void fence(const std::set<std::string>& ids, bool is_required);
   void await_release();
