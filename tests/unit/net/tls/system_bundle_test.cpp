@@ -40,9 +40,11 @@ struct bundle_fixture {
 
   static const void* only_certificate(const context& own) {
     REQUIRE(own);
-    const auto* const objects = X509_STORE_get0_objects(SSL_CTX_get_cert_store(own->native()));
-    REQUIRE(sk_X509_OBJECT_num(objects) == 1);
-    return X509_OBJECT_get0_X509(sk_X509_OBJECT_value(objects, 0));
+    auto* const all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(own->native()));
+    const void* const only = sk_X509_num(all) == 1 ? sk_X509_value(all, 0) : nullptr;
+    sk_X509_pop_free(all, X509_free);  // the store keeps its reference
+    REQUIRE(only != nullptr);
+    return only;
   }
 };
 
