@@ -1,12 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 add_compile_options(${kafka_test_options})
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" unit/*)
-set(folders support ${unit_folders} bench errors fake golden guarantees random rdkafka sim fuzz tools)
+set(folders support ${unit_folders} bench errors fake golden guarantees races random rdkafka sim fuzz tools)
 if(NOT KAFKA_SANITIZE)  # these ask about the release build, or about no build at all
   list(APPEND folders chaos contract guest integration readme tidy package)
 endif()
 if(KAFKA_SANITIZE MATCHES "thread")  # in what has one thread there is nothing to find
-  set(folders support unit/base unit/cli unit/client unit/fake unit/net unit/system fake guarantees random rdkafka)
+  set(folders support unit/base unit/cli unit/client unit/fake unit/net unit/system fake guarantees races random rdkafka)
 endif()
 
 # The other suites need Linux, and programs such as Java and kcat beside the tests.

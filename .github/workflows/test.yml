@@ -30,7 +30,7 @@ jobs:
         # The steps of .ci/run for each change; the options of scripts/test every night, or on request.
         options: >-
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') &&
-          '["test", "lint", "slow", "tsan", "asan"]' || '[
+          '["test", "lint", "slow", "races", "tsan", "asan"]' || '[
           "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
           "--on oldest",
           "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}

@@ -1,0 +1,166 @@
+// SPDX-License-Identifier: Apache-2.0
+// Uses the C++ clients from as many threads as their contracts allow.
+#include <boost/asio/thread_pool.hpp>
+#include <boost/asio/use_future.hpp>
+
+#include <kafka/async.hpp>
+#include <kafka/kafka.hpp>
+#include <kafka/share_consumer.hpp>
+
+#include "races/rounds.hpp"
+
+namespace kafka::test::races {
+namespace {
+
+using namespace std::chrono_literals;
+using boost::asio::use_future;
+
+template <class Config>
+Config config_of(const round& play) {
+  Config config{.bootstrap_servers = play.brokers};
+  config.log = [](auto&&...) {};
+  return config;
+}
+
+producer_config sending_config(const round& play) {
+  constexpr std::array codecs{compression::none, compression::gzip, compression::lz4, compression::zstd};
+  auto config = config_of<producer_config>(play);
+  config.compression = codecs.at(play.choose("codec", codecs.size()));
+  config.compression_threads = static_cast<std::int32_t>(play.choose("compressing threads", 4));
+  config.linger = 10ms * play.choose("linger", 3);
+  config.batch_bytes_max = 64'000;
+  if (play.choose("buffer", 2) == 0) config.buffer_memory = 512'000;
+  return config;
+}
+
+consumer_config reading_config(const round& play) {
+  auto config = config_of<consumer_config>(play);
+  config.group_id = play.name;
+  config.compression_threads = static_cast<std::int32_t>(play.choose("decompressing threads", 4));
+  return config;
+}
+
+consumer_config member_config(const round& play) {
+  consumer_config config = reading_config(play);
+  config.group_protocol = play.choose("protocol", 2) == 0 ? group_protocol::classic : group_protocol::consumer;
+  config.offset_reset = offset_reset::earliest;
+  config.auto_commit_interval = 20ms;
+  config.poll_records_max = 50;
+  return config;
+}
+
+void send_blocking(const round& play) {
+  producer_config config = sending_config(play);
+  const bool is_transactional = play.choose("transaction", 3) == 0;
+  if (is_transactional) config.transactional_id = play.name;
+  producer client(std::move(config));
+  const std::jthread observer([&] { play.watch([&] { (void)client.metrics(); }); });
+  if (is_transactional) {
+    client.init_transactions();
+    client.begin();
+  }
+  const auto check = [&](const delivery_result& result) { play.require(!result.error(), result.error().what()); };
+  round::send_all([&](std::size_t index) {
+    const std::string key = std::to_string(index);
+    const std::string value = play.value(index);
+    const message record{.topic = play.name, .key = key, .value = value};
+    if (index % 500 == 499) return (void)client.send(record);
+    if (index % 3 != 0 || !client.try_send(record, check)) client.send(record, check);
+    if (index == round::record_count / 2) (void)client.flush();
+  });
+  if (is_transactional) client.commit();
+  play.require(!client.close(), "the producer could not be closed");
+}
+
+void send_asynchronously(const round& play) {
+  boost::asio::thread_pool threads(2);
+  async::producer client(threads, sending_config(play));
+  round::send_all([&](std::size_t index) {
+    const std::string key = std::to_string(index);
+    const std::string value = play.value(index);
+    client.async_send(message{.topic = play.name, .key = key, .value = value},
+                      [&](boost::system::error_code code, delivery) { play.require(!code, "a record has failed"); });
+  });
+  play.watch([&] { (void)client.metrics(); });
+  client.async_close(use_future).get();
+}
+
+/// Stops the client's loop at the end of the round.
+std::jthread supervise(const round& play, auto& client) {
+  return std::jthread([&] {
+    play.watch([&] { (void)client.metrics(); });
+    client.stop();
+  });
+}
+
+void read_by_polls(round& play) {
+  consumer client(member_config(play));
+  client.subscribe({play.name});
+  const std::jthread supervisor = supervise(play, client);
+  for (unsigned polls = 0; !play.is_complete();) {
+    error failure;
+    const records batch = client.poll(50ms, failure);
+    for (const record_view& record : batch) play.receive(record.key(), record.value());
+    if (batch.empty()) continue;
+    const std::vector<topic_partition> partitions = client.assigned();
+    if (++polls == 3) client.seek(partitions.at(0), position::oldest());
+    if (polls % 4 == 0) client.commit_async();
+    if (polls % 7 == 0) {
+      client.pause(partitions);
+      client.resume(partitions);
+    }
+  }
+}
+
+void read_in_loop(round& play) {
+  consumer client(member_config(play));
+  client.subscribe({play.name});
+  const std::jthread supervisor = supervise(play, client);
+  const auto handle = [&](const record_view& record) { play.receive(record.key(), record.value()); };
+  const auto go_on = [](const error&) {};
+  play.choose("loop", 3) == 0 ? client.run(handle, {}, go_on) : client.run_parallel(3, handle, {}, go_on);
+}
+
+void read_asynchronously(round& play) {
+  boost::asio::thread_pool threads(2);
+  async::consumer client(threads, member_config(play));
+  client.subscribe({play.name});
+  const std::jthread supervisor = supervise(play, client);
+  const auto handle = [&](const record_view& record) -> boost::asio::awaitable<void> {
+    co_return play.receive(record.key(), record.value());
+  };
+  const async::consumer::run_options options{.on_error = [](const error&) {}};
+  client.async_run(options, handle, use_future).wait();
+  client.async_close(use_future).wait();
+}
+
+void read_shared(round& play) {
+  share_consumer client(reading_config(play));
+  client.subscribe({play.name});
+  const std::jthread supervisor = supervise(play, client);
+  const auto handle = [&](const acquired_record& record) { play.receive(record.key(), record.value()); };
+  client.run_parallel(3, handle, {}, [](const error&) {});
+}
+
+void play_with_clients(round& play) {
+  admin manager(config_of<admin_config>(play));
+  // A node may stop before it responds, and an admin call is then not repeated.
+  const auto is_prepared = [&] {
+    const config_resource group{config_resource::kind::group, play.name};
+    const error creation = manager.create_topics({{.name = play.name}}).at(0).failure;
+    return (!creation || creation.code() == broker_errc::topic_already_exists) &&
+           !manager.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}}).at(0).failure;
+  };
+  play.require(wait_until(is_prepared), "the topic and the group could not be prepared");
+
+  constexpr std::array readers{read_by_polls, read_in_loop, read_asynchronously, read_shared};
+  const std::jthread reader(readers.at(play.choose("reader", readers.size())), std::ref(play));
+  play.choose("sender", 3) == 0 ? send_asynchronously(play) : send_blocking(play);
+}
+
+}  // namespace
+}  // namespace kafka::test::races
+
+int main(int argc, char** argv) {
+  return kafka::test::races::play_rounds(argc, argv, kafka::test::races::play_with_clients);
+}
