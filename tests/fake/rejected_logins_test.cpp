@@ -15,6 +15,7 @@
 #include <kafka/transactional_processor.hpp>
 #include <mutex>
 #include <stdexcept>
+#include <thread>
 
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"
@@ -367,6 +368,53 @@ TEST_CASE_METHOD(limited_broker, "a transactional processor ends after the limit
         [](const record_view&, transactional_output& output) { output.send({.topic = "out", .value = "v"}); });
   });
   (void)processor.close(0ms);
+}
+
+TEST_CASE(
+    "a transactional processor ends after the limit of rejected logins, whichever broker it has to reconnect to") {
+  const std::int32_t dropped = GENERATE(1, 2, 3, 4);
+  const std::string version = GENERATE("3.9", "4.4");
+  CAPTURE(dropped, version);
+  fake_cluster cluster({.nodes = 4,
+                        .broker_version = version,
+                        .security = {.protocol = security_protocol::sasl_plaintext, .users = {{"alice", "sesame"}}}});
+  cluster.create_topic("in");
+  cluster.create_topic("out");
+  cluster.move_leader("in", 0, 1);
+  cluster.move_leader("out", 0, 2);
+  cluster.set_coordinator("g", 3);
+  cluster.set_coordinator("mover", 4);
+  cluster.append("in", 0, {{.value = "v"}});
+  transactional_processor_config config{
+      .consumer = {.bootstrap_servers = cluster.bootstrap_servers(),
+                   .group_id = "g",
+                   .offset_reset = offset_reset::earliest},
+      .producer = {.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "mover"},
+      .topics = {"in"},
+      .batch_records_max = 1};
+  config.consumer.log = config.producer.log = [](log_level, std::string_view) {};
+  config.consumer.connection.security =
+      config.producer.connection.security = {.protocol = security_protocol::sasl_plaintext,
+                                             .mechanism = "PLAIN",
+                                             .username = "alice",
+                                             .password = "sesame",
+                                             .rejected_login_timeout = 1s};
+  transactional_processor processor(config);
+  const auto copy = [&](const record_view& record, transactional_output& output) {
+    if (record.offset() == 3) {
+      cluster.set_password("alice", "revoked");
+      cluster.drop_connections(dropped);
+    }
+    if (record.offset() <= 3) cluster.append("in", 0, {{.value = "v"}});
+    output.send({.topic = "out", .value = "v"});
+  };
+  error failure;
+  std::atomic<bool> has_ended = false;
+  std::thread runner([&] { processor.run(copy, failure), has_ended = true; });
+  CHECK(test::wait_until([&] { return has_ended.load(); }, 30s));
+  processor.stop();
+  runner.join();
+  CHECK(failure == client_errc::authentication_failed);
 }
 
 // --- credentials that change

@@ -51,6 +51,17 @@ bool can_never_be_sent(const error& why) noexcept {
          why == client_errc::value_not_encodable;
 }
 
+/// Whether processing the same records again cannot succeed until somebody removes the cause.
+bool is_permanent(const error& why, const connection_config& connection) noexcept {
+  const bool is_rejected_output = why == broker_errc::message_too_large || why == broker_errc::record_list_too_large ||
+                                  why == broker_errc::invalid_record || why == broker_errc::invalid_timestamp ||
+                                  why == broker_errc::unsupported_compression_type ||
+                                  why == broker_errc::policy_violation;
+  const bool is_stopped_input =
+      why == client_errc::no_such_offset || why == client_errc::log_truncated || why.next_offset();
+  return needs_help(why) || is_rejected_output || is_stopped_input || exceeds_login_limit(why, connection.security);
+}
+
 /// Keeps the flag true while this exists.
 class raised_flag {
  public:
@@ -157,13 +168,14 @@ void transactional_loop::run(const transactional_processor::record_handler& hand
     in_hand_ = &in_hand;
     run_rounds(handler);
   } catch (const abandoned&) {
-    thrown = thrown_by_on_error_;  // an open transaction ends as that of a destroyed producer
+    thrown = to_throw_;  // an open transaction ends as that of a destroyed producer
   } catch (...) {
     thrown = std::current_exception();
   }
   in_hand_ = nullptr;
   on_error_ = nullptr;
-  thrown_by_on_error_ = nullptr;
+  to_throw_ = nullptr;
+  retries_.end();
   if (close_then_ && !is_abandoned_) {
     (void)close(*close_then_);
     if (!thrown) throw error(client_errc::closed, "a callback has closed the processor");
@@ -194,7 +206,7 @@ void transactional_loop::run_rounds(const transactional_processor::record_handle
 
 void transactional_loop::check_callbacks() const {
   check_abandoned();
-  if (thrown_by_on_error_) std::rethrow_exception(thrown_by_on_error_);
+  if (to_throw_) std::rethrow_exception(to_throw_);
 }
 
 void transactional_loop::round(const transactional_processor::record_handler& handler) {
@@ -227,6 +239,7 @@ void transactional_loop::make_ready() {
   }
   if (!restart_.empty() && !ask_where_to_go_on()) return pause();
   ready_ = true;
+  if (failures_ == 0) retries_.end();
 }
 
 bool transactional_loop::retries_login() {
@@ -281,13 +294,14 @@ void transactional_loop::forget_replaced() {
 
 std::vector<record_chunk> transactional_loop::poll(error& failure) {
   const std::stop_callback wake(stop_, [this] { engine().nudge(); });
-  const auto is_ending = [this] { return must_stop() || is_abandoned_ || thrown_by_on_error_; };
+  const auto is_ending = [this] { return must_stop() || is_abandoned_ || to_throw_; };
   const steady_time until = after(poll_timeout());
   while (!is_ending()) {
     std::vector<record_chunk> polled = engine().poll_ahead(failure, consumer_engine::error_filter::all);
     if (!polled.empty() || failure) return polled;
     if (!engine().wait(until, is_ending)) break;
   }
+  if (!open_) retries_.end();  // no records wait for another attempt, for example because their partitions are gone
   if (!is_ending()) failure = engine().end_of_membership();
   return {};
 }
@@ -298,14 +312,15 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   in_hand_->begin(poll(failure));
   check_callbacks();
   if (failure) {
-    const bool is_unheard = !*on_error_ && exceeds_login_limit(failure, config_.consumer.connection.security);
+    const bool is_unheard = !*on_error_ && is_permanent(failure, config_.consumer.connection);
     if (failure == client_errc::closed || engine().is_refused() || is_unheard) throw error(failure);
     if (failure == client_errc::topic_recreated) {
       forget_replaced();
       // Also with earliest, because a coordinator without topic ids may have taken an offset of the old topic.
       if (config_.consumer.commit_first_position) fresh_.insert(failure.partition().value());
     }
-    report(failure);
+    // The consumer reports each problem once, and has its own stalls.
+    *on_error_ ? call_on_error(failure) : engine().config().log(log_level::error, failure.what());
     check_callbacks();
   }
   topic_partition where;
@@ -442,6 +457,7 @@ error transactional_loop::send_offsets(std::vector<group_offset>& stored) {
     error failure;
     producer_->send_offsets(stored, engine().metadata_of_group(), failure, attempt);
     if (!is_open_outcome(failure) || must_stop() || clock::now() >= until) return failure;
+    note_retry(failure);
     // The coordinator rejects a deleted partition with an error that it also uses for one that it does not know yet.
     const std::set<topic_partition> deleted = deleted_among(stored);
     for (const topic_partition& one : deleted) fresh_.erase(one);
@@ -485,6 +501,7 @@ bool transactional_loop::end(bool all_handled) {
   if (stores_all) store_again_at_ = clock::now() + store_again_;
   open_ = replaced_ = false;
   failures_ = 0;
+  retries_.end();
   records_max_ = config_.batch_records_max;
   done_.clear();
   records_ += handled_count_;
@@ -503,6 +520,8 @@ void transactional_loop::give_up(const error& why) {
     ++aborted_;
     go_back();
   }
+  if (on_error_ && !*on_error_ && is_permanent(why, config_.producer.connection))
+    to_throw_ = std::make_exception_ptr(why);
   if (why) report(why);
 }
 
@@ -523,16 +542,27 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
       if (clock::now() - *stopped_at_ >= after_stop) return failure;
     }
     report(failure);
-    if (thrown_by_on_error_) return failure;
+    if (to_throw_) return failure;
   }
 }
 
+void transactional_loop::note_retry(const error& failure) {
+  const std::optional<log_level> level = retries_.add(failure, clock::now());
+  if (level && on_error_ && !*on_error_)
+    engine().config().log(*level, "the processor retries after " + failure.message());
+}
+
 void transactional_loop::report(const error& failure) {
-  if (is_abandoned_ || thrown_by_on_error_ || !on_error_ || !*on_error_) return;
+  if (is_abandoned_ || to_throw_ || !on_error_) return;
+  note_retry(failure);
+  if (*on_error_) call_on_error(failure);
+}
+
+void transactional_loop::call_on_error(const error& failure) {
   try {
     (*on_error_)(failure);
   } catch (...) {
-    thrown_by_on_error_ = std::current_exception();
+    to_throw_ = std::current_exception();
   }
   check_abandoned();
 }
@@ -545,6 +575,12 @@ void transactional_loop::pause() {
 
 transactional_processor_counts transactional_loop::counts() const noexcept {
   return {records_.load(), committed_.load(), aborted_.load()};
+}
+
+consumer_metrics transactional_loop::metrics() const {
+  consumer_metrics out = engine().metrics();
+  if (auto stalled = retries_.as_stall(clock::now())) out.stalls.push_back(std::move(*stalled));
+  return out;
 }
 
 error transactional_loop::close(std::chrono::milliseconds timeout) {

@@ -19,6 +19,7 @@
 #include "base/backoff.hpp"
 #include "base/process.hpp"
 #include "base/time.hpp"
+#include "client/loops/retry_series.hpp"
 
 namespace kafka::client {
 
@@ -26,8 +27,8 @@ class consumer_engine;
 class poll_in_hand;
 struct record_chunk;
 
-/// The loop behind transactional_processor. Everything except counts() runs on the thread that calls run(). That
-/// includes the group's changes, which consumer::poll applies.
+/// The loop behind transactional_processor. Everything except counts() and metrics() runs on the thread that calls
+/// run(). That includes the group's changes, which consumer::poll applies.
 class transactional_loop : public std::enable_shared_from_this<transactional_loop> {
  public:
   /// What the user holds. When he lets go inside a callback of run() or close(), that call goes on with the loop alive,
@@ -46,6 +47,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
            const transactional_processor::error_handler& on_error);
   void send(const message& record);
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
+  [[nodiscard]] consumer_metrics metrics() const;
   error close(std::chrono::milliseconds timeout);
   [[nodiscard]] consumer_engine& engine() const noexcept;
 
@@ -59,7 +61,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void check_abandoned() const {
     if (is_abandoned_) throw abandoned();
   }
-  /// Also throws what on_error has thrown. Only for places where run() may end.
+  /// Also throws `to_throw_`. Only for places where run() may end.
   void check_callbacks() const;
   [[nodiscard]] bool must_stop() const noexcept;
   /// The body of run(). If it throws, no transaction is open any more.
@@ -112,8 +114,12 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Repeats a call while its outcome is unknown, but not for longer than `after_stop` after a stop was requested.
   template <class Call>
   error insist(std::chrono::seconds after_stop, Call call);
-  /// Keeps an exception of on_error for check_callbacks(), so that it interrupts no change of state.
+  /// Counts the failure towards a stall, and logs it if there is no on_error.
+  void note_retry(const error& failure);
+  /// Also passes it to on_error.
   void report(const error& failure);
+  /// Keeps an exception of on_error for check_callbacks(), so that it interrupts no change of state.
+  void call_on_error(const error& failure);
   void pause();
 
   const transactional_processor_config config_;
@@ -150,12 +156,14 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   const std::chrono::milliseconds store_again_;
   clock::time_point store_again_at_;
   unsigned failures_ = 0;  // transactions that failed since the last one that was committed
+  retry_series retries_;
   random_source random_;
 
   std::stop_token stop_;
   std::optional<clock::time_point> stopped_at_;
   const transactional_processor::error_handler* on_error_ = nullptr;
-  std::exception_ptr thrown_by_on_error_;
+  /// What on_error has thrown; without on_error, a permanent error.
+  std::exception_ptr to_throw_;
   /// The timeout of a close() that a callback has called. It follows at the end of run().
   std::optional<std::chrono::milliseconds> close_then_;
 

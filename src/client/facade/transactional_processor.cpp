@@ -32,7 +32,7 @@ transactional_processor_counts transactional_processor::counts() const noexcept 
   return loop_->counts();
 }
 consumer_metrics transactional_processor::metrics() const {
-  return client::unless_inherited(loop_->origin, [&] { return loop_->engine().metrics(); });
+  return client::unless_inherited(loop_->origin, [&] { return loop_->metrics(); });
 }
 void transactional_processor::stop() noexcept {
   loop_->engine().stop_loops();

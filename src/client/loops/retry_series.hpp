@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <mutex>
+#include <optional>
+
+#include <kafka/log.hpp>
+
+#include "client/cluster/stall_clock.hpp"
+
+namespace kafka::client {
+
+/// The failures of a loop since its last progress. Thread-safe.
+class retry_series {
+ public:
+  /// Returns how to log this failure, if at all: the first as a warning, then one per `stall_threshold` as an error.
+  [[nodiscard]] std::optional<log_level> add(const error& why, steady_time now) {
+    const std::lock_guard lock(mutex_);
+    const bool is_first = first_at_ == never;
+    if (is_first) first_at_ = now;
+    // One failure is no stall, however long the next attempt takes.
+    stalled_by_ = now - first_at_ >= stall_check ? why : error();
+    if (!is_first && now - logged_at_ < stall_threshold) return std::nullopt;
+    logged_at_ = now;
+    return is_first ? log_level::warning : log_level::error;
+  }
+  void end() {
+    const std::lock_guard lock(mutex_);
+    first_at_ = never;
+  }
+  [[nodiscard]] std::optional<stall> as_stall(steady_time now) const {
+    const std::lock_guard lock(mutex_);
+    if (first_at_ == never || !stalled_by_) return std::nullopt;
+    return stall{{}, std::chrono::floor<std::chrono::milliseconds>(now - first_at_), stalled_by_};
+  }
+
+ private:
+  mutable std::mutex mutex_;
+  steady_time first_at_ = never;
+  steady_time logged_at_{};
+  error stalled_by_;
+};
+
+}  // namespace kafka::client

@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+// A transactional processor throws, reports or logs each error that keeps it from committing.
+#include <atomic>
+#include <kafka/transactional_processor.hpp>
+#include <optional>
+
+#include "fake/group_cluster.hpp"
+#include "support/catch.hpp"
+
+namespace kafka {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct failing_processor : group_cluster {
+  failing_processor() : group_cluster(1) {
+    cluster.create_topic("copy");
+    cluster.append("t", 0, {{.value = "v"}});
+    config.consumer.log = [this](log_level level, std::string_view line) {
+      if (line.starts_with("the processor") && line.find("TxnOffsetCommit") != std::string_view::npos)
+        logged.push_back(level);
+    };
+  }
+  ~failing_processor() { finish(); }
+
+  void reject(api_key key, broker_errc code) {
+    cluster.control(key, [code](fake_request& request) { return request.fail(code); });
+  }
+  void launch(const transactional_processor::error_handler& on_error = {}) {
+    finish();
+    if (!copier) copier.emplace(config);
+    has_ended = false;
+    stop = {};
+    runner = std::thread([this, on_error] {
+      const auto copy = [](const record_view& record, transactional_output& output) {
+        output.send({.topic = "copy", .value = record.value()});
+      };
+      copier->run(copy, thrown, stop.get_token(), on_error);
+      has_ended = true;
+    });
+  }
+  void finish() {
+    stop.request_stop();
+    if (runner.joinable()) runner.join();
+  }
+  [[nodiscard]] bool stalls_with(broker_errc code, std::chrono::seconds at_least) const {
+    return until([&] {
+      const std::vector<stall> stalls = copier->metrics().stalls;
+      return stalls.size() == 1 && stalls[0].last_error == code && stalls[0].lasts >= at_least;
+    });
+  }
+  void check_recovery() {
+    cluster.remove_all_controls();
+    if (has_ended) launch();
+    REQUIRE(until([&] { return copier->counts().records == 1; }));
+    CHECK(copier->metrics().stalls.empty());
+    finish();
+    CHECK(thrown == error());
+  }
+
+  transactional_processor_config config{.consumer = settings(),
+                                        .producer = {.bootstrap_servers = cluster.bootstrap_servers(),
+                                                     .transactional_id = "copier",
+                                                     .log = [](log_level, std::string_view) {}},
+                                        .topics = {"t"}};
+  std::vector<log_level> logged;
+  std::optional<transactional_processor> copier;
+  error thrown;
+  std::atomic<bool> has_ended = false;
+  std::atomic<int> reports = 0;
+  std::stop_source stop;
+  std::thread runner;
+};
+
+TEST_CASE_METHOD(failing_processor, "a processor without on_error throws a permanent error, and can run again") {
+  const auto rejected = GENERATE(std::pair(api_key::produce, broker_errc::topic_authorization_failed),
+                                 std::pair(api_key::produce, broker_errc::message_too_large),
+                                 std::pair(api_key::produce, broker_errc::invalid_record),
+                                 std::pair(api_key::txn_offset_commit, broker_errc::group_authorization_failed),
+                                 std::pair(api_key::fetch, broker_errc::topic_authorization_failed));
+  CAPTURE(to_string(rejected.first), static_cast<int>(rejected.second));
+  reject(rejected.first, rejected.second);
+  launch();
+  REQUIRE(until([&] { return has_ended.load(); }));
+  CHECK(thrown == rejected.second);
+  CHECK(copier->counts().aborted <= 1);
+  check_recovery();
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor without on_error throws if a partition has no offset to start at") {
+  config.consumer.offset_reset = offset_reset::none;
+  launch();
+  REQUIRE(until([&] { return has_ended.load(); }));
+  CHECK(thrown == client_errc::no_such_offset);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor with on_error retries a permanent error, and shows a stall") {
+  constexpr auto denied = broker_errc::topic_authorization_failed;
+  reject(api_key::produce, denied);
+  launch([this](const error&) { ++reports; });
+  REQUIRE(stalls_with(denied, 3s));
+  CHECK(reports > 1);
+  check_recovery();
+}
+
+TEST_CASE_METHOD(failing_processor,
+                 "a processor without on_error logs a transient error, and as an error if it lasts") {
+  reject(api_key::txn_offset_commit, broker_errc::illegal_generation);
+  launch();
+  REQUIRE(stalls_with(broker_errc::illegal_generation, 11s));
+  check_recovery();
+  REQUIRE(logged.size() >= 2);
+  CHECK(logged.size() < copier->counts().aborted);
+  CHECK(logged[0] == log_level::warning);
+  CHECK(logged[1] == log_level::error);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor's stall ends when the record that fails is gone") {
+  reject(api_key::produce, broker_errc::invalid_record);
+  launch([](const error&) {});
+  REQUIRE(stalls_with(broker_errc::invalid_record, 1s));
+  cluster.delete_records_before("t", 0, 1);
+  CHECK(until([&] { return copier->metrics().stalls.empty(); }));
+}
+
+}  // namespace
+}  // namespace kafka
