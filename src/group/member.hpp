@@ -27,6 +27,7 @@ class member final : public member_base {
 
   void subscribe(std::set<std::string> topics, steady_time now) override;
   [[nodiscard]] bool subscribe_matching(const std::string&, steady_time) override { return false; }
+  void accept_other_topics(bool accepts) override { accepts_other_topics_ = accepts; }
   void revoked(steady_time now) override;
   void leave(steady_time now) override;
   [[nodiscard]] bool is_leaving() const noexcept override { return state_ == state::leaving; }
@@ -82,6 +83,8 @@ class member final : public member_base {
   [[nodiscard]] bool succeeds(const std::string& member_id) const;
   /// Whether `given` contains all partitions of all topics that members subscribe to.
   [[nodiscard]] bool is_everything(const std::set<topic_partition>& given) const;
+  /// The partitions of an assignment that this member takes. Requests another rebalance if the assignment is outdated.
+  [[nodiscard]] std::set<topic_partition> check_assignment(const member_assignment& got, bool is_first);
   void adopt(std::set<topic_partition> target, steady_time now);
   /// Handles the errors that all responses have in common.
   void on_error(broker_errc code, error why, bool& coordinator_moved, steady_time now);
@@ -90,6 +93,7 @@ class member final : public member_base {
   rebalance_protocol how_ = rebalance_protocol::eager;
   state after_revoking_ = state::joining;
   std::set<std::string> subscribed_;
+  bool accepts_other_topics_ = false;
   topic_names wanted_ = std::make_shared<const std::set<std::string>>();  // as leader also the topics of others
   std::string member_id_;
   std::int32_t generation_ = -1;

@@ -182,9 +182,22 @@ bool member::on_sync(const protocol::sync_group_response& answer, const std::str
       return false;
     }
   }
-  adopt({got.partitions.begin(), got.partitions.end()}, now);
+  adopt(check_assignment(got, is_first), now);
   schedule_heartbeat(is_first, now);
   return false;
+}
+
+std::set<topic_partition> member::check_assignment(const member_assignment& got, bool is_first) {
+  std::set<topic_partition> out(got.partitions.begin(), got.partitions.end());
+  // A static member gets its predecessor's assignment, whatever it subscribes to (KAFKA-12759). Any other assignment
+  // was made for the subscription that this member has sent, so another rebalance would have the same result.
+  const bool may_be_inherited = is_first && settings_.instance_id;
+  // If the subscription has changed since then, the next rebalance is due anyway.
+  if (!may_be_inherited && (accepts_other_topics_ || rejoin_wanted_)) return out;
+  const auto is_other = [this](const topic_partition& one) { return !subscribed_.contains(one.topic); };
+  // A follower's JoinGroup starts a rebalance only if its metadata has changed. The generation in it has.
+  if (std::erase_if(out, is_other) > 0 && may_be_inherited) rejoin_wanted_ = true;
+  return out;
 }
 
 bool member::is_everything(const std::set<topic_partition>& given) const {

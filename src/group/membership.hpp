@@ -89,6 +89,8 @@ class membership {
   /// Asks the coordinator to find the matching topics. False if this protocol or this coordinator cannot do so: the
   /// caller then finds the topics and subscribes to their names.
   [[nodiscard]] virtual bool subscribe_matching(const std::string& pattern, steady_time now) = 0;
+  /// Whether to accept partitions outside the subscription, which the assignor of another client may hand out.
+  virtual void accept_other_topics(bool) {}
   /// Reports that the user polls. A member without a poll for max_poll_interval loses all partitions.
   virtual void polled(steady_time now) = 0;
   /// Reports that the user has given up the partitions last announced as revoking.

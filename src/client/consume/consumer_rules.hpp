@@ -14,6 +14,8 @@ struct consumer_rules {
   bool looks_up_assigned_offsets = true;
   bool revokes_deleted_topics = false;
   bool patterns_match_internal_topics = false;
+  /// See group::membership::accept_other_topics. A subscription to a pattern always does.
+  bool accepts_other_topics = false;
   /// See group::member_settings.
   bool times_own_session = false;
   /// See router::omit_unsupported_fields.

@@ -23,6 +23,7 @@ void group_subscription::set_pattern(std::string pattern, topic_matcher own) {
 }
 
 error group_subscription::pass_to(group::membership& member, metadata& cluster, steady_time now) {
+  member.accept_other_topics(rules_.accepts_other_topics || !pattern_.empty());
   if (pattern_.empty()) {
     member.subscribe(topics_, now);
     return {};
@@ -52,7 +53,7 @@ error group_subscription::match_in_client(metadata& cluster, steady_time now) {
     return {client_errc::invalid_argument,
             "the coordinator does not support patterns, and the client cannot compile " + pattern_ + ": " + problem};
   }
-  cluster.want_matching(std::move(matcher), now, matches_internal_);
+  cluster.want_matching(std::move(matcher), now, rules_.patterns_match_internal_topics);
   passed_version_ = 0;
   return {};
 }
@@ -98,7 +99,7 @@ void group_subscription::pass_metadata(group::membership& member, metadata& clus
       cluster.want(name, now, now);
       complete = false;
     } else if (!topic->partitions.empty() &&
-               !(omits_deleted_ && topic->failure == broker_errc::unknown_topic_or_partition)) {
+               !(rules_.revokes_deleted_topics && topic->failure == broker_errc::unknown_topic_or_partition)) {
       assignor_topic& reported = known[name];
       reported.partitions = static_cast<std::int32_t>(topic->partitions.size());
       if (member.wants_racks()) reported.racks = cluster.racks_of(name);

@@ -25,9 +25,7 @@ class group_subscription {
  public:
   /// With `lists_topics`, the client looks up the topics of a pattern once even if the coordinator matches it.
   explicit group_subscription(const consumer_rules& rules = {}, bool lists_topics = false)
-      : lists_topics_(lists_topics),
-        omits_deleted_(rules.revokes_deleted_topics),
-        matches_internal_(rules.patterns_match_internal_topics) {}
+      : lists_topics_(lists_topics), rules_(rules) {}
 
   void set_topics(std::set<std::string> topics, metadata& cluster, steady_time now);
   /// `own` may be null. Otherwise it replaces the pattern where the client matches.
@@ -66,8 +64,7 @@ class group_subscription {
   bool is_listing_ = false;
   std::optional<std::set<std::string>> listed_;
 
-  bool omits_deleted_;  // the member is told that a deleted topic has no partitions
-  bool matches_internal_;
+  consumer_rules rules_;
   bool is_metadata_stale_ = false;
   /// The version of the view, and what the member wanted of it, when metadata was last passed.
   std::uint64_t passed_version_ = 0;

@@ -24,6 +24,7 @@ inline constexpr client::consumer_rules fixed_consumer_rules{
     .looks_up_assigned_offsets = false,
     .revokes_deleted_topics = true,
     .patterns_match_internal_topics = true,
+    .accepts_other_topics = true,
     .times_own_session = true,
     .omits_unsupported_fields = true,
     .commit_retries = {.unknown_topic_attempts = 3, .across_rebalances = false},

@@ -765,5 +765,31 @@ TEST_CASE("subscriptions of other programs that cannot be read count as empty") 
   REQUIRE(read_assignment(shared_bytes::copy_of(std::string_view("\x00\x01\xff\xff", 4)), none));
 }
 
+TEST_CASE("a member that is always assigned another topic joins again only if it is static, and only once") {
+  member_settings settings = settings_with(GENERATE("range", "cooperative-sticky"));
+  const bool is_static = GENERATE(true, false);
+  const bool accepts = GENERATE(true, false);
+  if (is_static) settings.instance_id = std::string("one");
+  classic_script group(settings);
+  group.self.accept_other_topics(accepts);
+  group.self.subscribe({"u"}, group.now);
+  group.self.polled(group.now);
+  const auto rebalance = [&] {
+    std::string sent(group.expect<join_group_request>().protocols.at(0).metadata.text());
+    group.answer_join(broker_errc::none, "me");
+    group.expect<sync_group_request>();
+    group.answer_sync({0});
+    return sent;
+  };
+  const std::string first = rebalance();
+  if (is_static) {
+    CHECK(group.news(kind::assigned).empty());
+    CHECK(rebalance() != first);  // or the coordinator would repeat the assignment
+  }
+  CHECK(group.news(kind::assigned) == (accepts ? partitions{0} : partitions{}));
+  CHECK(group.self.is_stable());
+  group.expect_silence();
+}
+
 }  // namespace
 }  // namespace kafka::group
