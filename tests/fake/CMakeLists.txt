@@ -47,6 +47,7 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     processor_errors_test.cpp
     running_handler_test.cpp
     static_members_test.cpp
+    topic_id_checks_test.cpp
     transactional_processor_test.cpp)
 
 kafka_add_test(fake_producer VIRTUAL_TIME SOURCES

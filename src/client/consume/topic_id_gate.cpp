@@ -8,9 +8,9 @@ namespace kafka::client {
 
 namespace {
 
-/// A topic id counts for ten round trips, within these limits, so that asking slows frequent commits by a tenth.
-constexpr steady_time::duration id_trust_min = std::chrono::milliseconds(100);
-constexpr steady_time::duration id_trust_max = std::chrono::seconds(1);
+/// How long a reported topic id counts, if the metadata has the same one and if it has another.
+constexpr std::chrono::milliseconds id_trust{1000};
+constexpr std::chrono::milliseconds disputed_id_trust{100};
 /// The coordinator may be the broker that lags. This is less than a revocation waits for its commit with the shortest
 /// session timeout that brokers allow by default.
 constexpr std::chrono::seconds id_dispute_max{2};
@@ -19,23 +19,26 @@ constexpr std::chrono::seconds id_dispute_max{2};
 
 bool topic_id_gate::admits(const std::set<std::string>& topics, const watched& is_watched, metadata& cluster,
                            steady_time now) {
-  if (asked_at_ != never) return false;
-  group::topic_ids doubted;
+  if (!asked_.empty()) return false;
+  std::vector<std::string> doubted;
   bool must_ask = false;
   bool is_disputed = false;
   for (const std::string& name : topics) {
     const topic_view* const known = cluster.view().find(name);
     if (!known || known->id.is_zero() || (!known->failure && is_watched(name))) continue;
-    doubted.try_emplace(name);
-    const auto reported = reported_.find(name);
-    must_ask = must_ask || reported == reported_.end() || now > valid_until_;
-    is_disputed = is_disputed || (reported != reported_.end() && group::differ(reported->second, known->id));
+    doubted.push_back(name);
+    const report& last = reported_[name];
+    const bool differs = group::differ(last.id, known->id);
+    // A deleted topic may be back for the next attempt.
+    must_ask = must_ask || now > (last.id.is_zero() ? last.at : last.at + (differs ? disputed_id_trust : id_trust));
+    is_disputed = is_disputed || differs;
   }
   if (must_ask) {
+    std::erase_if(reported_, [now](const auto& one) { return now > one.second.at + id_trust; });
     request_.emplace().allow_auto_topic_creation = false;
-    for (const auto& [name, id] : doubted) request_->topics->emplace_back().name = name;
-    reported_ = std::move(doubted);
-    asked_at_ = now;
+    // All of them, because the others could expire before the response.
+    for (const std::string& name : doubted) request_->topics->emplace_back().name = name;
+    asked_ = std::move(doubted);
     return false;
   }
   disputed_at_ = std::min(disputed_at_, now);
@@ -48,18 +51,15 @@ bool topic_id_gate::admits(const std::set<std::string>& topics, const watched& i
 }
 
 void topic_id_gate::on_response(const protocol::metadata_response* response, steady_time now) {
-  const steady_time::duration took = now - std::exchange(asked_at_, never);
+  for (const std::string& name : std::exchange(asked_, {})) reported_[name] = {{}, now};
   if (!response) return reported_.clear();
   for (const auto& topic : response->topics) {
-    if (topic.name && topic.error_code == 0) reported_[*topic.name] = topic.topic_id;
+    if (topic.name && topic.error_code == 0) reported_[*topic.name] = {topic.topic_id, now};
   }
-  // A deleted topic may be back for the next attempt.
-  const bool lacks_topic = std::ranges::any_of(reported_, [](const auto& one) { return one.second.is_zero(); });
-  valid_until_ = lacks_topic ? now : now + std::clamp(10 * took, id_trust_min, id_trust_max);
 }
 
 steady_time topic_id_gate::opens_at() const noexcept {
-  if (asked_at_ != never) return never;
+  if (!asked_.empty()) return never;
   return disputed_at_ == never ? steady_time() : disputed_at_ + id_dispute_max;
 }
 

@@ -2,10 +2,12 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
 #include <utility>
+#include <vector>
 
 #include "base/time.hpp"
 #include "client/cluster/metadata.hpp"
@@ -34,12 +36,14 @@ class topic_id_gate {
   [[nodiscard]] steady_time opens_at() const noexcept;
 
  private:
+  struct report {
+    uuid id;  // zero: the coordinator has no such topic
+    steady_time at = steady_time::min();
+  };
+
   std::optional<protocol::metadata_request> request_;
-  /// Of the request in flight.
-  steady_time asked_at_ = never;
-  /// What the coordinator was last asked for, and has reported. Zero: it has no such topic.
-  group::topic_ids reported_;
-  steady_time valid_until_ = steady_time::min();
+  std::vector<std::string> asked_;  // the topics of the request in flight
+  std::map<std::string, report> reported_;
   /// Since when the coordinator and the metadata disagree.
   steady_time disputed_at_ = never;
 };
