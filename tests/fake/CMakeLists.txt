@@ -128,6 +128,8 @@ endif()
 
 kafka_trust_strings(fake_async fake_clients fake_consumer fake_groups fake_memory fake_producer)
 
+add_subdirectory(costs)
+
 find_package(opentelemetry-cpp CONFIG QUIET COMPONENTS api sdk exporters_in_memory)
 if(opentelemetry-cpp_FOUND AND NOT KAFKA_SANITIZE)
   kafka_add_test(fake_opentelemetry SOURCES opentelemetry_test.cpp ${PROJECT_SOURCE_DIR}/examples/opentelemetry.cpp
