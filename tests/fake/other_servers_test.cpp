@@ -125,6 +125,24 @@ TEST_CASE("the consumer protocol is not used if api_versions_max rules out a ver
   CHECK_THAT(failure.cause(), Catch::Matchers::StartsWith("api.max.versions: group.protocol=consumer needs version"));
 }
 
+TEST_CASE("a consumer warns once if api_versions_max keeps it from asking for stable offsets") {
+  const std::string version = GENERATE("2.1", "4.4");
+  const std::string limit = GENERATE("", "OffsetFetch=6", "OffsetFetch=7");
+  CAPTURE(version, limit);
+  fake_cluster cluster({.broker_version = version});
+  cluster.create_topic("t");
+  int warnings = 0;
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g"};
+  config.connection.api_versions_max = limit;
+  config.log = [&](log_level level, std::string_view line) {
+    if (level == log_level::warning && line.find("require_stable") != std::string_view::npos) ++warnings;
+  };
+  consumer reader(config);
+  for (int count = 0; count < 2; ++count) (void)reader.committed(std::vector<topic_partition>{{"t", 0}});
+  REQUIRE_FALSE(reader.close());
+  CHECK(warnings == (version == "4.4" && limit == "OffsetFetch=6" ? 1 : 0));
+}
+
 TEST_CASE("a share consumer is not created if api_versions_max rules out topic ids") {
   const fake_cluster cluster;
   consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "workers"};

@@ -8,8 +8,9 @@
 
 namespace kafka::client {
 
-/// Resets the fields that `version` lacks and that no caller depends on.
-void fit_to_version(any_request& request, std::int16_t version);
+/// Resets the fields that `version` lacks and that no caller depends on. Returns whether an OffsetFetch request no
+/// longer asks for stable offsets.
+bool fit_to_version(any_request& request, std::int16_t version);
 
 /// Also resets those that librdkafka leaves out, although the request then does less: the member of a transaction's
 /// offsets, and the instance id of a static member. Returns whether a JoinGroup request has lost its instance id.

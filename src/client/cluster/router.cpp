@@ -16,6 +16,11 @@ namespace kafka::client {
 
 namespace {
 
+bool is_version_limit(api_key key, std::int16_t version, const connection_config& config) {
+  protocol::version_limits limits;
+  return !limits.add(config.api_versions_max) && limits.capped(key, INT16_MAX) == version;
+}
+
 /// Adds the user's limit to an error that a higher version of the request might have avoided.
 error with_version_limit(const error& why, const outgoing& request, const connection_config& config) {
   const bool is_unencodable = why == client_errc::value_not_encodable;
@@ -256,7 +261,12 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
     error why = explain_unsendable(request, key, link.versions);
     return fail(std::move(request), directory_.describe(node_id), std::move(why), write_outcome::not_written);
   }
-  fit_to_version(request.request, *version);
+  if (fit_to_version(request.request, *version) && is_version_limit(key, *version, directory_.config()) &&
+      !std::exchange(has_reported_unstable_offsets_, true)) {
+    out_.log.push_back({log_level::warning,
+                        "api.max.versions limits OffsetFetch to a version without require_stable, so offset lookups do "
+                        "not wait for open transactions, and their records may be processed twice"});
+  }
   if (omits_fields_ && omit_as_librdkafka(request.request, *version) && !std::exchange(has_reported_omission_, true)) {
     out_.log.push_back({log_level::warning, "group.instance.id has no effect on " + directory_.describe(node_id) +
                                                 ": it " + protocol::requirement_of(api_key::join_group, 5)});
@@ -353,7 +363,9 @@ void router::send_to_any(steady_time now) {
     if (const error& why = directory_.why_refused(any_node, now)) fail_all(waiting, {}, why);
     // While all brokers pause after rejected logins, the machines retry, so that they can report that reason.
     const error& last = directory_.last_failure();
-    if (!node_id && last == client_errc::authentication_failed && last.retriable()) fail_all(waiting, {}, last);
+    // A final rejection gets here if a connection of another lane is still open.
+    const bool is_reported = last.retriable() || exceeds_login_limit(last, directory_.config().security);
+    if (!node_id && last == client_errc::authentication_failed && is_reported) fail_all(waiting, {}, last);
     if (waiting.empty() || !node_id) continue;
     const auto state = directory_.acquire(*node_id, where.lane, now, out_);
     if (state != broker_directory::state::ready || waits) continue;

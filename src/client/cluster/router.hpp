@@ -123,6 +123,7 @@ class router {
   telemetry_meter* meter_ = nullptr;
   bool omits_fields_ = false;
   bool has_reported_omission_ = false;
+  bool has_reported_unstable_offsets_ = false;
   network_actions& out_;
   replies replies_;
 };
