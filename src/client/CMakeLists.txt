@@ -57,6 +57,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   consume/fetch_machine_ahead.cpp
   consume/fetch_machine_answers.cpp
   consume/fetch_machine_flow.cpp
+  consume/fetch_machine_queries.cpp
   consume/fetch_machine_renewal.cpp
   consume/fetch_machine_stalls.cpp
   consume/fetch_session.cpp

@@ -136,6 +136,7 @@ void core::deliver_replies(steady_time now) {
         take_metadata(answer, now);
         break;
       case owner::admin:
+        if (consumer_) consumer_->on_reply(to, answer, now);
         learn(admin_.on_reply(answer, now), holds<protocol::metadata_response>(answer.response));
         break;
       case owner::producer:

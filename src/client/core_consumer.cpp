@@ -28,6 +28,7 @@ class core::consumer_machines final : public consumer_part {
       : core_(whole),
         fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules),
         group_queries_(config.connection, whole.config_.seed + 8) {
+    fetcher_.use_connections(core_.router_.directory(), core_.out_);
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
     fetcher_.restrict_to([this](const topic_partition& where) { return group_->membership().assigned_topic(where); });
@@ -129,6 +130,12 @@ class core::consumer_machines final : public consumer_part {
   }
 
   void on_reply(owner to, reply& answer, steady_time now) override {
+    if (to == owner::admin) {
+      // Its timeout has closed the connection. Repeated on lane::control, it would keep a seek from ever ending.
+      const bool has_timed_out = answer.failure == client_errc::request_timed_out && answer.connection != 0;
+      if (has_timed_out && fetcher_.is_reading()) core_.admin_.use_own_lane();
+      return fetcher_.on_query_reply(answer, now);
+    }
     if (to == owner::fetcher) {
       const auto shared = shared_lookups_.extract(answer.id);
       if (shared && answer.failure && answer.connection != 0) lost_lookups_at_.insert(shared.mapped());

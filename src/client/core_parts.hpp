@@ -70,7 +70,7 @@ class core::consumer_part {
   [[nodiscard]] virtual bool commit(event::commit_requested& event) = 0;
   [[nodiscard]] virtual bool look_up(event::stored_offsets_wanted& event) = 0;
 
-  /// For owner::fetcher and owner::group.
+  /// For owner::fetcher and owner::group. Replies for owner::admin are only inspected.
   virtual void on_reply(owner to, reply& answer, steady_time now) = 0;
   virtual void step(std::vector<outgoing>& out, steady_time now) = 0;
   /// Adds the results of fetching to the actions.

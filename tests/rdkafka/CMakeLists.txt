@@ -50,6 +50,7 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     older_brokers_test.cpp
     pushed_metrics_test.cpp
     rejected_logins_test.cpp
+    scanning_test.cpp
     sharing_test.cpp
     values_test.cpp
   LIBS asio_kafka_rdkafka)

@@ -15,6 +15,8 @@ namespace {
 
 /// How long closing a session may take when the consumer ends. It only saves the broker some memory.
 constexpr auto farewell = std::chrono::milliseconds(200);
+/// Brokers may wait a millisecond less than requested. With at least two, the pacer sees that they waited.
+constexpr std::int32_t fetch_wait_min_ms = 2;
 /// An older fetch may hang, and then shows nothing of its topics.
 constexpr auto watch_max = std::chrono::seconds(1);
 
@@ -129,6 +131,7 @@ void fetch_machine::stop(const topic_partition& partition, std::uint64_t version
 
 void fetch_machine::on_new_cluster(const cluster_view& view) {
   rearranged();
+  queried_.clear();
   for (const auto& [name, topic] : view.topics) moved_topics_[name].clear();
   for (auto& [where, partition] : states_) {
     fetch_state& state = partition.state;
@@ -155,6 +158,7 @@ void fetch_machine::look(entry& partition, metadata& cluster) {
   seen.version = version;
   seen.topic = cluster.view().find(partition.first.topic);
   seen.leader = nullptr;
+  seen.queried = nullptr;
   if (!seen.topic || seen.topic->is_of_former_cluster) return;
   seen.leader = cluster.view().find(partition.first.topic, partition.first.partition);
   const uuid& id = seen.topic->id;
@@ -169,6 +173,7 @@ const partition_view* fetch_machine::leader_for(entry& partition, metadata& clus
   const topic_state& seen = partition.second.seen;
   const std::uint64_t version = cluster.view().version;
   look(partition, cluster);
+  if (!seen.topic) use_queried_leader(partition, cluster, now);
   if (seen.topic && seen.topic->failure && !seen.topic->failure.retriable()) {
     on_error(partition, seen.topic->failure, cluster, now);
     return nullptr;
@@ -310,9 +315,11 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
       due_ = std::min(due_, due_of(partition.second, cluster));
   }
   answered_fetches_.clear();
+  abandon_fetches(cluster, now);
   if (letting_go_ && states_.empty()) {
     for (auto& [node_id, from] : sources_) {
-      if (from.session.is_open() && (ending_ || !from.busy)) send_last(node_id, from, next_id++, now, out);
+      if (from.session.is_open() && (ending_ || !(from.busy || from.has_abandoned)))
+        send_last(node_id, from, next_id++, now, out);
     }
   }
   for (const auto& [node_id, partitions] : lookups) send_lookup(node_id, partitions, next_id++, now, out);
@@ -348,8 +355,10 @@ outgoing& fetch_machine::ask(purpose what, std::int32_t node_id, any_request&& r
 lane fetch_machine::lane_before_fetch(std::int32_t node_id) const {
   // Until the first fetch, nothing on the fetch lane can delay the request, and using it saves a connection.
   const auto from = sources_.find(node_id);
-  const bool has_fetched = from != sources_.end() && (from->second.busy || from->second.responses > 0);
-  return has_fetched ? lane::control : lane::fetch;
+  if (from == sources_.end()) return lane::fetch;
+  const bool has_fetched = from->second.busy || from->second.has_abandoned || from->second.responses > 0;
+  const bool has_spare = brokers_ && brokers_->find(from->second.spare);
+  return has_fetched || has_spare ? lane::control : lane::fetch;
 }
 
 protocol::list_offsets_request fetch_machine::blank_lookup() const {
@@ -412,9 +421,8 @@ void fetch_machine::send_check(std::int32_t node_id, const std::vector<entry*>& 
 protocol::fetch_request fetch_machine::blank_fetch(const source& from, std::int32_t bytes_max, steady_time now) const {
   // A broker answers fetches one after the other, so one that waits for new records delays the records after a seek.
   // Programs that read single records seek again soon: the longer the last seek is ago, the longer a fetch may wait.
-  // Brokers may wait a millisecond less than requested. With at least two, the pacer sees that they waited.
-  const auto remaining =
-      std::chrono::floor<std::chrono::milliseconds>(now - from.arranged_at) + std::chrono::milliseconds(2);
+  const auto remaining = std::chrono::floor<std::chrono::milliseconds>(now - from.arranged_at) +
+                         std::chrono::milliseconds(fetch_wait_min_ms);
   protocol::fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(std::min(config_.fetch_wait_max, remaining).count());
   request.min_bytes = config_.fetch_bytes_min;
@@ -455,11 +463,18 @@ void fetch_machine::ask_fetch(std::int32_t node_id, protocol::fetch_request&& re
 void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partitions, const metadata& cluster,
                                std::int32_t bytes_max, request_id id, steady_time now, std::vector<outgoing>& out) {
   source& from = sources_[node_id];
+  const lane on = lane_of_fetch(node_id, partitions, cluster, now);
+  if (on == lane::fetch && from.has_abandoned) return;
   if (std::exchange(from.arrangement, arrangement_) != arrangement_) from.arranged_at = now;
   protocol::fetch_request request = blank_fetch(from, bytes_max, now);
   from.view = cluster.view().version;
   from.chosen_until = never;
   from.others_wait = false;
+  if (on != lane::fetch) {
+    // The next query must not wait for new records.
+    request.max_wait_ms = std::min(request.max_wait_ms, fetch_wait_min_ms);
+    from.chosen_until = now;
+  }
   // The partition that had records last comes last. A broker with a session does the same by itself.
   if (!from.session.is_open()) {
     std::sort(partitions.begin(), partitions.end(), [](const entry* left, const entry* right) {
@@ -484,6 +499,7 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
                                  [](const entry* one) { return !one->second.state.reported_end; });
   from.session.compose(wishes, request);
   ask_fetch(node_id, std::move(request), now, id, out);
+  out.back().lane = on;
 }
 
 void fetch_machine::send_last(std::int32_t node_id, source& from, request_id id, steady_time now,

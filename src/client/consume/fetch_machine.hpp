@@ -51,6 +51,13 @@ class fetch_machine {
   void restrict_to(std::function<uuid(const topic_partition&)> assigned_topic) {
     assigned_topic_ = std::move(assigned_topic);
   }
+  /// Enables on_query_reply(). Both arguments must outlive this.
+  void use_connections(broker_directory& brokers, network_actions& out) noexcept {
+    brokers_ = &brokers;
+    network_ = &out;
+  }
+  /// Notes the leaders and the connection of a query, with which a partition can start sooner.
+  void on_query_reply(const reply& answer, steady_time now);
   /// Replaces the whole assignment.
   void assign(const std::vector<assigned>& partitions, metadata& cluster, steady_time now);
   /// Adds to the assignment, or removes from it.
@@ -214,6 +221,8 @@ class fetch_machine {
     std::uint64_t version = 0;
     const topic_view* topic = nullptr;
     const partition_view* leader = nullptr;
+    /// Owns `topic` and `leader` if they come from a query, because the view lacks the topic.
+    std::shared_ptr<const topic_view> queried = {};
   };
   /// `seen` and `state` are only ever reset as a whole.
   struct read_partition {
@@ -238,7 +247,8 @@ class fetch_machine {
     lookup,
     check,
     fetch,
-    farewell,  ///< Only closes a session.
+    farewell,   ///< Only closes a session.
+    abandoned,  ///< A fetch whose response no partition needs.
   };
   struct sent_request {
     std::int32_t node_id = 0;
@@ -252,6 +262,13 @@ class fetch_machine {
     fetch_session session;
     fetch_size size;
     bool busy = false;
+    /// An abandoned fetch blocks the fetch lane.
+    bool has_abandoned = false;
+    /// The connection of the last ListOffsets response, and until when fetches may use it.
+    connection_id spare = 0;
+    steady_time spare_until{};
+    /// A quota has paused a fetch. The next pause must not block queries.
+    bool was_throttled = false;
     /// The request in flight has partitions whose end was not reported yet.
     bool awaits_ends = false;
     /// For how many partitions the broker had more records after its last response.
@@ -354,6 +371,21 @@ class fetch_machine {
   /// Gives these look-ups to the partitions that need them by now, and drops those that are outdated.
   void use_lookups_ahead(metadata& cluster, steady_time now);
 
+  // --- starting after a query (fetch_machine_queries.cpp)
+
+  /// For a partition whose topic the view lacks: connects to the leader that a query has found, and adopts it if a
+  /// fetch can be sent at once.
+  void use_queried_leader(entry& partition, metadata& cluster, steady_time now);
+  /// Whether the response to such a fetch can be used. If not, the partition waits for the view, without an error.
+  [[nodiscard]] bool confirms_queried(entry& partition, std::int16_t error_code, bool by_name);
+  /// The lane of source::spare, if that can take a fetch now.
+  [[nodiscard]] std::optional<lane> spare_lane(std::int32_t node_id, const metadata& cluster, steady_time now) const;
+  /// The spare lane while the fetch lane is connecting or blocked, unless all partitions are at their ends.
+  [[nodiscard]] lane lane_of_fetch(std::int32_t node_id, const std::vector<entry*>& partitions, const metadata& cluster,
+                                   steady_time now);
+  /// Stops waiting for fetches that brokers hold only for removed or moved partitions, where there is a spare lane.
+  void abandon_fetches(const metadata& cluster, steady_time now);
+
   // --- responses (fetch_machine_answers.cpp)
 
   /// The partition that this request asked about; null if its position was replaced meanwhile.
@@ -420,6 +452,10 @@ class fetch_machine {
   std::shared_ptr<fetch_budget> budget_;
   std::function<timestamp_ms()> wall_clock_;
   std::function<uuid(const topic_partition&)> assigned_topic_;
+  broker_directory* brokers_ = nullptr;
+  network_actions* network_ = nullptr;
+  /// What queries have found of topics. It stays out of the view, whose topics are refreshed for the client's lifetime.
+  std::map<std::string, std::shared_ptr<const topic_view>> queried_;
   backoff pause_;
   random_source random_;
   state_map states_;

@@ -88,9 +88,18 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
     if (closing_ != 0) --closing_;
     return {};
   }
-  if (sent.what == purpose::fetch) {
-    sources_[sent.node_id].busy = false;
+  if (sent.what == purpose::abandoned) {
+    sources_[sent.node_id].has_abandoned = false;
     observe(sent, answer, now);
+    return {};
+  }
+  if (sent.what == purpose::fetch) {
+    source& from = sources_[sent.node_id];
+    from.busy = false;
+    observe(sent, answer, now);
+    from.was_throttled = from.was_throttled || observed_.back().throttle_ms > 0;
+    // Fetches on the spare connection do not wait, so empty ones must not be repeated.
+    if (answer.failure || (answer.connection == from.spare && observed_.back().bytes == 0)) from.spare_until = {};
   }
   std::vector<node> named;
   if (sent.what == purpose::check && answer.failure == client_errc::unsupported_version) {
@@ -105,6 +114,7 @@ std::vector<node> fetch_machine::on_reply(reply& answer, metadata& cluster, stea
   } else if (auto* checked = get_if<protocol::offset_for_leader_epoch_response>(&answer.response)) {
     on_check(*checked, answer, cluster, now);
   } else if (auto* lookup = get_if<protocol::list_offsets_response>(&answer.response)) {
+    on_query_reply(answer, now);
     on_lookup(*lookup, answer, cluster, now);
   } else if (auto* response = get_if<protocol::fetch_response>(&answer.response)) {
     on_fetch(sent, *response, answer, cluster, now);
@@ -217,6 +227,7 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
       from.named.push_back(partition);
       if (partition->second.state.now != phase::fetching) continue;
       const bool by_name = answer.version <= last_fetch_version_with_names;
+      if (partition->second.seen.queried && !confirms_queried(*partition, reported.error_code, by_name)) continue;
       if (by_name && doubts(*partition, reported, origin, cluster, now)) continue;
       on_partition(*partition, reported, origin, cluster, now);
     }

@@ -10,7 +10,8 @@ steady_time fetch_machine::answer_due(const fetch_state& state) const {
   if (state.now == phase::fetching) {
     // A partition that is not in its broker's fetch waits for the response too.
     const auto from = sources_.find(state.source);
-    return from != sources_.end() && from->second.busy ? from->second.asked_at + config_.fetch_wait_max : never;
+    const bool waits = from != sources_.end() && (from->second.busy || from->second.has_abandoned);
+    return waits ? from->second.asked_at + config_.fetch_wait_max : never;
   }
   const auto sent = in_flight_.find(state.asked_by);
   return sent != in_flight_.end() ? sent->second.at : never;
@@ -70,7 +71,8 @@ steady_time fetch_machine::may_stall_from() const {
   // The same time at which broker_directory notices a late response, so that one timer serves both.
   steady_time first = never;
   for (const auto& [node_id, from] : sources_) {
-    if (from.busy) first = std::min(first, from.asked_at + config_.fetch_wait_max + 2 * stall_check);
+    if (from.busy || from.has_abandoned)
+      first = std::min(first, from.asked_at + config_.fetch_wait_max + 2 * stall_check);
   }
   return first;
 }

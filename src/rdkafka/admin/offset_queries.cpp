@@ -26,11 +26,14 @@ struct found_offsets {
 
 using offsets_call = kafka::client::admin_call<std::vector<kafka::offset_result>>;
 
-/// The connections of administration would add one per leader to those of a consumer.
-kafka::error ask_leaders(rd_kafka_t& client, offsets_call call, int timeout_ms,
+/// The connections of administration would add one per leader to those of a consumer, and would be of no use for its
+/// first fetch. Without a group, only a client with a handle of the topic can read it. Others, such as lag monitors,
+/// share the connections of their admin calls.
+kafka::error ask_leaders(rd_kafka_t& client, const std::string& topic, offsets_call call, int timeout_ms,
                          std::vector<kafka::offset_result>& out) {
   consumer_role* const consumer = consumer_of(client);
-  if (!consumer || !consumer->can_query()) return ask(client, std::move(call), timeout_ms, out);
+  const bool may_read = consumer && (consumer->has_group() || client.topics->find(topic));
+  if (!may_read || !consumer->can_query()) return ask(client, std::move(call), timeout_ms, out);
   const kafka::client::completed_call over = consumer->query(std::move(call.operation), timeout_ms);
   out = offsets_call::take(over.result);
   return over.failure;
@@ -52,7 +55,7 @@ found_offsets find_offsets(rd_kafka_t& client, const std::vector<kafka::assignme
   }
   found_offsets out;
   out.leaders = leader_lookup::of(*call.operation, std::move(partitions), &known);
-  kafka::error why = ask_leaders(client, std::move(call), timeout_ms, out.results);
+  kafka::error why = ask_leaders(client, queries.front().topic, std::move(call), timeout_ms, out.results);
   if (why == kafka::client_errc::closed) {  // the operation may still be changing `leaders`
     out.code = code_of(why);
     out.leaders = nullptr;

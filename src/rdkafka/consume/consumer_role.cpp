@@ -337,8 +337,7 @@ rd_kafka_resp_err_t consumer_role::committed(rd_kafka_topic_partition_list_t& wh
 }
 
 bool consumer_role::can_query() const {
-  return has_group() && context_.has_started() && !context_.client.origin.is_inherited() &&
-         !context_.engine().running().inside();
+  return context_.has_started() && !context_.client.origin.is_inherited() && !context_.engine().running().inside();
 }
 
 client::completed_call consumer_role::query(std::shared_ptr<client::admin_operation> what, int timeout_ms) {

@@ -92,7 +92,11 @@ void feeder::on_step(const client::actions& step, const client::cluster_view& vi
   if (partitions_.flows_follow_fetches()) context_.wake();
   if (step.fetches.empty() && step.requests.empty()) return;
   const steady_time now = std::chrono::steady_clock::now();
-  for (const client::fetched& result : step.fetches) on_result(result, view, now);
+  for (const client::fetched& result : step.fetches) {
+    // After a query, records may arrive before the topic is in the view. A step has at most one response.
+    const client::partition_view* const known = view.find(result.partition.topic, result.partition.partition);
+    on_result(result, known ? known->leader : step.requests.empty() ? -1 : step.requests.front().node_id, now);
+  }
   std::size_t bytes = 0;
   for (const client::observed_request& fetch : step.requests) {
     if (fetch.failed) continue;
@@ -105,12 +109,11 @@ void feeder::on_step(const client::actions& step, const client::cluster_view& vi
   if (!step.requests.empty()) report_ends();
 }
 
-void feeder::on_result(const client::fetched& result, const client::cluster_view& view, steady_time now) {
+void feeder::on_result(const client::fetched& result, std::int32_t leader, steady_time now) {
   consumed_partition* const of = partitions_.find_read(result.partition);
   if (!of || result.failure) return;
   auto& known = of->fetched;
-  const client::partition_view* const leader = view.find(of->where.topic, of->where.partition);
-  known.broker = result.follower >= 0 ? result.follower : leader ? leader->leader : -1;
+  known.broker = result.follower >= 0 ? result.follower : leader;
   known.next = result.next_offset;
   known.heard_at = now;
   if (result.log_start_offset >= 0) known.low = result.log_start_offset;

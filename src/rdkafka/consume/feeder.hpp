@@ -37,7 +37,7 @@ class feeder {
 
   void add(std::vector<client::record_chunk>& batches);
   void on_failure(consumed_partition& of, const error& why);
-  void on_result(const client::fetched& result, const client::cluster_view& view, steady_time now);
+  void on_result(const client::fetched& result, std::int32_t leader, steady_time now);
   void report_ends();
   void refresh_watermarks(const assignment::partitions& all, steady_time now);
 

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+// Starts a partition with what an offset query has left: its leader, and an open connection to it. Table scans query
+// the offsets, start a partition, and take a short empty poll for its end. Nothing here sends a request or opens a
+// connection that reading would not need anyway.
+#include <algorithm>
+
+#include "client/consume/fetch_machine.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// A gateway may have dropped a connection that has been idle for longer.
+constexpr auto spare_age_max = std::chrono::seconds(30);
+/// A fetch waits no longer than its partitions have been read. Below this, a new session would gain nothing.
+constexpr auto abandon_after = std::chrono::milliseconds(10);
+constexpr std::size_t queried_topics_max = 1000;
+constexpr std::int16_t reliable_epochs_from = 9;  // KAFKA-9212
+
+}  // namespace
+
+void fetch_machine::on_query_reply(const reply& answer, steady_time now) {
+  if (answer.failure || !brokers_) return;
+  if (const auto* response = get_if<protocol::metadata_response>(&answer.response)) {
+    if (queried_.size() >= queried_topics_max) queried_.clear();
+    for (const auto& topic : response->topics) {
+      const auto made = std::make_shared<topic_view>();
+      made->id = topic.topic_id;
+      made->partitions.resize(topic.error_code == 0 ? topic.partitions.size() : 0);
+      for (const auto& one : topic.partitions) {
+        if (const auto index = static_cast<std::size_t>(one.partition_index); index < made->partitions.size())
+          made->partitions[index] = {one.leader_id, answer.version < reliable_epochs_from ? -1 : one.leader_epoch};
+      }
+      queried_[topic.name.value_or("")] = made;
+    }
+  }
+  const auto where = brokers_->find(answer.connection);
+  if (!where || !holds<protocol::list_offsets_response>(answer.response)) return;
+  // Commits must not wait for a fetch.
+  if (where->lane != lane::calls && (where->lane != lane::control || !config_.group_id.empty())) return;
+  source& from = sources_[where->node_id];
+  from.spare = answer.connection;
+  from.spare_until = now + spare_age_max;
+  changed_ = changed_ || from.has_abandoned || from.others_wait;
+}
+
+void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, steady_time now) {
+  const auto found = queried_.find(partition.first.topic);
+  const auto index = static_cast<std::size_t>(partition.first.partition);
+  if (found == queried_.end() || index >= found->second->partitions.size() || partition.second.paused) return;
+  const partition_view& leader = found->second->partitions[index];
+  if (leader.leader < 0) return;
+  brokers_->connect_early(leader.leader, lane::fetch, now, *network_);
+  // The query's metadata may be old. Only a fetch shows that, because other requests have no topic id.
+  const fetch_state& state = partition.second.state;
+  topic_state& seen = partition.second.seen;
+  const bool needs_check = state.probe || (state.offset_epoch >= 0 && state.offset_epoch != leader.leader_epoch);
+  if (state.now != phase::fetching || needs_check || !seen.id.is_zero()) return;
+  if (!spare_lane(leader.leader, cluster, now)) return;
+  seen.queried = found->second;
+  seen.topic = seen.queried.get();
+  seen.leader = &leader;
+  cluster.invalidate();  // as for any partition whose topic the view lacks
+}
+
+bool fetch_machine::confirms_queried(entry& partition, std::int16_t error_code, bool by_name) {
+  topic_state& seen = partition.second.seen;
+  if (error_code == 0 && (!by_name || seen.queried->id.is_zero())) {
+    seen.id = seen.queried->id;
+    return true;
+  }
+  queried_.erase(partition.first.topic);
+  seen = {.id = seen.id};
+  changed_ = true;
+  return false;
+}
+
+std::optional<lane> fetch_machine::spare_lane(std::int32_t node_id, const metadata& cluster, steady_time now) const {
+  const auto from = sources_.find(node_id);
+  if (from == sources_.end() || now >= from->second.spare_until) return std::nullopt;
+  const auto where = brokers_->find(from->second.spare);
+  if (!where || from->second.was_throttled || brokers_->throttles(node_id, now)) return std::nullopt;
+  // Unlike a query, the client's own Metadata request never takes long.
+  const bool has_metadata = where->lane == lane::control && cluster.asked() != cluster.answered();
+  if (brokers_->ready_link(node_id, where->lane).in_flight > (has_metadata ? 1U : 0U)) return std::nullopt;
+  return where->lane;
+}
+
+lane fetch_machine::lane_of_fetch(std::int32_t node_id, const std::vector<entry*>& partitions, const metadata& cluster,
+                                  steady_time now) {
+  const auto may_have_records = [](const entry* one) {
+    return !one->second.state.reported_end || one->second.state.has_backlog;
+  };
+  const std::optional<lane> spare = spare_lane(node_id, cluster, now);
+  if (!spare || std::ranges::none_of(partitions, may_have_records)) return lane::fetch;
+  const bool is_blocked =
+      sources_.at(node_id).has_abandoned ||
+      brokers_->acquire(node_id, lane::fetch, now, *network_) == broker_directory::state::connecting;
+  return is_blocked ? *spare : lane::fetch;
+}
+
+void fetch_machine::abandon_fetches(const metadata& cluster, steady_time now) {
+  for (auto& [id, sent] : in_flight_) {
+    if (sent.what != purpose::fetch) continue;
+    source& from = sources_.at(sent.node_id);
+    const bool is_held = !from.awaits_ends && from.backlogs == 0 && now - from.arranged_at >= abandon_after;
+    if (!is_held || !from.others_wait || from.has_abandoned || !spare_lane(sent.node_id, cluster, now)) continue;
+    const auto needs_it = [asker = sent.asker](const entry& one) { return one.second.state.asked_by == asker; };
+    if (std::ranges::any_of(states_, needs_it)) continue;
+    sent.what = purpose::abandoned;
+    from.session.lost();
+    from.busy = false;
+    from.has_abandoned = changed_ = true;
+  }
+}
+
+}  // namespace kafka::client
