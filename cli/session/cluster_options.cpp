@@ -18,6 +18,9 @@ namespace {
 /// How long a server may take to accept a connection and to say its first word, unless the user set a timeout. A lost
 /// packet is sent again after one second, and garbage collections of healthy brokers take less, too.
 constexpr std::chrono::milliseconds first_answer{2000};
+/// The same for a broker. With TLS through a tunnel, its first response takes three round trips, of up to a second
+/// each.
+constexpr std::chrono::milliseconds first_broker_response{3500};
 /// How long nothing else may work either before a command gives up. A broker that was started just before the command
 /// gets this time.
 constexpr std::chrono::milliseconds starting_time{500};
@@ -71,7 +74,7 @@ void override_with(const cluster_options& options, Config& config) {
 void limit_waits(const cluster_options& options, connection_config& config) {
   const std::chrono::milliseconds part = std::max(options.timeout * 2 / 5, std::chrono::milliseconds(1));
   config.connect_timeout =
-      std::min(config.connect_timeout, options.timeout_given ? part : std::min(part, first_answer));
+      std::min(config.connect_timeout, options.timeout_given ? part : std::min(part, first_broker_response));
   if (options.timeout_given) return;
   config.security.login_connect_timeout = std::min({config.security.login_connect_timeout, part, first_answer});
   config.security.login_read_timeout = std::min(config.security.login_read_timeout, part);

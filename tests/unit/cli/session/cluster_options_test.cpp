@@ -67,7 +67,7 @@ TEST_CASE("a property given with -X overrides the command's own setting") {
 TEST_CASE("a command gives up soon on servers that do not work, unless it has a timeout") {
   cluster_options options;
   connection_config config = make_admin_config(options).connection;
-  CHECK(config.connect_timeout == 2s);
+  CHECK(config.connect_timeout == 3500ms);
   CHECK(config.security.login_read_timeout == 4s);
   give_up_soon(options, config);
   CHECK(config.bootstrap_connect_timeout == 500ms);
