@@ -5,7 +5,9 @@
 #include <functional>
 #include <limits>
 #include <memory>
+#include <optional>
 #include <set>
+#include <stop_token>
 
 #include <kafka/consumer.hpp>
 
@@ -207,6 +209,43 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   return made;
 }
 
+/// A consumer with the warnings that it has logged.
+class logged_consumer {
+ public:
+  explicit logged_consumer(consumer_config config) : client(with_log(std::move(config))) {}
+
+  warning_log warnings;
+  consumer client;
+
+ private:
+  consumer_config with_log(consumer_config config) {
+    config.log = warnings.before(std::move(config.log));
+    return config;
+  }
+};
+
+/// Whether the plan needs only the partitions of one topic. The consumer can look those up on a connection that it
+/// needs anyway, which saves an admin client's handshake and login.
+bool needs_only_partitions(const consume_options& options, const consumer_config& config) {
+  return !options.pattern && options.topics.size() == 1 && config.group_id.empty() && !options.stop_at_end &&
+         !needs_bounds(options.range) && options.range.from.what != starting_point::kind::timestamp;
+}
+
+/// Like make_plan, for that case.
+reading_plan plan_with(consumer& reader, const consume_options& options, interrupts& interrupted) {
+  std::stop_source stop;
+  const interrupts::guard waking(interrupted, [&stop] { stop.request_stop(); });
+  const topic_choice chosen{options.topics.front(), options.partitions};
+  error failure;
+  const std::vector<topic_partition> all =
+      reader.partitions_of(chosen.topic, failure, make_admin_config(options.cluster).api_timeout, stop.get_token());
+  if (failure) throw interrupted ? error(client_errc::closed) : failure;
+  reading_plan made;
+  for (const topic_partition& where : chosen_from({all.begin(), all.end()}, chosen))
+    made.partitions.push_back({where.topic, where.partition, begin_of(options.range.from, offset_bounds{})});
+  return made;
+}
+
 /// Finds the topics and partitions that are added while the command reads.
 class follower {
  public:
@@ -242,8 +281,8 @@ class follower {
 class reading {
  public:
   /// `order`: takes the records instead of the output, unless it is null.
-  reading(const consume_options& options, consumer_config config, reading_plan& planned, reading_timer& timer,
-          time_order* order, record_writer& writer, context& work)
+  reading(const consume_options& options, const consumer_config& config, logged_consumer& source, reading_plan& planned,
+          reading_timer& timer, time_order* order, record_writer& writer, context& work)
       : options_(options),
         limits_(planned.limits),
         timer_(timer),
@@ -255,8 +294,8 @@ class reading {
         fetch_wait_max_(config.fetch_wait_max),
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
         idle_(planned.partitions.empty()),
-        from_(with_log(std::move(config))),
-        watch_(options.cluster, warnings_, watched()) {
+        from_(source.client),
+        watch_(options.cluster, source.warnings, watched()) {
     from_.assign(planned.partitions);
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
@@ -295,11 +334,6 @@ class reading {
   }
 
  private:
-  consumer_config with_log(consumer_config config) {
-    config.log = warnings_.before(std::move(config.log));
-    return config;
-  }
-
   broker_watch::subject watched() {
     return {.command = "consume",
             .consequence = "waiting to resume reading",
@@ -462,8 +496,7 @@ class reading {
   std::unique_ptr<follower> follower_;
   /// Whether there is nothing to read yet.
   std::atomic<bool> idle_;
-  warning_log warnings_;
-  consumer from_;
+  consumer& from_;
   broker_watch watch_;
 };
 
@@ -534,14 +567,22 @@ void consume_without_group(const consume_options& options, time_order* order, re
         "--last and --sort-by-time cannot be used with -X group.id, which commits records that are not printed");
   config.read_committed = config.read_committed || options.read_committed;
   const auto give_up_at = std::chrono::steady_clock::now() + options.cluster.timeout;
-  reading_plan planned = make_plan(options, config, work.interrupted);
+  std::optional<logged_consumer> source;
+  if (needs_only_partitions(options, config)) {
+    give_up_soon(options.cluster, config.connection);
+    source.emplace(config);
+  }
+  reading_plan planned =
+      source ? plan_with(source->client, options, work.interrupted) : make_plan(options, config, work.interrupted);
   begin_output(options, work);
   reading_timer timer(options.duration, options.idle_timeout, std::chrono::steady_clock::now());
   consume_options rest = options;
   if (order) rest.count.reset();
   while (!work.interrupted) {
     if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
-      const std::uint64_t printed = reading(rest, config, planned, timer, order, writer, work).run();
+      if (!source) source.emplace(config);
+      const std::uint64_t printed = reading(rest, config, *source, planned, timer, order, writer, work).run();
+      source.reset();
       if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
     }
     // A partition may get a leader soon. The others are read by now.

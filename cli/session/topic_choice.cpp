@@ -25,6 +25,19 @@ topic_choice parse_topic_choice(std::string_view text) {
   return chosen;
 }
 
+std::set<topic_partition> chosen_from(std::set<topic_partition> all, const topic_choice& chosen) {
+  if (chosen.partitions.empty()) return all;
+  std::set<topic_partition> out;
+  for (const std::int32_t wanted : chosen.partitions) {
+    if (!all.contains({chosen.topic, wanted})) {
+      throw error(client_errc::invalid_argument,
+                  "topic " + chosen.topic + " has no partition " + std::to_string(wanted));
+    }
+    out.insert({chosen.topic, wanted});
+  }
+  return out;
+}
+
 std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen) {
   std::vector<std::string> names;
   names.reserve(chosen.size());
@@ -34,18 +47,9 @@ std::vector<topic_partition> partitions_of(admin_session& admin, const std::vect
   for (std::size_t index = 0; index < chosen.size(); ++index) {
     const topic_description& topic = topics.at(index);
     if (topic.failure) throw topic.failure;
-    if (chosen[index].partitions.empty()) {
-      for (const partition_description& each : topic.partitions) out.insert({topic.name, each.partition});
-    }
-    for (const std::int32_t wanted : chosen[index].partitions) {
-      const bool there = std::any_of(topic.partitions.begin(), topic.partitions.end(),
-                                     [&](const auto& each) { return each.partition == wanted; });
-      if (!there) {
-        throw error(client_errc::invalid_argument,
-                    "topic " + topic.name + " has no partition " + std::to_string(wanted));
-      }
-      out.insert({topic.name, wanted});
-    }
+    std::set<topic_partition> all;
+    for (const partition_description& each : topic.partitions) all.insert({topic.name, each.partition});
+    out.merge(chosen_from(std::move(all), chosen[index]));
   }
   return {out.begin(), out.end()};
 }

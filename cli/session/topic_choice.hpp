@@ -3,6 +3,7 @@
 
 #include <cstdint>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -40,6 +41,8 @@ void check_names_or_pattern(const std::vector<std::string>& names, const std::op
 [[nodiscard]] std::vector<std::string> matching_topics(admin& client, const name_filter& filter, error& failure);
 [[nodiscard]] std::vector<std::string> matching_topics(admin& client, const name_filter& filter);
 
+/// The chosen ones of `all` partitions of a topic. Throws kafka::error if one does not exist.
+[[nodiscard]] std::set<topic_partition> chosen_from(std::set<topic_partition> all, const topic_choice& chosen);
 /// The chosen partitions, sorted and without duplicates. Throws kafka::error if a topic or partition does not exist.
 [[nodiscard]] std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen);
 

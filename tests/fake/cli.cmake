@@ -17,7 +17,7 @@ foreach(test IN ITEMS
     cli_test.Terminal cli_test.FakeAndDemo
     cli_producing_test.Json cli_producing_test.Files cli_producing_test.Delivery cli_producing_test.Outages
     cli_producing_test.Transactions cli_producing_test.Verifiable cli_verifiable_consumer_test.VerifiableConsumer
-    cli_consuming_test.Ranges cli_consuming_test.Markers cli_consuming_test.Selections
+    cli_consuming_test.Ranges cli_consuming_test.Markers cli_consuming_test.Selections cli_consuming_test.Starts
     cli_endings_test.BusyTopics cli_endings_test.TimeLimits cli_endings_test.TimeLimitsOfGroups cli_endings_test.Retention
     cli_endings_test.AutomaticCommits
     cli_timestamps_test.UnorderedRanges cli_timestamps_test.TimeOrder

@@ -4,9 +4,12 @@
 Usage: cli_consuming_test.py KAFKA_CLI [unittest's own arguments]
 """
 
+import contextlib
 import json
 import os
+import select
 import signal
+import socket
 import subprocess
 import sys
 import time
@@ -31,6 +34,29 @@ class ConsumingTest(CliTest):
 
     def lines(self, *arguments, **more):
         return sorted(self.out("consume", *arguments, **more).decode().splitlines())
+
+
+class Starts(ConsumingTest):
+    def test_reading_one_topic_connects_to_the_bootstrap_server_only_once(self):
+        topic = self.filled(partitions=1)
+        host, port = self.fake.brokers.split(",")[0].split(":")
+        with socket.create_server(("127.0.0.1", 0)) as forward:
+            forward.settimeout(cli_test.PATIENCE)
+            process = self.start("consume", topic, "-n", "1", "-b", f"127.0.0.1:{forward.getsockname()[1]}")
+            with forward.accept()[0] as client, socket.create_connection((host, int(port))) as broker, contextlib.suppress(ConnectionError):
+                while (ready := select.select([client, broker], [], [], cli_test.PATIENCE)[0]) and (data := ready[0].recv(65536)):
+                    (broker if ready[0] is client else client).sendall(data)
+            self.assertEqual(process.communicate(timeout=cli_test.PROMPTLY)[0], b"0\n")
+
+    def test_a_missing_topic_or_partition_ends_a_read_without_an_end(self):
+        self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.run_cli("consume", "absent", code=1)[1])
+        self.assertIn("has no partition 7", self.run_cli("consume", self.topic(), "-p", "7", code=1)[1])
+
+    def test_a_broker_with_a_round_trip_of_a_second_is_reached(self):
+        fake = cli_test.Fake("--delay", "1s")
+        self.addCleanup(fake.end)
+        self.assertTrue(fake.brokers)
+        self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.run_cli("consume", "absent", brokers=fake.brokers, code=1)[1])
 
 
 class Ranges(ConsumingTest):
