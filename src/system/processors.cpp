@@ -5,6 +5,7 @@
 #include <windows.h>
 #elif defined(__linux__)
 #include <sched.h>
+#include <sys/resource.h>
 #endif
 
 #include <algorithm>
@@ -85,6 +86,25 @@ void processor_set::adopt() const noexcept {
     ::sched_setaffinity(0, mask_bytes, reinterpret_cast<const cpu_set_t*>(mask_.data()));
 #endif
 }
+
+#ifdef __linux__
+
+thread_priority::thread_priority() noexcept
+    : nice_(::getpriority(PRIO_PROCESS, 0)), is_idle_(::sched_getscheduler(0) == SCHED_IDLE) {}
+
+void thread_priority::adopt() const noexcept {
+  const thread_priority now;
+  const sched_param usual{};
+  if (now.is_idle_ && !is_idle_) ::sched_setscheduler(0, SCHED_OTHER, &usual);
+  if (now.nice_ > nice_) ::setpriority(PRIO_PROCESS, 0, nice_);
+}
+
+#else
+
+thread_priority::thread_priority() noexcept = default;
+void thread_priority::adopt() const noexcept {}
+
+#endif
 
 std::optional<std::size_t> processor_quota(const std::string& root) {
   std::optional<std::size_t> lowest;

@@ -25,6 +25,25 @@ class processor_set {
   std::vector<unsigned long> mask_;
 };
 
+/// The scheduling priority of the thread that created this object. Only Linux has a nice value for each thread;
+/// elsewhere, all are equal.
+class thread_priority {
+ public:
+  thread_priority() noexcept;
+
+  [[nodiscard]] bool is_below(const thread_priority& other) const noexcept {
+    return nice_ > other.nice_ || (is_idle_ && !other.is_idle_);
+  }
+  /// Raises the calling thread to this priority, if the process is allowed to.
+  void adopt() const noexcept;
+
+  friend bool operator==(const thread_priority&, const thread_priority&) = default;
+
+ private:
+  int nice_ = 0;
+  bool is_idle_ = false;
+};
+
 /// The lowest CPU quota of the process's control groups, in processors and rounded up. `root`: a directory that stands
 /// for the root of the file system.
 [[nodiscard]] std::optional<std::size_t> processor_quota(const std::string& root = {});

@@ -2,8 +2,7 @@
 #pragma once
 
 #include <cstddef>
-
-#include <kafka/config.hpp>
+#include <functional>
 
 namespace kafka::client {
 
@@ -11,7 +10,8 @@ namespace kafka::client {
 struct work_outlet {
   /// Null without workers. Never throws. Call it without a lock, because it may run the task at once. It may also run
   /// it late or never, so no deadline may depend on a task that has not begun.
-  work_executor post = {};
+  /// `partition` is any address that identifies one: partitions take turns, and the tasks of each begin in order.
+  std::function<void(std::function<void()> task, const void* partition)> post = {};
   /// How many of the library's threads work at a time; 0 with an executor of the application.
   std::size_t threads = 0;
 

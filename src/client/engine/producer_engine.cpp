@@ -26,7 +26,7 @@ producer_engine::producer_engine(producer_config config, std::shared_ptr<runtime
     : config_(std::move(config)),
       runtime_(std::move(running)),
       pool_(std::min(config_.buffer_memory, idle_bytes_max), config_.buffer_memory),
-      workers_(config_),
+      workers_(config_, *runtime_),
       records_(config_, pool_,
                {[this] { runtime_->wake(); }, [] { return std::chrono::steady_clock::now(); },
                 [this] { report_change(); }, [this](steady_time when) { runtime_->wake_by(when); }, workers_.outlet()},

@@ -57,7 +57,9 @@ share_engine::share_engine(consumer_config config, decision_handler on_decided, 
             if (const auto alive = weak.lock()) alive->wake();
           },
           random_seed()),
-      runtime_(std::move(running)) {
+      runtime_(std::move(running)),
+      workers_(config_.compression_threads, config_.share_unpack_on, "share_unpack_on", config_.connection, config_.log,
+               *runtime_) {
   machine_.use(workers_.outlet());
 }
 

@@ -119,10 +119,9 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
   const consumer_config config_;
   const decision_handler on_decided_;
-  codec_workers workers_{config_.compression_threads, config_.share_unpack_on, "share_unpack_on", config_.connection,
-                         config_.log};
   share_machine machine_;
   const std::shared_ptr<runtime> runtime_;
+  codec_workers workers_;
   pending_calls<error> flushes_;
   pending_calls<error, uuid> id_calls_;
   std::atomic<std::size_t> poll_records_max_{config_.poll_records_max};

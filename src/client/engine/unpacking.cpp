@@ -154,7 +154,8 @@ void unpacker::run(const std::weak_ptr<unpacking>& work) {
 }
 
 void unpacker::post(const std::shared_ptr<unpacking>& work) {
-  workers_.post([self = shared_from_this(), work = std::weak_ptr(work)] { self->run(work); });
+  // Partitions take no turns here, because polls return batches in the order of these calls.
+  workers_.post([self = shared_from_this(), work = std::weak_ptr(work)] { self->run(work); }, nullptr);
 }
 
 }  // namespace kafka::client

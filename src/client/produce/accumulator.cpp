@@ -482,7 +482,7 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
     }
     out.has_lingered = due <= now;
     const steady_time expiry = from.open_->last_record_at() + from.settings_->delivery_timeout;
-    if (now < expiry && offer(from, *from.open_)) {
+    if (now < expiry && offer(from, *from.open_, true)) {
       out.offered = close_early(from, now);
       out.sealing_until = expiry;
       return out;

@@ -429,7 +429,8 @@ class accumulator {
 
   // accumulator_sealing.cpp
   /// For a batch that this thread closes: leaves it to the workers, if that is worthwhile. A task must follow.
-  [[nodiscard]] bool offer(const queue& of, producer_batch& batch);
+  /// `is_due`: the strand would send it at once.
+  [[nodiscard]] bool offer(const queue& of, producer_batch& batch, bool is_due);
   /// Seals batches that this thread has closed, or has the workers do so. Without a lock.
   void seal_closed(queue& of, std::span<const batch_ptr> batches);
   void post_sealing(queue& of, const batch_ptr& batch, std::shared_ptr<sealing_group> group);
@@ -469,6 +470,7 @@ class accumulator {
   std::atomic<std::size_t> waiting_for_room_{0};
   std::atomic<std::size_t> refused_bytes_{1};
   std::atomic<std::size_t> open_batches_{0};
+  std::atomic<std::size_t> sealing_backlog_{0};   // tasks without a sealing_group that have not ended
   std::atomic<std::uint64_t> hurried_before_{0};  // open batches with lower ids do not linger
 };
 

@@ -39,12 +39,16 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
   batch.sealed.store(true, std::memory_order_release);
 }
 
-bool accumulator::offer(const queue& of, producer_batch& batch) {
+bool accumulator::offer(const queue& of, producer_batch& batch, bool is_due) {
   if (!hooks_.workers.post || of.settings_->compression == compression::none) return false;
   const std::lock_guard lock(mutex_);
-  if (!hooks_.workers.takes_all() &&
-      budget_.take(*of.settings_, batch.writer.size(), live_batches_.size() == 1, batch.last_record_at()))
-    return false;
+  if (!hooks_.workers.takes_all()) {
+    const std::size_t bytes = batch.writer.size();
+    if (budget_.take(*of.settings_, bytes, live_batches_.size() == 1, batch.last_record_at())) return false;
+    if (is_due && sealing_backlog_ >= hooks_.workers.threads &&
+        budget_.take_beside_backlog(*of.settings_, bytes, batch.last_record_at()))
+      return false;
+  }
   batch.sealed_by = sealer::any_worker;
   sealed_.notify_all();
   return true;
@@ -52,7 +56,7 @@ bool accumulator::offer(const queue& of, producer_batch& batch) {
 
 void accumulator::seal_closed(queue& of, std::span<const batch_ptr> batches) {
   for (const batch_ptr& batch : batches) {
-    if (!offer(of, *batch)) seal(*batch, of.settings_->compression, of.settings_->compression_level);
+    if (!offer(of, *batch, false)) seal(*batch, of.settings_->compression, of.settings_->compression_level);
   }
   {
     const std::lock_guard lock(mutex_);
@@ -76,18 +80,21 @@ void accumulator::seal_together(std::span<const offered_batch> batches) {
 }
 
 void accumulator::post_sealing(queue& of, const batch_ptr& batch, std::shared_ptr<sealing_group> group) {
+  if (!group) ++sealing_backlog_;
   // A task that waits must not keep the memory and the callbacks of a batch that has failed.
-  hooks_.workers.post([this, &of, offered = std::weak_ptr(batch), group = std::move(group)] {
+  auto task = [this, &of, offered = std::weak_ptr(batch), group = std::move(group)] {
     if (const batch_ptr wanted = offered.lock(); wanted && take_offer(*wanted, sealer::its_holder))
       seal(*wanted, of.settings_->compression, of.settings_->compression_level);
     on_task_end(of, group.get());
-  });
+  };
+  hooks_.workers.post(std::move(task), &of);
 }
 
 void accumulator::on_task_end(queue& of, sealing_group* group) {
   std::unique_lock lock(mutex_);
   sealed_.notify_all();
   if (!group) {
+    --sealing_backlog_;
     mark_changed(of);
   } else if (--group->left == 0) {
     for (queue* const one : group->queues) mark_changed(*one);

@@ -16,15 +16,22 @@ class sealing_budget {
  public:
   /// `is_only`: the producer has no other batch. Its sender then probably waits for it, so nothing runs in parallel.
   [[nodiscard]] bool take(const topic_settings& how, std::size_t bytes, bool is_only, steady_time now) noexcept {
-    const std::chrono::nanoseconds cost = setup_cost + cost_per_byte(how) * static_cast<std::int64_t>(bytes);
+    const std::chrono::nanoseconds cost = cost_of(how, bytes);
     if (cost > batch_cost_max) return false;
     if (is_only) return true;
-    if (now >= period_end_) {
-      period_end_ = now + period;
-      spent_ = {};
-    }
+    advance(now);
     spent_ += cost;
     return spent_ <= period / 4;
+  }
+
+  /// For the strand, while all workers are busy with full batches. A hand-over then takes as long as one of those, so
+  /// the strand also takes somewhat larger batches.
+  [[nodiscard]] bool take_beside_backlog(const topic_settings& how, std::size_t bytes, steady_time now) noexcept {
+    advance(now);
+    const std::chrono::nanoseconds spent = spent_beside_backlog_ + cost_of(how, bytes);
+    if (spent > period / 4) return false;
+    spent_beside_backlog_ = spent;
+    return true;
   }
 
  private:
@@ -41,8 +48,19 @@ class sealing_budget {
     return nanoseconds(how.compression == compression::lz4 && level > 2 ? 30 : 2);
   }
 
+  [[nodiscard]] static std::chrono::nanoseconds cost_of(const topic_settings& how, std::size_t bytes) noexcept {
+    return setup_cost + cost_per_byte(how) * static_cast<std::int64_t>(bytes);
+  }
+
+  void advance(steady_time now) noexcept {
+    if (now < period_end_) return;
+    period_end_ = now + period;
+    spent_ = spent_beside_backlog_ = {};
+  }
+
   steady_time period_end_{};
   std::chrono::nanoseconds spent_{};
+  std::chrono::nanoseconds spent_beside_backlog_{};
 };
 
 }  // namespace kafka::client

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "client/runtime/guarded.hpp"
+#include "client/runtime/runtime.hpp"
 #include "client/runtime/worker_pool.hpp"
 #include "system/processors.hpp"
 
@@ -16,13 +17,13 @@ namespace kafka::client {
 /// What the tasks of a client share with it.
 class codec_workers::link {
  public:
-  /// Those of the thread that has created the client.
-  const system::processor_set processors;
+  /// That of the thread that has created the client.
+  const worker_pool::scheduling scheduling{};
 
   /// Null after stop(). A client takes the pool only when it has work, which may be in a child process.
   [[nodiscard]] std::shared_ptr<worker_pool> pool() {
     const std::lock_guard lock(mutex_);
-    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared(processors);
+    if (!pool_ && !is_stopped_) pool_ = worker_pool::shared(scheduling);
     return pool_;
   }
 
@@ -70,26 +71,36 @@ class codec_workers::link {
   bool is_stopped_ = false;
 };
 
-codec_workers::codec_workers(const producer_config& config)
-    : codec_workers(config.compression_threads, config.compress_on, "compress_on", config.connection, config.log) {}
+codec_workers::codec_workers(const producer_config& config, runtime& running)
+    : codec_workers(config.compression_threads, config.compress_on, "compress_on", config.connection, config.log,
+                    running) {}
 
-codec_workers::codec_workers(const consumer_config& config)
-    : codec_workers(config.compression_threads, config.unpack_on, "unpack_on", config.connection, config.log) {}
+codec_workers::codec_workers(const consumer_config& config, runtime& running)
+    : codec_workers(config.compression_threads, config.unpack_on, "unpack_on", config.connection, config.log, running) {
+}
 
 codec_workers::codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
-                             const connection_config& connection, const log_handler& log) {
+                             const connection_config& connection, const log_handler& log, runtime& running) {
   if (!own && threads == 0) return;
   link_ = std::make_shared<link>();
   std::shared_ptr<worker_pool::task_queue> queue;
   if (!own) {
-    outlet_.threads = threads > 0 ? static_cast<std::size_t>(threads)
-                                  : std::min(link_->processors.size(), system::processor_quota().value_or(SIZE_MAX));
-    queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, [hook = connection.on_thread_start] {
+    outlet_.threads = threads > 0
+                          ? static_cast<std::size_t>(threads)
+                          : std::min(link_->scheduling.processors.size(), system::processor_quota().value_or(SIZE_MAX));
+    const auto on_thread_start = [hook = connection.on_thread_start] {
       if (hook) guarded({}, "on_thread_start", [&] { hook("compression"); });
-    });
+    };
+    worker_pool::task_queue::executor io_thread;
+    if (running.has_io_thread()) {
+      io_thread = [client = link_, &running](std::function<void()> work) {
+        guarded({}, "a call of the IO thread", [&] { client->run([&] { running.call(std::move(work)); }); });
+      };
+    }
+    queue = std::make_shared<worker_pool::task_queue>(outlet_.threads, on_thread_start, std::move(io_thread));
   }
-  outlet_.post = [client = link_, queue, own, own_name,
-                  log = own ? log : log_handler()](const std::function<void()>& task) {
+  outlet_.post = [client = link_, queue, own, own_name, log = own ? log : log_handler()](
+                     const std::function<void()>& task, const void* partition) {
     bool is_taken = false;
     guarded(log, own_name, [&] {
       std::function<void()> checked = [client, task] { client->run(task); };
@@ -97,7 +108,7 @@ codec_workers::codec_workers(std::int32_t threads, const work_executor& own, con
         own(std::move(checked));
         is_taken = true;
       } else if (const auto pool = client->pool()) {
-        is_taken = pool->post(queue, checked);
+        is_taken = pool->post(queue, checked, partition);
       }
     });
     if (!is_taken) client->run(task);

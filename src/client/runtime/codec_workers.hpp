@@ -11,15 +11,18 @@
 
 namespace kafka::client {
 
+class runtime;
+
 /// Where one client compresses or decompresses batches: on the application's executor, on the process's worker_pool,
 /// or on neither. Thread-safe.
 class codec_workers {
  public:
-  explicit codec_workers(const producer_config& config);
-  explicit codec_workers(const consumer_config& config);
+  /// `running` must exist until stop().
+  codec_workers(const producer_config& config, runtime& running);
+  codec_workers(const consumer_config& config, runtime& running);
   /// `own` is the application's executor, if any, and `own_name` the name of its setting.
   codec_workers(std::int32_t threads, const work_executor& own, const char* own_name,
-                const connection_config& connection, const log_handler& log);
+                const connection_config& connection, const log_handler& log, runtime& running);
   codec_workers(const codec_workers&) = delete;
   codec_workers& operator=(const codec_workers&) = delete;
   ~codec_workers() { stop(); }

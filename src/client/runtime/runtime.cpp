@@ -369,6 +369,7 @@ class threaded_runtime final : public runtime {
   io::executor& strand() const override { return driver_->strand(); }
   const traffic_meter& meter() const override { return driver_->meter(); }
   bool inside() const override { return loop_->inside(); }
+  bool has_io_thread() const override { return true; }
   void expect_call() override { loop_->expect_call(); }
   bool run_here(const std::function<bool()>& begin, const std::function<bool()>& over, steady_time until) override {
     const auto loop = loop_;

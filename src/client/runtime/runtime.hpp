@@ -87,6 +87,8 @@ class runtime {
   [[nodiscard]] virtual bool inside() const = 0;
   /// Where everything of the runtime happens.
   [[nodiscard]] virtual io::executor& strand() const = 0;
+  /// False if the strand runs on the application's executor.
+  [[nodiscard]] virtual bool has_io_thread() const { return false; }
   /// A caller that waited has just received its result, and will soon call again. Call it on the strand.
   virtual void expect_call() {}
   /// Does the IO thread's work on the calling thread, if the IO thread has stepped aside. Calls `begin` and, if that

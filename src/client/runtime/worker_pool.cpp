@@ -13,20 +13,45 @@
 
 namespace kafka::client {
 
+void worker_pool::task_queue::push(std::function<void()>& task, const void* partition) {
+  if (const auto found = by_partition_.find(partition); found != by_partition_.end())
+    return found->second->tasks.push_back(std::move(task));
+  std::list<partition_tasks> added{{partition, {}}};
+  added.front().tasks.push_back(std::move(task));
+  by_partition_.emplace(partition, &added.front());
+  waiting_.splice(waiting_.end(), added);
+}
+
+std::function<void()> worker_pool::task_queue::pop() {
+  partition_tasks& next = waiting_.front();
+  std::function<void()> out = std::move(next.tasks.front());
+  next.tasks.pop_front();
+  if (next.tasks.empty()) {
+    by_partition_.erase(next.partition);
+    waiting_.pop_front();
+  } else {
+    waiting_.splice(waiting_.end(), waiting_, waiting_.begin());
+  }
+  return out;
+}
+
 /// Shared with the threads, because a task may destroy the pool.
 class worker_pool::crew : public std::enable_shared_from_this<crew> {
  public:
-  explicit crew(system::processor_set allowed) : processors(std::move(allowed)) {}
+  explicit crew(scheduling wanted) : how(std::move(wanted)) {}
 
-  const system::processor_set processors;
+  const scheduling how;
 
-  bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task) {
+  bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition) {
     std::unique_lock lock(mutex_);
-    if (alive_ == 0 && !start_thread(to)) return false;
-    alive_max_ = std::max(alive_max_, to->running_max_);
-    to->waiting_.push_back(std::move(task));
+    regular_max_ = std::max(regular_max_, to->running_max_);
+    // A thread inherits its starter's priority, and few processes may raise one. So the IO thread starts it instead.
+    const bool may_start =
+        !(to->io_thread_ && idle_.empty() && alive_ < regular_max_ && system::thread_priority().is_below(how.priority));
+    if (alive_ == 0 && may_start && !start_thread(to)) return false;
+    to->push(task, partition);
     line_up(to);
-    call_next(lock);
+    call_next(lock, may_start);
     return true;
   }
 
@@ -54,19 +79,59 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     tasks->is_ready_ = true;
   }
 
+  /// Whose task a thread that is not busy may begin now; null if there is none.
+  [[nodiscard]] std::shared_ptr<task_queue> next_queue() const {
+    const std::shared_ptr<task_queue>* next = nullptr;
+    for (const auto& one : ready_) {
+      const bool gets_spare = one->running_ == 0 && !one->io_thread_;
+      if (busy_ < regular_max_ * (gets_spare ? 2 : 1) && (!next || one->served_ < (*next)->served_)) next = &one;
+    }
+    return next ? *next : nullptr;
+  }
+
+  [[nodiscard]] bool is_held_up(const task_queue& tasks) const noexcept {
+    return tasks.is_ready_ && tasks.running_ == 0 && busy_ >= std::min(alive_, regular_max_);
+  }
+
   /// Only one thread is on its way at a time, and it calls the next. So a burst of tasks costs its sender one system
   /// call. The thread that was busy last comes first, so that surplus ones reach idle_max. Releases the lock.
-  void call_next(std::unique_lock<std::mutex>& lock) {
-    const bool is_needed = !ready_.empty() && !is_one_coming_ && !is_ending_;
-    if (is_needed && !idle_.empty()) {
-      worker& next = *idle_.back();
+  void call_next(std::unique_lock<std::mutex>& lock, bool may_start = true) {
+    worker* called = nullptr;
+    if (const auto first = is_one_coming_ || is_ending_ ? nullptr : next_queue(); first && !idle_.empty()) {
+      called = idle_.back();
       idle_.pop_back();
-      next.is_called = is_one_coming_ = true;
-      lock.unlock();
-      return next.call.notify_one();
+      called->is_called = is_one_coming_ = true;
+    } else if (first && may_start && alive_ == busy_) {
+      start_thread(first);
     }
-    if (is_needed && alive_ < alive_max_) start_thread(ready_.front());
+    call_io_threads(lock);
     lock.unlock();
+    if (called) called->call.notify_one();
+  }
+
+  void call_io_threads(std::unique_lock<std::mutex>& lock) {
+    const auto needs_call = [this](const auto& one) {
+      return one->io_thread_ && !one->is_io_thread_called_ && is_held_up(*one);
+    };
+    for (;;) {
+      const auto found = std::ranges::find_if(ready_, needs_call);
+      if (found == ready_.end()) return;
+      const std::shared_ptr<task_queue> tasks = *found;
+      tasks->is_io_thread_called_ = true;
+      lock.unlock();
+      tasks->io_thread_([all = shared_from_this(), tasks] { all->stand_in(tasks); });
+      lock.lock();
+    }
+  }
+
+  /// On a client's IO thread. It runs only one task, so that it serves its connections before the next.
+  void stand_in(const std::shared_ptr<task_queue>& tasks) {
+    std::unique_lock lock(mutex_);
+    call_next(lock);
+    lock.lock();
+    if (is_held_up(*tasks)) run_next(tasks, lock);
+    tasks->is_io_thread_called_ = false;
+    call_next(lock);
   }
 
   bool start_thread(const std::shared_ptr<task_queue>& first) noexcept {
@@ -75,7 +140,8 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
       worker& self = ended == workers_.end() ? workers_.emplace_back() : *ended;
       idle_.reserve(workers_.size());
       self.thread = system::thread([all = shared_from_this(), &self, cause = first]() mutable {
-        all->processors.adopt();  // the thread that has started this one may be bound to a single processor
+        all->how.processors.adopt();  // the thread that has started this one may be bound to a single processor
+        all->how.priority.adopt();
         std::exchange(cause, nullptr)->on_thread_start_();
         all->work(self);
       });
@@ -91,7 +157,12 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     std::unique_lock lock(mutex_);
     while (std::exchange(self.is_called, false)) {
       is_one_coming_ = false;
-      while (!ready_.empty()) run_next(lock);
+      while (const auto next = next_queue()) {
+        ++busy_;
+        last_served_ = next->served_;
+        run_next(next, lock);
+        --busy_;
+      }
       idle_.push_back(&self);
       self.call.wait_for(lock, idle_max, [&] { return self.is_called || is_ending_; });
     }
@@ -100,14 +171,10 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     --alive_;
   }
 
-  void run_next(std::unique_lock<std::mutex>& lock) {
-    const auto next = std::ranges::min_element(ready_, {}, [](const auto& one) { return one->served_; });
-    const std::shared_ptr<task_queue> from = std::move(*next);
-    ready_.erase(next);
-    last_served_ = from->served_;
+  void run_next(const std::shared_ptr<task_queue>& from, std::unique_lock<std::mutex>& lock) {
+    std::erase(ready_, from);
     from->is_ready_ = false;
-    std::function<void()> task = std::move(from->waiting_.front());
-    from->waiting_.pop_front();
+    std::function<void()> task = from->pop();
     ++from->running_;
     line_up(from);
     call_next(lock);
@@ -127,12 +194,13 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   std::vector<std::shared_ptr<task_queue>> ready_;
   std::chrono::steady_clock::duration last_served_{};
   std::size_t alive_ = 0;
-  std::size_t alive_max_ = 1;
+  std::size_t busy_ = 0;
+  std::size_t regular_max_ = 1;
   bool is_one_coming_ = false;
   bool is_ending_ = false;
 };
 
-std::shared_ptr<worker_pool> worker_pool::shared(const system::processor_set& processors) {
+std::shared_ptr<worker_pool> worker_pool::shared(const scheduling& how) {
   struct known_pools {
     std::mutex mutex;
     std::vector<std::weak_ptr<worker_pool>> all;
@@ -141,21 +209,21 @@ std::shared_ptr<worker_pool> worker_pool::shared(const system::processor_set& pr
   const std::lock_guard lock(known.mutex);
   std::erase_if(known.all, [](const auto& one) { return one.expired(); });
   for (const auto& one : known.all) {
-    if (auto pool = one.lock(); pool && pool->crew_->processors == processors) return pool;
+    if (auto pool = one.lock(); pool && pool->crew_->how == how) return pool;
   }
-  auto made = std::make_shared<worker_pool>(processors);
+  auto made = std::make_shared<worker_pool>(how);
   known.all.push_back(made);
   return made;
 }
 
-worker_pool::worker_pool(const system::processor_set& processors) : crew_(std::make_shared<crew>(processors)) {}
+worker_pool::worker_pool(const scheduling& how) : crew_(std::make_shared<crew>(how)) {}
 
 worker_pool::~worker_pool() {
   crew_->end();
 }
 
-bool worker_pool::post(const std::shared_ptr<task_queue>& to, std::function<void()>& task) {
-  return crew_->post(to, task);
+bool worker_pool::post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition) {
+  return crew_->post(to, task, partition);
 }
 
 }  // namespace kafka::client

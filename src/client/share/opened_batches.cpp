@@ -85,7 +85,7 @@ opened_batches::opened_batches(const protocol::share_fetch_response& response, p
   constexpr std::size_t executor_tasks_max = 16;
   for (std::size_t left = std::min(parts - 1, workers.takes_all() ? executor_tasks_max : workers.threads); left > 0;
        --left)
-    workers.post([shared = work_, buffers = &pool] { shared->take_part(buffers); });
+    workers.post([shared = work_, buffers = &pool] { shared->take_part(buffers); }, nullptr);
   work_->take_part(&pool);
   std::unique_lock lock(work_->mutex);
   work_->all_ended.wait(lock, [this] { return work_->ended == work_->batches.size(); });

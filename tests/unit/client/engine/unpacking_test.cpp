@@ -31,7 +31,8 @@ struct unpacking_fixture {
   std::shared_ptr<unpacker> make(std::size_t limit) {
     budget = std::make_shared<fetch_budget>(limit);
     return std::make_shared<unpacker>(
-        work_outlet{[this](std::function<void()> work) { waiting.push_back(std::move(work)); }}, budget, limit);
+        work_outlet{[this](std::function<void()> work, const void*) { waiting.push_back(std::move(work)); }}, budget,
+        limit);
   }
   std::shared_ptr<unpacking> begin(const std::shared_ptr<unpacker>& with, std::vector<protocol::record_batch> which,
                                    std::size_t first, bool is_next) {
@@ -62,8 +63,8 @@ struct unpacking_fixture {
 
 TEST_CASE("opened batches of paused partitions leave the workers their room, up to half of the prefetch limit") {
   constexpr std::size_t limit = 64U << 20U;
-  unpacker ahead({.post = [](const std::function<void()>&) {}, .threads = 2}, std::make_shared<fetch_budget>(limit),
-                 limit);
+  unpacker ahead({.post = [](const std::function<void()>&, const void*) {}, .threads = 2},
+                 std::make_shared<fetch_budget>(limit), limit);
   CHECK_FALSE(ahead.has_room(limit / 16));
   ahead.set_parked(limit);
   CHECK(ahead.has_room(limit / 16));
