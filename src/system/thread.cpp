@@ -20,6 +20,7 @@
 #include <tuple>
 
 #include "system/module.hpp"
+#include "system/thread_exit.hpp"
 
 namespace kafka::system {
 
@@ -29,6 +30,7 @@ void thread::start(std::unique_ptr<task> work) {
   keep_module_loaded();
   struct entry {
     static unsigned __stdcall run(void* argument) {
+      const thread_exit_scope exit_calls;
       std::unique_ptr<task>(static_cast<task*>(argument))->run();
       return 0;
     }
@@ -80,7 +82,10 @@ void thread::start(std::unique_ptr<task> work) {
   // Not noexcept: a callback may call pthread_exit, which unwinds the stack.
   const auto run = [](void* argument) -> void* {
     life* const own = static_cast<task*>(argument)->shared;
-    std::unique_ptr<task>(static_cast<task*>(argument))->run();
+    {
+      const thread_exit_scope exit_calls;
+      std::unique_ptr<task>(static_cast<task*>(argument))->run();
+    }
     if (!own->is_detached_or_over.exchange(true)) return nullptr;
     keep_module_for_this_thread();
     delete own;

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/thread_exit.hpp"
 
-// These are the functions that compilers call for a thread_local object with a destructor.
-#if defined(_MSC_VER)
 #include <utility>
-#elif defined(__APPLE__)
+
+// These are the functions that compilers call for a thread_local object with a destructor.
+#if defined(__APPLE__)
 extern "C" void _tlv_atexit(void (*function)(void*), void* argument);
 #elif defined(__FreeBSD__)
 extern "C" int __cxa_thread_atexit(void (*function)(void*), void* argument, void* library);
-#else
+#elif !defined(_MSC_VER)
 #include <cxxabi.h>
 #endif
 
@@ -16,31 +16,40 @@ extern "C" int __cxa_thread_atexit(void (*function)(void*), void* argument, void
 
 namespace kafka::system {
 
-#if defined(_MSC_VER)
+namespace {
 
-void at_thread_exit(void (*function)(void*), void* argument) {
-  struct call {
-    void (*function)(void*);
-    void* argument;
-    call* next;
-  };
-  static constinit thread_local call* first = nullptr;
-  struct caller {
-    ~caller() {
-      while (first) {
-        const call due = *first;
-        delete std::exchange(first, due.next);
-        due.function(due.argument);
-      }
-    }
-  };
-  static thread_local const caller at_exit{};
-  first = new call{function, argument, first};
+struct exit_call {
+  void (*function)(void*);
+  void* argument;
+  exit_call* next;
+};
+
+constinit thread_local exit_call* first_exit_call = nullptr;
+constinit thread_local bool has_exit_scope = false;
+
+}  // namespace
+
+thread_exit_scope::thread_exit_scope() noexcept {
+  has_exit_scope = true;
 }
 
-#else
+thread_exit_scope::~thread_exit_scope() {
+  while (first_exit_call) {
+    const exit_call due = *first_exit_call;
+    delete std::exchange(first_exit_call, due.next);
+    due.function(due.argument);
+  }
+  has_exit_scope = false;
+}
 
 void at_thread_exit(void (*function)(void*), void* argument) {
+#if defined(_MSC_VER)
+  static thread_local const thread_exit_scope whole_thread;
+#endif
+  if (has_exit_scope) {
+    first_exit_call = new exit_call{function, argument, first_exit_call};
+    return;
+  }
   if (is_module_unloading()) return;
   // The shared library that contains this address stays loaded until the function has been called.
   [[maybe_unused]] static constinit char anchor = 0;
@@ -48,13 +57,11 @@ void at_thread_exit(void (*function)(void*), void* argument) {
   _tlv_atexit(function, argument);
 #elif defined(__FreeBSD__)
   __cxa_thread_atexit(function, argument, &anchor);
-#elif defined(_WIN32)
+#elif defined(__MINGW32__)
   abi::__cxa_thread_atexit(function, argument, nullptr);  // MinGW's runtime accepts no address of ours
-#else
+#elif !defined(_MSC_VER)
   abi::__cxa_thread_atexit(function, argument, &anchor);
 #endif
 }
-
-#endif
 
 }  // namespace kafka::system
