@@ -191,8 +191,8 @@ rd_kafka_resp_err_t ask_for_metadata(rd_kafka_t& client, kafka::protocol::metada
                                      std::vector<kafka::topic_description>& topics) {
   kafka::protocol::metadata_response response;
   if (const kafka::error why = ask(client, metadata_call(std::move(request)), timeout_ms, response)) {
-    return brokers_of(client).has_connection() || why == kafka::client_errc::closed ? code_of(why)
-                                                                                    : RD_KAFKA_RESP_ERR__TRANSPORT;
+    const bool is_local = why == kafka::client_errc::closed || why == kafka::client_errc::invalid_state;
+    return is_local || brokers_of(client).has_connection() ? code_of(why) : RD_KAFKA_RESP_ERR__TRANSPORT;
   }
   for (const auto& one : response.brokers) cluster.brokers.push_back({one.node_id, one.host, one.port, one.rack});
   brokers_of(client).learn({response.cluster_id.value_or(""), response.controller_id, cluster.brokers});

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Options of administration, and the events of its results.
+#include "client/runtime/inherited.hpp"
 #include "rdkafka/admin/administration.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 
@@ -14,7 +15,10 @@ void begin_call(rd_kafka_t& client, std::shared_ptr<client::admin_operation> ope
     done(std::move(result), std::chrono::steady_clock::now() >= end);
   };
   try {
-    cluster_client::of(client).administration().call(std::move(operation), over, limit);
+    client::admin_engine& engine = cluster_client::of(client).administration();
+    // Not the handle's origin: if the parent has made no such call, a child has an engine of its own.
+    client::throw_if_inherited(engine.origin);
+    engine.call(std::move(operation), over, limit);
   } catch (const error& why) {
     done({0, nullptr, why}, false);
   }

@@ -19,6 +19,12 @@ consumer_role* member_of(const rd_kafka_t* client) {
   return consumer_of(*client) && consumer_of(*client)->has_group() ? consumer_of(*client) : nullptr;
 }
 
+/// Why a call cannot wait for the group's coordinator. A forked child lacks the thread that would end the wait.
+rd_kafka_resp_err_t why_unanswered(const rd_kafka_t* client) {
+  if (!member_of(client)) return no_consumer;
+  return client->origin.is_inherited() ? RD_KAFKA_RESP_ERR__STATE : RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
 /// Waits for `max` messages until the time is over, and serves what comes meanwhile. As in librdkafka, rd_kafka_yield()
 /// does not end the calls for batches.
 std::size_t take(consumer_role& from, queue& queue, rd_kafka_message_t** to, std::size_t max, int timeout_ms,
@@ -165,7 +171,7 @@ rd_kafka_resp_err_t rd_kafka_commit_message(rd_kafka_t* client, const rd_kafka_m
 rd_kafka_resp_err_t rd_kafka_commit_queue(
     rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, rd_kafka_queue_t* queue,
     void (*call)(rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*), void* opaque) {
-  if (!member_of(client)) return no_consumer;
+  if (const rd_kafka_resp_err_t why = why_unanswered(client)) return why;
   const queue_ptr to = queue ? queue->to : std::make_shared<kafka::rdkafka::queue>(client);
   consumer_of(*client)->commit(offsets, {to, call, opaque});
   if (queue) return RD_KAFKA_RESP_ERR_NO_ERROR;
@@ -176,7 +182,8 @@ rd_kafka_resp_err_t rd_kafka_commit_queue(
 rd_kafka_resp_err_t rd_kafka_committed(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions,
                                        int timeout_ms) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  return member_of(client) ? consumer_of(*client)->committed(*partitions, timeout_ms) : no_consumer;
+  if (const rd_kafka_resp_err_t why = why_unanswered(client)) return why;
+  return consumer_of(*client)->committed(*partitions, timeout_ms);
 }
 rd_kafka_resp_err_t rd_kafka_position(rd_kafka_t* client, rd_kafka_topic_partition_list_t* partitions) {
   if (!partitions) return RD_KAFKA_RESP_ERR__INVALID_ARG;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions of share consumers: they check their arguments, and who may call.
+#include "client/runtime/inherited.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/share/share_consumer.hpp"
 
@@ -10,6 +11,7 @@ namespace {
 /// Null: the calling thread is the consumer's user now.
 rd_kafka_error_t* enter(rd_kafka_share_t* consumer) {
   if (!consumer) return new_error(RD_KAFKA_RESP_ERR__STATE, "the share consumer must not be NULL");
+  if (consumer->client->origin.is_inherited()) return new_error(kafka::client::inherited_client());
   std::thread::id other;
   if (consumer->user.compare_exchange_strong(other, std::this_thread::get_id())) return nullptr;
   if (other == std::this_thread::get_id())
