@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 // Batches that are compressed and decompressed on the library's workers, or on an executor.
+#ifdef __linux__
+#include <sys/resource.h>
+#endif
+
 #include <algorithm>
+#include <array>
 #include <atomic>
 #include <functional>
+#include <future>
 #include <mutex>
 #include <optional>
 #include <random>
 #include <string>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -249,13 +256,93 @@ TEST_CASE_METHOD(workers_fixture, "io_thread_cpu_us grows while the IO thread co
   }));
 }
 
+std::shared_ptr<client::worker_pool::task_queue> queue_with_busy_io_thread() {
+  return std::make_shared<client::worker_pool::task_queue>(1, [] {}, [](const std::function<void()>&) {});
+}
+
+/// Keeps the only worker of the process's pool busy until its end.
+struct busy_worker {
+  busy_worker() {
+    std::function<void()> task = [begun = &has_begun, end = released.get_future().share()] {
+      *begun = true;
+      end.wait();
+    };
+    REQUIRE(pool->post(queue, task));
+    REQUIRE(wait_until([&] { return has_begun.load(); }));
+  }
+
+  std::atomic<bool> has_begun = false;
+  std::shared_ptr<client::worker_pool> pool = client::worker_pool::shared({});
+  std::shared_ptr<client::worker_pool::task_queue> queue = queue_with_busy_io_thread();
+  std::promise<void> released;
+};
+
+TEST_CASE("the partitions of a client take turns on the workers, each in its own order") {
+  std::string order;
+  {
+    const busy_worker first;
+    const std::array<int, 2> partitions{};
+    for (const char name : std::string_view("ABCDab")) {
+      std::function<void()> task = [&order, name] { order += name; };
+      REQUIRE(first.pool->post(first.queue, task, &partitions.at(name < 'a' ? 0 : 1)));
+    }
+  }
+  CHECK(order == "AaBbCD");
+}
+
+TEST_CASE_METHOD(workers_fixture, "a producer compresses on its IO thread while another client has all workers") {
+  const busy_worker other;
+  config.compression_threads = 1;
+  fill_topic(5);
+  check_log(5);
+  CHECK(census.started == 0);
+}
+
+TEST_CASE("a client without an IO thread gets a spare worker while another client has all workers") {
+  std::atomic<bool> has_run = false;
+  const busy_worker other;
+  std::function<void()> task = [&] { has_run = true; };
+  REQUIRE(other.pool->post(std::make_shared<client::worker_pool::task_queue>(1, [] {}, nullptr), task));
+  CHECK(wait_until([&] { return has_run.load(); }));
+}
+
+TEST_CASE_METHOD(workers_fixture, "a quiet partition does not wait for workers that have a backlog of full batches") {
+  std::atomic<bool> is_delivered = false;
+  config.compression_threads = 1;
+  config.connection.on_thread_start = [&](std::string_view purpose) {
+    if (purpose == "compression") wait_until([&] { return is_delivered.load(); });
+  };
+  producer sender(config);
+  send_large(sender, 3);
+  sender.send({.topic = "t", .value = large.substr(0, 40'000), .partition = 1});
+  check_log(0);
+  is_delivered = true;
+}
+
+#ifdef __linux__
+TEST_CASE_METHOD(workers_fixture, "a worker does not inherit the low priority of the thread that sends") {
+  std::atomic<int> of_worker = 100;
+  config.compression_threads = 1;
+  config.connection.on_thread_start = [&](std::string_view purpose) {
+    if (purpose == "compression") of_worker = getpriority(PRIO_PROCESS, 0);
+  };
+  producer sender(config);
+  std::thread([&] {
+    setpriority(PRIO_PROCESS, 0, 19);
+    send_large(sender, 1);
+  }).join();
+  REQUIRE_FALSE(sender.flush());
+  CHECK(of_worker == getpriority(PRIO_PROCESS, 0));
+}
+#endif
+
 TEST_CASE("a client with short tasks is not limited to one for each long task of another") {
   using client::worker_pool;
   std::string order;
   {
-    worker_pool pool{system::processor_set()};
+    worker_pool pool{worker_pool::scheduling()};
     for (const char name : {'L', 's'}) {
-      const auto queue = std::make_shared<worker_pool::task_queue>(1, [] {});
+      const auto queue = queue_with_busy_io_thread();
       for (int count = 0; count < 3; ++count) {
         std::function<void()> task = [&order, name] {
           order += name;

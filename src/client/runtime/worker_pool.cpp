@@ -162,6 +162,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
         last_served_ = next->served_;
         run_next(next, lock);
         --busy_;
+        call_io_threads(lock);  // spare threads may have taken the place of this one
       }
       idle_.push_back(&self);
       self.call.wait_for(lock, idle_max, [&] { return self.is_called || is_ending_; });
