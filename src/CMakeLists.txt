@@ -53,6 +53,8 @@ function(kafka_library name output)
       kafka_hide_boost(${name})
       # Replacing a plugin then does not abandon the state that the library keeps for the process.
       target_link_options(${name} PRIVATE LINKER:-z,nodelete)
+      # A first call that binds to a plugin's copy of a template would take the loader's lock.
+      target_link_options(${name} PRIVATE LINKER:-z,now)
     endif()
   elseif(type STREQUAL "STATIC_LIBRARY" AND NOT KAFKA_FUZZ)  # libFuzzer finds its counters by their sections
     target_link_options(${name} INTERFACE "${KAFKA_USERS_DROP_UNUSED}")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A plugin for plugin_host.
+#include <cstdlib>
 #include <future>
 #include <kafka/producer.hpp>
 #include <mutex>
@@ -19,6 +20,20 @@ struct farewell {
     kafka::producer({.bootstrap_servers = "broker.invalid:9092", .log = [](auto, auto) {}}).enqueue({.topic = "log"});
   }
 } last;
+
+/// Waits for an IO thread and a worker that compress, while the loader holds its lock.
+struct greeter {
+  greeter() { greet(); }
+  ~greeter() { greet(); }
+
+  static void greet() {
+    const char* const brokers = std::getenv("PLUGIN_GREETS");
+    if (!brokers) return;
+    kafka::producer own(
+        {.bootstrap_servers = brokers, .compression = kafka::compression::zstd, .compression_threads = 2});
+    for (const std::size_t bytes : {1U, 200'000U}) own.send({.topic = "log", .value = std::string(bytes, 'x')});
+  }
+} const greetings;
 
 }  // namespace
 

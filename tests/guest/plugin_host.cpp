@@ -3,12 +3,14 @@
 // then lets the lookup end.
 // plugin_host PLUGIN idle: unloads it after the lookup.
 // plugin_host PLUGIN workers BROKERS: unloads it after its client has used a worker.
+// plugin_host PLUGIN loader BROKERS: has it send records while it is loaded and unloaded.
 // plugin_host PLUGIN global: unloads it while its global client exists.
 #include <dlfcn.h>
 #include <netdb.h>
 
 #include <chrono>
 #include <condition_variable>
+#include <cstdlib>
 #include <filesystem>
 #include <iostream>
 #include <iterator>
@@ -65,9 +67,15 @@ extern "C" int getaddrinfo(const char*, const char*, const addrinfo*, addrinfo**
 
 int main(int argc, char** argv) {
   if (argc < 3) return 2;
+  const std::string_view how = argv[2];
+  if (how == "loader") {
+    setenv("PLUGIN_GREETS", argv[3], 1);
+    void* lazy = nullptr;
+    std::thread([&] { lazy = dlopen(argv[1], RTLD_LAZY); }).join();
+    return lazy ? dlclose(lazy) : fail("the plugin was not loaded");
+  }
   void* const plugin = dlopen(argv[1], RTLD_NOW);
   if (!plugin) return fail(dlerror());
-  const std::string_view how = argv[2];
   if (how == "idle" || how == "workers") {
     set(may_respond);
     argc == 4 ? call<const char*>(plugin, "compress_in_plugin", argv[3]) : call(plugin, "use_plugin");

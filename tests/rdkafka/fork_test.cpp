@@ -64,6 +64,35 @@ TEST_CASE("an inherited producer rejects messages and transaction calls at once"
   REQUIRE(rd_kafka_commit_transaction(producer.get(), 30'000) == nullptr);
 }
 
+TEST_CASE("calls of inherited clients that wait for a broker fail at once", "[real_time]") {
+  const cluster brokers;
+  const auto consumer = brokers.consumer();
+  rd_kafka_t* const client = consumer.get();
+  const std::shared_ptr<rd_kafka_share_t> sharing(
+      rd_kafka_share_consumer_new(brokers.conf({{"group.id", "s"}}), nullptr, 0), rd_kafka_share_destroy);
+  const auto offsets = list_of({{0, 0}});
+  const rd_kafka_metadata_t* metadata = nullptr;
+  REQUIRE(rd_kafka_metadata(client, 1, nullptr, &metadata, 30'000) == 0);
+  rd_kafka_metadata_destroy(metadata);
+  const auto fails = [](const auto& call) {
+    return result_in_child([&] { return call() == RD_KAFKA_RESP_ERR__STATE; }) == "true";
+  };
+  std::int64_t offset = 0;
+  const rd_kafka_group_list* groups = nullptr;
+  CHECK(fails([&] { return rd_kafka_metadata(client, 1, nullptr, &metadata, -1); }));
+  CHECK(fails([&] { return rd_kafka_query_watermark_offsets(client, "t", 0, &offset, &offset, -1); }));
+  CHECK(fails([&] { return rd_kafka_offsets_for_times(client, offsets.get(), -1); }));
+  CHECK(fails([&] { return rd_kafka_list_groups(client, nullptr, &groups, -1); }));
+  CHECK(fails([&] { return rd_kafka_committed(client, offsets.get(), -1); }));
+  CHECK(fails([&] { return rd_kafka_commit(client, offsets.get(), 0); }));
+  CHECK(fails([&] { return rd_kafka_error_code(rd_kafka_share_consumer_close(sharing.get())); }));
+  CHECK(fails([&] {
+    rd_kafka_queue_t* const results = rd_kafka_queue_new(client);
+    rd_kafka_DescribeCluster(client, nullptr, results);
+    return rd_kafka_event_error(rd_kafka_queue_poll(results, -1));
+  }));
+}
+
 TEST_CASE("children that are forked while a client starts can send with clients of their own", "[real_time]") {
   const cluster brokers;
   for (int round = 0; round < 30; ++round) {
