@@ -53,6 +53,8 @@ enum class client_errc {
   // Share groups.
   lock_expired,    ///< A record's lock expired before its acknowledgement could be sent.
   handler_failed,  ///< A handler of the application threw; the message has the record and what was thrown.
+  // Resources.
+  out_of_memory,  ///< A buffer for records could not be allocated. No record was skipped; try again.
 };
 
 /// The category of client_errc; `name()` is "kafka.client".

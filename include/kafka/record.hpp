@@ -256,7 +256,7 @@ class records {
   records& operator=(records&& other) noexcept;
   ~records();
 
-  /// The first call decodes the records into one array of views. Nothing else allocates memory.
+  /// The first call decodes the records into one array of views. It allocates that only if they are few.
   [[nodiscard]] iterator begin() const KAFKA_BORROWED;
   [[nodiscard]] iterator end() const noexcept { return {}; }
   /// The number of records.

@@ -52,9 +52,10 @@ constexpr client_error table[] = {
     {"value_not_encodable", lasting, "A value cannot be encoded in this version of the request"},
     {"lock_expired", lasting, "The acquisition lock on the record has expired"},
     {"handler_failed", lasting, "The record handler threw an exception"},
+    {"out_of_memory", retriable, "The process could not allocate memory"},
 };
 
-static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::handler_failed));
+static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::out_of_memory));
 
 const client_error* find(int code) noexcept {
   return code >= 0 && code < static_cast<int>(std::size(table)) ? &table[code] : nullptr;

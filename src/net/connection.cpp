@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <new>
 #include <span>
 #include <utility>
 
@@ -30,6 +31,11 @@ std::size_t size_of(std::span<const std::span<const std::byte>> pieces) noexcept
   std::size_t out = 0;
   for (const std::span<const std::byte> piece : pieces) out += piece.size();
   return out;
+}
+
+/// As after any lost connection, the requests are sent again.
+error no_memory_for_response(const std::string& peer) {
+  return error_parts::about(peer, {client_errc::connection_lost, "out of memory for a response"});
 }
 
 }  // namespace
@@ -185,12 +191,14 @@ void connection::shut() {
   timer_at_ = never;
 }
 
-void connection::read() {
+void connection::read() try {
   if (session_.is_closed()) return;
   stream_.expect(session_.missing_bytes());
   stream_.async_read_some(
       socks_ ? socks_->prepare() : session_.prepare(),
       [self = shared_from_this()](const io::status& failure, std::size_t count) { self->on_read(failure, count); });
+} catch (const std::bad_alloc&) {
+  close(no_memory_for_response(route_.name()));
 }
 
 void connection::on_read(const io::status& failure, std::size_t count) {
@@ -198,7 +206,11 @@ void connection::on_read(const io::status& failure, std::size_t count) {
   if (socks_) return on_proxy_read(failure, count);
   if (count != 0) session_.commit(count, time());
   while (count != 0 && stream_.is_protected() && !session_.is_closed()) {
-    count = stream_.read_on(session_.prepare());
+    try {
+      count = stream_.read_on(session_.prepare());
+    } catch (const std::bad_alloc&) {
+      return close(no_memory_for_response(route_.name()));
+    }
     if (count != 0) session_.commit(count, time());
   }
   // Without a login, the certificate is the client's identity.
@@ -227,6 +239,8 @@ void connection::on_lost(const io::status& reason) {
 void connection::flush() {
   if (socks_) return write_to_proxy();
   if (!session_.was_opened()) return;  // TLS has its greeting ready before the transport is connected
+  // If TLS had no memory for what it writes, no read would report that.
+  if (stream_.is_over() && stream_.tls_failure()) on_lost({});
   while (!waiting_for_room_ && !write_failure_ && (session_.wants_write() || stream_.wants_write())) {
     const std::size_t count = stream_.is_writing() ? 0 : session_.gather(pieces_);
     const auto pieces = std::span(pieces_).first(count);

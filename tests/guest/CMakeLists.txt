@@ -73,6 +73,13 @@ if(NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC)
   guest_test(clients_compress_by_themselves_if_no_worker_can_start guest_workers_without_threads)
 endif()
 
+# Replaces glibc's malloc, as the sanitizers do.
+include(CheckCXXSymbolExists)
+check_cxx_symbol_exists(__GLIBC__ cstdlib KAFKA_HAVE_GLIBC)
+if(KAFKA_HAVE_GLIBC AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND KAFKA_HAVE_TLS AND TARGET asio_kafka_rdkafka)
+  kafka_add_test(guest_memory SOURCES failing_malloc.cpp scarce_memory_rdkafka_test.cpp scarce_memory_test.cpp LIBS asio_kafka_rdkafka)
+endif()
+
 add_executable(guest_with_fake_cluster ../support/with_fake_cluster.cpp)
 target_link_libraries(guest_with_fake_cluster PRIVATE asio_kafka_internal asio_kafka_fake)
 guest_program(plugin_host Threads::Threads ${CMAKE_DL_LIBS})
@@ -90,6 +97,8 @@ foreach(library IN ITEMS asio_kafka_client asio_kafka_client_shared)
     guest_test(a_plugin_with_the_${kind}_is_unloaded_after_a_name_lookup guest_plugin_host $<TARGET_FILE:guest_plugin_${kind}> idle)
     guest_test(a_plugin_with_the_${kind}_is_unloaded_after_it_has_used_workers guest_with_fake_cluster
       $<TARGET_FILE:guest_plugin_host> $<TARGET_FILE:guest_plugin_${kind}> workers)
+    guest_test(a_plugin_with_the_${kind}_uses_workers_in_a_global_constructor_and_destructor guest_with_fake_cluster
+      $<TARGET_FILE:guest_plugin_host> $<TARGET_FILE:guest_plugin_${kind}> loader)
     guest_test(a_plugin_with_the_${kind}_and_a_global_client_can_be_unloaded guest_plugin_host
       $<TARGET_FILE:guest_plugin_${kind}> global)
   endif()

@@ -2,6 +2,7 @@
 #include "client/consume/key_schedule.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <functional>
 
 namespace kafka::client {
@@ -162,6 +163,15 @@ void key_schedule::make_ready(ticket one) {
   slots_[one].now = state::ready;
   ready_.emplace_back(slots_[one].turn, one);
   std::push_heap(ready_.begin(), ready_.end(), std::greater<>());
+}
+
+std::size_t key_schedule::reserve(std::size_t more) {
+  const std::size_t tickets = std::bit_ceil(slots_.size() + more - std::min(more, free_.size()));
+  slots_.reserve(tickets);
+  free_.reserve(tickets);
+  ready_.reserve(tickets);
+  last_of_key_.reserve(more);
+  return tickets;
 }
 
 key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key,

@@ -35,6 +35,8 @@ class key_schedule {
   /// does, whether they are handled or not.
   void rewind(line which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped);
 
+  /// Allocates what is needed to add and finish this many more records. Returns a bound for their tickets.
+  std::size_t reserve(std::size_t more);
   /// Offsets of a line increase, except after rewind(). Records with an equal `key` are handled in this order, whatever
   /// their lines.
   ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
@@ -122,6 +124,9 @@ class key_schedule {
     /// The place of this key, which holds none if it is new.
     [[nodiscard]] ticket& at(std::uint64_t key);
     void erase(std::uint64_t key);
+    void reserve(std::size_t more) {
+      while (2 * (count_ + more) > entries_.size()) grow();
+    }
 
    private:
     struct entry {

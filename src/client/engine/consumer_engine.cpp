@@ -2,6 +2,7 @@
 #include "client/engine/consumer_engine.hpp"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 #include "client/engine/consumer_arguments.hpp"
@@ -211,7 +212,13 @@ bool consumer_engine::poll_nothing() {
 }
 
 records consumer_engine::poll_now(error& failure, error_filter wanted_errors) {
-  records out(poll_ahead(failure, wanted_errors));
+  std::vector<record_chunk> polled = poll_ahead(failure, wanted_errors);
+  records out;
+  try {
+    out = records(std::move(polled));
+  } catch (const std::bad_alloc&) {
+    failure = {client_errc::out_of_memory, "returning the records of a poll; a later poll reads them again"};
+  }
   if (!out.empty()) locked([&] { partitions_.mark_received(); });
   return out;
 }

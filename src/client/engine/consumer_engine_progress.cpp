@@ -68,8 +68,9 @@ records consumer_engine::receive(std::vector<record_chunk> polled) {
     if (!is_wanted) rewind_locked(where);
     return !is_wanted;
   });
+  records out(std::move(polled));  // first, because it may throw
   partitions_.mark_received();
-  return records(std::move(polled));
+  return out;
 }
 
 group::offsets::positions consumer_engine::offsets_of(const std::vector<topic_partition>& partitions,

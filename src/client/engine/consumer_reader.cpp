@@ -35,7 +35,7 @@ consumer_reader::consumer_reader(consumer_config config, std::shared_ptr<runtime
       helps_(helps),
       runtime_(std::move(running)),
       budget_(std::make_shared<fetch_budget>(config_.prefetch_bytes_max)),
-      workers_(config_),
+      workers_(config_, *runtime_),
       unpacker_(workers_.outlet().post
                     ? std::make_shared<unpacker>(workers_.outlet(), budget_, config_.prefetch_bytes_max)
                     : nullptr),
@@ -150,6 +150,10 @@ void consumer_reader::take(actions& step) {
   // One also follows when collected records are due.
   if (fetched_.has_had_work() || fetched_.collects()) {
     open_ahead();
+    wake_waiter();
+  }
+  if (fetched_.has_deferred()) {
+    runtime_->wake_at(locked([&] { return fetched_.resume_deferred(std::chrono::steady_clock::now()); }));
     wake_waiter();
   }
   if (has_fetched) after_fetch();
@@ -311,15 +315,20 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     fetched_.put_back(std::move(opened));
     return {};
   }
+  const bool lacks_memory = failure == client_errc::out_of_memory;
   if (!failure) failure = set.failure;
   if (!failure) return {};
-  if (stops) {
+  const topic_partition partition = set.partition;
+  if (lacks_memory) {
+    fetched_.defer(std::move(opened), std::chrono::steady_clock::now());
+    runtime_->wake();
+  } else if (stops) {
     fetched_.drop(set.partition);
     partitions_.renew(*where);  // later batches that are still being fetched must not be returned either
     runtime_->post(event::partition_stopped{set.partition, set.version});
   }
   // The records that were opened before come first.
-  if (!out.empty()) fetched_.add_failure(set.partition, where->version, std::exchange(failure, {}), true);
+  if (!out.empty()) fetched_.add_failure(partition, where->version, std::exchange(failure, {}), true);
   return failure;
 }
 

@@ -2,6 +2,7 @@
 #include "client/engine/declared_topics.hpp"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 #include "base/deadline.hpp"
@@ -30,6 +31,22 @@ bool add_to_run(producer_batch& run, const message& record, const record_note& n
   if (!run.writer.append(record.timestamp, record.key, record.value, record.headers)) return false;
   run.add_note(record, note);
   return true;
+}
+
+/// Without memory for a copy of the record, its report has only the note.
+void add_failed(std::vector<completed_batch>& failed, buffer_pool& pool, const std::string& topic,
+                const message& record, const record_note& note, const error& why) {
+  batch_ptr run;
+  try {
+    if (!failed.empty() && failed.back().failure == why && add_to_run(*failed.back().batch, record, note)) return;
+    run = make_run(pool, topic, record, 0);
+    (void)add_to_run(*run, record, note);
+  } catch (const std::bad_alloc&) {
+    run = std::make_shared<producer_batch>();
+    run->partition = {topic, -1};
+    run->add_note(record, note);
+  }
+  failed.push_back({std::move(run), why});
 }
 
 }  // namespace
@@ -134,10 +151,8 @@ std::vector<completed_batch> declared_topics::append_run(waiting_record& run, co
     const auto result =
         to ? records_.append(*to, record, note, from.filled_at, run.permit) : accumulator::append_result();
     if (result.count > 0) continue;
-    error why = to ? why_refused(result, record) : topic.unknown_partition(queues);
-    if (!failed.empty() && failed.back().failure == why && add_to_run(*failed.back().batch, record, note)) continue;
-    failed.push_back({make_run(pool_, topic.name_, record, 0), std::move(why)});
-    (void)add_to_run(*failed.back().batch, record, note);
+    add_failed(failed, pool_, topic.name_, record, note,
+               to ? why_refused(result, record) : topic.unknown_partition(queues));
   }
   return failed;
 }

@@ -2,6 +2,7 @@
 #include "client/engine/fetched_queue.hpp"
 
 #include <algorithm>
+#include <new>
 
 #include "base/assertion.hpp"
 
@@ -11,6 +12,8 @@ namespace {
 
 /// A task of its own is worthwhile for at least this many fetched bytes.
 constexpr std::size_t task_bytes = 32U << 10U;
+constexpr std::chrono::milliseconds memory_pause_min{50};
+constexpr std::chrono::milliseconds memory_pause_max{1000};
 
 /// Moves all records after the first `count` to `rest`.
 void cut(record_chunk& whole, std::size_t count, record_chunk& rest) {
@@ -85,8 +88,10 @@ error fetched_set::open_next(buffer_pool& pool, record_chunk& out) {
 }
 
 error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
-                        bool whole) {
+                        bool whole) try {
   while (room > 0 && !is_over() && reach(helping && out.empty())) {
+    // Nothing may fail once the set has moved past a batch.
+    if (out.size() == out.capacity()) out.reserve(std::max<std::size_t>(2 * out.size(), 1));
     record_chunk chunk;
     if (rest_) {
       chunk = std::move(*rest_);
@@ -101,8 +106,13 @@ error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std:
     }
     room -= chunk.count;
     if (chunk.count > 0) out.push_back(std::move(chunk));
+    next_pause_ = {};
   }
   return {};
+} catch (const std::bad_alloc&) {
+  return error(client_errc::out_of_memory, "reading " + to_string(what_.partition) + " at offset " +
+                                               std::to_string(reached().first) + "; a later poll tries again")
+      .with_partition(what_.partition);
 }
 
 bool fetched_set::begin(const std::shared_ptr<unpacker>& by, bool is_first,
@@ -171,6 +181,25 @@ void fetched_queue::add_failure(const topic_partition& where, std::uint64_t vers
   collected_.add(*sets_.emplace(is_first ? sets_.begin() : sets_.end(), std::move(missing), nullptr, false, never));
 }
 
+void fetched_queue::defer(fetched_set&& rest, steady_time now) {
+  if (rest.next_pause_.count() > 0) {
+    rest.deferred_until_ = now + rest.next_pause_;
+    has_deferred_.store(true, std::memory_order_relaxed);
+  }
+  rest.next_pause_ = std::clamp(2 * rest.next_pause_, memory_pause_min, memory_pause_max);
+  put_back(std::move(rest));
+}
+
+steady_time fetched_queue::resume_deferred(steady_time now) {
+  steady_time next = never;
+  for (fetched_set& one : sets_) {
+    if (one.deferred_until_.value_or(never) <= now) one.deferred_until_.reset();
+    next = std::min(next, one.deferred_until_.value_or(never));
+  }
+  has_deferred_.store(next != never, std::memory_order_relaxed);
+  return next;
+}
+
 void fetched_queue::collection::add(const fetched_set& one) {
   const std::uint64_t count = one.records_waiting();
   records += count;
@@ -205,9 +234,9 @@ std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {
     const assigned_partition* const state = partitions_.current(one->what());
     if (!state) return one;  // to be dropped
     if (!partitions_.is_wanted(*state) || std::ranges::find(held_up, state) != held_up.end()) continue;
-    if (one->is_there(helping)) return one;
+    if (!one->deferred_until_ && one->is_there(helping)) return one;
     // The library's workers begin in this order, so the wait is short, and polls return what they would without them.
-    if (!unpacker_->workers().takes_all()) break;
+    if (!one->deferred_until_ && !unpacker_->workers().takes_all()) break;
     held_up.push_back(state);
   }
   return sets_.end();

@@ -38,7 +38,7 @@ class fetched_set {
   [[nodiscard]] bool is_there(bool helping) const;
   /// Appends the records of the next batches until there are `room` of them, and subtracts what it appends. `helping`:
   /// a poll that has nothing yet opens batches itself that the unpacker has not started with. Returns the failure of a
-  /// batch that cannot be opened; that batch stays the next one. `whole`: the last batch is not cut.
+  /// batch that cannot be opened, or out_of_memory; that batch stays the next one. `whole`: the last batch is not cut.
   [[nodiscard]] error open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
                            bool whole = false);
 
@@ -63,6 +63,9 @@ class fetched_set {
   /// The groups of batches that are opened ahead, in order, and the index up to which that was requested.
   std::vector<std::shared_ptr<unpacking>> ahead_;
   std::size_t begun_ = 0;
+  /// See fetched_queue::defer: the pause after the next lack of memory, and the end of the current one.
+  std::chrono::milliseconds next_pause_{0};
+  std::optional<steady_time> deferred_until_;
 };
 
 /// The fetched sets that wait for polls. A partition's records keep the order of its sets, whoever opens them. Guarded
@@ -104,6 +107,14 @@ class fetched_queue {
     sets_.push_front(std::move(rest));
   }
 
+  /// Puts back a set whose next batch found no memory. If that repeats, polls leave out its partition for a growing
+  /// time, so that loops do not spin.
+  void defer(fetched_set&& rest, steady_time now);
+  /// Whether to call resume_deferred(). Needs no lock.
+  [[nodiscard]] bool has_deferred() const noexcept { return has_deferred_.load(std::memory_order_relaxed); }
+  /// Ends the pauses that are over. Returns the end of the next.
+  [[nodiscard]] steady_time resume_deferred(steady_time now);
+
   /// Whether any set has been for the unpacker. Needs no lock.
   [[nodiscard]] bool has_had_work() const noexcept { return has_had_work_.load(std::memory_order_relaxed); }
   /// Other partitions may be wanted than before, whose batches can be opened ahead.
@@ -142,6 +153,7 @@ class fetched_queue {
   /// There may be batches to open ahead that were not started yet.
   bool unbegun_ = false;
   std::atomic<bool> has_had_work_{false};
+  std::atomic<bool> has_deferred_{false};
   /// The version of the set that a poll is opening; newer ones still come after it. 0: none.
   std::uint64_t opening_ = 0;
 };

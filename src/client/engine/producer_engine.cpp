@@ -188,6 +188,8 @@ error producer_engine::why_refused(const accumulator::append_result& refused, co
   std::size_t bytes = record.key.size() + record.value.size();
   for (const bytes_view piece : record.value_pieces) bytes += piece.size();
   std::string cause = "a record of " + std::to_string(bytes) + " bytes for topic " + std::string(record.topic);
+  if (refused.status == accumulator::append_status::no_memory)
+    return {client_errc::out_of_memory, "buffering " + cause};
   if (refused.wanted_bytes > 0) {
     cause += " needs a buffer of " + std::to_string(refused.wanted_bytes) + " bytes, but buffer.memory is " +
              std::to_string(config_.buffer_memory);

@@ -3,6 +3,7 @@
 // the copies of all others.
 #include <algorithm>
 #include <exception>
+#include <new>
 #include <utility>
 
 #include "client/engine/producer_engine.hpp"
@@ -174,8 +175,13 @@ std::uint64_t producer_engine::enqueue_as_is(const send_permit& permit, const me
     return 0;
   }
   waiting_records::record_ptr copy;
-  if (!failure) {
-    copy = std::make_shared<waiting_record>(record, std::exchange(done, nullptr));
+  try {
+    if (!failure) copy = std::make_shared<waiting_record>(record, nullptr);
+  } catch (const std::bad_alloc&) {
+    failure = why_refused({accumulator::append_status::no_memory}, record);
+  }
+  if (copy) {
+    copy->done = std::exchange(done, nullptr);
     copy->permit.watch = permit.watch;
     if (record.timestamp == -1) copy->kept.record.timestamp = wall_clock_ms();
   }

@@ -2,6 +2,7 @@
 #include "client/engine/share_engine.hpp"
 
 #include <algorithm>
+#include <new>
 
 #include "client/admin/operation.hpp"
 #include "protocol/version_limits.hpp"
@@ -136,7 +137,11 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   const steady_time now = std::chrono::steady_clock::now();
   const share_demand demand = pace_.adapt(request.demand, now);
   machine_.resume();
-  out.records = queue_.take(static_cast<std::size_t>(demand.records), request.hands_over);
+  try {
+    out.records = queue_.take(static_cast<std::size_t>(demand.records), request.hands_over);
+  } catch (const std::bad_alloc&) {
+    return {{}, {client_errc::out_of_memory, "returning the records of a poll; they are released"}, false};
+  }
   if (!out.records.empty()) {
     pace_.end(out.records.size(), now);
     machine_.want({});

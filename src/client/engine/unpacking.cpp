@@ -2,6 +2,7 @@
 #include "client/engine/unpacking.hpp"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 namespace kafka::client {
@@ -80,8 +81,8 @@ void unpacking::open_all(buffer_pool& pool) noexcept {
     opened& made = opened_.emplace_back();
     try {
       made.failure = open_batch(batch, from_, pool, made.chunk);
-    } catch (...) {
-      made.failure = error(client_errc::limit_exceeded);  // out of memory: a text would need some
+    } catch (const std::bad_alloc&) {
+      return opened_.pop_back();
     }
     if (made.failure) return;
     made.bytes = made.chunk.data.bytes().pinned_bytes();

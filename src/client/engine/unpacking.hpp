@@ -64,7 +64,7 @@ class unpacking {
   /// Opens the batches for as long as there is room.
   void run() noexcept;
   /// Call it after run(): moves out a batch by its index in the set. Allowed once per batch, up to the first that
-  /// failed. A batch that found no room is opened now.
+  /// failed. A batch that found no room or no memory is opened now. After std::bad_alloc, it may be taken again.
   [[nodiscard]] error take(std::size_t index, record_chunk& out);
 
  private:

@@ -9,6 +9,7 @@
 #include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
 #include <mutex>
+#include <new>
 #include <optional>
 #include <utility>
 
@@ -152,8 +153,12 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
       if (is_latest) pending.operation.reset();
       if (!is_latest) polled.clear();
       if (!polled.empty() && !pending.is_closing && !engine->is_closed()) {
-        out = engine->receive(std::exchange(polled, {}));
-        if (out.empty()) return continuation(engine)->begin(std::move(user));
+        try {
+          out = engine->receive(std::exchange(polled, {}));
+        } catch (const std::bad_alloc&) {
+          result_ = {client_errc::out_of_memory, "returning the records of a poll; a later poll reads them again"};
+        }
+        if (out.empty() && !result_) return continuation(engine)->begin(std::move(user));
       }
     }
     if (!polled.empty()) result_ = closed();

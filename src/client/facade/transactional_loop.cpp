@@ -309,7 +309,7 @@ std::vector<record_chunk> transactional_loop::poll(error& failure) {
 void transactional_loop::read(const transactional_processor::record_handler& handler) {
   went_back_ = false;
   error failure;
-  in_hand_->begin(poll(failure));
+  if (error lacking = in_hand_->begin(poll(failure))) failure = std::move(lacking);
   check_callbacks();
   if (failure) {
     const bool is_unheard = !*on_error_ && is_permanent(failure, config_.consumer.connection);

@@ -75,8 +75,8 @@ loop_steps::polled loop_steps::poll(std::size_t records_max, const std::function
   error failure;
   std::vector<record_chunk> chunks = engine_.poll_unhandled(failure, records_max);
   if (!chunks.empty()) {
-    in_hand_.begin(std::move(chunks));
-    return polled::records;
+    failure = in_hand_.begin(std::move(chunks));
+    if (!failure) return polled::records;
   }
   errors_.check(failure);
   engine_.commit_progress();  // callbacks may have sought

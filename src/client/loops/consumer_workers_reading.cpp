@@ -3,6 +3,7 @@
 // may be.
 #include <algorithm>
 #include <functional>
+#include <new>
 #include <utility>
 
 #include "client/loops/consumer_workers.hpp"
@@ -54,18 +55,28 @@ void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
 
 void consumer_workers::poll() {
   errors_.check({});  // before the poll: if on_error throws, no record may be in hand
-  {
-    std::unique_lock lock(mutex_);
-    if (is_full()) {
-      wait_for_room(lock);
-      lock.unlock();
-      return engine_.keep_alive();
-    }
-  }
+  std::unique_lock waiting(mutex_);
+  const auto pause = [&] {
+    wait_for_room(waiting);
+    waiting.unlock();
+    engine_.keep_alive();
+  };
+  if (is_full()) return pause();
+  waiting.unlock();
   error failure;
   const std::size_t limit = bytes_max();
   const std::size_t room = (limit - std::min(limit, memory_.bytes())) / (2 * record_bytes_) + 1;
-  std::vector<record_chunk> polled = engine_.poll_unhandled(failure, std::min(room, engine_.config().poll_records_max));
+  const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max()});
+  try {
+    // Before the poll: records that never reached the schedule would count as processed.
+    const std::lock_guard lock(mutex_);
+    tasks_.reserve(schedule_.reserve(wanted));
+  } catch (const std::bad_alloc&) {
+    errors_.check({client_errc::out_of_memory, "scheduling more records; the loop tries again"});
+    waiting.lock();
+    return pause();
+  }
+  std::vector<record_chunk> polled = engine_.poll_unhandled(failure, wanted);
   if (!polled.empty()) return dispatch(std::move(polled));
   if (failure == client_errc::topic_recreated) drop_replaced();
   if (hold_back(failure)) return;
@@ -237,9 +248,14 @@ void consumer_workers::squeeze() {
 
 void consumer_workers::move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent) {
   std::vector<record_view> which;
-  which.reserve(tickets.size());
-  for (const key_schedule::ticket one : tickets) which.push_back(tasks_[one].record);
-  std::unique_ptr<kept_batch> copy = copy_of(*from, which, copies_, memory_);
+  std::unique_ptr<kept_batch> copy;
+  try {
+    which.reserve(tickets.size());
+    for (const key_schedule::ticket one : tickets) which.push_back(tasks_[one].record);
+    copy = copy_of(*from, which, copies_, memory_);
+  } catch (const std::bad_alloc&) {
+    return;  // the records stay where they are
+  }
   if (!copy) return;
   protocol::record_cursor walk = copy->content.cursor;
   copy->content.decode(walk, which.size(), which.data());

@@ -2,6 +2,7 @@
 #include "client/loops/poll_in_hand.hpp"
 
 #include <algorithm>
+#include <new>
 #include <utility>
 
 namespace kafka::client {
@@ -12,7 +13,7 @@ poll_in_hand::poll_in_hand(consumer_engine& engine, style how, std::function<boo
       interval_(std::min(std::chrono::milliseconds(100), engine.config().max_poll_interval / 10)),
       scope_(std::in_place, engine, *this, how) {}
 
-void poll_in_hand::begin(std::vector<record_chunk> polled) {
+error poll_in_hand::begin(std::vector<record_chunk> polled) try {
   const record_chunk* last = nullptr;
   for (const record_chunk& chunk : polled) {
     if (!last || last->partition != chunk.partition || last->topic != chunk.topic) {
@@ -27,6 +28,10 @@ void poll_in_hand::begin(std::vector<record_chunk> polled) {
   records_ = records(std::move(polled));
   due_at_ = std::chrono::steady_clock::now() + interval_;
   stalls_from_.store(due_at_, std::memory_order_relaxed);
+  return {};
+} catch (const std::bad_alloc&) {
+  end();
+  return {client_errc::out_of_memory, "passing records to the handler; the loop reads them again"};
 }
 
 void poll_in_hand::begin_run(const record_view& first) noexcept {

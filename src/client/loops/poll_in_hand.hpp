@@ -32,8 +32,8 @@ class poll_in_hand final : public record_loop {
   poll_in_hand& operator=(const poll_in_hand&) = delete;
   ~poll_in_hand() = default;
 
-  /// Takes the result of a poll. Call end() before the next poll.
-  void begin(std::vector<record_chunk> polled);
+  /// Takes the result of a poll. Call end() before the next poll. After out_of_memory, nothing is in hand.
+  [[nodiscard]] error begin(std::vector<record_chunk> polled);
   /// Unprocessed records will be read again.
   void end();
   /// Ends the loop as the destructor does, but keeps the records for a handler that still uses them.

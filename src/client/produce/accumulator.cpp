@@ -125,7 +125,6 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
     in.last_count_ = in.open_->writer.record_count();
   }
   auto batch = std::make_shared<producer_batch>();
-  if (rules_.has_notes) batch->notes.reserve(static_cast<std::size_t>(alone ? 1 : in.last_count_));
   batch->keeps_uncompressed = rules_.keeps_uncompressed;
   batch->partition = in.partition_;
   batch->opened_at = hooks_.clock();
@@ -161,7 +160,14 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
     settings.capacity = std::max(least, settings.capacity / 2);
   }
   batch->refused_capacity = 0;
-  batch->writer = protocol::record_batch_writer(pool_, settings);
+  try {
+    if (rules_.has_notes) batch->notes.reserve(static_cast<std::size_t>(alone ? 1 : in.last_count_));
+    batch->writer = protocol::record_batch_writer(pool_, settings);
+  } catch (const std::bad_alloc&) {
+    uncharge(*batch);
+    result.status = append_status::no_memory;
+    return nullptr;
+  }
   open_batches_.fetch_add(1, std::memory_order_relaxed);
   const std::lock_guard lock(mutex_);
   batch->id = next_batch_++;
@@ -175,6 +181,7 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
 }
 
 bool accumulator::reserve(producer_batch& batch, std::size_t held) noexcept {
+  if (held <= batch.charged_bytes) return true;  // for a buffer that could not be allocated
   const std::size_t more = held - batch.charged_bytes;
   std::size_t claimed = claims_.total();
   if (claimed > 0 && *batch.place != room_claims::last) {
@@ -192,20 +199,28 @@ bool accumulator::reserve(producer_batch& batch, std::size_t held) noexcept {
   return true;
 }
 
-bool accumulator::append_to_open(producer_batch& batch, const message& record, timestamp_ms now,
-                                 delivery_callback* done) {
+accumulator::append_status accumulator::append_to_open(producer_batch& batch, const message& record, timestamp_ms now,
+                                                       delivery_callback* done) try {
   const timestamp_ms timestamp = record.timestamp >= 0 ? record.timestamp : now;
+  // Nothing may fail once the record is in the batch.
+  const std::int32_t index = batch.writer.record_count();
+  if (done && *done) batch.waiters.reserve(timestamp, index);
+  if (rules_.has_notes) batch.reserve_note();
+  if (config_.on_delivery && std::cmp_less_equal(batch.opaques.capacity(), index))
+    batch.opaques.reserve(2 * static_cast<std::size_t>(index) + 1);
   const bool fits = record.value_pieces.empty()
                         ? batch.writer.append(timestamp, record.key, record.value, record.headers)
                         : batch.writer.append_gathered(timestamp, record.key, record.value_pieces, record.headers);
-  if (!fits) return false;
+  if (!fits) return append_status::too_large;
   if (done && *done) {
-    batch.waiters.add(std::move(*done), timestamp, batch.writer.record_count() - 1);
+    batch.waiters.add(std::move(*done), timestamp, index);
   } else {
     batch.has_detached = true;
   }
   if (record.opaque != 0 && config_.on_delivery) batch.set_last_opaque(record.opaque);
-  return true;
+  return append_status::appended;
+} catch (const std::bad_alloc&) {
+  return append_status::no_memory;
 }
 
 void accumulator::close_open(queue& in, steady_time now) {
@@ -231,7 +246,8 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(qu
   if (record.timestamp < -1) [[unlikely]]
     return append_status::impossible_time;
   if (to.open_ && to.open_->writer.size() < to.bytes_limit_) {
-    if (append_to_open(*to.open_, record, now, done)) return append_status::appended;
+    if (const auto status = append_to_open(*to.open_, record, now, done); status != append_status::too_large)
+      return status;
     const std::size_t refused = std::exchange(to.open_->refused_capacity, 0);
     if (refused > 0 && refused <= buffers_max_) {
       result.wanted_bytes = refused - to.open_->charged_bytes;
@@ -241,11 +257,11 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(qu
   const bool alone = capacity_for(record) > limits_.batch;
   batch_ptr fresh = open_batch(to, record, alone, result);
   if (!fresh) return result.status;
-  if (!append_to_open(*fresh, record, now, done)) {
+  if (const auto status = append_to_open(*fresh, record, now, done); status != append_status::appended) {
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
     forget(*fresh);
     uncharge(*fresh);
-    return append_status::too_large;
+    return status;
   }
   if (to.open_) full.push_back(to.open_);
   close_open(to, fresh->opened_at);
@@ -316,7 +332,6 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
     const bool has_waited = since != never;
     if (has_waited && to.open_ && since >= to.open_->opened_at + to.settings_->linger + open_time(*to.settings_))
       full.push_back(close_early(to, since));
-    if (to.open_) to.open_->reserve_note();
     result.status = append_one(to, record, record.timestamp, nullptr, full, result);
     if (result.status == append_status::appended) {
       producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();

@@ -158,6 +158,8 @@ struct producer_batch {
 
 /// Compresses the batch and computes its checksum. If that fails, producer_batch::seal_failure says why.
 void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> level);
+/// A batch that was sent is copied before it gets another stamp. This does so in advance, and may set seal_failure.
+void clear_old_stamp(producer_batch& batch);
 
 using batch_ptr = std::shared_ptr<producer_batch>;
 
@@ -168,7 +170,15 @@ using batch_ptr = std::shared_ptr<producer_batch>;
 /// Thread-safe. The clock is read when a batch is opened.
 class accumulator {
  public:
-  enum class append_status : std::uint8_t { appended, no_room, too_large, impossible_time, closed, not_permitted };
+  enum class append_status : std::uint8_t {
+    appended,
+    no_room,
+    too_large,
+    impossible_time,
+    closed,
+    not_permitted,
+    no_memory
+  };
   struct append_result {
     append_status status = append_status::appended;
     /// How many records were appended.
@@ -398,7 +408,8 @@ class accumulator {
  private:
   /// `alone`: the batch is for a single record that exceeds the usual size of a batch.
   [[nodiscard]] batch_ptr open_batch(queue& in, const message& first, bool alone, append_result& result);
-  bool append_to_open(producer_batch& batch, const message& record, timestamp_ms now, delivery_callback* done);
+  /// Returns too_large if the record does not fit. Unless it is appended, the batch keeps its content.
+  append_status append_to_open(producer_batch& batch, const message& record, timestamp_ms now, delivery_callback* done);
   append_status append_one(queue& to, const message& record, timestamp_ms now, delivery_callback* done,
                            std::vector<batch_ptr>& full, append_result& result);
   void close_open(queue& in, steady_time now);

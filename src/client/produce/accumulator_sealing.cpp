@@ -34,9 +34,20 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
   try {
     batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
   } catch (const std::bad_alloc&) {
-    batch.seal_failure = {client_errc::limit_exceeded, "out of memory"};
+    batch.seal_failure = {client_errc::out_of_memory, "compressing a batch"};
+    // This needs no memory, and lets the reports show the records, so that they can be sent again.
+    (void)batch.writer.seal({}, batch.sealed_bytes);
   }
   batch.sealed.store(true, std::memory_order_release);
+}
+
+void clear_old_stamp(producer_batch& batch) {
+  if (batch.stamped() || batch.sealed_bytes.header().producer_id < 0) return;
+  try {
+    batch.sealed_bytes.stamp({});
+  } catch (const std::bad_alloc&) {
+    batch.seal_failure = {client_errc::out_of_memory, "copying a batch to give it new sequence numbers"};
+  }
 }
 
 bool accumulator::offer(const queue& of, producer_batch& batch, bool is_due) {

@@ -22,10 +22,17 @@ class batch_callbacks {
   [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
   void clear() noexcept { *this = {}; }
 
+  /// The next add() then allocates nothing.
+  void reserve(timestamp_ms timestamp, std::int32_t index) {
+    if (last_block_.size() == last_block_.capacity()) begin_block();
+    if (begins_run(timestamp, index) && !empty() && runs_.size() == runs_.capacity())
+      runs_.reserve(2 * runs_.size() + 1);
+  }
+
   /// Indexes must ascend.
   void add(delivery_callback&& done, timestamp_ms timestamp, std::int32_t index) {
     if (last_block_.size() == last_block_.capacity()) begin_block();
-    if (timestamp != last_run_.timestamp || index != last_run_.end) {
+    if (begins_run(timestamp, index)) {
       if (last_run_.first != last_run_.end) runs_.push_back(last_run_);
       last_run_ = {timestamp, index, index};
     }
@@ -57,6 +64,9 @@ class batch_callbacks {
   static constexpr std::size_t block_min = 4;
   static constexpr std::size_t block_max = 1024;
 
+  [[nodiscard]] bool begins_run(timestamp_ms timestamp, std::int32_t index) const noexcept {
+    return timestamp != last_run_.timestamp || index != last_run_.end;
+  }
   void begin_block() {
     if (!last_block_.empty()) blocks_.push_back(std::move(last_block_));
     last_block_.clear();

@@ -2,6 +2,7 @@
 #include "client/produce/batch_division.hpp"
 
 #include <array>
+#include <new>
 #include <utility>
 #include <vector>
 
@@ -44,15 +45,17 @@ batch_ptr part_of(const producer_batch& whole, const producer_config& config, bu
   return part;
 }
 
-}  // namespace
+/// For each record: which part, and the index in it.
+using record_places = std::vector<std::pair<std::size_t, std::int32_t>>;
 
-error divide(producer_batch& batch, const producer_config& config, buffer_pool& pool,
-             const std::function<bool(std::int32_t index)>& belongs_first, divided_batch& out) {
+/// Copies the records into two sealed parts. The batch keeps all that it has.
+error copy_records(producer_batch& batch, const producer_config& config, buffer_pool& pool,
+                   const std::function<bool(std::int32_t index)>& belongs_first, std::array<batch_ptr, 2>& parts,
+                   record_places& places) try {
   protocol::record_batch read;
   protocol::batch_records content;
   if (error failed = open_own(batch, pool, read, content)) return failed;
-  std::array<batch_ptr, 2> parts{part_of(batch, config, pool), part_of(batch, config, pool)};
-  std::vector<std::pair<std::size_t, std::int32_t>> places;  // for each record: which part, and the index in it
+  parts = {part_of(batch, config, pool), part_of(batch, config, pool)};
   std::vector<header> headers;
   protocol::record_cursor cursor = content.cursor();
   for (protocol::record_ref record; cursor.next(record);) {
@@ -73,6 +76,18 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
     seal(*part, read.header().codec(), batch.compression_level);
     if (part->seal_failure) return part->seal_failure;
   }
+  return {};
+} catch (const std::bad_alloc&) {
+  return {client_errc::out_of_memory, "splitting a batch"};
+}
+
+}  // namespace
+
+error divide(producer_batch& batch, const producer_config& config, buffer_pool& pool,
+             const std::function<bool(std::int32_t index)>& belongs_first, divided_batch& out) {
+  std::array<batch_ptr, 2> parts;
+  record_places places;
+  if (error failed = copy_records(batch, config, pool, belongs_first, parts, places)) return failed;
   batch.waiters.for_each([&](delivery_callback& done, timestamp_ms timestamp, std::int32_t before) {
     const auto [part, index] = places.at(static_cast<std::size_t>(before));
     parts[part]->waiters.add(std::move(done), timestamp, index);

@@ -188,6 +188,7 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
       batch = std::move(head.ready);
       state.line.push(batch);
     }
+    clear_old_stamp(*batch);
     if (batch->seal_failure) {
       give_up(state, batch, batch->seal_failure, now);
     } else if (now >= expiry(state, *batch)) {

@@ -18,6 +18,9 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     const std::int64_t first = next.first_offset();
     // The ledger withdraws records whose locks are lost.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
+    // If memory runs out, each record must be either in `out`, which releases it, or still waiting.
+    if (chunks.size() == chunks.capacity()) chunks.reserve(2 * chunks.size() + 1);
+    out.parts_.reserve(chunks.capacity());
     if (hands_over && !next.lease->show(first + static_cast<std::int64_t>(taken) - 1)) continue;
     out.parts_.push_back({next.lease, first, taken});
     chunks.emplace_back(next.chunk).count = taken;

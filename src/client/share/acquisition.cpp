@@ -2,6 +2,7 @@
 #include "client/share/acquisition.hpp"
 
 #include <algorithm>
+#include <new>
 #include <span>
 
 namespace kafka::client {
@@ -97,7 +98,11 @@ class acquisition_reader {
 
   error lease_records(const protocol::record_batch& batch, const opened_batches& opened) {
     record_chunk chunk;
-    if (error bad = opened.open(batch, chunk.data)) return bad;
+    try {
+      if (error bad = opened.open(batch, chunk.data)) return bad;
+    } catch (const std::bad_alloc&) {
+      return {client_errc::out_of_memory, "decompressing a batch"};
+    }
     chunk.topic = out_.from->topic;
     chunk.partition = out_.from->key.second;
     chunk.leader_epoch = batch.header().partition_leader_epoch;

@@ -31,8 +31,10 @@ struct free_decompressor {
   void operator()(LZ4F_dctx* context) const noexcept { LZ4F_freeDecompressionContext(context); }
 };
 
+using kept_compressor = thread_kept<std::unique_ptr<LZ4F_cctx, free_compressor>>;
+
 LZ4F_cctx* compressor() {
-  auto& context = thread_kept<std::unique_ptr<LZ4F_cctx, free_compressor>>::get();
+  auto& context = kept_compressor::get();
   if (!context) {
     LZ4F_cctx* made = nullptr;
     if (LZ4F_isError(LZ4F_createCompressionContext(&made, LZ4F_VERSION)) != 0) throw std::bad_alloc();
@@ -104,7 +106,11 @@ error feed(LZ4F_dctx* context, std::span<const std::byte> input, bounded_output&
     std::size_t written = room.size();
     std::size_t read = input.size();
     hint = LZ4F_decompress(context, room.data(), &written, input.data(), &read, nullptr);
-    if (LZ4F_isError(hint) != 0) return corrupt("lz4: the data is corrupt");
+    if (LZ4F_isError(hint) != 0) {
+      // The shared library exports the names of its errors, but not their codes.
+      if (std::strcmp(LZ4F_getErrorName(hint), "ERROR_allocation_failed") == 0) throw std::bad_alloc();
+      return corrupt("lz4: the data is corrupt");
+    }
     if (!out.commit(written)) return over_limit();
     input = input.subspan(read);
   }
@@ -138,7 +144,10 @@ error lz4_compress(int level, std::span<const std::byte> input, growable_buffer&
     size = LZ4F_compressEnd(context, room.data(), room.size(), &options);
   }
   // There is enough room, so the only possible error is a lack of memory.
-  if (LZ4F_isError(size) != 0) throw std::bad_alloc();
+  if (LZ4F_isError(size) != 0) {
+    kept_compressor::get().reset();  // it may have freed tables that it still counts on
+    throw std::bad_alloc();
+  }
   out.commit(size);
   return {};
 }

@@ -14,6 +14,8 @@ namespace kafka::protocol::codec {
 namespace {
 
 constexpr int window_log_max = 27;  // 128 MiB, what zstd's own decoders take by default
+// ZSTD_error_memory_allocation as a result. A copy of zstd in the including project may lack zstd_errors.h.
+constexpr std::size_t zstd_lacks_memory = std::size_t{0} - 64;
 constexpr std::size_t decoder_bytes_kept_max = 12U << 20U;
 
 struct free_zstd_compressor {
@@ -60,7 +62,10 @@ error zstd_compress(int level, std::span<const std::byte> input, growable_buffer
   const auto room = out.room(ZSTD_compressBound(input.size()));
   const std::size_t size = ZSTD_compress2(context.get(), room.data(), room.size(), input.data(), input.size());
   // There is room for the worst case, so the only possible error is a lack of memory.
-  if (ZSTD_isError(size) != 0) throw std::bad_alloc();
+  if (ZSTD_isError(size) != 0) {
+    context.reset();
+    throw std::bad_alloc();
+  }
   out.commit(size);
   return {};
 }
@@ -75,6 +80,7 @@ error zstd_decompress(std::span<const std::byte> input, bounded_output& out) {
     const auto room = out.room();
     ZSTD_outBuffer piece{room.data(), room.size(), 0};
     hint = ZSTD_decompressStream(context.get(), &piece, &in);
+    if (hint == zstd_lacks_memory) throw std::bad_alloc();
     if (ZSTD_isError(hint) != 0) return corrupt("zstd: the data is corrupt");
     if (!out.commit(piece.pos)) return over_limit();
     room_left = piece.pos < piece.size;

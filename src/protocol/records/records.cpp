@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <bit>
+#include <cstdint>
 #include <kafka/record.hpp>
 #include <memory>
 #include <type_traits>
@@ -11,6 +13,16 @@
 namespace kafka {
 
 namespace {
+
+/// From this many records on, the memory for their views is allocated in advance. If it were lacking in the first
+/// iteration, they would already count as received.
+constexpr std::size_t reserved_views_min = 64;
+
+/// records::views_ has its lowest bit set while it points to memory without views.
+record_view* with_blank_bit(record_view* views, bool is_blank) noexcept {
+  return std::bit_cast<record_view*>((std::bit_cast<std::uintptr_t>(views) & ~std::uintptr_t{1}) |
+                                     (is_blank ? 1U : 0U));
+}
 
 std::vector<header> headers_in(const client::record_chunk& chunk) {
   const auto for_each_range = [&](const auto& use) {
@@ -95,6 +107,8 @@ client::retained_messages::retained_messages(std::span<const record> kept) {
 records::records() noexcept = default;
 records::records(std::vector<client::record_chunk> chunks) : chunks_(std::move(chunks)) {
   for (const client::record_chunk& chunk : chunks_) count_ += chunk.count;
+  if (count_ >= reserved_views_min)
+    views_.store(with_blank_bit(std::allocator<record_view>().allocate(count_), true), std::memory_order_relaxed);
 }
 records::records(records&& other) noexcept
     : chunks_(std::move(other.chunks_)),
@@ -114,14 +128,20 @@ records& records::operator=(records&& other) noexcept {
 records::~records() {
   static_assert(std::is_trivially_destructible_v<record_view>);
   if (record_view* const views = views_.load(std::memory_order_relaxed))
-    std::allocator<record_view>().deallocate(views, count_);
+    std::allocator<record_view>().deallocate(with_blank_bit(views, false), count_);
 }
 
 records::iterator records::begin() const {
   if (count_ == 0) return {};
   record_view* known = views_.load(std::memory_order_acquire);
-  if (known) return {known, count_};
-  record_view* const made = std::allocator<record_view>().allocate(count_);
+  record_view* made = with_blank_bit(known, false);
+  if (made != known && views_.compare_exchange_strong(known, nullptr, std::memory_order_acq_rel)) {
+    known = nullptr;
+  } else if (known) {
+    return {known, count_};
+  } else {
+    made = std::allocator<record_view>().allocate(count_);
+  }
   record_view* out = made;
   for (const client::record_chunk& chunk : chunks_) {
     protocol::record_cursor walk = chunk.cursor;

@@ -339,6 +339,8 @@ rd_kafka_resp_err_t code_of(client_errc code) noexcept {
     case client_errc::corrupt_batch:
     case client_errc::limit_exceeded:
       return RD_KAFKA_RESP_ERR__BAD_MSG;
+    case client_errc::out_of_memory:
+      return RD_KAFKA_RESP_ERR__CRIT_SYS_RESOURCE;
   }
   return RD_KAFKA_RESP_ERR__FAIL;
 }

@@ -2,6 +2,7 @@
 #include "rdkafka/produce/sent_messages.hpp"
 
 #include <cstdlib>
+#include <new>
 #include <utility>
 
 #include "system/compiler.hpp"
@@ -39,7 +40,11 @@ sent_records sent_records::in(const client::completed_batch& done) {
   // Reports that nobody serves must not hold buffers that are nearly empty. A batch that has failed may still be sent,
   // and the application may write to its report.
   const bool may_be_sent = done.failure && !is_compressed && done.batch->first_sent_at != never;
-  if (may_be_sent || bytes.size() < bytes.pinned_bytes() / 4) bytes = shared_bytes::copy_of(bytes.span());
+  try {
+    if (may_be_sent || bytes.size() < bytes.pinned_bytes() / 4) bytes = shared_bytes::copy_of(bytes.span());
+  } catch (const std::bad_alloc&) {
+    if (may_be_sent) return {};
+  }
   return {bytes, {batch.header(), bytes.span()}};
 }
 

@@ -2,6 +2,8 @@
 #include "rdkafka/share/share_consumer.hpp"
 
 #include <algorithm>
+#include <deque>
+#include <new>
 #include <stdexcept>
 
 #include "rdkafka/base/errors.hpp"
@@ -77,9 +79,15 @@ rd_kafka_error_t* rd_kafka_share_s::subscribe(std::vector<std::string> names) {
 // --- records
 
 rd_kafka_messages_t* rd_kafka_share_s::hand_over(kafka::acquired_records records) {
+  std::vector<message_box> boxes;
+  try {
+    boxes.reserve(records.size());
+    open_.reserve(open_.size() + records.size());
+  } catch (const std::bad_alloc&) {
+    return nullptr;
+  }
   polled_ = std::make_shared<kafka::acquired_records>(std::move(records));
-  auto out = std::make_unique<rd_kafka_messages_t>(rd_kafka_messages_t{polled_, client->topics});
-  out->boxes.reserve(polled_->size());
+  auto out = std::make_unique<rd_kafka_messages_t>(rd_kafka_messages_t{polled_, client->topics, std::move(boxes)});
   const auto bytes = [](kafka::bytes_view of) { return of.is_null() ? nullptr : const_cast<char*>(of.view().data()); };
   rd_kafka_topic_t* topic = nullptr;
   for (const kafka::acquired_record& one : *polled_) {
@@ -123,13 +131,15 @@ rd_kafka_error_t* rd_kafka_share_s::wait_for_records(int timeout_ms, rd_kafka_me
     if (!polled.records.empty()) {
       out = hand_over(std::move(polled.records));
       call_back();
-      return nullptr;
+      return out ? nullptr
+                 : new_error(
+                       {kafka::client_errc::out_of_memory, "returning the messages of a poll; they are released"});
     }
     if (topics.empty()) return new_error(polled.failure);
     // Callbacks have the failures of decisions, connections and logins.
     if (polled.is_final && !kafka::client::breaks_connection(polled.failure)) {
       client->fail(code_of(polled.failure), polled.failure.message());
-    } else if (kafka::client::needs_help(polled.failure)) {
+    } else if (kafka::client::needs_help(polled.failure) || polled.failure == kafka::client_errc::out_of_memory) {
       return new_error(polled.failure);
     }
     if (polled.failure) continue;
@@ -155,7 +165,7 @@ rd_kafka_error_t* rd_kafka_share_s::acknowledge(std::string_view topic, std::int
 
 rd_kafka_share_s::outcomes rd_kafka_share_s::send_decisions() {
   outcomes out;
-  std::vector<open_record> decided;
+  std::deque<open_record> decided;  // needs no large allocation
   kafka::topic_partition last;
   std::erase_if(open_, [&](const open_record& one) {
     if (!one.what) return false;

@@ -68,8 +68,8 @@ TEST_CASE("of the client's own errors, those of time, connections and room are r
   const std::set<client_errc> retriable = {client_errc::timed_out,       client_errc::request_timed_out,
                                            client_errc::connection_lost, client_errc::resolve_failed,
                                            client_errc::connect_failed,  client_errc::no_brokers,
-                                           client_errc::buffer_full};
-  for (int code = 1; code <= static_cast<int>(client_errc::handler_failed); ++code) {
+                                           client_errc::buffer_full,     client_errc::out_of_memory};
+  for (int code = 1; code <= static_cast<int>(client_errc::out_of_memory); ++code) {
     const error failure(static_cast<client_errc>(code));
     INFO(failure.message());
     CHECK(failure.retriable() == (retriable.count(static_cast<client_errc>(code)) == 1));
@@ -78,7 +78,7 @@ TEST_CASE("of the client's own errors, those of time, connections and room are r
 
 TEST_CASE("every error of the client has a name and a sentence of its own") {
   std::set<std::string> sentences;
-  for (int code = 1; code <= static_cast<int>(client_errc::handler_failed); ++code) {
+  for (int code = 1; code <= static_cast<int>(client_errc::out_of_memory); ++code) {
     const std::string sentence = client_category().message(code);
     INFO(code << " " << sentence);
     CHECK(sentence.size() > 10);
