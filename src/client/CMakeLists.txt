@@ -7,6 +7,7 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/bootstrap_timeout.cpp
   cluster/broker_directory.cpp
   cluster/broker_directory_identity.cpp
+  cluster/broker_directory_overlap.cpp
   cluster/login_gate.cpp
   cluster/login_pacer.cpp
   cluster/metadata.cpp

@@ -35,6 +35,7 @@ void core::take(event::bootstrap_changed& event, steady_time now) {
   on_user_call(now);
   router_.directory().set_bootstrap(std::move(event.servers), out_);
   if (event.was_accepted) router_.directory().on_accepted_elsewhere();
+  if (event.rebootstraps_quickly) router_.directory().rebootstrap_quickly();
   if (event.connects) metadata_.invalidate();
 }
 

@@ -44,6 +44,8 @@ struct bootstrap_changed {
   bool connects = false;
   /// A broker has accepted another client with the same settings.
   bool was_accepted = false;
+  /// See broker_directory::rebootstrap_quickly().
+  bool rebootstraps_quickly = false;
 };
 struct admin_call_started {
   operation_id operation = 0;

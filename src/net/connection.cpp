@@ -49,10 +49,27 @@ connection::connection(const io::executor_ptr& executor, std::shared_ptr<const c
       id_(id),
       route_(options_->addresses, options_->proxy.address, host, port),
       peer_(route_.advertised.text()),
+      meant_(std::move(meant)),
       dialer_(dialling(*options_, route_.first_hop.text()), memory_->dial),
-      session_(addressed(*options_, route_.advertised.host, route_.name(), std::move(meant)), memory_->handshake),
+      session_(addressed(*options_, route_.advertised.host, route_.name(), meant_), memory_->handshake),
       stream_(executor),
       timer_(executor->make_timer()) {}
+
+connection::connection(const connection& first, dialer next)
+    : executor_(first.executor_),
+      options_(first.options_),
+      memory_(first.memory_),
+      id_(first.id_),
+      route_(first.route_),
+      peer_(first.peer_),
+      meant_(first.meant_),
+      dialer_(std::move(next)),
+      session_(addressed(*options_, route_.advertised.host, route_.name(), meant_), memory_->handshake),
+      stream_(executor_),
+      timer_(executor_->make_timer()) {
+  // The first lookup may have replaced the port.
+  if (!dialer_.has_addresses()) route_.first_hop = route_.is_proxied ? options_->proxy.address : route_.target;
+}
 
 /// One reading of the clock serves everything that a run() does: a clock costs more than a request.
 steady_time connection::time() const {
@@ -80,6 +97,10 @@ void connection::open(connection_owner& owner, resolver& names) {
 }
 
 void connection::look_up() {
+  if (dialer_.has_addresses()) {
+    take(dialer_.next_address(time()));
+    return schedule();
+  }
   dialer_.start(time());
   const std::string& host = route_.first_hop.host;
   const std::optional<io::endpoint> literal = io::parse_endpoint(host);
@@ -170,6 +191,7 @@ void connection::send(request what) {
 }
 
 void connection::close(const error& why) {
+  if (!session_.was_ready()) stream_.abandon();
   session_.close(why);
   shut();
   schedule();
@@ -201,8 +223,15 @@ void connection::read() try {
   close(no_memory_for_response(route_.name()));
 }
 
+void connection::on_handshake_bytes() {
+  has_handshake_progress_ = !socks_;
+  dialer_.responded();
+  owner_->on_response(*this);
+}
+
 void connection::on_read(const io::status& failure, std::size_t count) {
   if (session_.is_closed()) return;
+  if (!session_.was_ready() && (!failure || stream_.is_over())) on_handshake_bytes();
   if (socks_) return on_proxy_read(failure, count);
   if (count != 0) session_.commit(count, time());
   while (count != 0 && stream_.is_protected() && !session_.is_closed()) {
@@ -316,6 +345,8 @@ void connection::run() {
 /// The owner may detach or destroy the connection during a call.
 void connection::deliver() {
   connection_event event;
+  if (std::exchange(has_handshake_progress_, false) && !session_.was_ready() && !session_.is_closed())
+    owner_->on_event(id_, event = event::progress{});
   while (owner_ && session_.next(event)) {
     if (std::holds_alternative<event::login_wanted>(event)) {
       log_in_again();
@@ -328,15 +359,16 @@ void connection::deliver() {
     }
     if (auto* end = std::get_if<event::closed>(&event)) {
       end->why = route_.explained(end->why);
-      if (end->why && !session_.was_ready()) dialer_.disappointed();
+      if (end->why && !session_.was_ready()) dialer_.disappointed(error_parts::without_subject(end->why).cause());
       shut();
+      if (owner_->replace(*this)) return detach();
     }
     owner_->on_event(id_, event);
   }
 }
 
 void connection::arm_timer() {
-  const steady_time wanted = std::min(dialer_.deadline(), session_.deadline());
+  const steady_time wanted = std::min({dialer_.deadline(), dialer_.overlap_at(), session_.deadline()});
   if (session_.is_closed() || wanted >= timer_at_) return;
   timer_at_ = wanted;
   timer_->wait_until(wanted, [self = shared_from_this()](bool cancelled) {
@@ -356,6 +388,8 @@ void connection::on_timer() {
     take(*step);
   }
   session_.tick(woken, session_.requests() != 0 ? stream_.backlog() : transport_backlog{});
+  if (auto next = session_.is_closed() ? std::nullopt : dialer_.overlap(woken))
+    owner_->on_overdue(*this, std::move(*next));
   run();
 }
 

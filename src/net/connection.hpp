@@ -37,6 +37,12 @@ class connection_owner : public connection_observer {
  public:
   /// The connection has something to write or to report. Returns true if the owner will soon call run_held().
   virtual bool collect(connection& due) = 0;
+  /// The peer has not responded, so a further attempt with this dialer is due.
+  virtual void on_overdue(connection& /*slow*/, dialer&& /*next*/) {}
+  /// The first bytes of the peer have arrived.
+  virtual void on_response(connection& /*first*/) {}
+  /// The connection has ended. Returns true if another attempt continues in its place, so that nothing is reported.
+  virtual bool replace(connection& /*ended*/) { return false; }
 
  protected:
   ~connection_owner() = default;
@@ -49,6 +55,8 @@ class connection : public std::enable_shared_from_this<connection> {
   connection(const io::executor_ptr& executor, std::shared_ptr<const connection_options> options,
              std::shared_ptr<endpoint_memory> memory, connection_id id, const std::string& host, std::int32_t port,
              broker_identity meant);
+  /// A further attempt for the same connection.
+  connection(const connection& first, dialer next);
 
   /// `owner` receives the events, never during this call, until detach(). Both arguments must live until then.
   void open(connection_owner& owner, resolver& names);
@@ -60,6 +68,10 @@ class connection : public std::enable_shared_from_this<connection> {
   void detach();
   /// Whether it is connected and has no unanswered request.
   [[nodiscard]] bool is_idle() const noexcept { return session_.is_ready() && session_.requests() == 0; }
+  [[nodiscard]] connection_id id() const noexcept { return id_; }
+  [[nodiscard]] bool is_continued_by(const connection& other) const noexcept {
+    return dialer_.is_continued_by(other.dialer_);
+  }
   /// For observers. Both keep their last state after the connection has ended.
   [[nodiscard]] const session& conversation() const noexcept { return session_; }
   [[nodiscard]] const stream& transport() const noexcept { return stream_; }
@@ -76,6 +88,7 @@ class connection : public std::enable_shared_from_this<connection> {
   void connect_without_certificate();
   void read();
   void on_read(const io::status& failure, std::size_t count);
+  void on_handshake_bytes();
   void flush();
   void wait_for_room();
   void log_in_again();
@@ -105,6 +118,7 @@ class connection : public std::enable_shared_from_this<connection> {
   connection_id id_;
   route route_;
   std::string peer_;  // the advertised address
+  broker_identity meant_;
   connection_owner* owner_ = nullptr;
   resolver* names_ = nullptr;
   resolver::ticket look_up_ = 0;
@@ -115,7 +129,8 @@ class connection : public std::enable_shared_from_this<connection> {
   stream stream_;
   std::unique_ptr<io::timer> timer_;
   steady_time timer_at_ = never;
-  unsigned attempt_ = 0;  // distinguishes the current connect from one that timed out
+  unsigned attempt_ = 0;                 // distinguishes the current connect from one that timed out
+  bool has_handshake_progress_ = false;  // not yet reported
   bool waiting_for_room_ = false;
   bool scheduled_ = false;
   bool running_ = false;

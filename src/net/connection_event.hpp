@@ -2,6 +2,7 @@
 // What a connection reports, on its whole way from the session to the machines of a client.
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <string>
 #include <variant>
@@ -17,6 +18,10 @@
 #include "system/socket.hpp"
 
 namespace kafka::net {
+
+/// How long an attempt to connect may get no response before another server or address is tried as well. The first
+/// response takes two round trips.
+inline constexpr std::chrono::milliseconds overlap_delay{400};
 
 namespace event {
 /// The handshake is done: requests may be sent, in the versions that the broker supports.
@@ -36,6 +41,9 @@ struct response {
 };
 /// More bytes of the oldest request have left, or more of its response have arrived. Reported a few times per second,
 /// and only of messages that take long.
+///
+/// Before `ready`, it means that the peer has responded in the handshake. Whoever drives the session reports that
+/// before it writes the next step.
 struct progress {
   /// How much of the response has arrived, and its whole size. Both are 0 while the request is being sent.
   std::size_t arrived = 0;

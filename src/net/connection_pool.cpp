@@ -39,6 +39,7 @@ class connection_pool::implementation final : public connection_owner {
   implementation& operator=(const implementation&) = delete;
   ~implementation() {
     for (auto& [id, one] : connections_) one->detach();
+    for (const auto& one : overlapping_) one->detach();
   }
 
   void open(connection_id id, const std::string& host, std::int32_t port, broker_identity meant) {
@@ -77,6 +78,29 @@ class connection_pool::implementation final : public connection_owner {
     observer_.on_event(id, what);
   }
 
+  void on_overdue(connection& slow, dialer&& next) override {
+    overlapping_.emplace_back(std::make_shared<connection>(slow, std::move(next)))->open(*this, names_);
+  }
+  void on_response(connection& first) override {
+    const auto found = std::ranges::find(overlapping_, first.shared_from_this());
+    if (found != overlapping_.end()) found->swap(connections_.at(first.id()));
+    end_overlap(first.id());
+  }
+  bool replace(connection& ended) override {
+    std::shared_ptr<connection>& leading = connections_.at(ended.id());
+    const auto next = std::ranges::find_if(overlapping_, [&](const auto& one) { return ended.is_continued_by(*one); });
+    if (leading.get() == &ended && next != overlapping_.end()) next->swap(leading);
+    if (std::erase(overlapping_, ended.shared_from_this()) != 0) return true;
+    end_overlap(ended.id());
+    return false;
+  }
+  void end_overlap(connection_id id) {
+    std::erase_if(overlapping_, [id](const auto& one) {
+      if (one->id() == id) one->detach();
+      return one->id() == id;
+    });
+  }
+
  private:
   std::shared_ptr<endpoint_memory> remembered(const std::string& host, std::int32_t port) {
     if (endpoints_.size() >= endpoints_remembered) endpoints_.clear();
@@ -90,6 +114,7 @@ class connection_pool::implementation final : public connection_owner {
   connection_observer& observer_;
   resolver names_;
   std::unordered_map<connection_id, std::shared_ptr<connection>> connections_;
+  std::vector<std::shared_ptr<connection>> overlapping_;  // further attempts for connections without a response
   std::unordered_map<std::string, std::shared_ptr<endpoint_memory>> endpoints_;
   bool holding_ = false;
   std::vector<std::shared_ptr<connection>> held_;
@@ -126,6 +151,7 @@ void connection_pool::postpone(connection_id connection, std::chrono::millisecon
 }
 
 void connection_pool::close(connection_id connection, const error& why) {
+  implementation_->end_overlap(connection);
   if (auto* found = implementation_->find(connection)) found->close(why);
 }
 

@@ -77,10 +77,10 @@ class connection_pool {
   void hold();
   void release();
 
-  /// Starts to connect: looks up the name, tries its addresses in turn and does the handshake. Then reports `ready`, or
-  /// `closed` with resolve_failed, connect_failed or the error of the handshake. `connection` must never have been used
-  /// before. The handshake contains `meant`: another broker at that address ends the connection with
-  /// REBOOTSTRAP_REQUIRED.
+  /// Starts to connect: looks up the name, tries its addresses and does the handshake with the first that responds.
+  /// Then reports `ready`, or `closed` with resolve_failed, connect_failed or the error of the handshake. `connection`
+  /// must never have been used before. The handshake contains `meant`: another broker at that address ends the
+  /// connection with REBOOTSTRAP_REQUIRED.
   void open(connection_id connection, std::string host, std::int32_t port, broker_identity meant = {});
   /// Sends a request, after `ready`. Keeps its bytes until they are written or the socket is closed. Requests sent in
   /// one step of the executor are written together. Ignored after `closed`.

@@ -4,8 +4,19 @@
 #include <algorithm>
 
 #include "base/error_parts.hpp"
+#include "net/connection_event.hpp"
 
 namespace kafka::net {
+
+namespace {
+
+/// The system repeats a connect at ever longer intervals, and never notices that the name has another address.
+constexpr std::chrono::milliseconds redial_interval{5000};
+
+}  // namespace
+
+dialer::dialer(dial_options options, dial_memory& memory)
+    : options_(std::move(options)), memory_(memory), list_(std::make_shared<address_list>()) {}
 
 void dialer::start(steady_time now) {
   resolving_ = true;
@@ -20,22 +31,50 @@ dialer::step dialer::resolved(const resolution& found, steady_time now) {
     return error_parts::about(options_.peer, {client_errc::resolve_failed,
                                               found.problem.empty() ? "the host name has no address" : found.problem});
   }
-  addresses_ = found.addresses;
-  const auto last = std::find(addresses_.begin(), addresses_.end(), memory_.address);
-  if (last != addresses_.end()) std::rotate(addresses_.begin(), memory_.worked ? last : last + 1, addresses_.end());
+  std::vector<std::string>& addresses = list_->addresses = found.addresses;
+  const auto last = std::find(addresses.begin(), addresses.end(), memory_.address);
+  if (last != addresses.end()) std::rotate(addresses.begin(), memory_.worked ? last : last + 1, addresses.end());
   return next_address(now);
 }
 
 dialer::step dialer::next_address(steady_time now) {
   deadline_ = never;
-  if (at_ == addresses_.size()) {
-    ++memory_.failures;
-    return error_parts::about(options_.peer, {client_errc::connect_failed, problems_});
+  at_.reset();
+  std::vector<std::string>& problems = list_->problems;
+  if (!list_->has_untried()) {
+    if (!list_->is_additional && std::ranges::find(problems, "") == problems.end()) ++memory_.failures;
+    std::string all;
+    for (const std::string& one : problems) all.append(all.empty() || one.empty() ? "" : "; ").append(one);
+    return error_parts::about(options_.peer, {client_errc::connect_failed, std::move(all)});
   }
-  memory_.address = addresses_[at_];
+  at_ = problems.size();
+  problems.emplace_back();
+  // An address that responds quickly and then fails must not keep displacing one that works.
+  const bool is_soon = list_->has_untried() && !memory_.was_misled;
+  if (!list_->is_additional && !has_responded_) list_->overlap_at = now + (is_soon ? overlap_delay : redial_interval);
+  return again(now);
+}
+
+dialer::step dialer::again(steady_time now) {
+  memory_.address = list_->addresses[*at_];
   memory_.worked = false;
   deadline_ = now + connect_timeout();
   return memory_.address;
+}
+
+std::optional<dialer> dialer::overlap(steady_time now) {
+  if (now < list_->overlap_at) return std::nullopt;
+  list_->overlap_at = never;
+  dialer other(options_, memory_);
+  other.overlaps_ = other.list_->is_additional = true;
+  if (list_->has_untried()) {
+    other.list_ = list_;
+  } else {
+    // A peer that has accepted the connection may be overloaded with handshakes.
+    if (deadline_ == never || deadline_ <= now + overlap_delay) return std::nullopt;
+    list_->overlap_at = now + redial_interval;
+  }
+  return other;
 }
 
 std::chrono::milliseconds dialer::connect_timeout() const noexcept {
@@ -46,21 +85,37 @@ std::chrono::milliseconds dialer::connect_timeout() const noexcept {
   return std::min(timeout, std::max(options_.connect_timeout, options_.connect_timeout_max));
 }
 
-dialer::step dialer::connect_failed(std::string_view why, steady_time now) {
-  if (!problems_.empty()) problems_ += "; ";
+void dialer::note_problem(std::string_view why) {
   // The name of a broker may be its address.
-  const std::string& address = addresses_[at_];
+  const std::string& address = list_->addresses[*at_];
   const bool is_named = options_.peer.starts_with(address + ':') || options_.peer.starts_with('[' + address + "]:");
-  if (!is_named) problems_.append(address).append(": ");
-  problems_.append(why);
-  ++at_;
+  list_->problems[*at_].assign(is_named ? "" : address + ": ").append(why);
+}
+
+dialer::step dialer::connect_failed(std::string_view why, steady_time now) {
+  note_problem(why);
   return next_address(now);
 }
 
 void dialer::connected() {
+  memory_.address = list_->addresses[*at_];
   memory_.worked = true;
   memory_.failures = 0;
   deadline_ = never;
+}
+
+void dialer::responded() {
+  has_responded_ = memory_.worked = true;
+  memory_.address = list_->addresses[*at_];
+  memory_.was_misled = false;
+  list_->overlap_at = never;
+}
+
+void dialer::disappointed(std::string_view why) {
+  memory_.worked = false;
+  if (!at_) return;
+  note_problem(why);
+  if (has_responded_) memory_.was_misled = overlaps_;
 }
 
 std::optional<dialer::step> dialer::tick(steady_time now) {

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <cstddef>
+#include <memory>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -24,6 +25,8 @@ struct dial_memory {
   bool worked = false;
   /// Consecutive attempts that reached no address. They increase the timeouts (KIP-601).
   unsigned failures = 0;
+  /// An overlapping attempt was the first to get a response, and then failed.
+  bool was_misled = false;
 };
 
 struct dial_options {
@@ -36,14 +39,14 @@ struct dial_options {
 };
 
 /// One attempt to connect: a lookup, then each address in turn. Starts with the address used last if it worked,
-/// otherwise with the one after it.
+/// otherwise with the one after it. Attempts from overlap() share the remaining addresses with this one.
 class dialer {
  public:
   /// What to do next: connect to this literal address, or give up.
   using step = std::variant<std::string, error>;
 
   /// `memory` belongs to the endpoint and must outlive this.
-  dialer(dial_options options, dial_memory& memory) : options_(std::move(options)), memory_(memory) {}
+  dialer(dial_options options, dial_memory& memory);
 
   void start(steady_time now);
   [[nodiscard]] step resolved(const resolution& found, steady_time now);
@@ -52,9 +55,22 @@ class dialer {
   /// The connect to the address of the last step succeeded.
   void connected();
   /// Starts another connect to the connected address.
-  [[nodiscard]] step again(steady_time now) { return next_address(now); }
+  [[nodiscard]] step again(steady_time now);
   /// No broker answered at the connected address, so the next attempt starts with another one.
-  void disappointed() { memory_.worked = false; }
+  void disappointed(std::string_view why = "the handshake failed");
+  /// The peer has sent its first bytes, so no further attempt is needed.
+  void responded();
+
+  /// When to call overlap().
+  [[nodiscard]] steady_time overlap_at() const noexcept { return list_->overlap_at; }
+  /// A further attempt, if one is due: for the next address, or with a new
+  /// lookup while the last address accepts no connection.
+  [[nodiscard]] std::optional<dialer> overlap(steady_time now);
+  /// Whether this attempt begins with next_address() instead of start().
+  [[nodiscard]] bool has_addresses() const noexcept { return !list_->addresses.empty(); }
+  [[nodiscard]] step next_address(steady_time now);
+  /// Whether this attempt has no address left, while the other one is trying one of the same lookup.
+  [[nodiscard]] bool is_continued_by(const dialer& other) const noexcept { return !at_ && list_ == other.list_; }
 
   /// Whether the name could not be looked up for a reason that may pass by itself.
   [[nodiscard]] bool is_passing() const noexcept { return is_passing_; }
@@ -64,16 +80,26 @@ class dialer {
   [[nodiscard]] steady_time deadline() const noexcept { return deadline_; }
 
  private:
-  [[nodiscard]] step next_address(steady_time now);
+  struct address_list {
+    std::vector<std::string> addresses;  // in the order to try them
+    std::vector<std::string> problems;   // for each address that was begun; empty until it fails
+    steady_time overlap_at = never;
+    bool is_additional = false;  // the result of another list decides
+
+    [[nodiscard]] bool has_untried() const noexcept { return problems.size() < addresses.size(); }
+  };
+
+  void note_problem(std::string_view why);
   [[nodiscard]] std::chrono::milliseconds connect_timeout() const noexcept;
 
   dial_options options_;
   dial_memory& memory_;
-  std::vector<std::string> addresses_;  // in the order to try them
-  std::size_t at_ = 0;
+  std::shared_ptr<address_list> list_;
+  std::optional<std::size_t> at_;
+  bool overlaps_ = false;
+  bool has_responded_ = false;
   bool resolving_ = false;
   bool is_passing_ = false;
-  std::string problems_;
   steady_time deadline_ = never;
 };
 

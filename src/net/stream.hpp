@@ -149,6 +149,8 @@ class stream {
     }
     close_socket();
   }
+  /// Closes without sending what TLS has prepared, which may be the client's certificate.
+  void abandon() noexcept { close_socket(); }
 
  private:
   template <class Handler>

@@ -33,6 +33,7 @@ kafka_add_test(simulations
     epoch_probe_test.cpp
     # Slow nodes, slow links and outdated addresses.
     lagging_broker_test.cpp
+    overlapping_attempts_test.cpp
     reused_address_test.cpp
     slow_cluster_test.cpp
     # Groups, and whole clients under random faults.

@@ -143,6 +143,7 @@ void simulated_client::arrive(link& one) {
   one.arriving.send(capacities_.of(one.node, fake::link_direction::to_client), round_trip_, now().steady);
   for (shared_bytes bytes; !(bytes = one.arriving.take(now().steady)).empty();) {
     bytes_received_ += bytes.size();
+    one.has_received = true;
     one.session->receive(bytes.span(), now().steady);
   }
 }
@@ -193,6 +194,10 @@ bool simulated_client::write(link& one) {
 
 bool simulated_client::pump_link(client::connection_id id, link& one) {
   arrive(one);
+  if (std::exchange(one.has_received, false) && !one.session->was_ready() && !one.session->is_closed()) {
+    net::connection_event progress = net::event::progress{};
+    carry_out(core_.next(id, progress, now().steady));
+  }
   bool moved = write(one);
   net::session& session = *one.session;
   net::connection_event event;

@@ -155,6 +155,7 @@ class simulated_client {
     peer_id peer;
     std::int32_t node = 0;
     bool has_peer = false;
+    bool has_received = false;  // since the last pump_link()
     /// With a round trip time: when the connection is established.
     steady_time opens_at = never;
     simulated_pipe leaving;

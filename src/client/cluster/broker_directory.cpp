@@ -21,6 +21,8 @@ constexpr auto refused_pause = std::chrono::seconds(10);
 constexpr auto unused_max = std::chrono::seconds(10);
 /// Queries and seeks that are further apart than this may be the only ones.
 constexpr auto idle_calls_max = std::chrono::seconds(30);
+/// For rebootstrap_quickly(). librdkafka's default back-off then stays below a second.
+constexpr unsigned quick_doublings_max = 3;
 
 /// A broker that throttles all the time is logged this often.
 constexpr auto throttling_report_interval = std::chrono::minutes(1);
@@ -157,6 +159,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   const auto open = entry.links.find(on);
   if (open != entry.links.end()) {
     open->second.unused_until = never;
+    open->second.is_for_any = false;
     if (open->second.idle_until != never) open->second.idle_until = now + idle_calls_max;
     return open->second.ready ? state::ready : state::connecting;
   }
@@ -165,6 +168,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
   if (node_id >= 0 && take_over(entry, on, on, now)) return state::ready;
   link& made = entry.links[on];
   made.id = next_connection_++;
+  made.quiet_since = now;
   if (on != lane::telemetry) entry.last_tried = now;
   if (on == lane::calls && closes_idle_calls_ && now >= entry.keeps_calls_until) {
     made.idle_until = now + idle_calls_max;
@@ -257,7 +261,7 @@ bool broker_directory::bootstrap_is_over() const {
          std::any_of(brokers_.begin(), brokers_.end(), [](const auto& one) { return one.second.in_metadata; });
 }
 
-std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
+std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now, std::span<const std::int32_t> pending) {
   const std::int32_t first = bootstrap_is_over() ? 0 : std::numeric_limits<std::int32_t>::min();
   const broker* best = nullptr;
   const bool needs_bootstrap = may_be_replaced();
@@ -276,6 +280,8 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
     const auto open = entry.links.find(on);
     if (pauses(entry)) return 3;
     if (open != entry.links.end()) return open->second.ready ? 0 : 1;
+    // If two brokers do not respond, all may have new addresses.
+    if (entry.address.id < 0 && pending.size() == 2) return 1;
     // A bootstrap server may be the broker that pauses, under another name.
     if (entry.address.id < 0 || pauses_elsewhere(entry)) return 4;
     return entry.in_metadata ? 2 : 5;
@@ -284,6 +290,10 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now) {
     if (id < first || (entry.links.find(on) == entry.links.end() && backing_off(entry, now))) continue;
     if (entry.outdated || (id >= 0 && !entry.in_metadata && std::ranges::none_of(entry.links, serves_application)))
       continue;
+    const auto has_same_address = [this, &own = entry.address](std::int32_t other) {
+      return address_of(other).host == own.host && address_of(other).port == own.port;
+    };
+    if (!pending.empty() && (rank(entry) == 0 || std::ranges::any_of(pending, has_same_address))) continue;
     // A broker that failed on one connection may hang on the others too.
     const auto worth = [&](const broker& one) {
       const bool is_suspect = (one.failures > 0 || one.silent) && !(needs_bootstrap && one.address.id < 0);
@@ -419,7 +429,7 @@ void broker_directory::heard(connection_id connection, steady_time now) {
 
 void broker_directory::moved(connection_id connection, const net::event::progress& transfer, steady_time now) {
   const auto where = find(connection);
-  if (!where) return;
+  if (!where || !ready_link(where->node_id, where->lane).ready) return;
   heard(connection, now);
   link& open = ready_link(where->node_id, where->lane);
   open.transfer = transfer;
@@ -481,6 +491,14 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
                                     [](const auto& one) { return one.second.offers_telemetry == true; });
   }
   if (auto line = outages_.connected(entry.address, entry.name)) out.log.push_back(std::move(*line));
+  if (!entry.silent) end_overlap(*where, connection, out);
+  if (rebootstraps_quickly_ && entry.failures > 0 && has_lost_cluster()) {
+    for (auto& [id, other] : brokers_) {
+      if (other.refused_for) continue;
+      other.retry_at = {};
+      other.failures = std::min(other.failures, 1U);
+    }
+  }
   entry.failures = 0;
   entry.is_lost = false;
   entry.retry_at = {};
@@ -522,7 +540,8 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   const bool is_refused = is_rejection(refused);
   if (open.unused_until != never && !is_refused) return where;
   const backoff pause{config_.reconnect_backoff, config_.reconnect_backoff_max};
-  entry.retry_at = now + pause.wait(entry.failures, random_);
+  const bool is_quick = rebootstraps_quickly_ && where->node_id < 0 && !is_refused && has_lost_cluster();
+  entry.retry_at = now + pause.wait(is_quick ? std::min(entry.failures, quick_doublings_max) : entry.failures, random_);
   const error own = error_parts::without_subject(why);  // what reports it names the broker
   entry.last_failure = own;
   if (auto line = outages_.failed(entry.address, entry.name, own, now)) out.log.push_back(std::move(*line));
@@ -537,6 +556,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   }
   entry.refused_for = {};  // who only cannot be reached is tried again after the usual pauses
   is_refused ? on_refusal(entry, refused, why, now) : logins_.forget(where->node_id);
+  if (is_refused && gate_.is_in_doubt()) end_overlap(*where, connection, out);
   if (gives_names_up(why, now)) give_up(for_good(last_failure_), now);
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason
@@ -557,6 +577,7 @@ void broker_directory::give_up(error why, steady_time now) {
 void broker_directory::login_awaited(const error& why, bool has_failed, steady_time now) {
   if (!last_failure_ || awaits_login()) last_failure_ = why;
   awaited_login_ = why;
+  login_arrived_at_ = now;
   if (has_failed) give_up(bootstrap_timeout_.login_failed(why, now), now);
 }
 
@@ -626,7 +647,7 @@ steady_time broker_directory::next_retry(lane on) const {
   const bool past_bootstrap = bootstrap_is_over();
   for (const auto& [id, entry] : brokers_) {
     if (entry.outdated || (past_bootstrap && id < 0)) continue;
-    if (entry.links.contains(on)) return never;
+    if (entry.links.contains(on)) return overlap_at_.contains(on) ? overlap_at_.at(on) : never;
     if (id < 0 || entry.in_metadata) first = std::min(first, next_attempt(entry));
   }
   return first;

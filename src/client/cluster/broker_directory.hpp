@@ -6,6 +6,7 @@
 #include <map>
 #include <optional>
 #include <set>
+#include <span>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -77,6 +78,15 @@ class broker_directory {
       steady_time last{};
       unsigned count = 0;
     } lookups;
+    /// Until it is ready: when it was opened, or when its peer last responded.
+    steady_time quiet_since{};
+    bool has_responded = false;
+    /// No request needs this particular broker.
+    bool is_for_any = false;
+    bool overlaps = false;
+
+    /// Whether it is one of several attempts of which only one has to succeed.
+    [[nodiscard]] bool is_redundant() const noexcept { return !ready && is_for_any && overlaps; }
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
@@ -96,6 +106,9 @@ class broker_directory {
   /// Metadata requests have failed for a long time: the next one goes to a bootstrap server. Does nothing with
   /// metadata_recovery::none.
   void ask_bootstrap_next();
+  /// While no broker works, keeps the back-off of the bootstrap servers short, and ends that of the brokers when a
+  /// connection succeeds. librdkafka has this effect, because it forgets all brokers then.
+  void rebootstrap_quickly() noexcept { rebootstraps_quickly_ = config_.metadata_recovery != metadata_recovery::none; }
 
   /// A Metadata response on this connection named its cluster, after `round_trip`. Returns why the response must not be
   /// used. If the client moves to that cluster instead, all other connections are closed.
@@ -117,6 +130,11 @@ class broker_directory {
   /// Returns the state of the connection to (node, lane). Starts to connect if there is none and its back-off is over.
   /// The connection to a bootstrap server becomes that of the broker at the same address, which saves a login.
   [[nodiscard]] state acquire(std::int32_t node_id, lane on, steady_time now, network_actions& out);
+  /// The same for the result of choose(). While that server does not respond, further ones are tried. Only the first
+  /// that responds gets a login, and the other attempts end when one is ready.
+  [[nodiscard]] state acquire_for_any(std::int32_t node_id, lane on, steady_time now, network_actions& out);
+  /// Bytes have arrived. Closes a redundant attempt before it sends a certificate or credentials.
+  void on_handshake_progress(connection_id connection, steady_time now, network_actions& out);
   /// Opens a connection that will probably be needed soon, unless the broker has failed recently. Until acquire() is
   /// called for it, a failure to reach the broker is not logged and causes no back-off.
   void connect_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
@@ -138,8 +156,9 @@ class broker_directory {
   /// The node for a request that any broker can answer: one with a ready connection on this lane, else one that is not
   /// backing off. Known brokers come before bootstrap servers, and the least recently tried comes first. A broker that
   /// pauses because of a quota is chosen only if no other is known. Of the ready connections, those that seemed to lag
-  /// come last. Nothing while all back off.
-  [[nodiscard]] std::optional<std::int32_t> choose(lane on, steady_time now);
+  /// come last. Nothing while all back off. With `pending` attempts, it is the next node to connect to.
+  [[nodiscard]] std::optional<std::int32_t> choose(lane on, steady_time now,
+                                                   std::span<const std::int32_t> pending = {});
 
   /// Why no request may go to this broker at present, or to any broker (any_node). No error if requests may be sent.
   /// While rejections are retried, the error is retriable, and there is none for any_node.
@@ -217,7 +236,7 @@ class broker_directory {
   [[nodiscard]] const error& why_unreachable(std::int32_t node_id) const;
   /// When a new connection to (node, lane) may be tried; `never` while one is open or being opened.
   [[nodiscard]] steady_time retry_at(std::int32_t node_id, lane on) const;
-  /// When choose() may find a node for the lane again; `never` while a connection is open or being opened.
+  /// When choose() may find a node for the lane again, or acquire_for_any() may begin a further attempt.
   [[nodiscard]] steady_time next_retry(lane on) const;
 
   // --- telemetry. A failure or a quota on lane::telemetry does not affect the broker's other connections.
@@ -265,6 +284,11 @@ class broker_directory {
   [[nodiscard]] bool may_be_replaced() const;
   /// Another broker has the address of this one.
   void on_misrouting(const broker& entry, network_actions& out);
+  [[nodiscard]] std::vector<std::int32_t> connecting_nodes(lane on) const;
+  /// Begins a further attempt if one is due. Returns when to call it again.
+  [[nodiscard]] steady_time overlap(lane on, steady_time now, network_actions& out);
+  /// Closes the redundant attempts on the lane of a connection that was accepted or finally rejected.
+  void end_overlap(broker_lane decided, connection_id by, network_actions& out);
   void open_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
   void close_link(connection_id connection, const char* why, network_actions& out);
   void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);
@@ -292,6 +316,7 @@ class broker_directory {
   bool has_misrouting_ = false;
   bool fetches_by_id_ = false;
   bool closes_idle_calls_ = false;
+  bool rebootstraps_quickly_ = false;
   random_source random_;
   std::map<std::int32_t, broker> brokers_;
   std::map<connection_id, broker_lane> lanes_;
@@ -302,6 +327,8 @@ class broker_directory {
   steady_time unused_at_ = never;
   error last_failure_;
   error awaited_login_;
+  steady_time login_arrived_at_{};  // a wait for a token is no silence of a broker
+  std::map<lane, steady_time> overlap_at_;
   bool was_accepted_ = false;
   login_gate gate_;
   login_pacer logins_;

@@ -367,7 +367,7 @@ void router::send_to_any(steady_time now) {
     const bool is_reported = last.retriable() || exceeds_login_limit(last, directory_.config().security);
     if (!node_id && last == client_errc::authentication_failed && is_reported) fail_all(waiting, {}, last);
     if (waiting.empty() || !node_id) continue;
-    const auto state = directory_.acquire(*node_id, where.lane, now, out_);
+    const auto state = directory_.acquire_for_any(*node_id, where.lane, now, out_);
     if (state != broker_directory::state::ready || waits) continue;
     queue ready;
     ready.swap(waiting);

@@ -85,6 +85,7 @@ class router {
   void handle(connection_id connection, net::event::response& response, steady_time now);
   void handle(connection_id connection, net::event::progress& progress, steady_time now) {
     directory_.moved(connection, progress, now);
+    directory_.on_handshake_progress(connection, now, out_);
   }
   void handle(connection_id connection, net::event::written_out& written, steady_time now);
   void handle(connection_id connection, net::event::request_failed& failed, steady_time now);

@@ -103,7 +103,7 @@ void broker_monitor::on_event(connection_id connection, const net::connection_ev
   } else if (const auto* written = std::get_if<net::event::written_out>(&what)) {
     finish(written->id);
   } else if (std::holds_alternative<net::event::progress>(what)) {
-    on_life(on->node_id, now);
+    if (on->is_ready) on_life(on->node_id, now);
   } else if (std::holds_alternative<net::event::ready>(what)) {
     on_life(on->node_id, now);
     on->is_ready = true;

@@ -64,7 +64,8 @@ class broker_table::observer final : public client::runtime_observer {
     thread_.emplace(client_, RD_KAFKA_THREAD_BROKER, "brokers");
     const std::lock_guard lock(table_.mutex_);
     return client::event::bootstrap_changed{table_.bootstrap_, on_step_ && !table_.bootstrap_.empty(),
-                                            table_.was_accepted_};
+                                            table_.was_accepted_,
+                                            !client_.conf->texts.is_set("reconnect.backoff.max.ms")};
   }
   void on_end() override { thread_.reset(); }
 

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -231,6 +232,40 @@ TEST_CASE("the next address is tried when the first does not answer") {
   with.open(1, "broker.test");
   with.run_until_reported(1);
   CHECK(with.reported.back() == "ready 1");
+}
+
+TEST_CASE("a second address is tried while the first hangs, and each socket is closed through the callback") {
+  const bool accepts = GENERATE(false, true);
+  const bool is_cancelled = GENERATE(false, true);
+  auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
+  options.connect_timeout = options.session.handshake_timeout = 1h;
+  int closed = 0;
+  options.stream.close = [&](native_descriptor socket) { ++closed, system::close_socket(socket); };
+  loopback with(options);
+  const tcp::endpoint first(asio::ip::make_address("127.0.0.2"), static_cast<std::uint16_t>(with.port()));
+  std::optional<black_hole> vanished;
+  std::optional<tcp::acceptor> frozen;
+  accepts ? (void)frozen.emplace(with.io, first) : (void)vanished.emplace(with.io, first);
+  if (is_cancelled) with.on_request = [&](peer&, const heard&) { with.close(1); };
+  with.open(1, "broker.test");
+  with.run_until_reported(1);
+  CHECK(closed == (is_cancelled ? 2 : 1));
+  with.send(1, fetch(7));
+  with.run_until_reported(is_cancelled ? 1 : 2);
+  CHECK(with.story() == (is_cancelled ? "closed 1; " : "ready 1; response 7; "));
+}
+
+TEST_CASE("overlapping attempts that all time out are reported once") {
+  auto options = resolving_to({"127.0.0.2", "127.0.0.3"});
+  options.connect_timeout = net::overlap_delay + 100ms;
+  loopback with(options);
+  const auto port = static_cast<std::uint16_t>(with.port());
+  const black_hole first(with.io, {asio::ip::make_address("127.0.0.2"), port});
+  const black_hole second(with.io, {asio::ip::make_address("127.0.0.3"), port});
+  with.open(1, "broker.test");
+  with.run_until_reported(1);
+  CHECK(with.story() == "closed 1; ");
+  CHECK(with.ends[1].cause().ends_with("attempt timed out; 127.0.0.3: the connection attempt timed out"));
 }
 
 TEST_CASE("when no address accepts, each is named with its reason") {

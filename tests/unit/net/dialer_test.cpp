@@ -113,3 +113,59 @@ TEST_CASE("the address that worked comes first next time, behind the one that di
   dialer moved(options, memory);
   CHECK(address(moved.resolved({{"10.9.9.9"}, {}}, start)) == "10.9.9.9");
 }
+
+TEST_CASE("attempts overlap while no address responds, and fail together as one") {
+  net::dial_memory memory;
+  dialer first(options, memory);
+  (void)first.resolved({{"10.0.0.1", "10.0.0.2", "10.0.0.3"}, {}}, start);
+  CHECK_FALSE(first.overlap(start + 399ms));
+  dialer second = first.overlap(start + 400ms).value();
+  CHECK(address(second.next_address(start + 400ms)) == "10.0.0.2");
+  CHECK(first.overlap_at() == start + 800ms);
+  CHECK(address(second.connect_failed("refused", start + 500ms)) == "10.0.0.3");
+  (void)failure(first.connect_failed("unreachable", start + 3s));
+  CHECK(first.is_continued_by(second));
+  CHECK(failure(second.tick(start + 10500ms).value()).cause() ==
+        "b1:9092: 10.0.0.1: unreachable; 10.0.0.2: refused; 10.0.0.3: the connection attempt timed out");
+  CHECK(memory.failures == 1);
+}
+
+TEST_CASE("the address that responds first is remembered, and is not soon tried again if it then fails") {
+  const net::resolution found{{"10.0.0.1", "10.0.0.2"}, {}};
+  const bool fails = GENERATE(false, true);
+  net::dial_memory memory;
+  dialer first(options, memory);
+  (void)first.resolved(found, start);
+  dialer second = first.overlap(start + 1s).value();
+  (void)second.next_address(start + 1s);
+  second.connected();
+  first.connected();
+  second.responded();
+  CHECK(second.overlap_at() == never);
+  if (fails) second.disappointed();
+  dialer next(options, memory);
+  CHECK(address(next.resolved(found, start)) == (fails ? "10.0.0.1" : "10.0.0.2"));
+  CHECK(next.overlap_at() == start + (fails ? 5000ms : 400ms));
+}
+
+TEST_CASE("a name is looked up again while its address accepts no connection, without changing the timeouts") {
+  net::dial_memory memory;
+  dialer first(options, memory);
+  (void)first.resolved({{"10.0.0.1"}, {}}, start);
+  REQUIRE(first.overlap_at() == start + 5s);
+  SECTION("the connect hangs") {
+    dialer second = first.overlap(start + 5s).value();
+    CHECK_FALSE(second.has_addresses());
+    CHECK(address(second.resolved({{"10.0.0.9"}, {}}, start + 5s)) == "10.0.0.9");
+    CHECK(second.overlap_at() == never);
+    (void)failure(second.connect_failed("refused", start + 5s));
+    CHECK(memory.failures == 0);
+    (void)failure(first.tick(start + 10s).value());
+    CHECK_FALSE(first.is_continued_by(second));
+  }
+  SECTION("only the handshake is slow") {
+    first.connected();
+    CHECK_FALSE(first.overlap(start + 5s));
+    CHECK(first.overlap_at() == never);
+  }
+}
