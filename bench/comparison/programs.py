@@ -40,10 +40,10 @@ def run_cli(folder: Path, brokers: str, *arguments: str) -> str:
 
 
 @contextmanager
-def embedded_cluster(folder: Path, *options: str) -> Iterator[str]:
-    """Runs kafka-cli fake and yields its addresses."""
+def embedded_cluster(folder: Path, *options: str, commands: int = subprocess.DEVNULL) -> Iterator[str]:
+    """Runs kafka-cli fake and yields its addresses. `commands` is the descriptor of its standard input."""
     command = [str(folder / "kafka-cli"), "fake", "--port", "0", "--quiet", *options]
-    with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=subprocess.PIPE, text=True) as fake:
+    with subprocess.Popen(command, stdin=commands, stdout=subprocess.PIPE, text=True) as fake:
         try:
             assert fake.stdout
             yield fake.stdout.readline().strip() or sys.exit(f"compare: {' '.join(command)} did not start")

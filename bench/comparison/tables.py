@@ -42,6 +42,7 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("real-slow-broker", "{}: median wait, s", ["median_wait_s"]),
         ("real-quota", "{}: use of the quota / records missing, %", ["link_percent", "missing_percent"]),
     ],
+    "Silent hosts": [("silent-", "{}: s", ["seconds"])],
     "Links": [
         *((job, "{}: s", ["seconds"]) for job in ("jitter-load", "rising-delay", "object-storage", "cold-data")),
         *((job, "{}: p90 of the wait, ms", ["p90_wait_ms"]) for job in ("jitter-steady", "turns-slow")),
@@ -55,6 +56,7 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
     "librdkafka's interface": [
         ("flush-each", "{}: CPU per record, µs", ["cpu_us_per_record"]),
         ("flush-each", "{}: time per record, µs", ["us_per_record"]),
+        ("quiet-topic", "{}: median / longest wait, ms", ["median_wait_ms", "longest_wait_ms"]),
     ],
 }
 # The figures of the production jobs: a heading for a terminal, and the title of a Markdown table.
@@ -83,6 +85,7 @@ def conditions(run: dict[str, Any]) -> str:
         parts.append(f"six embedded brokers with TLS: {f'medians of {runs} rounds' if runs > 1 else 'one round'}; ")
     if run.get("bad_days"):
         parts.append("bad days: one round; ")
+    parts += [f"{jobs}: medians of {runs} rounds; " for jobs, runs in run.get("other_runs", {}).items()]
     if links := run.get("links"):
         parts.append(f"links to {links['broker']}: medians of {links['runs']} rounds for loads, otherwise one round; ")
     return (f"{''.join(parts)}{machine['cores']} cores of {machine['cpu']}; "

@@ -48,8 +48,8 @@ def run_for(limit: float, command: Sequence[str], environment: dict[str, str] | 
         return out.read(), errors.read(), code
 
 
-def trace(folder: Path, client: str, limit: float, records: int, *flags: str, **options: object) -> Trace:
-    """Records that fail or are late are results. Only a program that ends without any record ends the comparison."""
+def trace_command(folder: Path, client: str, records: int, /, **options: object) -> tuple[list[str], dict[str, str]]:
+    """The command and its environment."""
     environment = dict(os.environ)
     if client == OURS:
         command = [str(folder / "kafka-bench"), "trace"]
@@ -64,6 +64,12 @@ def trace(folder: Path, client: str, limit: float, records: int, *flags: str, **
         environment["LD_LIBRARY_PATH"] = str(our_library(folder).parent if client == LIBRARY else peers_folder() / "shared")
     for name, value in {"records": records, "size": SIZE, **options}.items():
         command += [f"--{name}", str(value)]
+    return command, environment
+
+
+def trace(folder: Path, client: str, limit: float, records: int, *flags: str, **options: object) -> Trace:
+    """Records that fail or are late are results. Only a program that ends without any record ends the comparison."""
+    command, environment = trace_command(folder, client, records, **options)
     out, errors, code = run_for(limit, [*command, *flags], environment)
     # The last line of a program that was stopped may be incomplete.
     lines = [line.split() for line in out.split("\n")[:-1] if line[:1].isdigit()]

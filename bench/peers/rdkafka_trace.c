@@ -16,7 +16,7 @@
 enum { tick_ms = 5 };
 
 static struct {
-  const char *role, *brokers, *topic, *keys, *idempotence;
+  const char *role, *brokers, *topic, *keys, *idempotence, *group;
   long long records, rate;
   int size, partitions;
 } options = {.role = "producer", .keys = "off", .idempotence = "off", .records = 1000, .size = 1000, .partitions = 1};
@@ -124,6 +124,31 @@ static void consume(rd_kafka_conf_t* conf) {
   rd_kafka_destroy(consumer);
 }
 
+static void commit_each(rd_kafka_conf_t* conf) {
+  set(conf, "group.id", options.group);
+  set(conf, "enable.auto.commit", "false");
+  set(conf, "auto.offset.reset", "earliest");
+  rd_kafka_t* member = make_client(RD_KAFKA_CONSUMER, conf);
+  rd_kafka_topic_partition_list_t* topics = rd_kafka_topic_partition_list_new(1);
+  rd_kafka_topic_partition_list_add(topics, options.topic, RD_KAFKA_PARTITION_UA);
+  const rd_kafka_resp_err_t error = rd_kafka_subscribe(member, topics);
+  if (error) die("subscribe", rd_kafka_err2str(error));
+  rd_kafka_topic_partition_list_destroy(topics);
+  setvbuf(stdout, NULL, _IOLBF, 0);
+  for (long long left = options.records; left > 0;) {
+    if (options.rate > 0) wait_until(wall_us() + 1000000 / options.rate);
+    rd_kafka_message_t* message = rd_kafka_consumer_poll(member, 1000);
+    if (!message) continue;
+    if (!message->err) {
+      if (!rd_kafka_commit_message(member, message, 0)) print_record(message->offset, message->partition);
+      --left;
+    }
+    rd_kafka_message_destroy(message);
+  }
+  rd_kafka_consumer_close(member);
+  rd_kafka_destroy(member);
+}
+
 int main(int argc, char** argv) {
   for (int i = 1; i < argc; ++i) {
     const char* name = argv[i];
@@ -132,6 +157,7 @@ int main(int argc, char** argv) {
     if (strcmp(name, "--role") == 0) options.role = text;
     else if (strcmp(name, "--brokers") == 0) options.brokers = text;
     else if (strcmp(name, "--topic") == 0) options.topic = text;
+    else if (strcmp(name, "--group") == 0) options.group = text;
     else if (strcmp(name, "--keys") == 0) options.keys = text;
     else if (strcmp(name, "--idempotence") == 0) options.idempotence = text;
     else if (strcmp(name, "--records") == 0) options.records = atoll(text);
@@ -143,7 +169,7 @@ int main(int argc, char** argv) {
   if (!options.brokers || !options.topic || options.size < 1) die("usage", "--brokers and --topic are required, and --size is positive");
   start_us = wall_us();
   if (strcmp(options.role, "producer") == 0) produce(rd_kafka_conf_new());
-  else if (strcmp(options.role, "consumer") == 0) consume(rd_kafka_conf_new());
+  else if (strcmp(options.role, "consumer") == 0) (options.group ? commit_each : consume)(rd_kafka_conf_new());
   else die("usage", "--role is producer or consumer");
   return 0;
 }

@@ -245,6 +245,17 @@ class Production(unittest.TestCase):
         self.assertGreater(min(each["median"] for each in (*sent.values(), *read.values())), 0)
 
 
+class SilentHosts(unittest.TestCase):
+    def test_a_short_run_meets_each_silent_host_and_gives_a_table(self) -> None:
+        done = compare("--clients", OURS, "--jobs", "silent-hosts", "--runs", "1", "--fence-seconds", "0.5", "--give-up-seconds", "2", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        seconds = {each["job"]: each["clients"][OURS]["seconds"]["median"] for each in run["results"]}
+        self.assertEqual(list(seconds), ["silent-leader", "silent-coordinator", "silent-bootstrap"])
+        self.assertTrue(all(0 < each <= 2 for each in seconds.values()), seconds)
+        self.assertIn("### Silent hosts", tables.markdown(run))
+
+
 class Runs(unittest.TestCase):
     def test_a_saved_run_of_the_service_jobs_gives_the_same_tables_and_a_chart(self):
         with tempfile.TemporaryDirectory() as folder:

@@ -16,18 +16,18 @@ import (
 
 // traceRun is kafka-bench trace, with the same options and output.
 type traceRun struct {
-	role, brokers, topic, keys string
-	records, rate              int64
-	size, partitions           int
-	start                      time.Time
+	role, brokers, topic, keys, group string
+	records, rate                     int64
+	size, partitions                  int
+	start                             time.Time
 }
 
 func (t *traceRun) printRecord(number int64, partition int32) {
 	fmt.Println(number, partition, time.Since(t.start).Microseconds())
 }
 
-func (t *traceRun) connect(setting kgo.Opt) *kgo.Client {
-	client, err := kgo.NewClient(kgo.SeedBrokers(strings.Split(t.brokers, ",")...), setting)
+func (t *traceRun) connect(settings ...kgo.Opt) *kgo.Client {
+	client, err := kgo.NewClient(append(settings, kgo.SeedBrokers(strings.Split(t.brokers, ",")...))...)
 	if err != nil {
 		die("NewClient", err)
 	}
@@ -80,6 +80,22 @@ func (t *traceRun) consume() {
 	}
 }
 
+func (t *traceRun) commitEach() {
+	client := t.connect(kgo.ConsumerGroup(t.group), kgo.ConsumeTopics(t.topic), kgo.DisableAutoCommit())
+	defer client.Close()
+	for left := t.records; left > 0; {
+		if t.rate > 0 {
+			time.Sleep(time.Second / time.Duration(t.rate))
+		}
+		client.PollRecords(context.Background(), 1).EachRecord(func(record *kgo.Record) {
+			if client.CommitRecords(context.Background(), record) == nil {
+				t.printRecord(record.Offset, record.Partition)
+			}
+			left--
+		})
+	}
+}
+
 func trace(arguments []string) {
 	t := new(traceRun)
 	flags := flag.NewFlagSet("franz_bench trace", flag.ExitOnError)
@@ -87,6 +103,7 @@ func trace(arguments []string) {
 	flags.StringVar(&t.brokers, "brokers", "", "host:port,...")
 	flags.StringVar(&t.topic, "topic", "", "the topic")
 	flags.StringVar(&t.keys, "keys", "off", "on: a record's number is its key")
+	flags.StringVar(&t.group, "group", "", "read in this group, and commit each record")
 	flags.Int64Var(&t.records, "records", 1000, "how many to send or read")
 	flags.Int64Var(&t.rate, "rate", 0, "records to send per second; 0: no limit")
 	flags.IntVar(&t.size, "size", 1000, "bytes of each value")
@@ -100,7 +117,11 @@ func trace(arguments []string) {
 	case "producer":
 		t.produce()
 	case "consumer":
-		t.consume()
+		if t.group == "" {
+			t.consume()
+		} else {
+			t.commitEach()
+		}
 	default:
 		die("usage", "--role is producer or consumer")
 	}

@@ -36,6 +36,7 @@ struct trace_options {
   std::size_t size = 1000;
   std::string keys = "off";
   std::int32_t partitions = 1;
+  std::string group;
 };
 
 void print_record(std::int64_t number, std::int32_t partition, std::int64_t start) {
@@ -110,6 +111,30 @@ int trace_reads(const trace_options& options, consumer_config config, const std:
   return 0;
 }
 
+int trace_commits(const trace_options& options, consumer_config config, const std::stop_token& stop) {
+  const std::int64_t start = wall_ns();
+  const auto pause_ns = static_cast<std::int64_t>(options.rate > 0 ? 1e9 / options.rate : 0);
+  config.group_id = options.group;
+  config.auto_commit = false;
+  config.offset_reset = offset_reset::earliest;
+  config.poll_records_max = 1;
+  consumer member(std::move(config));
+  member.subscribe({options.topic});
+  for (std::int64_t left = options.records; left > 0 && wait_until(wall_ns() + pause_ns, stop);) {
+    error failure;
+    for (const record_view& record : member.poll(std::chrono::seconds(1), stop, failure)) {
+      error uncommitted;
+      member.commit(record, uncommitted, std::chrono::minutes(1), stop);
+      if (!uncommitted) print_record(record.offset(), record.partition(), start);
+      --left;
+    }
+    if (const int output_failure = flush_lines()) return exit_code_after(output_failure);
+    if (stop.stop_requested()) break;
+    if (failure && !failure.retriable()) throw error(failure);
+  }
+  return 0;
+}
+
 }  // namespace
 
 int trace(int argc, char** argv) {
@@ -127,6 +152,7 @@ int trace(int argc, char** argv) {
   app.add_option("--payload", options.payload, payload_help);
   app.add_option("--keys", options.keys, "Whether a record's number is its key")->check(CLI::IsMember({"on", "off"}));
   app.add_option("--partitions", options.partitions, "How many partitions to read")->transform(as_count(1, 1e6));
+  app.add_option("--group", options.group, "Read in this group, at most at --rate, and commit each record");
   if (const auto code = parse(app, argc, argv)) return *code;
   options.rate = rate_option(rate, options.size, 0);
   const bool sends = options.role == "producer";
@@ -136,7 +162,8 @@ int trace(int argc, char** argv) {
     return run_until_signal([&](const stop_signals& signals) { return trace_sends(options, config, signals.token()); });
   }
   const consumer_config config = options.cluster.configure(consumer_config{});
-  return run_until_signal([&](const stop_signals& signals) { return trace_reads(options, config, signals.token()); });
+  const auto reads = options.group.empty() ? trace_reads : trace_commits;
+  return run_until_signal([&](const stop_signals& signals) { return reads(options, config, signals.token()); });
 }
 
 }  // namespace kafka::bench
