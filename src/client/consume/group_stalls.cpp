@@ -21,8 +21,13 @@ bool is_usual_in_rebalance(const error& refusal) {
 }  // namespace
 
 void group_stalls::on_refusal(error why) {
-  // What belongs to a usual rebalance does not hide why the member has to join again.
-  if (!was_refused() || !is_usual_in_rebalance(why)) last_refusal_ = std::move(why);
+  if (!is_usual_in_rebalance(why)) {
+    last_refusal_ = std::move(why);
+  } else if (!was_refused()) {
+    // It does not hide why the member has to join again. Kafka does not call these errors retriable, but the member
+    // retries, so librdkafka's API must not pass them to the application.
+    last_refusal_ = why.with_severity(error_class::retriable);
+  }
 }
 
 bool group_stalls::was_refused() const {
