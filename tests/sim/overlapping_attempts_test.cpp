@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // Attempts to reach any broker while some servers do not respond. The addresses of one name are in dialer_test.cpp.
-#include <algorithm>
 #include <chrono>
 
 #include "fake/control.hpp"
@@ -66,9 +65,14 @@ TEST_CASE("a start makes one login at any distance, also with a wrong password")
   const bool is_right = GENERATE(true, false);
   CAPTURE(round_trip.count(), is_right);
   bootstrapping_fixture self;
-  if (!is_right) self.log_in_with("wrong");
-  self.client.set_round_trip(round_trip);
-  CHECK(self.gets_metadata(9 * round_trip + 10ms - (is_right ? 0ms : 4 * round_trip)) == is_right);
+  if (is_right) {
+    self.client.set_round_trip(round_trip);
+  } else {
+    self.log_in_with("wrong");
+    // With set_round_trip(), the end of the connection would overtake the rejection.
+    self.cluster.set_latency(std::nullopt, {round_trip, round_trip});
+  }
+  CHECK(self.gets_metadata(6 * round_trip + 10ms) == is_right);
   self.client.run_for(3s);
   CHECK(self.logins() == 1);
   if (round_trip < 200ms) CHECK(self.client.opened() == 1);
