@@ -15,6 +15,7 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/outage_reporter.cpp
   cluster/pacer.cpp
   cluster/router.cpp
+  cluster/silence_rule.cpp
   cluster/wire.cpp
   core.cpp
   engine/client_base.cpp
@@ -123,6 +124,7 @@ kafka_sources(asio_kafka_small GROUP queries
   admin/topic_queries.cpp)
 # What they need besides.
 kafka_sources(asio_kafka_cold GROUP common
+  cluster/silence_rule_questions.cpp
   engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp

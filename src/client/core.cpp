@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "client/cluster/silence_rule.hpp"
 #include "client/cluster/telemetry_machine.hpp"
 #include "client/core_parts.hpp"
 
@@ -160,7 +161,7 @@ void core::deliver_replies(steady_time now) {
 }
 
 void core::step_metadata(std::vector<outgoing>& out, steady_time now) {
-  if (router_.directory().notices_silence(now)) metadata_.invalidate();
+  if (router_.silence().check(now)) metadata_.invalidate();
   if (router_.directory().take_misrouting()) metadata_.invalidate();
   if (const request_id id = metadata_.replaceable_request(); id != 0 && !router_.is_sent(id) && router_.take_back(id))
     metadata_.on_taken_back();
@@ -285,7 +286,7 @@ steady_time core::deadline() const {
   steady_time first = router_.deadline();
   if (telemetry_) first = std::min(first, telemetry_->deadline());
   if (only_telemetry_) return is_pushing_last() ? first : never;
-  if (!closed_) first = std::min({first, metadata_.deadline(), router_.directory().silence_at()});
+  if (!closed_) first = std::min({first, metadata_.deadline(), router_.silence().deadline()});
   first = std::min(first, admin_.deadline());
   if (producer_) first = std::min(first, producer_->deadline());
   if (consumer_) first = std::min(first, consumer_->deadline());

@@ -67,6 +67,8 @@ kafka_add_test(simulations
     share_records_test.cpp
     share_sim_test.cpp
     telemetry_sim_test.cpp
+    # Failures that close no connection.
+    outage_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
 set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 15)
 kafka_trust_strings(simulations)

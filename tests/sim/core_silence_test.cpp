@@ -126,7 +126,7 @@ TEST_CASE("a broker that is slow is asked about now and then, and keeps its conn
   REQUIRE(self.run_until_completed(2));
   REQUIRE_FALSE(self.done[1].failure);
   REQUIRE(self.requests(api_key::produce) == 2);
-  REQUIRE(self.requests(api_key::metadata) - asked <= 5);  // one verifies a new connection
+  REQUIRE(self.requests(api_key::metadata) - asked <= 6);  // one verifies a new connection, and one an old one
   REQUIRE(self.client.opened() <= opened + 1);
 }
 

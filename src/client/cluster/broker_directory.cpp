@@ -13,8 +13,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A broker whose response is later than this counts as hanging.
-constexpr auto silence_max = std::chrono::seconds(2);
+/// A message counts as being in transit for this long after its last progress.
+constexpr auto transfer_pause_max = std::chrono::seconds(4);
 /// How long a broker that refused a new client is left alone while other brokers are tried.
 constexpr auto refused_pause = std::chrono::seconds(10);
 /// How long an early connection waits for its first request. Joining a new group takes three seconds by default.
@@ -121,12 +121,6 @@ void broker_directory::update(const std::vector<node>& brokers, network_actions&
     const auto known = brokers_.find(address.id);
     const bool stays = known != brokers_.end() && known->second.in_metadata;
     if (!stays && address.id >= 0 && !address.host.empty()) add(address, out);
-  }
-  for (auto& [id, entry] : brokers_) {
-    if (id < 0 || entry.in_metadata || !std::exchange(entry.silent, false)) continue;
-    constexpr const char* why = "the broker is not responding and is no longer in the cluster metadata";
-    out.log.push_back({log_level::warning, describe(id) + ": " + why});
-    close_all(entry, why, out);
   }
 }
 
@@ -411,20 +405,13 @@ void broker_directory::on_refusal(broker& entry, refusal refused, const error& w
   if (is_for_all || !others) gate_.refused(why, now);
 }
 
-void broker_directory::expect_answer(link& from, steady_time deadline, steady_time now) {
-  from.due = std::min(from.due, std::max(now, deadline - config_.request_timeout));
-  silence_at_ = std::min(silence_at_, from.due + silence_max);
-}
-
-void broker_directory::heard(connection_id connection, steady_time now) {
+void broker_directory::heard(connection_id connection, steady_time) {
   was_accepted_ = true;
   const auto where = find(connection);
   if (!where) return;
   broker& entry = brokers_.at(where->node_id);
   entry.silent = false;
-  link& open = entry.links.at(where->lane);
-  if (open.due != never) open.due = now;  // the next response is due
-  open.transfer_until = {};
+  entry.links.at(where->lane).transfer_until = {};
 }
 
 void broker_directory::moved(connection_id connection, const net::event::progress& transfer, steady_time now) {
@@ -433,7 +420,7 @@ void broker_directory::moved(connection_id connection, const net::event::progres
   heard(connection, now);
   link& open = ready_link(where->node_id, where->lane);
   open.transfer = transfer;
-  open.transfer_until = now + 2 * silence_max;
+  open.transfer_until = now + transfer_pause_max;
 }
 
 std::string broker_directory::slow_transfer(std::int32_t node_id, lane on, steady_time now) const {
@@ -446,17 +433,8 @@ std::string broker_directory::slow_transfer(std::int32_t node_id, lane on, stead
   return std::to_string(arrived) + " of " + std::to_string(size) + " bytes of the response have arrived";
 }
 
-bool broker_directory::notices_silence(steady_time now) {
-  if (now < silence_at_) return false;
-  bool noticed = false;
-  silence_at_ = never;
-  for (auto& [id, entry] : brokers_) {
-    steady_time due = never;
-    for (const auto& [on, open] : entry.links) due = std::min(due, open.in_flight > 0 ? open.due : never);
-    entry.silent = due != never && due + silence_max <= now;
-    noticed = noticed || entry.silent;
-    if (due != never) silence_at_ = std::min(silence_at_, std::max(due, now) + silence_max);
-  }
+void broker_directory::set_silent(const std::set<std::int32_t>& leaders) {
+  for (auto& [id, entry] : brokers_) entry.silent = leaders.contains(id);
   const auto address = [](const broker& one) { return std::tie(one.address.host, one.address.port); };
   for (auto& [id, entry] : brokers_) {
     // A bootstrap server may be one of these brokers under another id.
@@ -467,7 +445,19 @@ bool broker_directory::notices_silence(steady_time now) {
                                          return other.second.silent && address(other.second) == address(entry);
                                        }));
   }
-  return noticed;
+}
+
+void broker_directory::abandon(connection_id connection, const std::string& why, network_actions& out) {
+  if (!find(connection)) return out.close.push_back({connection, {client_errc::connection_lost, why}});
+  has_lost_connection_ = true;
+  close_link(connection, why.c_str(), out);
+}
+
+std::vector<std::int32_t> broker_directory::bootstrap_servers() const {
+  std::vector<std::int32_t> out;
+  if (bootstrap_is_over()) return out;
+  for (auto one = brokers_.begin(); one != brokers_.end() && one->first < 0; ++one) out.push_back(one->first);
+  return out;
 }
 
 std::optional<broker_directory::broker_lane> broker_directory::find(connection_id connection) const {
@@ -588,7 +578,6 @@ void broker_directory::throttled(broker_lane where, steady_time now, steady_time
   broker& entry = found->second;
   if (const auto open = entry.links.find(where.lane); open != entry.links.end()) {
     open->second.paused_until = until;
-    if (open->second.due != never) open->second.due = std::max(open->second.due, until);
   }
   if (where.lane == lane::telemetry) return;
   entry.throttled_until = std::max(entry.throttled_until, until);

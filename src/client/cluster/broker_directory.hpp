@@ -57,8 +57,6 @@ class broker_directory {
     /// The last request on this connection got no response. The failure of a request is reported before the end of its
     /// connection.
     bool let_down = false;
-    /// When the next response is due; `never`: none is expected, or it may take any time.
-    steady_time due = never;
     /// Until when the broker reads nothing from this connection, because of a quota.
     steady_time paused_until{};
     /// For a connection from connect_early() that no request has needed: when it is closed. Otherwise `never`.
@@ -95,8 +93,8 @@ class broker_directory {
   void set_bootstrap(std::vector<node> bootstrap, network_actions& out);
 
   /// Takes the brokers that metadata named. A broker whose address changed gets new connections. A broker that is gone
-  /// keeps its connections until they are idle. If it is also silent, they are closed, so that its requests can go to
-  /// other brokers. Metadata that `is_outdated` neither moves nor removes a broker that has a ready connection.
+  /// keeps its connections until they are idle. Metadata that `is_outdated` neither moves nor removes a broker that has
+  /// a ready connection.
   void update(const std::vector<node>& brokers, network_actions& out, bool is_outdated = false);
 
   /// A broker reports that this client's metadata is outdated (KIP-1102). Until metadata names the brokers again,
@@ -173,23 +171,20 @@ class broker_directory {
   /// been accepted, unless rejections have lasted too long.
   [[nodiscard]] error judge(const error& why, refusal refused, steady_time now) const;
 
-  /// A request was sent. If the broker may hold the response, its deadline is the request timeout after that time.
-  void expect_answer(link& from, steady_time deadline, steady_time now);
   /// A response arrived.
   void heard(connection_id connection, steady_time now);
   /// A message that takes long has made progress, so its broker does not hang.
   void moved(connection_id connection, const net::event::progress& transfer, steady_time now);
   /// Describes the message that takes long on this connection and is making progress; empty if there is none.
   [[nodiscard]] std::string slow_transfer(std::int32_t node_id, lane on, steady_time now) const;
-  /// Whether responses of a broker are overdue. Returns true at intervals while that lasts, because its partitions may
-  /// have new leaders by then.
-  ///
-  /// A broker that hangs keeps its connections open, so requests to it would wait for their whole timeout. When a
-  /// response is two seconds late, the client requests metadata from other brokers. update() closes the connections to
-  /// the late broker if the new metadata does not name it.
-  [[nodiscard]] bool notices_silence(steady_time now);
-  /// When to call notices_silence() next.
-  [[nodiscard]] steady_time silence_at() const noexcept { return silence_at_; }
+  /// Names all leaders whose responses are overdue. Requests that any broker can answer avoid them.
+  void set_silent(const std::set<std::int32_t>& leaders);
+  /// Closes a connection without a back-off for its broker.
+  void abandon(connection_id connection, const std::string& why, network_actions& out);
+  /// For a connection that the caller opens and manages itself.
+  [[nodiscard]] connection_id new_connection_id() noexcept { return next_connection_++; }
+  /// Those that may still be used.
+  [[nodiscard]] std::vector<std::int32_t> bootstrap_servers() const;
 
   /// The node and lane of a connection; find() returns nothing for a closed one.
   struct broker_lane {
@@ -323,7 +318,6 @@ class broker_directory {
   connection_id next_connection_ = 1;
   std::uint64_t connections_created_ = 0;
   bool offers_telemetry_ = false;
-  steady_time silence_at_ = never;
   steady_time unused_at_ = never;
   error last_failure_;
   error awaited_login_;

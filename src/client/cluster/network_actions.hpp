@@ -37,7 +37,7 @@ struct open_connection {
   std::int32_t node_id = -1;
   /// No request needs the connection yet, so it is no error if the broker cannot be reached.
   bool is_early = false;
-  /// The connection is for client telemetry, whose failures the application is not told about.
+  /// The connection is for client telemetry or for silence_rule. The application is not told about its failures.
   bool is_telemetry = false;
   /// See net::broker_identity.
   bool verifies_cluster = false;

@@ -7,6 +7,7 @@
 #include "base/assertion.hpp"
 #include "base/deadline.hpp"
 #include "client/cluster/older_brokers.hpp"
+#include "client/cluster/silence_rule.hpp"
 #include "client/cluster/telemetry_meter.hpp"
 #include "client/config/consumer_group_versions.hpp"
 #include "protocol/kafka_releases.hpp"
@@ -72,8 +73,20 @@ api_key key_of(const any_request& request) {
       request);
 }
 
+router::router(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed, network_actions& out)
+    : directory_(config, std::move(bootstrap), seed),
+      silence_(std::make_unique<silence_rule>(directory_, seed + 8, out)),
+      pacer_(config, seed + 7),
+      out_(out) {}
+
+router::~router() = default;
+
 void router::submit(outgoing&& request, steady_time now) {
   KAFKA_ASSERT(!sent_.contains(request.id), "each request has its own id, and so its own reply");
+  if (error why = silence_->take_refusal(request)) {
+    const std::string broker = directory_.describe(request.node);
+    return fail(std::move(request), broker, std::move(why), write_outcome::not_written);
+  }
   if (!pacer_.admits(request)) return delayed_.push_back({std::move(request)});
   if (!can_send_at_once(request, now)) return enqueue(std::move(request));
   const broker_directory::broker_lane where{request.node, request.lane};
@@ -108,10 +121,16 @@ void router::keep_only_telemetry() {
   std::erase_if(waiting_, [](const auto& one) { return one.first.lane != lane::telemetry; });
   std::erase_if(sent_, [](const auto& one) { return one.second.from != owner::telemetry; });
   directory_.close_all_but_telemetry(out_);
+  silence_->close_own_connections();
 }
 
 void router::take(connection_id connection, net::connection_event& what, steady_time now) {
+  silence_->on_event(connection, what, now);
   std::visit([&](auto& typed) { handle(connection, typed, now); }, what);
+  for (const auto& [where, why] : silence_->take_abandoned()) {
+    if (const auto queued = waiting_.find(where); queued != waiting_.end())
+      fail_all(queued->second, directory_.describe(where.node_id), why);
+  }
 }
 
 void router::handle(connection_id connection, net::event::ready& ready, steady_time) {
@@ -124,6 +143,7 @@ void router::pause(connection_id connection, broker_directory::broker_lane where
   steady_time& until = muted_until_[where];
   until = std::max(until, now + time);
   directory_.throttled(where, now, until, out_);
+  silence_->on_pause(connection, until);
   out_.postpone.push_back({connection, time});
 }
 
@@ -160,10 +180,11 @@ void router::fail(outgoing&& request, const std::string& broker, error why, writ
 
 broker_directory::link* router::forget(std::unordered_map<request_id, sent_request>::iterator sent) {
   const auto where = directory_.find(sent->second.connection);
+  silence_->forget(sent->second.connection, sent->first);
   sent_.erase(sent);
   if (!where) return nullptr;
   broker_directory::link& link = directory_.ready_link(where->node_id, where->lane);
-  if (link.in_flight > 0 && --link.in_flight == 0) link.due = never;
+  if (link.in_flight > 0) --link.in_flight;
   return &link;
 }
 
@@ -207,10 +228,14 @@ error router::judge_source(const sent_request& sent, const any_response& respons
   return foreign ? as_misrouting(foreign) : foreign;
 }
 
-void router::handle(connection_id, net::event::response& response, steady_time now) {
+void router::handle(connection_id connection, net::event::response& response, steady_time now) {
   const shared_bytes body = std::move(response.body);  // so that its memory is free before callbacks run
   const auto found = sent_.find(response.id);
-  if (found == sent_.end()) return;
+  if (found == sent_.end()) {
+    const std::chrono::milliseconds throttle = silence_->on_answer(connection, response.id, body, now);
+    if (const auto where = directory_.find(connection)) return pause(connection, *where, throttle, now);
+    return silence_->on_pause(connection, now + throttle);
+  }
   const sent_request& sent = found->second;
   directory_.heard(sent.connection, now);
   reply done;
@@ -237,6 +262,7 @@ void router::handle(connection_id, net::event::response& response, steady_time n
       meter_->on_response(node_id, sent.key, now - sent.at, static_cast<std::int32_t>(throttle.count()));
     }
     pause(sent.connection, directory_.find(sent.connection).value_or(sent.where), throttle, now);
+    silence_->on_response(connection, response.id, done.response, now);
   }
   finish(response.id, std::move(done));
 }
@@ -285,9 +311,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.deadline_max = request.useless_after;
   send.request.expects_response = request.expects_response;
   ++link.in_flight;
-  // On the other lanes, some responses may take any time, such as JoinGroup's.
-  const bool is_steady = on == lane::produce || on == lane::fetch;
-  if (is_steady && request.expects_response) directory_.expect_answer(link, request.deadline, now);
+  silence_->on_sent(link.id, request, send.request, now);
   auto* remote = get_if<remote_request>(&request.request);
   sent_[request.id] = {request.from,
                        link.id,
@@ -397,6 +421,7 @@ void router::flush(steady_time now) {
   }
   send_to_any(now);
   std::erase_if(waiting_, [](const auto& entry) { return entry.second.empty(); });
+  silence_->flush(now);
 }
 
 steady_time router::deadline() const {

@@ -14,6 +14,7 @@
 
 namespace kafka::client {
 
+class silence_rule;
 class telemetry_meter;
 
 /// Sends typed requests to brokers and returns typed responses. Waits for a connection, chooses the version, encodes
@@ -29,8 +30,8 @@ class router {
   using replies = std::vector<addressed_reply>;
 
   /// Adds what it wants of the driver to `out`, which must outlive this.
-  router(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed, network_actions& out)
-      : directory_(config, std::move(bootstrap), seed), pacer_(config, seed + 7), out_(out) {}
+  router(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed, network_actions& out);
+  ~router();
 
   /// Sends a request if its connection is ready and nothing holds it back. Otherwise it waits for a flush().
   void submit(outgoing&& request, steady_time now);
@@ -59,6 +60,7 @@ class router {
   void take_replies(replies& empty) noexcept { empty.swap(replies_); }
   [[nodiscard]] bool has_replies() const noexcept { return !replies_.empty(); }
 
+  [[nodiscard]] silence_rule& silence() const noexcept { return *silence_; }
   [[nodiscard]] broker_directory& directory() noexcept { return directory_; }
   [[nodiscard]] const broker_directory& directory() const noexcept { return directory_; }
 
@@ -113,6 +115,7 @@ class router {
   broker_directory::link* forget(std::unordered_map<request_id, sent_request>::iterator sent);
 
   broker_directory directory_;
+  std::unique_ptr<silence_rule> silence_;
   pacer pacer_;
   std::vector<delayed_request> delayed_;
   std::map<broker_directory::broker_lane, queue> waiting_;  // node any_node: requests that any broker may answer

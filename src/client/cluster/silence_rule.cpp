@@ -1,0 +1,261 @@
+// SPDX-License-Identifier: Apache-2.0
+// Follows the traffic, and finds the suspects. silence_rule_questions.cpp decides about them.
+#include "client/cluster/silence_rule.hpp"
+
+#include <algorithm>
+#include <variant>
+
+namespace kafka::client {
+
+namespace {
+
+/// JoinGroup and SyncGroup wait for other members. They are due when their broker has sent nothing for this long.
+constexpr std::chrono::seconds rebalance_silence{4};
+/// A leader that is cut off from its cluster responds to fetches as if nothing were written.
+constexpr std::chrono::seconds empty_fetches_max{24};
+constexpr std::chrono::seconds round_pause_max{4};
+constexpr std::chrono::seconds connect_pause{30};
+
+bool has_records(const protocol::fetch_response& response) {
+  return std::ranges::any_of(response.responses, [](const auto& topic) {
+    return std::ranges::any_of(topic.partitions, [](const auto& one) { return one.records && !one.records->empty(); });
+  });
+}
+
+}  // namespace
+
+silence_rule::link* silence_rule::find(connection_id connection) noexcept {
+  const auto found = std::ranges::find(links_, connection, &link::id);
+  return found == links_.end() ? nullptr : &*found;
+}
+
+void silence_rule::await(link& on, awaited request, steady_time now) {
+  if (on.requests.empty()) on.rest = now - on.heard_at;
+  on.requests.push_back(request);
+  check_at_ = std::min(check_at_, request.due + patience);
+}
+
+void silence_rule::on_sent(connection_id connection, const outgoing& request, const net::request& sent,
+                           steady_time now) {
+  link* const on = find(connection);
+  if (!on || !sent.expects_response) return;
+  // If the broker may hold the response, the deadline is the request timeout after that time.
+  const bool is_held = !is_of_rebalance(sent.key) && sent.deadline != never;
+  await(*on, {sent.id, sent.key, is_held ? std::max(now, sent.deadline - brokers_.config().request_timeout) : now},
+        now);
+  ++spare_requests_;
+  spare_bytes_ += header_bytes + static_cast<std::int64_t>(sent.body.size);
+  if (on->doubted_at == never && (sent.key == api_key::fetch || sent.key == api_key::share_fetch))
+    on->doubted_at = now + spread(empty_fetches_max);
+  const auto* const lookup = get_if<protocol::find_coordinator_request>(&request.request);
+  if (!lookup || request.from == owner::admin) return;
+  role& wanted = roles_[lookup->key_type == 0 ? 0 : 1];
+  if (wanted.key != lookup->key) wanted = {};
+  wanted.key = lookup->key;
+  wanted.lookup = sent.id;
+}
+
+void silence_rule::forget(connection_id connection, request_id id) {
+  if (link* const on = find(connection)) std::erase_if(on->requests, [id](const awaited& one) { return one.id == id; });
+}
+
+void silence_rule::on_heard(link& from, steady_time now) {
+  // The broker was only slow. If it is overloaded, logins at each slow response would make that worse.
+  if (overdue_since_ != never && from.is_ready && overdue_at(from) <= now) connect_at_ = now + connect_pause;
+  from.heard_at = now;
+  if (witness_ && from.opened_at <= witness_->silent_since) witness_.reset();
+}
+
+void silence_rule::on_event(connection_id connection, const net::connection_event& what, steady_time now) {
+  link* const on = find(connection);
+  if (!on) return;
+  if (const auto* response = std::get_if<net::event::response>(&what)) {
+    on_heard(*on, now);
+    spare_bytes_ += static_cast<std::int64_t>(response->body.size());
+  } else if (std::holds_alternative<net::event::progress>(what)) {
+    on_heard(*on, now);
+  } else if (const auto* failed = std::get_if<net::event::request_failed>(&what)) {
+    forget(connection, failed->id);
+  } else if (const auto* ready = std::get_if<net::event::ready>(&what)) {
+    on_heard(*on, now);
+    on->is_ready = true;
+    on->metadata_version = ready->versions.best(api_key::metadata).value_or(-1);
+    on->lookup_version = ready->versions.best(api_key::find_coordinator, 3).value_or(-1);  // later ones take lists
+    setup_ = std::min(setup_.value_or(duration::max()), now - on->opened_at);
+    if (on->is_own && can_ask(*on, now)) ask(*on, protocol::metadata_request(), now);
+  } else if (const auto* closed = std::get_if<net::event::closed>(&what)) {
+    if (is_rejection(closed->refused)) connect_at_ = now + connect_pause;
+    if (witness_ && witness_->connection == connection && closed->why != client_errc::request_timed_out)
+      witness_.reset();
+    links_.erase(links_.begin() + (on - links_.data()));
+  }
+}
+
+void silence_rule::on_response(connection_id connection, request_id id, const any_response& response, steady_time now) {
+  if (const auto* fetched = get_if<protocol::fetch_response>(&response)) {
+    if (link* const on = has_records(*fetched) ? find(connection) : nullptr) on->clear_doubt();
+  } else if (const auto* listing = get_if<protocol::metadata_response>(&response)) {
+    judge(connection, *listing, now);
+  } else if (const auto* producer = get_if<protocol::init_producer_id_response>(&response)) {
+    has_producer_id_ = producer->error_code == 0;
+  } else if (const auto* found = get_if<protocol::find_coordinator_response>(&response)) {
+    const auto wanted = std::ranges::find(roles_, id, &role::lookup);
+    if (wanted == roles_.end() || found->error_code != 0) return;
+    judge(*wanted, *found, now);
+    wanted->node_id = found->node_id;
+    wanted->question = 0;
+    wanted->refusal = {};
+  }
+}
+
+void silence_rule::on_pause(connection_id connection, steady_time until) {
+  if (link* const on = find(connection)) on->paused_until = until;
+}
+
+error silence_rule::take_refusal(const outgoing& request) {
+  if (request.lane != lane::group && request.from != owner::group) return {};
+  for (role& held : roles_) {
+    if (held.refusal && held.node_id == request.node) return std::exchange(held.refusal, {});
+  }
+  return {};
+}
+
+void silence_rule::flush(steady_time now) {
+  for (const action::open_connection& opening : out_.open) {
+    if (opening.connection <= newest_ || opening.is_telemetry) continue;
+    newest_ = opening.connection;
+    links_.push_back({.id = opening.connection, .opened_at = now});
+    if (setup_) check_at_ = std::min(check_at_, now + patience);
+  }
+  if (std::exchange(begins_round_, false)) begin_round(now);
+}
+
+void silence_rule::identify() {
+  std::erase_if(links_, [this](const link& one) { return !one.is_own && !brokers_.find(one.id); });
+  for (link& one : links_) {
+    if (const auto where = brokers_.find(one.id)) {
+      one.lane = where->lane;
+      one.is_bootstrap = where->node_id < 0;
+      if (one.node_id < 0 || !one.is_bootstrap) one.node_id = where->node_id;
+    }
+    const node* const server = one.node_id < 0 ? brokers_.find_address(one.node_id) : nullptr;
+    if (!server) continue;
+    for (const std::int32_t id : brokers_.known()) {
+      const node& broker = brokers_.address_of(id);
+      if (broker.host == server->host && broker.port == server->port) one.node_id = id;
+    }
+  }
+}
+
+steady_time silence_rule::heard_at(std::int32_t node_id) const {
+  steady_time last{};
+  for (const link& one : links_) {
+    if (one.node_id == node_id && !one.is_own) last = std::max(last, one.heard_at);
+  }
+  return last;
+}
+
+steady_time silence_rule::due(const link& one) const {
+  if (one.is_own || !setup_) return never;
+  if (!one.is_ready) {
+    // The directory tries other bootstrap servers by itself.
+    if (one.is_bootstrap || brokers_.awaits_login()) return never;
+    return std::max(one.opened_at, heard_at(one.node_id)) + *setup_;
+  }
+  if (one.requests.empty()) return never;
+  const awaited& oldest = one.requests.front();
+  const steady_time from = std::max({oldest.due, one.heard_at, one.paused_until});
+  return one.waits_for_members() ? std::max(from, heard_at(one.node_id)) + rebalance_silence : from;
+}
+
+steady_time silence_rule::overdue_at(const link& one) const {
+  const steady_time from = due(one);
+  if (from == never) return never;
+  const bool carries_records = one.is_ready && (one.lane == lane::produce || one.lane == lane::fetch);
+  return from + patience + (carries_records ? duration() : *setup_);
+}
+
+bool silence_rule::is_repeatable(const link& one) const {
+  // With acks=0, records may be on their way although no request is in flight.
+  if (one.lane == lane::produce) return has_producer_id_ || !one.is_ready;
+  static constexpr std::array harmless{api_key::fetch,
+                                       api_key::list_offsets,
+                                       api_key::offset_for_leader_epoch,
+                                       api_key::metadata,
+                                       api_key::find_coordinator,
+                                       api_key::offset_fetch,
+                                       api_key::describe_groups,
+                                       api_key::heartbeat,
+                                       api_key::consumer_group_heartbeat,
+                                       api_key::share_group_heartbeat};
+  return std::ranges::all_of(one.requests,
+                             [](const awaited& each) { return std::ranges::count(harmless, each.key) != 0; });
+}
+
+silence_rule::duration silence_rule::spread(duration most) {
+  return most - duration(random_.below(static_cast<std::uint64_t>(most.count() / 4)));
+}
+
+void silence_rule::review(steady_time now) {
+  check_at_ = never;
+  identify();
+  judge_path(now);
+  suspects_.clear();
+  std::set<std::int32_t> leaders;
+  steady_time last_due{};
+  for (const link& one : links_) {
+    if (const steady_time overdue = overdue_at(one); now < overdue) {
+      check_at_ = std::min(check_at_, overdue);
+      continue;
+    }
+    suspects_.insert(one.node_id);
+    if (one.is_ready && (one.lane == lane::produce || one.lane == lane::fetch)) leaders.insert(one.node_id);
+    last_due = std::max(last_due, due(one));
+  }
+  if (std::exchange(has_silent_leaders_, !leaders.empty()) || !leaders.empty()) brokers_.set_silent(leaders);
+  if (suspects_.empty()) {
+    overdue_since_ = silent_since_ = follow_up_at_ = never;
+    if (witness_ && witness_->proof == 0) witness_.reset();
+    review_empty_fetches(now);
+  } else {
+    // Responses that were on their way may have arrived a little later.
+    const auto works = [&](const link& one) {
+      return one.opened_at <= last_due && one.heard_at > last_due + patience / 2;
+    };
+    silent_since_ = std::ranges::any_of(links_, works) ? never : last_due;
+    overdue_since_ = std::min(overdue_since_, now);
+    if (now >= follow_up_at_) follow_up(now);
+    if (now >= round_at_) {
+      begins_round_ = true;
+      wants_metadata_ = wants_metadata_ || has_silent_leaders_;
+      const duration pause = std::clamp<duration>((now - overdue_since_) / 4, patience, round_pause_max);
+      round_at_ = now + (has_silent_leaders_ ? patience : spread(pause));
+    }
+    check_at_ = std::min({check_at_, round_at_, follow_up_at_});
+  }
+  if (now >= close_own_at_) close_own_connections();
+  check_at_ = std::min(check_at_, close_own_at_);
+}
+
+/// Sets no deadline, because each fetch does.
+void silence_rule::review_empty_fetches(steady_time now) {
+  link* first = nullptr;
+  for (link& one : links_) {
+    const bool is_in_use = !one.requests.empty() || now - one.heard_at < patience;
+    if (is_in_use && one.doubted_at <= now && (!first || one.doubted_at < first->doubted_at)) first = &one;
+  }
+  if (!first) return;
+  if (close_own_at_ != never) close_own_at_ = now + 2 * empty_fetches_max;
+  const std::int64_t price = traffic_per_question * question_bytes_;
+  if (now < round_at_ || spare_requests_ < traffic_per_question || spare_bytes_ < price) return;
+  // One more question can be saved up, because the broker that is asked cannot confirm itself.
+  spare_requests_ = std::min(spare_requests_ - traffic_per_question, traffic_per_question);
+  spare_bytes_ = std::min(spare_bytes_ - price, price);
+  suspects_.insert(first->node_id);
+  begins_round_ = true;
+  round_at_ = now + patience;
+  first->doubted_at = never;
+  first->is_doubted = true;
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,341 @@
+// SPDX-License-Identifier: Apache-2.0
+// Asks about the suspects that silence_rule.cpp has found, and acts on the evidence.
+#include <algorithm>
+#include <tuple>
+
+#include "base/deadline.hpp"
+#include "client/cluster/router.hpp"
+#include "client/cluster/silence_rule.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+/// Gateways forget connections that rest this long, while they keep the busy ones.
+constexpr std::chrono::minutes forgettable_rest{4};
+/// How long a connection with only repeatable requests may stay silent once the path works.
+constexpr std::chrono::seconds repeatable_wait_max{3};
+constexpr std::chrono::minutes own_idle_max{1};
+constexpr std::chrono::minutes verdicts_remembered{5};
+constexpr unsigned verdict_doublings_max = 8;
+
+/// By how much earlier verdicts prolong a wait.
+int caution(auto& past, steady_time now) {
+  if (now - past.judged_at > verdicts_remembered) past.verdicts = 0;
+  return 1 << std::min(past.verdicts, verdict_doublings_max);
+}
+
+}  // namespace
+
+template <class Condition>
+std::size_t silence_rule::close_if(const std::string& why, const Condition& applies) {
+  std::set<connection_id> closed;
+  for (const link& one : links_) {
+    if (applies(one)) closed.insert(one.id);
+  }
+  for (const connection_id id : closed) brokers_.abandon(id, why, out_);
+  return std::erase_if(links_, [&](const link& one) { return closed.contains(one.id); });
+}
+
+void silence_rule::close_own_connections(connection_id except) {
+  if (except == 0) close_own_at_ = never;
+  close_if("the connection is not needed", [&](const link& one) {
+    const bool may_prove = except != 0 && witness_ && one.node_id == witness_->node_id;
+    return one.is_own && one.id != except && !may_prove;
+  });
+}
+
+// --- questions
+
+void silence_rule::begin_round(steady_time now) {
+  identify();
+  is_answered_ = false;
+  if (close_own_at_ != never) close_own_at_ = now + own_idle_max;
+  const bool is_overdue = overdue_since_ != never;
+  if (is_overdue) {
+    follow_up_at_ = std::min(follow_up_at_, now + answer_time + *setup_ / 2);
+    check_at_ = std::min(check_at_, follow_up_at_);
+  }
+  // For a leader, the client's Metadata request is the question. A bootstrap server may be the suspect under another
+  // name, which is not worth a login at first.
+  const bool is_asked = has_silent_leaders_ || ask_elsewhere(is_overdue && now - overdue_since_ < 2 * patience, now) ||
+                        connect_to_one(brokers_.known(), now);
+  if (!is_asked && is_overdue) (void)ask_elsewhere(true, now);
+  if (!witness_ && silent_since_ != never) choose_witness(now);
+}
+
+void silence_rule::follow_up(steady_time now) {
+  follow_up_at_ = never;
+  if (witness_ && witness_->proof == 0) connect(witness_->node_id, now);
+  if (is_answered_) return;
+  if (!ask_elsewhere(false, now) || silent_since_ != never) connect_to_one(brokers_.known(), now);
+  if (silent_since_ != never) connect_to_one(brokers_.bootstrap_servers(), now);  // all brokers may have moved
+}
+
+bool silence_rule::can_ask(const link& one, steady_time now) const {
+  // Version 0 would list all topics. With acks=0, a quota mutes a connection without notice.
+  if (one.metadata_version < 1 || one.lane == lane::produce || one.paused_until > now) return false;
+  if (one.requests.empty()) return true;
+  const steady_time free_at = one.requests.front().due;
+  return one.lane == lane::fetch && one.requests.size() == 1 && free_at <= now + answer_time &&
+         now <= free_at + *setup_;
+}
+
+bool silence_rule::can_testify(std::int32_t node_id) {
+  return !histories_[node_id].is_unlisted && suspects_.size() > suspects_.count(node_id);
+}
+
+bool silence_rule::ask_elsewhere(bool trusts_bootstrap, steady_time now) {
+  const auto rank = [this](const link& one) {
+    return std::tuple(suspects_.contains(one.node_id), one.node_id < 0, !one.requests.empty(),
+                      histories_[one.node_id].asked_at, one.lane == lane::group);
+  };
+  link* best = nullptr;
+  for (link& one : links_) {
+    if (!can_ask(one, now) || !can_testify(one.node_id) || (one.node_id < 0 && !trusts_bootstrap)) continue;
+    if (!best || rank(one) < rank(*best)) best = &one;
+  }
+  if (best) ask(*best, protocol::metadata_request(), now);
+  return best != nullptr;
+}
+
+bool silence_rule::connect_to_one(const std::vector<std::int32_t>& nodes, steady_time now) {
+  std::optional<std::tuple<steady_time, bool, std::uint64_t, std::int32_t>> best;
+  for (const std::int32_t id : nodes) {
+    if (!can_testify(id) || brokers_.throttles(id, now)) continue;
+    const std::tuple rank(histories_[id].asked_at, suspects_.contains(id), random_.next(), id);
+    if (!best || rank < *best) best = rank;
+  }
+  if (best) connect(std::get<3>(*best), now);
+  return best.has_value();
+}
+
+void silence_rule::connect(std::int32_t node_id, steady_time now) {
+  const node* const address = brokers_.find_address(node_id);
+  if (!address || now < connect_at_ || brokers_.is_login_in_doubt() || brokers_.awaits_login()) return;
+  histories_[node_id].asked_at = now;
+  const auto is_earlier = [&](const link& one) {
+    const node* const other = one.is_own ? brokers_.find_address(one.node_id) : nullptr;
+    return other && other->host == address->host && other->port == address->port;
+  };
+  const auto earlier = std::ranges::find_if(links_, is_earlier);
+  const bool must_be_new = witness_ && witness_->proof == 0 && witness_->node_id == node_id;
+  if (earlier != links_.end() && !must_be_new && can_ask(*earlier, now)) {
+    ask(*earlier, protocol::metadata_request(), now);
+    return;
+  }
+  // TCP retries an attempt ever more rarely, and does not look up the name again.
+  const steady_time recently = now - patience - answer_time - 2 * *setup_;
+  if (earlier != links_.end() && earlier->opened_at > recently) return;
+  close_if("the connection is not needed", is_earlier);
+  const connection_id id = brokers_.new_connection_id();
+  links_.push_back({.id = id, .node_id = node_id, .is_own = true, .opened_at = now});
+  out_.open.push_back({.connection = id, .host = address->host, .port = address->port, .is_telemetry = true});
+  close_own_at_ = now + own_idle_max;
+}
+
+request_id silence_rule::ask(link& on, const any_request& question, steady_time now) {
+  net::request sent{.id = next_question_++, .key = key_of(question)};
+  sent.version = sent.key == api_key::metadata ? on.metadata_version : on.lookup_version;
+  // A missed deadline closes the connection, so the requests that follow must be the first to miss theirs.
+  const std::chrono::milliseconds timeout = brokers_.config().request_timeout;
+  sent.deadline = deadline_after(deadline_after(now + patience, timeout), timeout);
+  if (sent.version < 0 || question.codec().encode(question.storage(), sent.version, sent.body)) return 0;
+  histories_[on.node_id].asked_at = now;
+  await(on, {sent.id, sent.key, now}, now);
+  out_.send.push_back({on.id, std::move(sent)});
+  return on.requests.back().id;
+}
+
+void silence_rule::choose_witness(steady_time now) {
+  const auto is_old = [this](const link& one) { return one.opened_at <= silent_since_; };
+  const auto ready = std::ranges::count_if(links_, [&](const link& one) { return is_old(one) && one.is_ready; });
+  // Only a second silent connection points to the path.
+  const bool is_alone = std::ranges::count_if(links_, is_old) < 2;
+  const auto worth = [&](const link& one) {
+    if (!is_old(one) || one.paused_until > now) return 0;
+    if (!one.is_ready) return ready == 0 && overdue_at(one) <= now ? 1 : 0;
+    if (is_alone || (one.requests.empty() ? now - one.heard_at : one.rest) >= forgettable_rest) return 0;
+    if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
+    const awaited& oldest = one.requests.front();
+    if (oldest.key == api_key::metadata && oldest.due == now) return 3;
+    // These may wait for a disk or for other brokers.
+    const bool may_be_slow =
+        one.lane == lane::produce || one.lane == lane::fetch || oldest.key == api_key::list_offsets;
+    return !may_be_slow && is_repeatable(one) ? 1 : 0;
+  };
+  const auto best = std::ranges::max_element(links_, {}, worth);
+  if (best == links_.end() || worth(*best) == 0) return;
+  if (best->is_ready && best->requests.empty()) ask(*best, protocol::metadata_request(), now);
+  witness_ =
+      witness{best->id, best->node_id, silent_since_, best->is_ready ? best->requests.front().due : best->opened_at};
+}
+
+void silence_rule::ask_for_coordinators(link& on, steady_time now) {
+  for (role& held : roles_) {
+    const auto waits = [&](const link& one) {
+      return one.node_id == held.node_id && (one.lane == lane::control || one.lane == lane::group) &&
+             overdue_at(one) <= now;
+    };
+    if (held.node_id < 0 || held.node_id == on.node_id || std::ranges::none_of(links_, waits)) continue;
+    const auto key_type = static_cast<std::int8_t>(&held - roles_.data());
+    held.question = ask(on, protocol::find_coordinator_request{.key = held.key, .key_type = key_type}, now);
+  }
+}
+
+// --- evidence
+
+std::chrono::milliseconds silence_rule::on_answer(connection_id connection, request_id id, const shared_bytes& body,
+                                                  steady_time now) {
+  const link* const on = find(connection);
+  if (!on || on->requests.empty() || on->requests.front().id != id) return {};
+  const api_key key = on->requests.front().key;
+  forget(connection, id);
+  spare_bytes_ -= static_cast<std::int64_t>(body.size());
+  any_response response;
+  if (key == api_key::find_coordinator) {
+    if (codec_of<protocol::find_coordinator_request>().decode(body, on->lookup_version, response)) return {};
+    const auto& found = *get_if<protocol::find_coordinator_response>(&response);
+    if (const auto held = std::ranges::find(roles_, id, &role::question); held != roles_.end())
+      judge(*held, found, now);
+    return std::chrono::milliseconds(found.throttle_time_ms);
+  }
+  if (codec_of<protocol::metadata_request>().decode(body, on->metadata_version, response)) return {};
+  const auto& listing = *get_if<protocol::metadata_response>(&response);
+  question_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
+  const std::string& expected = brokers_.cluster_id();
+  if (brokers_.config().check_cluster && !expected.empty() && listing.cluster_id != expected) {
+    close_if("its broker belongs to another cluster",
+             [&](const link& one) { return one.id == connection && one.is_own; });
+    return {};
+  }
+  if (on->is_own) {
+    // If the new connection was slow too, the witness may be merely slower.
+    const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
+    if (witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
+      witness_->proof = connection;
+      check_at_ = witness_->proven_at = now;
+    }
+    if (can_testify(on->node_id) && on->node_id >= 0) close_own_connections(connection);
+  }
+  if (judge(connection, listing, now)) {
+    std::vector<node> listed;
+    listed.reserve(listing.brokers.size());
+    for (const auto& one : listing.brokers) listed.push_back({one.node_id, one.host, one.port, one.rack});
+    brokers_.update(listed, out_);
+  }
+  return std::chrono::milliseconds(listing.throttle_time_ms);
+}
+
+bool silence_rule::judge(connection_id source, const protocol::metadata_response& response, steady_time now) {
+  identify();
+  if (!find(source) || response.error_code != 0 || response.brokers.empty()) return false;
+  const std::int32_t from = find(source)->node_id;
+  const auto entry_of = [&](std::int32_t id) {
+    const auto found = std::ranges::find(response.brokers, id, &protocol::metadata_response::broker::node_id);
+    return found == response.brokers.end() ? nullptr : &*found;
+  };
+  const auto is_gone = [&](std::int32_t id) {
+    const node* const known = id >= 0 ? brokers_.find_address(id) : nullptr;
+    const auto* const listed = entry_of(id);
+    return known && (listed ? listed->host != known->host || listed->port != known->port : id != from);
+  };
+  // A broker that is cut off still lists itself.
+  for (auto& [id, past] : histories_) {
+    if (past.is_unlisted && id != from && entry_of(id)) past = {};
+  }
+  std::set<std::int32_t> gone;
+  for (link& one : links_) {
+    if (one.node_id < 0 ? std::ranges::any_of(brokers_.known(), is_gone) : is_gone(one.node_id)) {
+      gone.insert(one.node_id);
+    } else if (from >= 0 && one.node_id != from && !histories_[from].is_unlisted) {
+      one.clear_doubt();
+    }
+  }
+  bool is_evidence = false;
+  for (const std::int32_t id : gone) {
+    const std::string what = id < 0         ? "may be a broker that is gone from"
+                             : entry_of(id) ? "has another address in"
+                                            : "is no longer in";
+    if (!abandon(id, false, what + " the cluster metadata of " + brokers_.describe(from), now)) continue;
+    histories_[id].is_unlisted = id >= 0 && !entry_of(id);
+    is_evidence = true;
+  }
+  if (is_evidence) {
+    // The lookups that follow must not go to the same broker under another name.
+    close_if("reconnecting to refresh the metadata", [&](const link& one) {
+      return one.is_bootstrap && one.id != source && gone.contains(one.node_id) && is_repeatable(one);
+    });
+  }
+  link* const on = find(source);
+  if (on && can_testify(from) && !std::exchange(is_answered_, true) && response.throttle_time_ms == 0)
+    ask_for_coordinators(*on, now);
+  return is_evidence;
+}
+
+void silence_rule::judge(const role& held, const protocol::find_coordinator_response& response, steady_time now) {
+  if (response.error_code != 0 || response.node_id < 0 || held.node_id < 0 || response.node_id == held.node_id) return;
+  identify();
+  abandon(held.node_id, true, "broker " + std::to_string(response.node_id) + " now coordinates " + held.key, now);
+}
+
+bool silence_rule::abandon(std::int32_t node_id, bool as_coordinator, const std::string& evidence, steady_time now) {
+  const auto is_meant = [&](lane on) { return !as_coordinator || on == lane::control || on == lane::group; };
+  const auto applies = [&](const link& one) {
+    return one.node_id == node_id && is_meant(one.lane) && (node_id >= 0 || is_repeatable(one));
+  };
+  history& past = histories_[node_id];
+  const steady_time limit = now - (caution(past, now) - 1) * patience;
+  const bool is_late =
+      std::ranges::any_of(links_, [&](const link& one) { return applies(one) && overdue_at(one) <= limit; });
+  // A broker that is cut off responds to other requests, but completes no rebalance and has no new records.
+  const auto is_fruitless = [&](const link& one) {
+    return applies(one) && (one.waits_for_members() ? one.requests.front().due + 2 * patience <= limit
+                                                    : one.is_doubted && one.opened_at <= limit);
+  };
+  if (!is_late && std::ranges::none_of(links_, is_fruitless)) return false;
+  ++past.verdicts;
+  past.judged_at = now;
+  const std::string why = (is_late ? "the broker is not responding and " : "the broker may be cut off and ") + evidence;
+  out_.log.push_back({log_level::warning, brokers_.describe(node_id) + ": " + why});
+  close_if(why, applies);
+  const error failure(client_errc::connection_lost, why);
+  for (const lane on : {lane::control, lane::produce, lane::fetch, lane::group, lane::calls}) {
+    if (is_meant(on)) abandoned_.push_back({{node_id, on}, failure});
+  }
+  for (role& held : roles_) {
+    if (held.node_id == node_id) held.refusal = failure;
+  }
+  // A silent leader has caused such a request already, and its failed requests cause the next.
+  wants_metadata_ = wants_metadata_ || !(as_coordinator || has_silent_leaders_);
+  check_at_ = now;
+  return true;
+}
+
+void silence_rule::judge_path(steady_time now) {
+  if (!witness_ || witness_->proof == 0) return;
+  const witness seen = *witness_;
+  history& past = histories_[any_node];
+  const duration margin = (answer_time / 2 + *setup_ / 2) * caution(past, now);
+  // TCP doubles its pause after each retransmission. So a connection that has merely been through an outage may stay
+  // silent for as long again.
+  const steady_time since = find(seen.connection) ? seen.asked_at : std::min(seen.asked_at, seen.silent_since);
+  const duration outage = seen.proven_at - since;
+  const steady_time certain_at = seen.proven_at + outage + margin;
+  const steady_time likely_at = std::min(certain_at, seen.proven_at + repeatable_wait_max + margin);
+  check_at_ = std::min(check_at_, now < likely_at ? likely_at : now < certain_at ? certain_at : never);
+  if (now < likely_at) return;
+  const std::string why =
+      "the open connections are silent, but a new one to " + brokers_.describe(seen.node_id) + " works";
+  const std::size_t closed = close_if(why, [&](const link& one) {
+    const bool is_old = one.is_ready ? one.opened_at <= seen.silent_since : one.id < seen.proof;
+    return is_old && one.paused_until <= now && (now >= certain_at || is_repeatable(one));
+  });
+  if (closed != 0) out_.log.push_back({log_level::warning, why + "; reconnecting"});
+  if (now < certain_at) return;
+  witness_.reset();
+  ++past.verdicts;
+  past.judged_at = now;
+}
+
+}  // namespace kafka::client
