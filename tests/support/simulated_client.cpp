@@ -135,11 +135,38 @@ void simulated_client::open(const client::action::open_connection& what) {
   arrive(made);
 }
 
+void simulated_client::set_reachable(std::int32_t node, bool reachable) {
+  if (reachable) {
+    unreachable_.erase(node);
+  } else {
+    unreachable_.insert(node);
+  }
+}
+
+void simulated_client::forget_connections() noexcept {
+  for (auto& [id, one] : links_) one.is_forgotten = true;
+}
+
+bool simulated_client::is_blocked(link& one) {
+  const steady_time time = now().steady;
+  if (one.repeats_at != never && time < one.repeats_at) return true;
+  if (!one.is_forgotten && !unreachable_.contains(one.node)) {
+    one.lost_at = one.repeats_at = never;
+    return false;
+  }
+  if (!one.leaving.empty() || !one.arriving.empty()) {
+    one.lost_at = std::min(one.lost_at, time);
+    one.repeats_at = time + (time - one.lost_at) + round_trip_ + std::chrono::milliseconds(200);
+  }
+  return true;
+}
+
 void simulated_client::arrive(link& one) {
   if (one.opens_at <= now().steady) {
     one.opens_at = never;
     one.session->opened(now().steady, make_login());
   }
+  if (is_blocked(one)) return;
   one.arriving.send(capacities_.of(one.node, fake::link_direction::to_client), round_trip_, now().steady);
   for (shared_bytes bytes; !(bytes = one.arriving.take(now().steady)).empty();) {
     bytes_received_ += bytes.size();
@@ -168,7 +195,7 @@ bool simulated_client::write(link& one) {
     cluster_of(one.peer).accept(one.peer.connection, bytes, now());
     moved = true;
   };
-  const bool is_direct = !capacity.is_limited() && one.leaving.empty();
+  const bool is_direct = !capacity.is_limited() && one.leaving.empty() && !is_blocked(one);
   while (!cut_off_ && session.wants_write() && one.leaving.waiting_bytes() < send_buffer_) {
     std::array<std::span<const std::byte>, 16> pieces;
     const std::size_t count = session.gather(pieces);
@@ -186,6 +213,7 @@ bool simulated_client::write(link& one) {
     session.written(bytes, now().steady);
     moved = true;
   }
+  if (is_blocked(one)) return moved;
   const std::size_t waiting = one.leaving.waiting_bytes();
   one.leaving.send(capacity, {}, now().steady);
   for (shared_bytes bytes; !(bytes = one.leaving.take(now().steady)).empty();) deliver(bytes.span());
@@ -238,7 +266,7 @@ void simulated_client::lose(peer_id peer) {
   link& to = links_.at(found->second);
   by_peer_.erase(found);
   to.has_peer = false;
-  to.session->lost({}, now().steady);
+  if (!is_blocked(to)) to.session->lost({}, now().steady);
 }
 
 bool simulated_client::pump_once() {
@@ -268,7 +296,9 @@ steady_time simulated_client::deadline() const {
   if (stopped_) return never;
   steady_time first = core_.deadline();
   for (const auto& [id, one] : links_) {
-    first = std::min({first, one.session->deadline(), one.opens_at, one.leaving.deadline(), one.arriving.deadline()});
+    const steady_time moves_at =
+        one.repeats_at != never ? one.repeats_at : std::min(one.leaving.deadline(), one.arriving.deadline());
+    first = std::min({first, one.session->deadline(), one.opens_at, moves_at});
   }
   return first;
 }

@@ -10,6 +10,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
@@ -114,6 +115,10 @@ class simulated_client {
 
   /// The connections take nothing more from the client, as after a cable was pulled, or with full socket buffers.
   void set_cut_off(bool cut_off) noexcept { cut_off_ = cut_off; }
+  /// While a node is not reachable, all packets to and from it are lost. TCP repeats them after pauses that double.
+  void set_reachable(std::int32_t node, bool reachable);
+  /// Nothing passes the present connections any more, not even their end, as if a NAT had forgotten them.
+  void forget_connections() noexcept;
   /// From now on, opening a connection takes this long, and each response arrives this long after it was sent.
   void set_round_trip(std::chrono::milliseconds time) noexcept { round_trip_ = time; }
   /// Limits this client's links as fake_cluster::set_bandwidth does. Bytes then arrive gradually, and those that are on
@@ -158,6 +163,10 @@ class simulated_client {
     bool has_received = false;  // since the last pump_link()
     /// With a round trip time: when the connection is established.
     steady_time opens_at = never;
+    bool is_forgotten = false;
+    /// When a packet was first lost, and when TCP repeats it.
+    steady_time lost_at = never;
+    steady_time repeats_at = never;
     simulated_pipe leaving;
     simulated_pipe arriving;
   };
@@ -171,6 +180,8 @@ class simulated_client {
   [[nodiscard]] std::optional<peer_id> connect(const client::action::open_connection& what, std::int32_t& node);
   [[nodiscard]] fake::cluster& cluster_of(peer_id peer) const { return *network_.clusters_[peer.cluster]; }
   bool pump_once();
+  /// Whether lost packets hold up the connection.
+  [[nodiscard]] bool is_blocked(link& one);
   /// Ends the waits for a round trip that are over.
   void arrive(link& one);
   /// Moves the session's bytes towards its node. False if none moved.
@@ -197,6 +208,7 @@ class simulated_client {
   error refusal_;
   bool stopped_ = false;
   bool cut_off_ = false;
+  std::set<std::int32_t> unreachable_;
   std::chrono::milliseconds round_trip_{0};
   fake::node_links capacities_;
   std::size_t send_buffer_ = 128U << 10U;
