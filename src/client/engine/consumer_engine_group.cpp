@@ -118,7 +118,7 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
                   .version = made.version,
                   .otherwise = known.offset >= 0 ? start_cause::no_offset : start_cause::out_of_range,
                   .topic_id = known.offset > 0 ? known.topic : uuid{},
-                  .is_stopped = known.cluster != partitions_.cluster_number()};
+                  .is_stopped = known.cluster != partitions_.failover().cluster_number()};
   if (known.offset >= 0) return out;
   const start_settings settings{config_.offset_reset, config_.offset_reset_duration, config_.new_partitions_from_start};
   const auto [from, report] = start_of(news.causes.at(where), settings, wall_clock_ms());
@@ -146,8 +146,8 @@ void consumer_engine::on_assigned(assignment_change& news) {
     if (partitions_.is_chosen_by_application()) return;  // too late: the group revokes them by itself
     added.partitions.reserve(news.partitions.size());
     for (const topic_partition& where : news.partitions) added.partitions.push_back(add_assigned(where, news));
-    if (!news.stored.empty() && news.stored.begin()->second.cluster == partitions_.cluster_number())
-      partitions_.on_assignment();
+    if (!news.stored.empty() && news.stored.begin()->second.cluster == partitions_.failover().cluster_number())
+      partitions_.failover().on_assignment();
     if (!added.partitions.empty()) runtime_->post(std::move(added));
   }
   // Called even without partitions, as in Java's client, so that a listener can wait for the end of the rebalance.

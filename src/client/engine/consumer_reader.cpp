@@ -97,13 +97,6 @@ void consumer_reader::fetch_from(const topic_partition& partition, const assigne
       {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.log.topic_id}});
 }
 
-void consumer_reader::carry_over(const topic_partition& partition, assigned_partition& one) {
-  auto from = partitions_.carry_over(partition, one);
-  if (!from) return;
-  fetched_.drop(partition);
-  runtime_->post(event::position_sought{std::move(*from)});
-}
-
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
   const auto guard = lock();
   event::partitions_paused changed{partitions_.set_suspended(partitions, suspended), suspended};
@@ -171,9 +164,12 @@ void consumer_reader::take(actions& step) {
 
 void consumer_reader::enter_cluster(action::replace_cluster& replaced) {
   const auto guard = lock();
-  partitions_.enter_cluster(replaced.number, std::move(replaced.cause));
+  partitions_.failover().enter_cluster(replaced.number, std::move(replaced.cause));
   for (auto& [where, one] : partitions_) {
-    is_of_group(where, one) ? partitions_.leave_with_group(where, one) : carry_over(where, one);
+    auto from = partitions_.carry_over(where, one, is_of_group(where, one));
+    if (!from) continue;
+    fetched_.drop(where);
+    runtime_->post(event::position_sought{std::move(*from)});
   }
 }
 
@@ -198,7 +194,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
                                    result.from_offset == result.next_offset ? result.next_epoch : -1,
                                    {},
                                    result.topic_id,
-                                   partitions_.cluster_number()};
+                                   partitions_.failover().cluster_number()};
         heard[result.partition] = where->ownership_id;
       }
       has_news = keep(result, *where) || has_news;

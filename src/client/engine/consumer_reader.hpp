@@ -234,8 +234,6 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// After the core's last step: fails the calls that have reached it too late.
   void fail_calls();
   void enter_cluster(action::replace_cluster& replaced);
-  /// With the lock held; see partition_table::carry_over.
-  void carry_over(const topic_partition& partition, assigned_partition& one);
   /// With the lock. It stays when the member is expelled.
   std::string last_member_id_;
 

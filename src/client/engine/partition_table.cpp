@@ -56,7 +56,7 @@ std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vecto
 assigned_partition& partition_table::start(const topic_partition& where) {
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
-  made.read_cluster = cluster_number_;
+  made.read_cluster = failover_.cluster_number();
   without_offset_.erase(where);
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
@@ -119,17 +119,8 @@ assigned_partition& partition_table::add(const topic_partition& where, const gro
   made.log.known_topic_id = stored.topic;
   inherit_ranges(made, stored);
   made.ownership_id = ownership_id;
-  if (stored.cluster != cluster_number_) return made;
-  if (former_cluster_) {
-    // A listener may use the new topic id, but the offsets that it has saved are those of the former cluster.
-    made.former_log = {*former_cluster_, stored.topic};
-    made.read_cluster = *former_cluster_;
-    has_unreported_failover_ = true;
-  }
-  if (auto interrupted = interrupted_moves_.extract(where)) {
-    made.at.unfinished_move = std::move(interrupted.mapped());
-    if (stored.offset >= 0) finish_move(made, stored.offset);
-  }
+  if (stored.cluster == failover_.cluster_number()) failover_.resume(where, made);
+  if (made.at.unfinished_move && stored.offset >= 0) finish_move(made, stored.offset);
   return made;
 }
 
@@ -183,7 +174,7 @@ void partition_table::remove(const partitions& which) {
     const assigned_partition* const one = find(where);
     if (one && one->ownership_id != 0 && one->at.unfinished_move &&
         one->at.unfinished_move->cause == client_errc::topic_recreated)
-      interrupted_moves_.try_emplace(where, *one->at.unfinished_move);  // a failover before it is the real cause
+      failover_.interrupt(*one->at.unfinished_move);
     states_.erase(where);
     uncommitted_.erase(where);
   }
@@ -257,6 +248,38 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   return one;
 }
 
+void partition_table::ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset) {
+  if (std::ranges::count(moves_, where, &position_move::partition) > 0) return;
+  if (!one.at.unfinished_move) one.begin_move(where, offset, failover_.cause_for(where));
+  one.at.unfinished_move->from = offset;
+  if (one.at.offset) finish_move(one, *one.at.offset);
+}
+
+void partition_table::on_looked_up(const positions& found) {
+  for (const auto& [where, stored] : found) looked_up_[where] = stored.offset;
+}
+
+bool partition_table::is_group_offset(const topic_partition& where, position from) const {
+  if (from.is_stored()) return !config_.group_id.empty();
+  return from.what() == position::kind::absolute && looked_up_.contains(where) && looked_up_.at(where) == from.value();
+}
+
+std::optional<fetch_start> partition_table::carry_over(const topic_partition& where, assigned_partition& one,
+                                                       bool is_of_group) {
+  if (is_of_group) {
+    (void)renew(one);
+    failover_.leave_with_group(where, one);
+  }
+  if (is_of_group || !one.at.offset) return std::nullopt;
+  const position_move move{where, *one.at.offset, -1, failover_.cause_for(where)};
+  const position from = one.uses_group ? position::stored() : position::oldest();
+  failover_.keep_former_log(one);
+  (void)seek(where, from, nullptr);
+  one.log = {};
+  one.at.unfinished_move = move;
+  return fetch_start{.partition = where, .from = from, .version = one.version, .otherwise = start_cause::failover};
+}
+
 void partition_table::restart(const topic_partition& where, assigned_partition& one, const error& why) {
   // The old id holds until a poll reports the new one.
   one.log = {.topic_id = one.users_topic_id(),
@@ -269,7 +292,7 @@ void partition_table::on_returned(assigned_partition& one, const fetched& result
   if (!result.topic_id.is_zero()) one.log.topic_id = result.topic_id;
   one.polled_seek_version = one.seek_version;
   one.former_log.reset();
-  if (has_records) one.read_cluster = cluster_number_;
+  if (has_records) one.read_cluster = failover_.cluster_number();
   if (result.failure != client_errc::topic_recreated) return;
   one.at.progress = {};
   recreated_[*one.topic] = result.topic_id;
@@ -420,7 +443,7 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
   ownership_ids out;
   for (auto& [where, offset] : what) {
     const assigned_partition* const one = find(where);
-    offset.cluster = cluster_number_;
+    offset.cluster = failover_.cluster_number();
     if (!one) continue;
     out[where] = one->ownership_id;
     offset.topic = one->topic_id_for(offset.offset);

@@ -18,6 +18,7 @@
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consume_messages.hpp"
 #include "client/consume/skip_filter.hpp"
+#include "client/engine/partition_failover.hpp"
 #include "client/engine/partition_progress.hpp"
 #include "protocol/records/record_chunk.hpp"
 
@@ -239,29 +240,18 @@ class partition_table {
   }
   [[nodiscard]] std::uint64_t moves_count() const noexcept { return moves_count_; }
 
-  // --- failover (partition_failover.cpp)
+  // --- failover
 
-  /// See action::replace_cluster. leave_with_group() or carry_over() must follow for each partition.
-  void enter_cluster(std::uint64_t number, error cause);
-  [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
-  /// The group takes this partition away. If it comes back at another offset, that is reported as a move.
-  void leave_with_group(const topic_partition& where, assigned_partition& one);
-  /// The group has assigned partitions in the present cluster. Those that come later were read by others meanwhile.
-  void on_assignment() noexcept {
-    interrupted_moves_.clear();
-    former_cluster_.reset();
-  }
-  /// Replaces the position of a manually assigned partition, which is one of the former cluster. Returns where to fetch
-  /// from; nothing if there was no position yet.
-  [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one);
+  [[nodiscard]] partition_failover& failover() noexcept { return failover_; }
+  void report_failover() { failover_.report(states_); }
+  /// Replaces the position, because a mirror may have other offsets. Returns where to fetch from; nothing if the group
+  /// takes the partition away, or if there was no position yet.
+  [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one,
+                                                      bool is_of_group);
   /// The application seeks to an offset of `former_log`. It hears of a move from there, unless one is waiting.
   void ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset);
   /// An application that starts a partition at one of these offsets uses its group.
   void on_looked_up(const positions& found);
-  /// A poll is telling the application the positions that are known.
-  void report_failover() {
-    if (has_unreported_failover_) report_positions();
-  }
 
   // --- records that the group has handled beyond its committed offset
 
@@ -329,7 +319,6 @@ class partition_table {
   void add_move(position_move made);
   /// The first offset after `unfinished_move` is known.
   void finish_move(assigned_partition& one, std::int64_t to);
-  void report_positions();
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.at.progress.unreceived.round == received_round_;
   }
@@ -377,14 +366,7 @@ class partition_table {
   std::set<topic_partition> unreported_ends_;
   std::vector<position_move> moves_;
   std::uint64_t moves_count_ = 0;
-  std::uint64_t cluster_number_ = 0;
-  error failover_cause_;
-  /// Whether a partition may have a former_log.
-  bool has_unreported_failover_ = false;
-  /// Until the group's next assignment: the moves of the partitions that it has taken away because their log was
-  /// replaced, and after a failover, their cluster.
-  std::map<topic_partition, position_move> interrupted_moves_;
-  std::optional<std::uint64_t> former_cluster_;
+  partition_failover failover_;
   std::map<std::string, uuid> recreated_;
   std::map<topic_partition, std::int64_t> looked_up_;
 };
