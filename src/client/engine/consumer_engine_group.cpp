@@ -134,7 +134,10 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
     const error why(client_errc::topic_recreated,
                     to_string(where) + ": the topic was recreated while it was being read");
     made.begin_move(where, -1, why.with_partition(where));
-    if (!partitions_.has_reported(where.topic, known.topic)) fetched_.add_failure(where, made.version, why);
+    made.log.new_topic_id = known.topic;
+    if (!partitions_.has_reported(where.topic, known.topic)) made.log.recreation = why;
+    if (made.log.recreation) fetched_.add_failure(where, made.version, why);
+    if (made.log.recreation || config_.on_position_moved) partitions_.failover().keep_former_log(made);
   }
   return out;
 }

@@ -81,8 +81,7 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
     assigned_partition* const found = partitions_.find(partition);
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
-    if (found->former_log && to.what() == position::kind::absolute)
-      return partitions_.ignore_seek(partition, *found, to.value()), error();
+    if (!partitions_.admits_seek(partition, *found, to)) return {};
     partitions_.seek(partition, to, nullptr);
     found->former_log.reset();
     fetch_from(partition, *found, to);
@@ -93,8 +92,19 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
 
 void consumer_reader::fetch_from(const topic_partition& partition, const assigned_partition& moved, position to) {
   fetched_.drop(partition);
+  // The core reports a recreation again only for an offset of the old topic.
+  if (moved.log.recreation && !group::differ(moved.log.topic_id, moved.log.new_topic_id))
+    fetched_.add_failure(partition, moved.version, moved.log.recreation);
   runtime_->post(event::position_sought{
       {.partition = partition, .from = to, .version = moved.version, .topic_id = moved.log.topic_id}});
+}
+
+uuid consumer_reader::tell_topic_of(const topic_partition& partition) {
+  const auto guard = lock();
+  assigned_partition* const one = partitions_.find(partition);
+  if (one && one->former_log && one->former_log->cluster == partitions_.failover().cluster_number())
+    one->former_log.reset();
+  return one ? one->users_topic_id() : uuid{};
 }
 
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
@@ -210,7 +220,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
 bool consumer_reader::keep(fetched& result, assigned_partition& where) {
   if (result.failure == client_errc::topic_recreated) {
     fetched_.drop(result.partition);
-    partitions_.restart(result.partition, where, result.failure);
+    partitions_.restart(result.partition, where, result);
   }
   if (auto again = partitions_.learn(where, result)) {
     fetched_.drop(result.partition);

@@ -86,6 +86,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.users_topic_id(); });
   }
+  /// The same for the application, whose seeks refer to that topic from now on, except after a failover.
+  [[nodiscard]] uuid tell_topic_of(const topic_partition& partition);
   /// What the loops skip of this partition; nothing if the user has moved it since records were last polled.
   [[nodiscard]] processed_ranges beyond(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) {

@@ -50,10 +50,15 @@ operation_id consumer_reader::list_offsets(std::vector<assignment> queries, bool
                                            const std::stop_token& stop) {
   if (is_closed()) return done(end_of_use(), {}), 0;
   if (queries.empty()) return done({}, {}), 0;
-  const operation_id id = calls_.add([done = std::move(done)](completed_call call) {
+  const std::uint64_t cluster = locked([&] { return partitions_.failover().cluster_number(); });
+  const operation_id id = calls_.add([this, cluster, done = std::move(done)](completed_call call) {
     std::vector<offset_result> offsets = admin_call<std::vector<offset_result>>::take(call.result);
     for (const offset_result& one : offsets) {
       if (!call.failure) call.failure = one.failure;
+      const auto guard = lock();
+      // A call that spans a failover may have results from both clusters.
+      if (offsets.size() == 1 || cluster == partitions_.failover().cluster_number())
+        partitions_.failover().on_queried({one.topic, one.partition}, one.offset);
     }
     done(std::move(call.failure), std::move(offsets));
   });

@@ -11,6 +11,7 @@ namespace kafka::client {
 void partition_failover::enter_cluster(std::uint64_t number, error cause) {
   cluster_number_ = number;
   cause_ = std::move(cause);
+  queried_.clear();
 }
 
 void partition_failover::leave_with_group(const topic_partition& where, const assigned_partition& one) {
@@ -31,12 +32,25 @@ void partition_failover::keep_former_log(assigned_partition& one) {
   has_unreported_ = true;
 }
 
+void partition_failover::on_queried(const topic_partition& where, std::int64_t offset) {
+  constexpr std::size_t offsets_max = 16;  // a monitor may query forever without a poll
+  if (!has_unreported_ && !former_cluster_) return;
+  std::vector<std::int64_t>& offsets = queried_[where];
+  if (offsets.size() == offsets_max) offsets.erase(offsets.begin());
+  offsets.push_back(offset);
+}
+
+bool partition_failover::was_queried(const topic_partition& where, std::int64_t offset) const {
+  return queried_.contains(where) && std::ranges::count(queried_.at(where), offset) > 0;
+}
+
 void partition_failover::report(std::map<topic_partition, assigned_partition>& partitions) {
   if (!std::exchange(has_unreported_, false)) return;
   for (auto& [where, one] : partitions) {
     if (one.at.offset) one.former_log.reset();
     has_unreported_ = has_unreported_ || one.former_log;
   }
+  if (!has_unreported_) queried_.clear();
 }
 
 }  // namespace kafka::client

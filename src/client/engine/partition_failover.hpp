@@ -35,6 +35,9 @@ class partition_failover {
 
   /// Until report(), the application's offsets belong to the log that it has read before.
   void keep_former_log(assigned_partition& one);
+  /// The present cluster has returned this offset to the application, so it does not belong to a former log.
+  void on_queried(const topic_partition& where, std::int64_t offset);
+  [[nodiscard]] bool was_queried(const topic_partition& where, std::int64_t offset) const;
   /// A poll is telling the application the positions that are known.
   void report(std::map<topic_partition, assigned_partition>& partitions);
 
@@ -46,6 +49,7 @@ class partition_failover {
   /// Until the next assignment: the moves of the partitions that the group has taken away, and their cluster.
   std::map<topic_partition, position_move> interrupted_moves_;
   std::optional<std::uint64_t> former_cluster_;
+  std::map<topic_partition, std::vector<std::int64_t>> queried_;
 };
 
 }  // namespace kafka::client

@@ -230,9 +230,13 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
+  // A replaced log is still reported, but a start that the application has chosen is no skip by the consumer.
+  std::optional<position_move> move = std::move(one->at.unfinished_move);
+  if (move && move->cause == client_errc::no_such_offset) move.reset();
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
              .leader_epoch = to.leader_epoch(),
              .last = position_state::event::moved,
+             .unfinished_move = std::move(move),
              .wanted = to};
   note_if_at_end(where, *one);
   one->uses_group = one->uses_group || is_group_offset(where, to);
@@ -248,15 +252,23 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   return one;
 }
 
-void partition_table::ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset) {
-  if (std::ranges::count(moves_, where, &position_move::partition) > 0) return;
-  if (!one.at.unfinished_move) one.begin_move(where, offset, failover_.cause_for(where));
-  one.at.unfinished_move->from = offset;
+bool partition_table::admits_seek(const topic_partition& where, assigned_partition& one, position to) {
+  if (!one.former_log || to.what() != position::kind::absolute) return true;
+  if (failover_.was_queried(where, to.value())) {
+    one.former_log.reset();
+    one.log.topic_id = one.log.new_topic_id;
+    return true;
+  }
+  const bool is_failover = one.former_log->cluster != failover_.cluster_number();
+  if (!is_failover || std::ranges::count(moves_, where, &position_move::partition) > 0) return false;
+  if (!one.at.unfinished_move) one.begin_move(where, to.value(), failover_.cause_for(where));
+  one.at.unfinished_move->from = to.value();
   if (one.at.offset) finish_move(one, *one.at.offset);
+  return false;
 }
 
 void partition_table::on_looked_up(const positions& found) {
-  for (const auto& [where, stored] : found) looked_up_[where] = stored.offset;
+  for (const auto& [where, stored] : found) failover_.on_queried(where, looked_up_[where] = stored.offset);
 }
 
 bool partition_table::is_group_offset(const topic_partition& where, position from) const {
@@ -280,12 +292,14 @@ std::optional<fetch_start> partition_table::carry_over(const topic_partition& wh
   return fetch_start{.partition = where, .from = from, .version = one.version, .otherwise = start_cause::failover};
 }
 
-void partition_table::restart(const topic_partition& where, assigned_partition& one, const error& why) {
+void partition_table::restart(const topic_partition& where, assigned_partition& one, const fetched& why) {
   // The old id holds until a poll reports the new one.
   one.log = {.topic_id = one.users_topic_id(),
+             .recreation = why.failure,
+             .new_topic_id = why.topic_id,
              .store_first = config_.commit_first_position && !config_.group_id.empty()};
   const std::int64_t from = one.at.unfinished_move ? one.at.unfinished_move->from : one.at.offset.value_or(-1);
-  one.at = {.unfinished_move = position_move{where, from, -1, why}};
+  one.at = {.unfinished_move = position_move{where, from, -1, why.failure}};
 }
 
 void partition_table::on_returned(assigned_partition& one, const fetched& result, bool has_records) {
@@ -295,7 +309,8 @@ void partition_table::on_returned(assigned_partition& one, const fetched& result
   if (has_records) one.read_cluster = failover_.cluster_number();
   if (result.failure != client_errc::topic_recreated) return;
   one.at.progress = {};
-  recreated_[*one.topic] = result.topic_id;
+  one.log.recreation = {};
+  recreated_[*one.topic] = one.log.topic_id = one.log.new_topic_id;
 }
 
 void partition_table::finish_move(assigned_partition& one, std::int64_t to) {

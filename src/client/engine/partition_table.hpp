@@ -30,6 +30,9 @@ struct log_state {
   uuid topic_id = {};
   /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
   uuid known_topic_id = {};
+  /// The topic_recreated that a poll has yet to return, and the id of the new topic.
+  error recreation = {};
+  uuid new_topic_id = {};
   /// The group has no committed offset: the first position must be committed.
   bool store_first = false;
   /// The group's committed offset; -1: none that is known.
@@ -88,7 +91,7 @@ struct assigned_partition {
   /// It has started at the group's offset, or this consumer has committed one. Otherwise that offset says nothing of
   /// it.
   bool uses_group = false;
-  /// After a failover, until a poll has reported the new position: the log that the application still means.
+  /// The log that the application still means; see partition_failover::keep_former_log.
   std::optional<group::log_id> former_log;
   /// The cluster whose records were last returned. A commit of any offset but the position is meant for that one.
   std::uint64_t read_cluster = 0;
@@ -209,7 +212,7 @@ class partition_table {
     return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
-  void restart(const topic_partition& where, assigned_partition& one, const error& why);
+  void restart(const topic_partition& where, assigned_partition& one, const fetched& why);
   /// A poll returns records, the failure or nothing of this result. Until then, the application means the former log.
   void on_returned(assigned_partition& one, const fetched& result, bool has_records);
   /// Whether a poll has reported that the topic was recreated with this id.
@@ -248,8 +251,8 @@ class partition_table {
   /// takes the partition away, or if there was no position yet.
   [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one,
                                                       bool is_of_group);
-  /// The application seeks to an offset of `former_log`. It hears of a move from there, unless one is waiting.
-  void ignore_seek(const topic_partition& where, assigned_partition& one, std::int64_t offset);
+  /// False if the application seeks to an offset of `former_log`. It then hears of a move from there.
+  [[nodiscard]] bool admits_seek(const topic_partition& where, assigned_partition& one, position to);
   /// An application that starts a partition at one of these offsets uses its group.
   void on_looked_up(const positions& found);
 

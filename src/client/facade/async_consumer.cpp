@@ -192,7 +192,7 @@ std::optional<std::int64_t> consumer::position_of(const topic_partition& partiti
   return engine_->next_offset_of(partition);
 }
 uuid consumer::topic_id_of(const topic_partition& partition) const {
-  return engine_->topic_of(partition);
+  return engine_->tell_topic_of(partition);
 }
 std::optional<std::int64_t> consumer::end_offset_of(const topic_partition& partition) const {
   return engine_->end_offset_of(partition);

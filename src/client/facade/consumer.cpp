@@ -47,7 +47,7 @@ std::optional<std::int64_t> consumer::position_of(const topic_partition& partiti
   return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.next_offset_of(partition); });
 }
 uuid consumer::topic_id_of(const topic_partition& partition) const {
-  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.topic_of(partition); });
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.tell_topic_of(partition); });
 }
 void consumer::pause(const std::vector<topic_partition>& partitions) {
   facade_->with_own_engine([&](client::consumer_engine& engine) { engine.set_paused(partitions, true); });
