@@ -44,8 +44,7 @@ class group_judge {
                const std::map<topic_partition, std::int64_t>& asked) {
     if (!may_store) blame(member + " commits " + to_string(where) + ", which is not its own");
     const auto wanted = asked.find(where);
-    // The core itself commits the start of an added partition (commit_first_position).
-    if (offset > (wanted == asked.end() ? 0 : wanted->second)) {
+    if (wanted == asked.end() || offset > wanted->second) {
       blame(member + " commits " + to_string(where) + " at " + std::to_string(offset) +
             ", ahead of what it handed out");
     }

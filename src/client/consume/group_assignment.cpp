@@ -46,8 +46,8 @@ void group_assignment::update(group::membership& member, const cluster_view& vie
   }
 }
 
-group::offsets::positions group_assignment::on_offsets(group::offsets::positions found, const cluster_view& view) {
-  if (found.empty()) return {};
+void group_assignment::on_offsets(group::offsets::positions found, const cluster_view& view) {
+  if (found.empty()) return;
   assignment_change& change = changes_.emplace_back();
   change.what = group::membership_news::kind::assigned;
   change.stored = std::move(found);
@@ -56,11 +56,6 @@ group::offsets::positions group_assignment::on_offsets(group::offsets::positions
     change.since[where] = ownership_ids_[where];
   }
   history_.classify(change, view);
-  group::offsets::positions added;
-  for (const auto& [where, cause] : change.causes) {
-    if (cause == start_cause::added || cause == start_cause::reassigned) added.emplace(where, change.stored.at(where));
-  }
-  return added;
 }
 
 void group_assignment::fail(error why) {

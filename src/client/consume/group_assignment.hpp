@@ -36,8 +36,8 @@ class group_assignment {
 
   /// Takes over what has changed of the member's partitions.
   void update(group::membership& member, const cluster_view& view);
-  /// Reports the assigned partitions whose offsets have arrived. Returns the added ones that have none.
-  group::offsets::positions on_offsets(group::offsets::positions found, const cluster_view& view);
+  /// Reports the assigned partitions whose offsets have arrived.
+  void on_offsets(group::offsets::positions found, const cluster_view& view);
   /// Reports that the membership has ended.
   void fail(error why);
   [[nodiscard]] std::vector<assignment_change> take_changes() { return std::exchange(changes_, {}); }

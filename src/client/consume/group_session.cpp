@@ -66,7 +66,7 @@ group_session::group_session(const consumer_config& config, std::vector<std::sha
       subscription_(rules, distinguishes_added(config)),
       offsets_(config.connection.retry_backoff, config.connection.retry_backoff_max, seed + 1, rules.commit_retries),
       assignment_(offsets_, lookups_, history_, rules.looks_up_assigned_offsets),
-      expects_idle_(!config.commit_first_position && !config.auto_commit && !rules.has_first_positions) {}
+      expects_idle_(!config.commit_first_position && !config.auto_commit) {}
 
 // --- the user's calls ------------------------------------------------------------------------------------------------
 
@@ -212,14 +212,7 @@ void group_session::receive_offsets(metadata& cluster, const topic_id_gate::watc
                          .expects_idle = expects_idle_});
   }
   if (!lookup_gate_.admits(topics_looked_up(), is_watched, cluster, now) || history_.checks_ages()) return;
-  group::offsets::positions added = assignment_.on_offsets(lookups_.receive(), cluster.view());
-  std::erase_if(added, [this](const auto& one) { return is_foreign(one.first, one.second); });
-  if (added.empty() || !needs_history() || !config_.commit_first_position) return;
-  if (assignment_.is_releasing() || assignment_.is_leaving()) return;
-  // This waits neither for a poll nor for the partitions' positions: once a higher partition has an offset, a new
-  // member cannot always tell that a lower one was added.
-  for (auto& [where, start] : added) start = {.offset = 0, .topic = start.topic};
-  offsets_.commit(0, added, now + config_.session_timeout, subscription_.ids());
+  assignment_.on_offsets(lookups_.receive(), cluster.view());
 }
 
 void group_session::send_membership(request_id& next_id, steady_time now, std::vector<outgoing>& out) {

@@ -20,6 +20,7 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
                                                        bool helps, const consumer_rules& rules) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
   auto made = std::make_shared<consumer_engine>(std::move(config), std::move(running), helps);
+  made->is_of_processor_ = rules.has_first_positions;
   made->start(settings, rules);
   return made;
 }
@@ -32,7 +33,7 @@ std::set<topic_partition> consumer_engine::end_manual_assignment() {
   if (!commits || !partitions_.is_chosen_by_application()) return known;
   std::vector<topic_partition> moved;
   for (const auto& [where, one] : partitions_) {
-    const bool has_position = one.at.offset || (one.at.wanted && !one.at.wanted->is_stored());
+    const bool has_position = one.at.offset || !one.at.wanted.is_stored();
     if (has_position && one.at.last != position_state::event::committed) known.insert(where);
     if (one.at.last == position_state::event::moved) moved.push_back(where);
   }
@@ -191,7 +192,8 @@ void consumer_engine::take_outage(outage&& reported) {
 // --- polls
 
 bool consumer_engine::has_ready() {
-  return !is_applying_ && (!inbox_.is_empty() || consumer_reader::has_ready());
+  return !is_applying_ &&
+         (!inbox_.is_empty() || partitions_.may_have_first_positions() || consumer_reader::has_ready());
 }
 
 bool consumer_engine::poll_nothing() {
@@ -202,9 +204,10 @@ bool consumer_engine::poll_nothing() {
   {
     const auto guard = lock();
     if (is_closed() || inbox_.has_ended() || !inbox_.is_empty() || !fetched_.is_empty()) return false;
-    if (partitions_.has_moves()) return false;
+    if (partitions_.has_moves() || partitions_.may_have_first_positions()) return false;
     if (is_member && (must_notify_poll(now) || must_store(now))) return false;
     partitions_.report_failover();
+    partitions_.end_turn();
     end_processing();
   }
   metrics_.begin_poll(now);

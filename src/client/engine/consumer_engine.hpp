@@ -170,6 +170,16 @@ class consumer_engine final : public consumer_reader {
   void commit_deferred();
   /// Commits the loop's last records of a partition that their handler has unassigned.
   void commit_unassigned(const topic_partition& partition, progress_mark end);
+  /// For a processor, which commits them itself and puts back those that have failed; see partition_table.
+  [[nodiscard]] bool may_have_first_positions() const {
+    return locked([&] { return partitions_.may_have_first_positions(); });
+  }
+  [[nodiscard]] group::offsets::positions take_first_positions() {
+    return locked([&] { return partitions_.take_first_positions(true); });
+  }
+  void put_back_first_position(const topic_partition& partition) {
+    locked([&] { partitions_.want_first_position(partition); });
+  }
   /// The latest error of the loop's commits, once.
   [[nodiscard]] error take_loop_failure() {
     return locked([&] { return std::exchange(loop_failure_, {}); });
@@ -217,9 +227,6 @@ class consumer_engine final : public consumer_reader {
 
   // Strand
   void take_group_changes(actions& step) override;
-  void after_fetch() override {
-    locked([&] { commit_first_positions(); });
-  }
   void take_outage(outage&& reported);
   void queue_group_change(action::change_group& changed);
 
@@ -254,8 +261,7 @@ class consumer_engine final : public consumer_reader {
   /// Offsets are read and posted under one lock, so that older ones never overtake newer ones of another thread.
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
   void post_automatic_commit(group::offsets::positions what);
-  /// Of a manual assignment, unless the application makes all commits itself.
-  void commit_first_positions();
+  bool commit_first_positions() override;
   void post_loop_commit(group::offsets::positions what);
   /// Whether the error only means that the partitions are gone, which is reported in another way.
   [[nodiscard]] bool is_of_rebalance(const error& failure) const;
@@ -290,6 +296,7 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                steady_time stored_by);
 
+  bool is_of_processor_ = false;
   pending_poll async_poll_;
   /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.
   mutable std::mutex loop_mutex_;

@@ -38,9 +38,16 @@ void consumer_engine::post_automatic_commit(group::offsets::positions what) {
   if (!what.empty() && !is_closed()) post_commit(std::move(what), after(config_.session_timeout), unattended());
 }
 
-void consumer_engine::commit_first_positions() {
-  if (config_.group_id.empty() || !config_.commit_first_position || !skips_records(config_.offset_reset)) return;
-  if (config_.auto_commit || loop_commits()) post_automatic_commit(partitions_.take_first_positions());
+bool consumer_engine::commit_first_positions() {
+  if (is_of_processor_ || is_closed()) return partitions_.may_have_first_positions();
+  const bool is_automatic = config_.auto_commit || loop_commits();
+  if (auto first = partitions_.take_first_positions(is_automatic); !first.empty()) {
+    ownership_ids heard;
+    for (const auto& [where, offset] : first) heard[where] = partitions_.find(where)->ownership_id;
+    runtime_->post(commit_of(std::move(first), std::move(heard), after(config_.session_timeout),
+                             is_automatic ? unattended() : nullptr));
+  }
+  return partitions_.may_have_first_positions();
 }
 
 void consumer_engine::post_loop_commit(group::offsets::positions what) {

@@ -65,6 +65,8 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   if (!is_busy && !inbox_.is_empty()) changes = inbox_.take_changes();
   if (must_notify_poll(now)) notify_poll(now, !is_busy && changes.empty() && inbox_.generation() >= 0);
   if (is_busy) return false;
+  if (is_poll || loop_) partitions_.end_turn();
+  commit_first_positions();
   const bool stores = must_store(now);
   if (stores) store_at_ = now + config_.auto_commit_interval;
   if (changes.empty() && !stores) return true;
@@ -128,7 +130,12 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
     return out;
   }
   out.from = *from;
-  made.log.store_first = config_.commit_first_position;
+  // A processor saves the transaction unless a restart would skip records, or find an offset of the old topic.
+  const bool skips = skips_records(config_.offset_reset);
+  if (skips || !is_of_processor_ || report == start_report::recreation) partitions_.want_first_position(where);
+  // Once a higher partition has an offset, a new member cannot always tell that a lower one was added. So this commit
+  // does not wait for the leader.
+  if (skips && *from == position::oldest() && !out.is_stopped) made.at.valid_in = known.topic;
   if (report == start_report::skip) made.begin_move(where, 0, skipped_by_guess(where));
   if (report == start_report::recreation) {
     const error why(client_errc::topic_recreated,
@@ -157,6 +164,9 @@ void consumer_engine::on_assigned(assignment_change& news) {
   if (const auto& listener = config_.on_rebalance.on_assigned) {
     guarded(config_.log, "a rebalance listener", [&] { listener(news.partitions); });
   }
+  const auto guard = lock();
+  partitions_.end_turn();
+  commit_first_positions();
 }
 
 event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_store,

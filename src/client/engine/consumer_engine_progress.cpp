@@ -14,7 +14,7 @@ consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& lo
   KAFKA_ASSERT(!engine_.loop_, "a consumer runs one loop at a time");
   engine_.end_processing();
   engine_.rewind_all();
-  engine_.partitions_.forget_uncommitted();
+  engine_.partitions_.begin_loop();
   engine_.loop_ = &loop;
   engine_.loop_style_ = style;
   engine_.loop_failure_ = {};

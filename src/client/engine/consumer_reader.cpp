@@ -83,6 +83,7 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
     if (!partitions_.admits_seek(partition, *found, to)) return {};
     partitions_.seek(partition, to, nullptr);
+    partitions_.note_choice(*found);
     found->former_log.reset();
     fetch_from(partition, *found, to);
   }
@@ -191,25 +192,13 @@ void consumer_reader::update_fence(const action::change_group& change) {
 
 void consumer_reader::deliver(std::vector<fetched>&& results) {
   bool has_news = false;
-  group::offsets::positions first;
-  ownership_ids heard;
   {
     const auto guard = lock();
     for (fetched& result : results) {
       assigned_partition* const where = partitions_.current(result);
-      if (!where) continue;
-      if (where->log.store_first && !result.failure) {
-        where->log.store_first = false;
-        first[result.partition] = {result.from_offset,
-                                   result.from_offset == result.next_offset ? result.next_epoch : -1,
-                                   {},
-                                   result.topic_id,
-                                   partitions_.failover().cluster_number()};
-        heard[result.partition] = where->ownership_id;
-      }
-      has_news = keep(result, *where) || has_news;
+      if (where) has_news = keep(result, *where) || has_news;
     }
-    if (!first.empty()) request_commit(std::move(first), std::move(heard), never, nullptr);
+    has_news = commit_first_positions() || has_news;
   }
   if (!has_news) return;
   open_ahead();

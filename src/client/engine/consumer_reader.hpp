@@ -162,6 +162,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   virtual void take_group_changes(actions& step) = 0;
   /// Follows that in a step with fetch results. On the strand, without the lock.
   virtual void after_fetch() {}
+  /// With the lock held, before a poll can get new results. Returns whether a poll must follow.
+  virtual bool commit_first_positions() { return false; }
   /// Before the group hears of these topics, or of a pattern (none). An error prevents the subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;
   virtual void unsubscribe() = 0;
@@ -204,8 +206,6 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// Counts the commit for the metrics, and remembers `done`.
   [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, ownership_ids heard,
                                                   steady_time deadline, std::function<void(error)> done);
-  operation_id request_commit(group::offsets::positions what, ownership_ids heard, steady_time deadline,
-                              std::function<void(error)> done, const std::stop_token& stop = {});
 
   const consumer_config config_;
   const bool helps_;

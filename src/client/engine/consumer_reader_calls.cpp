@@ -140,7 +140,9 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
     ownership_ids out = ownership_ids_of(what);
     replaced = partitions_.on_commit_requested(what);
     for (const auto& [where, offset] : what) {
-      if (assigned_partition* const one = partitions_.find(where)) one->at.last = position_state::event::committed;
+      assigned_partition* const one = partitions_.find(where);
+      if (one) one->at.last = position_state::event::committed;
+      if (one) partitions_.note_choice(*one);
     }
     return out;
   });
@@ -151,11 +153,6 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
       done(std::move(failure));
     };
   }
-  return request_commit(std::move(what), std::move(heard), deadline, std::move(done), stop);
-}
-
-operation_id consumer_reader::request_commit(group::offsets::positions what, ownership_ids heard, steady_time deadline,
-                                             std::function<void(error)> done, const std::stop_token& stop) {
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
     const operation_id id = request.operation;

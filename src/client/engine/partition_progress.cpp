@@ -2,6 +2,7 @@
 // The part of partition_table that knows how far the application has got.
 #include "client/engine/partition_progress.hpp"
 
+#include <algorithm>
 #include <iterator>
 #include <utility>
 
@@ -116,6 +117,9 @@ partition_table::positions partition_table::processed(const partitions& which, b
   for (const topic_partition& where : which) {
     const assigned_partition* const one = find(where);
     if (!one || (only_stored && one->log.stored < 0)) continue;
+    const bool has_begun =
+        one->chosen_in != turn_ || one->at.last == position_state::event::moved || one->polled_seek_version != 0;
+    if (!has_begun && one->at.wanted.is_stored()) continue;
     // Until the leader has responded, the topic may be another one than the stored offset was meant for.
     if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
     add_offset(where, *one, progress_stage::processed, out);
@@ -123,9 +127,30 @@ partition_table::positions partition_table::processed(const partitions& which, b
   return out;
 }
 
-partition_table::positions partition_table::take_first_positions() {
-  const std::set<topic_partition> which = std::exchange(without_offset_, {});
-  return processed({which.begin(), which.end()});
+void partition_table::want_first_position(const topic_partition& where, log_state::first_commit when) {
+  assigned_partition* const one = find(where);
+  if (!one || !config_.commit_first_position || config_.group_id.empty()) return;
+  one->log.first = std::max(one->log.first, when);
+  may_have_first_positions_ = true;
+}
+
+partition_table::positions partition_table::take_first_positions(bool commits_automatically) {
+  using enum log_state::first_commit;
+  positions out;
+  if (!std::exchange(may_have_first_positions_, false)) return out;
+  for (auto& [where, one] : states_) {
+    if (one.log.first < (commits_automatically ? automatic : always) || !one.at.valid_in || one.is_lost) continue;
+    if (one.chosen_in == turn_) {
+      may_have_first_positions_ = true;
+      continue;
+    }
+    // An added partition has offset 0 until its oldest offset is known.
+    const auto [offset, epoch] = progress_of(one, progress_stage::processed).value_or(progress_mark());
+    out[where] = {offset, epoch, {}, *one.at.valid_in, failover_.cluster_number()};
+    if (one.at.offset) one.log.first = none;
+    if (!one.at.offset) one.at.valid_in.reset();
+  }
+  return out;
 }
 
 void partition_table::on_stalls(const std::vector<stall>& stalls) {

@@ -57,7 +57,7 @@ assigned_partition& partition_table::start(const topic_partition& where) {
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
   made.read_cluster = failover_.cluster_number();
-  without_offset_.erase(where);
+  note_choice(made);
   made.topic = std::make_shared<const std::string>(where.topic);
   return made;
 }
@@ -88,6 +88,7 @@ fetch_start partition_table::assign(const topic_partition& where, position from)
 
 std::uint64_t partition_table::assign_topics(position from) {
   whole_from_ = from;
+  whole_chosen_in_ = turn_;
   return whole_topics_ = next_version_++;
 }
 
@@ -102,6 +103,7 @@ std::vector<fetch_start> partition_table::add_found(const std::vector<found_part
     if (states_.contains(where)) continue;  // kept from the last assignment
     // Nothing that is written to a new partition may be left out.
     out.push_back(assign(where, is_new && !is_stored && !is_time ? position::oldest() : whole_from_));
+    states_[where].chosen_in = whole_chosen_in_;
     if (is_new && is_stored) out.back().otherwise = start_cause::found;
     if (paused_early_.erase(where) == 0) continue;
     states_[where].paused = true;
@@ -294,10 +296,8 @@ std::optional<fetch_start> partition_table::carry_over(const topic_partition& wh
 
 void partition_table::restart(const topic_partition& where, assigned_partition& one, const fetched& why) {
   // The old id holds until a poll reports the new one.
-  one.log = {.topic_id = one.users_topic_id(),
-             .recreation = why.failure,
-             .new_topic_id = why.topic_id,
-             .store_first = config_.commit_first_position && !config_.group_id.empty()};
+  one.log = {.topic_id = one.users_topic_id(), .recreation = why.failure, .new_topic_id = why.topic_id};
+  want_first_position(where);
   const std::int64_t from = one.at.unfinished_move ? one.at.unfinished_move->from : one.at.offset.value_or(-1);
   one.at = {.unfinished_move = position_move{where, from, -1, why.failure}};
 }
@@ -341,10 +341,13 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
     if (!one.at.offset) {
       if (from.moved_by == client_errc::no_such_offset) one.begin_move(from.partition, 0, from.moved_by);
       const bool is_first =
-          one.at.last == position_state::event::assigned && one.at.wanted && one.at.wanted->is_stored();
-      if (is_first && !from.is_stored) without_offset_.insert(from.partition);
+          one.ownership_id == 0 && one.at.last == position_state::event::assigned && one.at.wanted.is_stored();
+      if (is_first && !from.is_stored && skips_records(config_.offset_reset))
+        want_first_position(from.partition, log_state::first_commit::automatic);
       one.at.offset = from.from_offset;
     }
+    if (!one.at.valid_in && one.log.first != log_state::first_commit::none) may_have_first_positions_ = true;
+    one.at.valid_in = from.topic_id;
     if (one.log.topic_id.is_zero()) one.log.topic_id = from.topic_id;
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
@@ -429,7 +432,9 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
-    without_offset_.erase(where);
+    // Otherwise the offset may be one of a former log.
+    if (one && !one->log.recreation && !one->former_log && !one->at.unfinished_move)
+      one->log.first = log_state::first_commit::none;
     if (one) one->uses_group = !config_.group_id.empty();
     if (one) keep_committed(*one, offset);
     if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;

@@ -33,8 +33,9 @@ struct log_state {
   /// The topic_recreated that a poll has yet to return, and the id of the new topic.
   error recreation = {};
   uuid new_topic_id = {};
-  /// The group has no committed offset: the first position must be committed.
-  bool store_first = false;
+  /// Whether the first position has yet to be committed. `automatic`: unless the application makes all commits itself.
+  enum class first_commit : std::uint8_t { none, automatic, always };
+  first_commit first = first_commit::none;
   /// The group's committed offset; -1: none that is known.
   std::int64_t stored = -1;
   std::optional<std::int64_t> end_offset = {};
@@ -66,8 +67,10 @@ struct position_state {
   event last = event::assigned;
   /// The first offset in a recreated topic or in another cluster is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
-  /// What the application has asked for, if it has.
-  std::optional<position> wanted = {};
+  /// What the application has asked for.
+  position wanted = position::stored();
+  /// The topic in which this position is known to be valid.
+  std::optional<uuid> valid_in = {};
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -82,6 +85,8 @@ struct assigned_partition {
   /// The version under which the position was last set from outside, and the same when records were last returned.
   std::uint64_t seek_version = 0;
   std::uint64_t polled_seek_version = 0;
+  /// The turn in which it was last assigned, sought or committed explicitly; see partition_table::end_turn.
+  std::uint64_t chosen_in = 0;
   bool paused = false;
   bool suspended = false;  // see partition_table::set_suspended
   /// The listener has been told that the partition goes.
@@ -208,7 +213,7 @@ class partition_table {
   }
   /// The same, and returns from where to fetch again. The position must be known or wanted.
   [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one) {
-    const position from = one.at.offset ? position::at(*one.at.offset, one.at.leader_epoch) : *one.at.wanted;
+    const position from = one.at.offset ? position::at(*one.at.offset, one.at.leader_epoch) : one.at.wanted;
     return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
   }
   /// The topic was recreated, as `why` says: forgets everything about the old one.
@@ -303,13 +308,24 @@ class partition_table {
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
   [[nodiscard]] positions take_uncommitted();
-  /// The offsets of the manually assigned partitions that have found none in the group, once.
-  [[nodiscard]] positions take_first_positions();
+  /// The application polls, or its listener has returned. Until then, it may still choose another position for a
+  /// partition that it has got, sought or committed.
+  void end_turn() noexcept { ++turn_; }
+  void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
+  /// The only place that decides when a first position is committed: as soon as it is valid and the application has had
+  /// its turn. Returns each once, unless want_first_position() follows.
+  [[nodiscard]] positions take_first_positions(bool commits_automatically);
+  void want_first_position(const topic_partition& where,
+                           log_state::first_commit when = log_state::first_commit::always);
+  [[nodiscard]] bool may_have_first_positions() const noexcept { return may_have_first_positions_; }
   /// These offsets leave out a deleted partition, for which each commit would wait for seconds and then fail. It counts
   /// as deleted if it is stalled because the metadata lacks it, once the coordinator has rejected a commit as well.
   void on_stalls(const std::vector<stall>& stalls);
   void on_commit_failed(const error& why);
-  void forget_uncommitted() noexcept { uncommitted_.clear(); }
+  void begin_loop() noexcept {
+    uncommitted_.clear();
+    may_have_first_positions_ = true;
+  }
 
   /// The ownership ids under which the user knows these partitions. Also fills in their topics and cluster.
   [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
@@ -347,7 +363,8 @@ class partition_table {
   std::uint64_t processed_round_ = 1;
   bool may_have_unreceived_ = false;
   std::set<topic_partition> uncommitted_;
-  std::set<topic_partition> without_offset_;
+  std::uint64_t turn_ = 1;
+  bool may_have_first_positions_ = false;
   /// The partitions that the metadata lacks, and whether they count as deleted.
   std::map<topic_partition, bool> missing_;
   std::uint64_t next_version_ = 1;
@@ -360,6 +377,7 @@ class partition_table {
   std::optional<std::set<std::string>> subscribed_;
   /// The assignment of whole topics, and where to begin in them; 0: there is none.
   std::uint64_t whole_topics_ = 0;
+  std::uint64_t whole_chosen_in_ = 0;
   position whole_from_ = position::stored();
   /// Partitions of whole topics that were paused before they were found.
   std::set<topic_partition> paused_early_;
