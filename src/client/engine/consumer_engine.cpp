@@ -169,6 +169,8 @@ void consumer_engine::take_group_changes(actions& step) {
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
   for (auto& changed : step.group_changes) queue_group_change(changed);
+  commit_overdue();
+  runtime_->wake_at(overdue_at_);
 }
 
 void consumer_engine::take_outage(outage&& reported) {
@@ -208,6 +210,7 @@ bool consumer_engine::poll_nothing() {
     if (is_member && (must_notify_poll(now) || must_store(now))) return false;
     partitions_.report_failover();
     partitions_.end_turn();
+    if (config_.auto_commit && overdue_at_.load() == never) commit_by(store_at_);
     end_processing();
   }
   metrics_.begin_poll(now);

@@ -168,6 +168,10 @@ class consumer_engine final : public consumer_reader {
   void commit_progress();
   /// Does not wait for that any longer, so that the application's next commit or lookup comes after the loop's.
   void commit_deferred();
+  /// At this time, the strand commits what is processed, in case the application is stuck in a later record by then.
+  void commit_by(steady_time when) {
+    if (!config_.group_id.empty() && overdue_at_.exchange(when) > when) runtime_->wake_by(when);
+  }
   /// Commits the loop's last records of a partition that their handler has unassigned.
   void commit_unassigned(const topic_partition& partition, progress_mark end);
   /// For a processor, which commits them itself and puts back those that have failed; see partition_table.
@@ -227,6 +231,7 @@ class consumer_engine final : public consumer_reader {
 
   // Strand
   void take_group_changes(actions& step) override;
+  void commit_overdue();
   void take_outage(outage&& reported);
   void queue_group_change(action::change_group& changed);
 
@@ -317,6 +322,7 @@ class consumer_engine final : public consumer_reader {
 
   /// The strand tells the group of a poll after its next step; see notify_poll().
   std::atomic<bool> has_unreported_poll_{false};
+  std::atomic<steady_time> overdue_at_{never};
   std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
   // Only the strand.

@@ -64,6 +64,28 @@ void consumer_engine::commit_progress() {
   if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted());
 }
 
+void consumer_engine::commit_overdue() {
+  steady_time due = overdue_at_;
+  if (due == never || after({}) < due || !overdue_at_.compare_exchange_strong(due, never)) return;
+  update_progress();
+  const auto guard = lock();
+  // A commit that a listener makes must be the last one.
+  if (is_rebalancing()) return commit_by(after(std::chrono::milliseconds(100)));
+  if (loop_) {
+    is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
+    if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted(true));
+    return;
+  }
+  if (!must_store(after({}))) return;
+  std::vector<topic_partition> settled = partitions_.all();
+  const auto is_open = [this](const topic_partition& one) {
+    return partitions_.is_being_chosen(*partitions_.find(one));
+  };
+  // A commit of all partitions takes the place of the next poll's.
+  if (std::erase_if(settled, is_open) == 0) store_at_ = after(config_.auto_commit_interval);
+  post_automatic_commit(partitions_.processed(settled));
+}
+
 void consumer_engine::commit_deferred() {
   const auto guard = lock();
   if (std::exchange(is_loop_commit_deferred_, false)) post_loop_commit(partitions_.take_uncommitted());

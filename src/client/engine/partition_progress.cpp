@@ -118,7 +118,7 @@ partition_table::positions partition_table::processed(const partitions& which, b
     const assigned_partition* const one = find(where);
     if (!one || (only_stored && one->log.stored < 0)) continue;
     const bool has_begun =
-        one->chosen_in != turn_ || one->at.last == position_state::event::moved || one->polled_seek_version != 0;
+        !is_being_chosen(*one) || one->at.last == position_state::event::moved || one->polled_seek_version != 0;
     if (!has_begun && one->at.wanted.is_stored()) continue;
     // Until the leader has responded, the topic may be another one than the stored offset was meant for.
     if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
@@ -140,7 +140,7 @@ partition_table::positions partition_table::take_first_positions(bool commits_au
   if (!std::exchange(may_have_first_positions_, false)) return out;
   for (auto& [where, one] : states_) {
     if (one.log.first < (commits_automatically ? automatic : always) || !one.at.valid_in || one.is_lost) continue;
-    if (one.chosen_in == turn_) {
+    if (is_being_chosen(one)) {
       may_have_first_positions_ = true;
       continue;
     }
@@ -166,11 +166,12 @@ void partition_table::on_commit_failed(const error& why) {
   for (auto& [where, is_deleted] : missing_) is_deleted = is_deleted || where.topic == why.partition()->topic;
 }
 
-partition_table::positions partition_table::take_uncommitted() {
+partition_table::positions partition_table::take_uncommitted(bool waits_for_choices) {
   positions out;
   for (auto next = uncommitted_.begin(); next != uncommitted_.end();) {
     const assigned_partition* const one = find(*next);
-    const bool is_taken = !one || add_offset(*next, *one, progress_stage::processed, out);
+    const bool waits = one && waits_for_choices && is_being_chosen(*one);
+    const bool is_taken = !one || (!waits && add_offset(*next, *one, progress_stage::processed, out));
     next = is_taken ? uncommitted_.erase(next) : std::next(next);
   }
   return out;

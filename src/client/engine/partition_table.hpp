@@ -307,11 +307,12 @@ class partition_table {
   /// The offsets for an automatic commit. `only_stored`: only of partitions with an offset stored in the group.
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
-  [[nodiscard]] positions take_uncommitted();
+  [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
   /// The application polls, or its listener has returned. Until then, it may still choose another position for a
   /// partition that it has got, sought or committed.
   void end_turn() noexcept { ++turn_; }
   void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
+  [[nodiscard]] bool is_being_chosen(const assigned_partition& one) const noexcept { return one.chosen_in == turn_; }
   /// The only place that decides when a first position is committed: as soon as it is valid and the application has had
   /// its turn. Returns each once, unless want_first_position() follows.
   [[nodiscard]] positions take_first_positions(bool commits_automatically);

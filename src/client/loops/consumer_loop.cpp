@@ -9,6 +9,8 @@ namespace kafka::client {
 namespace {
 
 constexpr std::chrono::seconds patience{1};
+/// Longer than the loop's own interval, so that only a slow record causes a further commit.
+constexpr std::chrono::milliseconds overdue{200};
 
 /// Adds a handled record to `done`. `last` is the entry of the record before it.
 void note(group::offsets::positions& done, group::offsets::positions::value_type*& last, const record_view& record) {
@@ -76,6 +78,7 @@ loop_steps::polled loop_steps::poll(std::size_t records_max, const std::function
   std::vector<record_chunk> chunks = engine_.poll_unhandled(failure, records_max);
   if (!chunks.empty()) {
     failure = in_hand_.begin(std::move(chunks));
+    if (in_hand_.all().size() > 1) engine_.commit_by(after(overdue));
     if (!failure) return polled::records;
   }
   errors_.check(failure);
@@ -89,6 +92,7 @@ void loop_steps::keep_alive() {
   engine_.commit_progress();
   engine_.keep_alive();
   errors_.check({});
+  engine_.commit_by(after(overdue));
 }
 
 void loop_steps::end_poll() {

@@ -14,6 +14,7 @@ poll_in_hand::poll_in_hand(consumer_engine& engine, style how, std::function<boo
       scope_(std::in_place, engine, *this, how) {}
 
 error poll_in_hand::begin(std::vector<record_chunk> polled) try {
+  const std::lock_guard lock(mutex_);
   const record_chunk* last = nullptr;
   for (const record_chunk& chunk : polled) {
     if (!last || last->partition != chunk.partition || last->topic != chunk.topic) {
@@ -62,6 +63,7 @@ void poll_in_hand::end() {
   for (const auto& [where, one] : parts_) {
     if (one.is_gone || one.processed.count < one.count) engine_.rewind(where);
   }
+  const std::lock_guard lock(mutex_);
   records_ = {};
   parts_.clear();
   runs_.clear();
@@ -69,7 +71,16 @@ void poll_in_hand::end() {
 }
 
 void poll_in_hand::report_progress() {
-  if (is_on_strand_ ? !is_on_strand_() : std::this_thread::get_id() != thread_) return;
+  if (is_on_strand_ ? !is_on_strand_() : std::this_thread::get_id() != thread_) {
+    const std::lock_guard lock(mutex_);
+    for (auto& [where, one] : parts_) {
+      const record_view* const last = one.unreported.exchange(nullptr);
+      if (!last) continue;
+      const progress_mark end{last->offset() + 1, last->leader_epoch()};
+      engine_.advance(where, one.seek_version, {.received = end, .processed = end, .needs_commit = true});
+    }
+    return;
+  }
   report();
   if (engine_.choices() == choices_) return;
   // The handler may be about to unassign a partition that it has moved. Afterwards, its seek could not be detected.
@@ -79,7 +90,9 @@ void poll_in_hand::report_progress() {
 }
 
 void poll_in_hand::report() {
+  const std::lock_guard lock(mutex_);
   for (auto& [where, one] : parts_) {
+    one.unreported.store(nullptr, std::memory_order_relaxed);
     const bool has_received = std::exchange(one.reported_received, one.received.count) != one.received.count;
     const bool has_processed = one.reported_processed != one.processed.count;
     if (one.is_gone || (!has_received && !has_processed)) continue;

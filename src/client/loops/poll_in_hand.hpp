@@ -7,6 +7,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <mutex>
 #include <optional>
 #include <thread>
 #include <utility>
@@ -23,7 +24,7 @@ namespace kafka::client {
 
 /// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
 /// wanted, and reports to the engine how far the handler has got. Only for the loop's thread or strand, except for
-/// slow_handlers().
+/// report_progress() and slow_handlers().
 class poll_in_hand final : public record_loop {
  public:
   /// `is_on_strand`: whether the caller runs on the loop's strand. Null: the loop stays on this thread.
@@ -47,10 +48,14 @@ class poll_in_hand final : public record_loop {
     --left_in_run_;
     if (current_->is_gone) return false;
     current_->received = {{record.offset() + 1, record.leader_epoch()}, current_->received.count + 1};
+    last_received_ = &record;
     return true;
   }
   /// The handler has returned from the last received record.
-  void finish() noexcept { current_->processed = current_->received; }
+  void finish() noexcept {
+    current_->processed = current_->received;
+    current_->unreported.store(last_received_, std::memory_order_release);
+  }
   /// The same for all received records.
   void finish_all() noexcept;
 
@@ -84,6 +89,8 @@ class poll_in_hand final : public record_loop {
     prefix processed;
     std::size_t reported_received = 0;
     std::size_t reported_processed = 0;
+    /// For other threads: the last processed record, until it is reported.
+    std::atomic<const record_view*> unreported{nullptr};
     /// Its remaining records are skipped, even if the partition is assigned again.
     bool is_gone = false;
   };
@@ -107,12 +114,15 @@ class poll_in_hand final : public record_loop {
   std::atomic<steady_time> stalls_from_{never};
   /// consumer_engine::choices() when they were last heeded.
   std::uint64_t choices_ = 0;
+  /// Orders reports, and guards the lifetime of `records_` and `parts_` for other threads.
+  std::mutex mutex_;
   records records_;
   std::map<topic_partition, part> parts_;
   std::vector<run> runs_;
   std::size_t next_run_ = 0;
   std::size_t left_in_run_ = 0;
   part* current_ = nullptr;
+  const record_view* last_received_ = nullptr;
   std::optional<consumer_engine::loop_scope> scope_;  // last, because its destructor asks for the progress
 };
 
