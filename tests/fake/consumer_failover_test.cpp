@@ -184,6 +184,30 @@ TEST_CASE_METHOD(two_clusters, "after a failover, a member can seek in on_positi
   CHECK(last_commit == broker_errc::illegal_generation);
 }
 
+TEST_CASE_METHOD(two_clusters, "after a failover, a seek to an offset that the new cluster has returned is obeyed") {
+  const bool subscribes = GENERATE(false, true);
+  const bool has_offset = GENERATE(false, true);
+  std::optional<consumer> reader;
+  const auto seek_to_end = [&] { reader->seek(where, position::at(reader->end_offsets({where}).at(where))); };
+  consumer_config settings = config();
+  settings.commit_first_position = false;
+  settings.on_rebalance.on_assigned = [&](const std::vector<topic_partition>& assigned) {
+    if (!assigned.empty()) seek_to_end();
+  };
+  reader.emplace(settings);
+  subscribes ? reader->subscribe({"t"}) : reader->assign({{"t", 0}});
+  while (!reader->is_at_end(where)) (void)reader->poll(10ms);
+  if (has_offset) REQUIRE_FALSE(commit(*reader, 25));
+  standby.mirror_from(primary);
+  fail_over();
+  if (!subscribes) seek_to_end();
+  for (error failure; reader->position_of(where) != 40 + shift;) REQUIRE(reader->poll(10ms, failure).empty());
+  standby.append("t", 0, {{.value = "new"}});
+  CHECK(next_value(*reader) == "new");
+  REQUIRE(moves.size() == 1);
+  CHECK(moves[0].from == 40);
+}
+
 TEST_CASE_METHOD(two_clusters, "a seek that is ignored after a failover is reported even if the position is the same") {
   consumer reader(config());
   read_all(reader);

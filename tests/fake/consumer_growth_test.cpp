@@ -466,6 +466,59 @@ TEST_CASE_METHOD(growth_fixture, "a KIP-848 member reads a recreated topic only 
   CHECK(reader.metrics().positions_moved == 1);
 }
 
+TEST_CASE_METHOD(growth_fixture,
+                 "a seek in on_assigned hides no recreation, and applies only if it means the new topic") {
+  protocol = group_protocol::consumer;
+  const std::string target = GENERATE("old offset", "oldest", "offset after topic_id_of");
+  CAPTURE(target);
+  consumer* self = nullptr;
+  consumer_config config = latest();
+  config.on_rebalance.on_assigned = [&](const std::vector<topic_partition>& assigned) {
+    if (!self || assigned.empty()) return;
+    if (target == "offset after topic_id_of") (void)self->topic_id_of(assigned[0]);
+    self->seek(assigned[0], target == "oldest" ? position::oldest() : position::at(1));
+  };
+  consumer reader = member(config);
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  self = &reader;
+  cluster.delete_topic("t");
+  REQUIRE(poll_until({&reader}, [&] { return reader.assigned().empty(); }));
+  cluster.create_topic("t");
+  for (const char* value : {"first", "second"}) append(0, value);
+  error failure;
+  CHECK(reader.poll(30s, failure).empty());
+  CHECK(failure == client_errc::topic_recreated);
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("second"); }));
+  CHECK(seen.contains("first") == (target != "offset after topic_id_of"));
+  CHECK(reader.metrics().positions_moved == 1);
+}
+
+TEST_CASE_METHOD(growth_fixture, "a listener finds no committed offset for an added partition") {
+  with_both_protocols();
+  run_first_member(latest());
+  grow();
+  bool has_offset = false;
+  consumer_config config = latest();
+  config.on_rebalance.on_assigned = [&](const auto&) { has_offset |= until([&] { return stored(1) >= 0; }, 1s); };
+  consumer reader = member(config);
+  require_added_record({&reader});
+  CHECK_FALSE(has_offset);
+}
+
+TEST_CASE_METHOD(growth_fixture, "an overdue commit leaves out a seek and an explicit commit since the last poll") {
+  cluster.add_partitions("t", 3);
+  for (const std::int32_t index : {1, 2}) append(index, "old");
+  consumer reader(settings());
+  reader.assign({{"t", 0}, {"t", 1}, {"t", 2}});
+  REQUIRE(poll_until({&reader}, [&] { return seen.size() == 3; }));
+  REQUIRE(reader.poll(0ms).empty());
+  reader.seek({"t", 1}, position::newest());
+  reader.commit(std::vector<group_offset>{{{"t", 2}, 0}});
+  REQUIRE(until([&] { return stored(0) == 1; }));
+  CHECK(stored(1) < 1);
+  CHECK(stored(2) == 0);
+}
+
 TEST_CASE_METHOD(growth_fixture, "a paused member that commits by name leaves no old offset in a recreated topic") {
   cluster.cap_version(api_key::offset_commit, 9);
   consumer reader = member();

@@ -71,6 +71,17 @@ class async_reader : public reader {
     await([&](const auto& finish) { client_.async_committed({partition}, timeout, completion{finish}); });
     await([&](const auto& finish) { client_.async_end_offsets({partition}, timeout, completion{finish}); });
   }
+  bool has_committed_offset(const topic_partition& partition) override {
+    bool found = false;
+    if (io_.is_current()) return found;  // a listener cannot wait
+    await([&](const auto& finish) {
+      client_.async_committed({partition}, 30s, [&found, finish](error_code, const auto& offsets) {
+        found = !offsets.empty();
+        finish();
+      });
+    });
+    return found;
+  }
 
  protected:
   /// A completion handler for any operation.

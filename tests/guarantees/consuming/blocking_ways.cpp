@@ -58,6 +58,9 @@ class blocking_reader : public reader {
       note_error(failure);
     }
   }
+  bool has_committed_offset(const topic_partition& partition) override {
+    return !client_.committed({partition}).empty();
+  }
 
  private:
   application& app_;

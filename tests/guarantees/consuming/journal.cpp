@@ -272,6 +272,14 @@ void journal::declare_past() {
   }
 }
 
+void journal::require_from(const topic_partition& partition, std::int64_t offset) {
+  const std::lock_guard lock(mutex_);
+  partition_log& log = logs_.at(partition);
+  log.progress = static_cast<std::size_t>(offset);
+  for (std::size_t at = log.progress; at < log.entries.size(); ++at)
+    log.entries[at].is_excused = log.entries[at].is_past = false;
+}
+
 void journal::allow_repeats(std::size_t count) {
   const std::lock_guard lock(mutex_);
   repeats_max_ += std::min(count, SIZE_MAX - repeats_max_);

@@ -54,6 +54,8 @@ class journal {
   void excuse_before(const topic_partition& partition, std::int64_t offset);
   /// The records that exist now must not be processed.
   void declare_past();
+  /// The application chooses to process this partition from `offset` on, even if that is in the past.
+  void require_from(const topic_partition& partition, std::int64_t offset);
   /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
@@ -74,6 +76,7 @@ class journal {
 
   /// The offset of the first record that must still be processed.
   [[nodiscard]] std::int64_t progress_of(const topic_partition& partition) const;
+  [[nodiscard]] std::optional<std::int64_t> committed(const topic_partition& partition) const;
   /// The offsets of the records that were begun, in that order.
   [[nodiscard]] std::vector<std::int64_t> begun(const topic_partition& partition) const;
   /// How often the record that is now at this offset was processed, in any cluster.
@@ -120,7 +123,6 @@ class journal {
     std::int64_t skipped_until = 0;
   };
 
-  [[nodiscard]] std::optional<std::int64_t> committed(const topic_partition& partition) const;
   void write(const topic_partition& partition, const std::vector<fake_record>& records) const;
   /// The next record of the log, which this adds. Requires the lock.
   entry& add_entry(const topic_partition& partition);

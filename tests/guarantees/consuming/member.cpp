@@ -21,14 +21,17 @@ std::string names_of(const std::vector<topic_partition>& partitions) {
 }  // namespace
 
 member::member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
-               producer_config output, const std::vector<std::string>& topics)
+               producer_config output, const std::vector<std::string>& topics, std::function<void(member&)> before_loop)
     : journal_(records), mode_(assigned_by), uses_pattern_(uses_pattern), name_(config.client_id) {
   note(name_ + " starts");
   listen(config);
   const millis poll_timeout = config.fetch_wait_max;
   reader_ = how.make({*this, std::move(config), std::move(output), poll_timeout});
   read(topics);
-  std::thread([this] { run(); }).detach();
+  std::thread([this, prepare = std::move(before_loop)] {
+    if (prepare) prepare(*this);
+    run();
+  }).detach();
 }
 
 void member::listen(consumer_config& config) {
@@ -72,11 +75,11 @@ void member::disown(const std::vector<topic_partition>& partitions) {
 }
 
 void member::run() {
-  for (bool runs = true; std::exchange(runs, false);) {
+  for (bool runs = !is_closed_; std::exchange(runs, false);) {
     try {
       reader_->run();
     } catch (const processing_failure&) {
-      runs = true;
+      runs = !is_stopping_;
     } catch (const error& failure) {
       if (may_be_fenced_ && failure == broker_errc::producer_fenced) break;
       if (!is_frozen_ && !(is_closed_ && failure == client_errc::closed))
@@ -116,6 +119,10 @@ bool member::stop() {
 
 void member::process(const topic_partition& partition, std::int64_t offset, std::string_view value) {
   journal_.begin(partition, offset);
+  std::unique_lock lock(mutex_);
+  const auto action = at_record_.extract({partition, offset});
+  lock.unlock();
+  if (action) action.mapped()();
   perform(while_processing_);
   pass(processing_time);
   while (is_frozen_) pass(24h);
@@ -172,6 +179,11 @@ void member::perform(std::function<void()>& slot) {
   }
   note(name_ + " ends the event's action");
   is_action_over_ = true;
+}
+
+void member::at_record(const topic_partition& partition, std::int64_t offset, std::function<void()> action) {
+  const std::lock_guard lock(mutex_);
+  at_record_[{partition, offset}] = std::move(action);
 }
 
 void member::on_revoked(std::function<void()> action) {

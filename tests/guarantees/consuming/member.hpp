@@ -26,7 +26,7 @@ struct processing_failure : std::runtime_error {
 class member : public application {
  public:
   member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
-         producer_config output, const std::vector<std::string>& topics);
+         producer_config output, const std::vector<std::string>& topics, std::function<void(member&)> before_loop);
 
   // --- for the scenario's thread
 
@@ -34,6 +34,8 @@ class member : public application {
   [[nodiscard]] bool while_processing(const std::function<void()>& action);
   /// The same for the next turn.
   [[nodiscard]] bool in_turn(const std::function<void()>& action);
+  /// Lets `action` run while this record is processed.
+  void at_record(const topic_partition& partition, std::int64_t offset, std::function<void()> action);
   void on_revoked(std::function<void()> action);
   /// Lets `action` run in the listener when the group next assigns this partition.
   void on_next_assignment(const topic_partition& partition, std::function<void()> action);
@@ -60,6 +62,11 @@ class member : public application {
   /// Replaces the assignment or the subscription.
   void read(const std::vector<std::string>& topics);
   void close();
+  /// Throws from the record that is being processed. The application then closes.
+  [[noreturn]] void fail_and_exit() {
+    is_stopping_ = true;
+    throw processing_failure();
+  }
 
   void process(const topic_partition& partition, std::int64_t offset, std::string_view value) override;
   void process(const record_view& next) override;
@@ -92,6 +99,7 @@ class member : public application {
   std::vector<position_move> moves_;
   std::vector<topic_partition> assignments_;
   std::map<topic_partition, std::function<void()>> on_assigned_;
+  std::map<std::pair<topic_partition, std::int64_t>, std::function<void()>> at_record_;
   std::set<topic_partition> owned_;
   std::map<topic_partition, record> retained_;
 };

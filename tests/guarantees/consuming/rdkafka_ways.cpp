@@ -103,6 +103,11 @@ class rdkafka_reader : public reader {
     rd_kafka_query_watermark_offsets(client_, partition.topic.c_str(), partition.partition, &low, &high,
                                      static_cast<int>(timeout.count()));
   }
+  bool has_committed_offset(const topic_partition& partition) override {
+    const partition_list list = list_of({partition});
+    check(rd_kafka_committed(client_, list.get(), 30'000));
+    return list->elems[0].offset >= 0;
+  }
 
  private:
   static void check(rd_kafka_resp_err_t code) {

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // What an application does and meets while it reads. The journal checks the guarantees.
+#include <algorithm>
+#include <atomic>
+
 #include <kafka/consumer.hpp>
 
 #include "guarantees/consuming/stage.hpp"
@@ -69,11 +72,49 @@ void query_during_commit(stage& on) {
   pass(1s);
 }
 
+/// The application processes a few records, and is stuck in the next for longer than any interval of commits.
+void stick_in_record(stage& on) {
+  const topic_partition earlier{"orders", 0};
+  on.focus_on(earlier);
+  on.catch_up();
+  on.await_commits();
+  const std::int64_t end = on.records.end_of(earlier);
+  const bool shares_poll = on.has(finishes_each_record);
+  std::atomic<bool> is_over = false;
+  on.app().at_record(earlier, end + 3, [&] {
+    pass(shares_poll ? 300ms : on.times.auto_commit_interval + 300ms);
+    if (on.records.committed(earlier) < end + 3)
+      broken(guarantee::commits_keep_up, text("a slow record holds back the commit of ", earlier));
+    is_over = true;
+  });
+  on.records.append(earlier, shares_poll ? 4 : 3);
+  if (!shares_poll) {
+    on.catch_up();
+    on.records.append(earlier, 1);
+  }
+  on.await(on.completeness, [&] { return is_over ? "" : "the application processes no more records"; });
+}
+
 // --- it ends, and is started again
 
 void restart(stage& on) {
   on.stop(on.app());
   on.start();
+}
+
+/// A deployment replaces a topic. The coordinator may give a static member its old assignment back.
+void restart_with_other_topics(stage& on) {
+  const topic_partition dropped{"refunds", 0};
+  on.stop_all();
+  const std::size_t begun = on.records.begun(dropped).size();
+  on.records.append(dropped, 5);
+  on.expect({"orders", "returns"});
+  on.start();
+  on.catch_up();
+  on.settle();
+  const auto owns = [&](const member* one) { return one->owned().contains(dropped); };
+  if (on.records.begun(dropped).size() > begun || std::ranges::any_of(on.instances(), owns))
+    broken(guarantee::no_needless_repeats, text(dropped, " is still read after its topic was dropped"));
 }
 
 void close_in_turn(stage& on) {
@@ -389,7 +430,9 @@ constexpr event reading_table[] = {
     {"commit_in_callback", repeat_commit_in_callback, commits},
     {"commit_in_listener", commit_in_listener, commits | subscribes},
     {"query_during_commit", query_during_commit, commits},
+    {"stuck_in_record", stick_in_record, commits, comes_first},
     {"restart", restart},
+    {"restart_with_other_topics", restart_with_other_topics, 0, adds_logs | comes_last, {}, static_members},
     {"close", close_in_turn},
     {"commit_and_close", commit_and_close_in_turn, commits},
     {"throw", throw_from_handler, has_handler},

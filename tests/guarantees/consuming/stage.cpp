@@ -129,7 +129,7 @@ member& stage::start(const std::string& id) {
                          .transactional_id = id,
                          .log = own.log};
   if (has(workers)) use_workers(output, has(default_settings));
-  return members_.emplace_back(records, way_, mode_, has(by_pattern), own, output, topics_);
+  return members_.emplace_back(records, way_, mode_, has(by_pattern), own, output, topics_, before_loop);
 }
 
 void stage::start() {

@@ -92,6 +92,8 @@ class stage {
   journal records;
   /// For the applications that start from now on.
   consumer_config config;
+  /// They call this on their thread, after they have assigned or subscribed and before their first poll.
+  std::function<void(member&)> before_loop;
   /// The guarantee that is broken if a record is not processed.
   std::string_view completeness;
   /// The start of several members, or an earlier event, may have begun a rebalance.

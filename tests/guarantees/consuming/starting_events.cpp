@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 // The guarantees about offset_reset::latest. The records that exist before the first start are the past.
 #include <algorithm>
+#include <atomic>
+#include <memory>
 
 #include "guarantees/consuming/stage.hpp"
 #include "guarantees/promises.hpp"
@@ -162,6 +164,76 @@ void assign_in_steps(stage& on) {
   on.expect({"orders", "refunds", "shards"});
 }
 
+/// The first records arrive as soon as the application has its positions. It finishes none of them.
+void fail_at_first_record(stage& on, const std::function<void()>& fail) {
+  on.records.allow_repeats();
+  on.cluster().set_service_time(api_key::fetch, 50ms);
+  const auto has_fetched = std::make_shared<std::atomic<bool>>(false);
+  on.cluster().control(
+      api_key::fetch,
+      [has_fetched](fake_request& request) {
+        *has_fetched = true;
+        return request.pass();
+      },
+      1);
+  on.start();
+  while (!*has_fetched) pass(5ms);
+  pass(5ms);
+  on.cluster().set_service_time(api_key::fetch, 0ms);
+  on.while_processing(fail);
+}
+
+void throw_at_first_record(stage& on) {
+  fail_at_first_record(on, [&] { on.app().fail_and_exit(); });
+  on.stop(on.app());
+  start_and_settle(on);
+}
+
+void crash_at_first_record(stage& on) {
+  fail_at_first_record(on, [&] {
+    pass(20ms);
+    on.crash();
+  });
+  start_and_settle(on);
+}
+
+/// The application loads its state, and seeks to its own start if the group has no offset. A member does that in its
+/// listener, and any other consumer before its first poll.
+void choose_start(stage& on) {
+  static const topic_partition chosen{"refunds", 0};
+  constexpr std::int64_t start = stage::first_records - 3;
+  on.records.require_from(chosen, start);
+  on.before_loop = [&on](member& self) {
+    const auto choose = [&self] {
+      pass(1s);
+      if (!self.client().has_committed_offset(chosen)) self.client().seek(chosen, position::at(start));
+    };
+    on.has(subscribes) ? self.on_next_assignment(chosen, choose) : choose();
+  };
+  on.completeness = guarantee::at_least_once;
+  start_and_settle(on);
+  on.before_loop = nullptr;
+}
+
+/// A lag monitor has the group's id, and closes before the group's first start.
+void monitor_without_polls(stage& on) {
+  on.before_loop = [&on](member& self) {
+    pass(on.times.auto_commit_interval + 2s);
+    if (on.has(steers)) self.client().query_offsets({"refunds", 0}, 5s);
+    self.close();
+  };
+  on.start();
+  on.stop_all();
+  for (const topic_partition& partition : on.records.expected_partitions()) {
+    if (on.records.committed(partition))
+      broken(guarantee::commits_follow_processing, text("a client that has never polled has committed ", partition));
+  }
+  on.before_loop = nullptr;
+  on.records.append_to_all(3);
+  on.records.declare_past();
+  start_and_settle(on);
+}
+
 constexpr event starting_table[] = {
     {"first_start", start_and_settle},
     {"quiet_restart", restart_quietly},
@@ -176,6 +248,10 @@ constexpr event starting_table[] = {
     {"only_late_topics", [](stage& on) { create_after_start(on, {"orders", "refunds"}); }, follows_topics},
     {"recreate_while_running", recreate_while_running},
     {"assign_in_steps", assign_in_steps, assigns_partitions | keeps_positions},
+    {"throw_at_first_record", throw_at_first_record, has_handler, 0, {}, 0, three_members},
+    {"crash_at_first_record", crash_at_first_record, 0, 0, {}, 0, three_members},
+    {"choose_start", choose_start, steers, 0, {}, 0, three_members},
+    {"never_polls", monitor_without_polls},
 };
 
 }  // namespace

@@ -42,6 +42,8 @@ enum trait : unsigned {
   has_cpp_consumer = 1U << 10U,
   /// Partitions that stay in a changed assignment continue where they are.
   keeps_positions = 1U << 11U,
+  /// A record counts as processed before the rest of its poll does.
+  finishes_each_record = 1U << 12U,
 };
 
 constexpr std::size_t parallel_threads = 2;
@@ -94,6 +96,7 @@ class reader {
   virtual error commit_retained(const record&) { lacks("retained records"); }
   /// Asks for the committed offset and the end offset, and ignores the results.
   virtual void query_offsets(const topic_partition&, millis) { lacks("offset queries"); }
+  [[nodiscard]] virtual bool has_committed_offset(const topic_partition&) { lacks("offset queries"); }
 
  private:
   [[noreturn]] static void lacks(const char* call) { throw std::logic_error(text("this way has no ", call)); }
@@ -118,11 +121,11 @@ constexpr unsigned consumer_traits = manual_traits | keeps_positions;
 constexpr way ways[] = {
     {"poll", read_by_poll, consumer_traits},
     {"poll_commit", read_by_poll_and_commit, manual_traits},
-    {"run", read_by_run, consumer_traits | has_handler},
+    {"run", read_by_run, consumer_traits | has_handler | finishes_each_record},
     {"run_batches", read_by_run_batches, consumer_traits | has_handler},
-    {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | is_parallel},
+    {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | finishes_each_record | is_parallel},
     {"async_poll", read_by_async_poll, consumer_traits},
-    {"async_run", read_by_async_run, consumer_traits | has_handler},
+    {"async_run", read_by_async_run, consumer_traits | has_handler | finishes_each_record},
     {"send_offsets", read_in_own_transactions, (manual_traits & ~unsigned{commits}) | transacts},
     {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
 #ifdef KAFKA_TEST_RDKAFKA
