@@ -24,7 +24,7 @@ struct consumer_rules {
   bool checks_crcs = true;
   /// The pause after a failed fetch, instead of the growing retry back-off.
   std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
-  /// Transactions commit the first positions, so the group leaves no partition without an offset.
+  /// A processor commits the first positions, in its transactions.
   bool has_first_positions = false;
   /// After a failover, a partition without a usable offset starts at its beginning even without
   /// consumer_config::new_partitions_from_start.

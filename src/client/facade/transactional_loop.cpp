@@ -85,8 +85,6 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
   consumer_config reader = config_.consumer;
   reader.read_committed = true;
   reader.auto_commit = false;
-  // Stored outside the transactions, the first position could come late and move the group back.
-  reader.commit_first_position = false;
   reader.poll_records_max = std::min(reader.poll_records_max, config_.batch_records_max);
   reader.poll_records_min = std::min(reader.poll_records_min, config_.batch_records_max);
   const rebalance_listener& user = config_.consumer.on_rebalance;
@@ -101,11 +99,12 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
       if (second) second(partitions);
     };
   };
-  reader.on_rebalance.on_assigned = both(&transactional_loop::on_assigned, user.on_assigned);
+  reader.on_rebalance.on_assigned = both(&transactional_loop::forget, user.on_assigned);
   reader.on_rebalance.on_revoked = both(&transactional_loop::on_revoked, user.on_revoked);
   reader.on_rebalance.on_lost = both(&transactional_loop::on_lost, user.on_lost);
   producer_.emplace(config_.producer);
-  consumer_ = consumer_facade::make(std::move(reader), {.has_first_positions = must_store_first()});
+  // Committed outside the transactions, a first position could come late and move the group back.
+  consumer_ = consumer_facade::make(std::move(reader), {.has_first_positions = true});
   if (error failure = engine().subscribe(config_.topics)) throw failure;
 }
 
@@ -129,14 +128,10 @@ std::shared_ptr<transactional_loop> transactional_loop::make(transactional_proce
 
 // --- what the group decides
 
-void transactional_loop::on_assigned(const std::vector<topic_partition>& partitions) {
-  for (const topic_partition& one : partitions) restart_.erase(one);
-  if (must_store_first()) fresh_.insert(partitions.begin(), partitions.end());
-}
-
 void transactional_loop::on_revoked(const std::vector<topic_partition>& partitions) {
   // The next member starts where the transaction ends, so it has to end now.
   (void)end(!in_the_middle_);
+  (void)commit_first_positions();
   forget(partitions);
 }
 
@@ -147,10 +142,7 @@ void transactional_loop::on_lost(const std::vector<topic_partition>& partitions)
 }
 
 void transactional_loop::forget(const std::vector<topic_partition>& partitions) {
-  for (const topic_partition& one : partitions) {
-    fresh_.erase(one);
-    restart_.erase(one);
-  }
+  for (const topic_partition& one : partitions) restart_.erase(one);
 }
 
 // --- the loop
@@ -189,7 +181,7 @@ void transactional_loop::run_rounds(const transactional_processor::record_handle
       round(handler);
       check_callbacks();
     }
-    (void)end(true);
+    if (end(true)) (void)commit_first_positions();
     check_callbacks();
     if (is_fenced(fatal_) || fatal_ == client_errc::timed_out) throw error(fatal_);
   } catch (...) {
@@ -200,6 +192,7 @@ void transactional_loop::run_rounds(const transactional_processor::record_handle
     } else if (!fatal_ && ready_) {  // otherwise only the group's offsets show where to continue
       go_back();
     }
+    (void)commit_first_positions();
     throw;
   }
 }
@@ -213,9 +206,7 @@ void transactional_loop::round(const transactional_processor::record_handler& ha
   if (fatal_) replace_producer();
   make_ready();
   if (!ready_) return;
-  const auto is_known = [this](const topic_partition& one) { return engine().position_of(one).has_value(); };
-  const bool stores_first = std::any_of(fresh_.begin(), fresh_.end(), is_known);
-  if (!open_ && (stores_first || must_store_again())) (void)begin();
+  if (!open_ && must_store_again()) (void)begin();
   read(handler);
   if (is_due()) (void)end(true);
   if (went_back_) pause();
@@ -298,7 +289,7 @@ std::vector<record_chunk> transactional_loop::poll(error& failure) {
   const steady_time until = after(poll_timeout());
   while (!is_ending()) {
     std::vector<record_chunk> polled = engine().poll_ahead(failure, consumer_engine::error_filter::all);
-    if (!polled.empty() || failure) return polled;
+    if (!polled.empty() || failure || engine().may_have_first_positions()) return polled;
     if (!engine().wait(until, is_ending)) break;
   }
   if (!open_) retries_.end();  // no records wait for another attempt, for example because their partitions are gone
@@ -314,11 +305,7 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   if (failure) {
     const bool is_unheard = !*on_error_ && is_permanent(failure, config_.consumer.connection);
     if (failure == client_errc::closed || engine().is_refused() || is_unheard) throw error(failure);
-    if (failure == client_errc::topic_recreated) {
-      forget_replaced();
-      // Also with earliest, because a coordinator without topic ids may have taken an offset of the old topic.
-      if (config_.consumer.commit_first_position) fresh_.insert(failure.partition().value());
-    }
+    if (failure == client_errc::topic_recreated) forget_replaced();
     // The consumer reports each problem once, and has its own stalls.
     *on_error_ ? call_on_error(failure) : engine().config().log(log_level::error, failure.what());
     check_callbacks();
@@ -330,7 +317,7 @@ void transactional_loop::read(const transactional_processor::record_handler& han
     if (!restart_.contains(where))
       restart_[where] = {where, record.offset(), record.leader_epoch(), {}, engine().topic_of(where)};
   }
-  if (!fatal_ && !close_then_) work_on(handler);
+  if (commit_first_positions() && !fatal_ && !close_then_) work_on(handler);
   in_hand_->end();
 }
 
@@ -359,6 +346,7 @@ void transactional_loop::work_on(const transactional_processor::record_handler& 
 bool transactional_loop::keep_alive() {
   const bool before = std::exchange(went_back_, false);
   consumer_->keep_alive();
+  (void)commit_first_positions();
   check_callbacks();
   const bool all_again = went_back_ || fatal_;
   went_back_ = went_back_ || before;
@@ -410,10 +398,6 @@ bool transactional_loop::is_due() const {
   return open_ && (handled_count_ >= records_max_ || clock::now() >= opened_at_ + config_.batch_time_max);
 }
 
-bool transactional_loop::must_store_first() const {
-  return config_.consumer.commit_first_position && config_.consumer.offset_reset == offset_reset::latest;
-}
-
 std::chrono::milliseconds transactional_loop::poll_timeout() const {
   if (!open_) return 1s;
   const auto left = std::chrono::ceil<std::chrono::milliseconds>(opened_at_ + config_.batch_time_max - clock::now());
@@ -424,7 +408,6 @@ std::chrono::milliseconds transactional_loop::poll_timeout() const {
 
 std::vector<group_offset> transactional_loop::positions() const {
   std::vector<topic_partition> which(done_.begin(), done_.end());
-  which.insert(which.end(), fresh_.begin(), fresh_.end());
   if (must_store_again()) which = engine().assignment_now();
   std::vector<group_offset> out;
   for (const auto& [where, one] : engine().offsets_of(which, progress_stage::processed)) {
@@ -460,7 +443,6 @@ error transactional_loop::send_offsets(std::vector<group_offset>& stored) {
     note_retry(failure);
     // The coordinator rejects a deleted partition with an error that it also uses for one that it does not know yet.
     const std::set<topic_partition> deleted = deleted_among(stored);
-    for (const topic_partition& one : deleted) fresh_.erase(one);
     const auto is_deleted = [&](const topic_partition& one) { return deleted.contains(one); };
     if (std::erase_if(stored, [&](const group_offset& one) { return is_deleted(one.partition); }) == 0) continue;
     // No output is committed without the offset of its record, and no transaction after an incomplete send_offsets.
@@ -477,6 +459,25 @@ bool transactional_loop::end(bool all_handled) {
   if (!open_) return true;
   const bool stores_all = must_store_again();
   std::vector<group_offset> stored = positions();
+  if (!commit(stored)) return false;
+  for (const group_offset& one : stored) restart_[one.partition] = one;
+  if (all_handled) restart_.clear();
+  if (stores_all) store_again_at_ = clock::now() + store_again_;
+  records_max_ = config_.batch_records_max;
+  return true;
+}
+
+bool transactional_loop::commit_first_positions() {
+  if (!in_hand_ || !ready_ || fatal_ || to_throw_) return true;
+  std::vector<group_offset> first;
+  for (const auto& [where, one] : engine().take_first_positions())
+    first.push_back({where, one.offset, one.leader_epoch, {}, one.topic});
+  if (first.empty() || (end(false) && begin() && commit(first))) return true;
+  for (const group_offset& one : first) engine().put_back_first_position(one.partition);
+  return false;
+}
+
+bool transactional_loop::commit(std::vector<group_offset>& stored) {
   const bool has_offsets = !stored.empty();
   const clock::time_point begun = clock::now();
   const error refused = send_offsets(stored);
@@ -493,16 +494,9 @@ bool transactional_loop::end(bool all_handled) {
     }
     return false;
   }
-  for (const group_offset& one : stored) {
-    restart_[one.partition] = one;
-    fresh_.erase(one.partition);
-  }
-  if (all_handled) restart_.clear();
-  if (stores_all) store_again_at_ = clock::now() + store_again_;
   open_ = replaced_ = false;
   failures_ = 0;
   retries_.end();
-  records_max_ = config_.batch_records_max;
   done_.clear();
   records_ += handled_count_;
   ++committed_;

@@ -67,7 +67,6 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// The body of run(). If it throws, no transaction is open any more.
   void run_rounds(const transactional_processor::record_handler& handler);
 
-  void on_assigned(const std::vector<topic_partition>& partitions);
   void on_revoked(const std::vector<topic_partition>& partitions);
   void on_lost(const std::vector<topic_partition>& partitions);
   void forget(const std::vector<topic_partition>& partitions);
@@ -92,12 +91,14 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool handle(const transactional_processor::record_handler& handler, const record_view& record);
   [[nodiscard]] bool begin();
   [[nodiscard]] bool is_due() const;
-  [[nodiscard]] bool must_store_first() const;
   [[nodiscard]] bool must_store_again() const { return clock::now() >= store_again_at_; }
   [[nodiscard]] std::chrono::milliseconds poll_timeout() const;
 
   /// Commits. If that fails, aborts and goes back. `all_handled`: no record of the last poll waits.
   bool end(bool all_handled);
+  /// The same for first positions, in a transaction of their own, so that they outlast a failure of the first records.
+  bool commit_first_positions();
+  [[nodiscard]] bool commit(std::vector<group_offset>& stored);
   [[nodiscard]] std::vector<group_offset> positions() const;
   /// Removes the offsets of deleted partitions from `stored`, and fails if the transaction has records of these.
   error send_offsets(std::vector<group_offset>& stored);
@@ -142,8 +143,6 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::map<topic_partition, group_offset> restart_;
   /// The partitions of which the transaction has handled records.
   std::set<topic_partition> done_;
-  /// Assigned partitions whose first position a transaction has yet to store.
-  std::set<topic_partition> fresh_;
   /// The error of a send since the transaction began.
   error send_failure_;
   /// Why the producer has failed for good.
