@@ -473,6 +473,7 @@ TEST_CASE_METHOD(growth_fixture,
   CAPTURE(target);
   consumer* self = nullptr;
   consumer_config config = latest();
+  config.auto_commit = false;
   config.on_rebalance.on_assigned = [&](const std::vector<topic_partition>& assigned) {
     if (!self || assigned.empty()) return;
     if (target == "offset after topic_id_of") (void)self->topic_id_of(assigned[0]);
@@ -486,8 +487,8 @@ TEST_CASE_METHOD(growth_fixture,
   cluster.create_topic("t");
   for (const char* value : {"first", "second"}) append(0, value);
   error failure;
-  CHECK(reader.poll(30s, failure).empty());
-  CHECK(failure == client_errc::topic_recreated);
+  for (const record_view& record : reader.poll(30s, failure)) seen.insert(record.value().str());
+  CHECK((failure == client_errc::topic_recreated) == (target != "oldest"));
   REQUIRE(poll_until({&reader}, [&] { return seen.contains("second"); }));
   CHECK(seen.contains("first") == (target != "offset after topic_id_of"));
   CHECK(reader.metrics().positions_moved == 1);

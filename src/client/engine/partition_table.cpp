@@ -244,6 +244,7 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->uses_group = one->uses_group || is_group_offset(where, to);
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
+  if (!is_offset) one->log.recreation = {};  // such a position holds in any topic, so no poll needs to fail
   if (!rest) {
     drop_filter(*one);
     uncommitted_.insert(where);
