@@ -142,7 +142,10 @@ void transactional_loop::on_lost(const std::vector<topic_partition>& partitions)
 }
 
 void transactional_loop::forget(const std::vector<topic_partition>& partitions) {
-  for (const topic_partition& one : partitions) restart_.erase(one);
+  for (const topic_partition& one : partitions) {
+    first_.erase(one);
+    restart_.erase(one);
+  }
 }
 
 // --- the loop
@@ -249,6 +252,7 @@ bool transactional_loop::ask_where_to_go_on() {
   try {
     for (const auto& [where, one] : consumer_->committed(which, attempt, {})) {
       if (one.offset < 0) continue;
+      first_.erase(where);
       restart_[where].offset = one.offset;
       restart_[where].leader_epoch = one.leader_epoch;
     }
@@ -276,6 +280,7 @@ void transactional_loop::replace_producer() {
 }
 
 void transactional_loop::forget_replaced() {
+  spans_recreation_ = true;
   const auto is_replaced = [this](const auto& one) {
     const auto& [where, offset] = one;
     return !offset.topic_id.is_zero() && offset.topic_id != engine().topic_of(where);
@@ -388,6 +393,7 @@ bool transactional_loop::begin() {
     return false;
   }
   open_ = true;
+  spans_recreation_ = false;
   opened_at_ = clock::now();
   handled_count_ = 0;
   send_failure_ = {};
@@ -443,6 +449,7 @@ error transactional_loop::send_offsets(std::vector<group_offset>& stored) {
     note_retry(failure);
     // The coordinator rejects a deleted partition with an error that it also uses for one that it does not know yet.
     const std::set<topic_partition> deleted = deleted_among(stored);
+    std::erase_if(first_, [&](const auto& one) { return deleted.contains(one.first) && !done_.contains(one.first); });
     const auto is_deleted = [&](const topic_partition& one) { return deleted.contains(one); };
     if (std::erase_if(stored, [&](const group_offset& one) { return is_deleted(one.partition); }) == 0) continue;
     // No output is committed without the offset of its record, and no transaction after an incomplete send_offsets.
@@ -469,12 +476,17 @@ bool transactional_loop::end(bool all_handled) {
 
 bool transactional_loop::commit_first_positions() {
   if (!in_hand_ || !ready_ || fatal_ || to_throw_) return true;
-  std::vector<group_offset> first;
-  for (const auto& [where, one] : engine().take_first_positions())
-    first.push_back({where, one.offset, one.leader_epoch, {}, one.topic});
-  if (first.empty() || (end(false) && begin() && commit(first))) return true;
-  for (const group_offset& one : first) engine().put_back_first_position(one.partition);
-  return false;
+  for (const auto& [where, one] : engine().take_first_positions()) {
+    first_[where] = {where, one.offset, one.leader_epoch, {}, one.topic};
+    spans_recreation_ = spans_recreation_ || group::differ(one.topic, engine().topic_of(where));
+  }
+  // Ending it before all partitions are in the new topic would abort the output of records that no longer exist.
+  if (first_.empty() || (open_ && spans_recreation_)) return true;
+  if (!end(false)) return false;
+  std::vector<group_offset> offsets;
+  offsets.reserve(first_.size());
+  for (const auto& [where, one] : first_) offsets.push_back(one);
+  return offsets.empty() || (begin() && commit(offsets));
 }
 
 bool transactional_loop::commit(std::vector<group_offset>& stored) {
@@ -493,6 +505,10 @@ bool transactional_loop::commit(std::vector<group_offset>& stored) {
       give_up(failure);
     }
     return false;
+  }
+  for (const group_offset& one : stored) {
+    if (first_.contains(one.partition) && !group::differ(first_[one.partition].topic_id, one.topic_id))
+      first_.erase(one.partition);
   }
   open_ = replaced_ = false;
   failures_ = 0;

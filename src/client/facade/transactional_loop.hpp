@@ -143,6 +143,10 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::map<topic_partition, group_offset> restart_;
   /// The partitions of which the transaction has handled records.
   std::set<topic_partition> done_;
+  /// First positions that were taken from the engine, until they are committed.
+  std::map<topic_partition, group_offset> first_;
+  /// An input topic was recreated since the transaction began.
+  bool spans_recreation_ = false;
   /// The error of a send since the transaction began.
   error send_failure_;
   /// Why the producer has failed for good.
