@@ -292,7 +292,7 @@ struct consumer_config {
   bool auto_commit = true;
   std::chrono::milliseconds auto_commit_interval = std::chrono::seconds(5);
   /// Commits the start position if the group has no committed offset. Otherwise a restart with `latest` would skip the
-  /// records written in the meantime.
+  /// records written in the meantime. The commit waits until the application has polled and its listener has returned.
   bool commit_first_position = true;
   /// When partitions are added to a topic that the group already reads, it reads them from the beginning, even with
   /// `latest`. So it does with a topic that is created after a member has subscribed to its name.
@@ -348,7 +348,8 @@ struct consumer_config {
   /// member never releases a record that the application has not seen, because the group would skip it permanently.
   std::int32_t share_delivery_count_limit = 5;
   /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
-  /// for a seek, nor for the first position of a partition. Runs where on_partition_end does.
+  /// for a seek. A first position counts only if it skips records on a guess, or follows a recreation or a failover.
+  /// Runs where on_partition_end does.
   position_move_handler on_position_moved = {};
   /// The most threads that decompress batches at a time, before they are polled; see
   /// producer_config::compression_threads. unpack_on or share_unpack_on takes precedence.

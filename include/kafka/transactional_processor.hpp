@@ -27,8 +27,9 @@ namespace kafka {
 /// Configuration of kafka::transactional_processor.
 struct transactional_processor_config {
   /// Needs group_id. The processor always turns read_committed on and auto_commit off, because only its transactions
-  /// may commit positions. commit_first_position has an effect only with `latest`: a transaction then commits the start
-  /// position. The rebalance listener is called as usual; on_revoked after the transaction has ended.
+  /// may commit positions. commit_first_position has an effect with `latest` and `by_duration`: a transaction of its
+  /// own then commits the start position. The rebalance listener is called as usual; on_revoked after the transaction
+  /// has ended.
   consumer_config consumer = {};
   /// Needs a transactional_id that only this processor uses: a later producer with the same id fences this one.
   producer_config producer = {};
@@ -103,6 +104,7 @@ class transactional_processor {
   /// - The group's error, if the group rejects this member.
   /// - An error that persists with a new producer.
   /// - The error of a record that can never be sent.
+  /// - Without `on_error`: other errors that retries cannot solve, such as a missing permission. The rest is logged.
   /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
   void run(const record_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
   void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
