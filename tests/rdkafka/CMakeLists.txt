@@ -50,12 +50,14 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
     older_brokers_test.cpp
     pushed_metrics_test.cpp
     rejected_logins_test.cpp
-    scanning_test.cpp
     sharing_test.cpp
     values_test.cpp
   LIBS asio_kafka_rdkafka)
 if(NOT KAFKA_SANITIZE)
   target_sources(rdkafka_functions PRIVATE cancellation_test.cpp fork_test.cpp)
+endif()
+if(TARGET kafka_test_virtual_time)  # it counts round trips by the clock
+  target_sources(rdkafka_functions PRIVATE scanning_test.cpp)
 endif()
 
 kafka_add_test(rdkafka_cpp VIRTUAL_TIME SOURCES
