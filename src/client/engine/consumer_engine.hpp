@@ -174,15 +174,12 @@ class consumer_engine final : public consumer_reader {
   }
   /// Commits the loop's last records of a partition that their handler has unassigned.
   void commit_unassigned(const topic_partition& partition, progress_mark end);
-  /// For a processor, which commits them itself and puts back those that have failed; see partition_table.
+  /// For a processor, which commits them itself; see partition_table.
   [[nodiscard]] bool may_have_first_positions() const {
     return locked([&] { return partitions_.may_have_first_positions(); });
   }
   [[nodiscard]] group::offsets::positions take_first_positions() {
     return locked([&] { return partitions_.take_first_positions(true); });
-  }
-  void put_back_first_position(const topic_partition& partition) {
-    locked([&] { partitions_.want_first_position(partition); });
   }
   /// The latest error of the loop's commits, once.
   [[nodiscard]] error take_loop_failure() {

@@ -314,7 +314,7 @@ class partition_table {
   void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
   [[nodiscard]] bool is_being_chosen(const assigned_partition& one) const noexcept { return one.chosen_in == turn_; }
   /// The only place that decides when a first position is committed: as soon as it is valid and the application has had
-  /// its turn. Returns each once, unless want_first_position() follows.
+  /// its turn. Returns each once.
   [[nodiscard]] positions take_first_positions(bool commits_automatically);
   void want_first_position(const topic_partition& where,
                            log_state::first_commit when = log_state::first_commit::always);
