@@ -348,7 +348,9 @@ class partition_table {
   bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
                   positions& out) const;
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
-    return lag_of(one) == 0 && one.at.reported_end != *one.at.offset;
+    // Not `lag_of(one) == 0`: g++ tests the value of an empty optional first, which Valgrind reports.
+    const auto& end = config_.read_committed ? one.log.stable_end : one.log.end_offset;
+    return one.at.offset.value_or(-1) >= end.value_or(INT64_MAX) && one.at.reported_end != *one.at.offset;
   }
   /// Must follow each change of a position, or of the end of a log, after which both may be known.
   void note_if_at_end(const topic_partition& where, const assigned_partition& one) {
