@@ -102,13 +102,13 @@ void restart(stage& on) {
   on.start();
 }
 
-/// A deployment replaces a topic. The coordinator may give a static member its old assignment back.
-void restart_with_other_topics(stage& on) {
+/// A deployment drops a topic. The coordinator may give a static member its old assignment back.
+void restart_with_fewer_topics(stage& on) {
   const topic_partition dropped{"refunds", 0};
   on.stop_all();
   const std::size_t begun = on.records.begun(dropped).size();
   on.records.append(dropped, 5);
-  on.expect({"orders", "returns"});
+  on.expect({"orders"});
   on.start();
   on.catch_up();
   on.settle();
@@ -432,7 +432,7 @@ constexpr event reading_table[] = {
     {"query_during_commit", query_during_commit, commits},
     {"stuck_in_record", stick_in_record, commits, comes_first},
     {"restart", restart},
-    {"restart_with_other_topics", restart_with_other_topics, 0, adds_logs | comes_last, {}, static_members},
+    {"restart_with_fewer_topics", restart_with_fewer_topics, 0, comes_last, {}, static_members},
     {"close", close_in_turn},
     {"commit_and_close", commit_and_close_in_turn, commits},
     {"throw", throw_from_handler, has_handler},
