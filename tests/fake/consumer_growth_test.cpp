@@ -494,6 +494,45 @@ TEST_CASE_METHOD(growth_fixture,
   CHECK(reader.metrics().positions_moved == 1);
 }
 
+TEST_CASE_METHOD(growth_fixture, "a first position that a callback chooses during a poll covers none of its records") {
+  grow();
+  consumer* self = nullptr;
+  consumer_config config = latest();
+  config.auto_commit = false;
+  config.on_rebalance.on_assigned = [&](const auto&) {
+    self->pause({{"t", 1}});
+    self->seek({"t", 1}, position::at(1));
+  };
+  config.on_partition_end = [&](const topic_partition& where, std::int64_t) {
+    if (where.partition != 0) return;
+    self->seek({"t", 1}, position::oldest());
+    self->resume({{"t", 1}});
+    CHECK(until([&] { return self->metrics().records_waiting > 0; }));
+  };
+  consumer reader = member(config);
+  self = &reader;
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("added") && stored(1) >= 0; }));
+  CHECK(stored(1) == 0);
+}
+
+TEST_CASE_METHOD(growth_fixture, "run commits the records before a stuck one after a callback has sought") {
+  append(0, "stuck");
+  consumer* self = nullptr;
+  consumer_config config = latest();
+  config.auto_commit = config.commit_first_position = false;
+  config.on_partition_end = [&](const topic_partition& where, std::int64_t) {
+    self->seek(where, position::oldest());
+    CHECK(until([&] { return self->metrics().records_waiting == 2; }));
+  };
+  consumer reader = member(config);
+  self = &reader;
+  reader.run([&](const record_view& record) {
+    if (record.offset() == 0) return;
+    CHECK(until([&] { return stored() == 1; }));
+    reader.stop();
+  });
+}
+
 TEST_CASE_METHOD(growth_fixture, "a listener finds no committed offset for an added partition") {
   with_both_protocols();
   run_first_member(latest());

@@ -304,7 +304,14 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     return {};
   }
   partitions_.on_returned(*where, set, out.size() > first);
-  if (out.size() > first) partitions_.on_read(*where, from);
+  if (out.size() > first) {
+    partitions_.on_read(*where, from);
+    // A callback may have sought during this poll. At the next one, the first position would be after these records.
+    if (partitions_.is_being_chosen(*where)) {
+      where->chosen_in = 0;
+      commit_first_positions();
+    }
+  }
   if (offset >= 0) partitions_.move_through(*where, set, {offset, leader_epoch});
   if (!failure && !opened.is_over()) {
     fetched_.put_back(std::move(opened));
