@@ -115,6 +115,15 @@ TEST_CASE_METHOD(failing_processor,
   CHECK(logged[1] == log_level::error);
 }
 
+TEST_CASE_METHOD(failing_processor, "an idle processor that cannot commit its first position shows a stall") {
+  config.consumer.offset_reset = offset_reset::latest;
+  reject(api_key::txn_offset_commit, broker_errc::group_authorization_failed);
+  launch([](const error&) {});
+  REQUIRE(stalls_with(broker_errc::group_authorization_failed, 3s));
+  cluster.append("t", 0, {{.value = "new"}});
+  check_recovery();
+}
+
 TEST_CASE_METHOD(failing_processor, "a processor's stall ends when the record that fails is gone") {
   reject(api_key::produce, broker_errc::invalid_record);
   launch([](const error&) {});

@@ -297,7 +297,8 @@ std::vector<record_chunk> transactional_loop::poll(error& failure) {
     if (!polled.empty() || failure || engine().may_have_first_positions()) return polled;
     if (!engine().wait(until, is_ending)) break;
   }
-  if (!open_) retries_.end();  // no records wait for another attempt, for example because their partitions are gone
+  // Nothing waits for another attempt, for example because its partition is gone.
+  if (!open_ && first_.empty()) retries_.end();
   if (!is_ending()) failure = engine().end_of_membership();
   return {};
 }
