@@ -391,10 +391,15 @@ std::string journal::uncommitted() const {
   for (const topic_partition& partition : expected_partitions()) {
     const std::int64_t offset = committed(partition).value_or(-1);
     const std::lock_guard lock(mutex_);
-    if (offset > 0 && offset == logs_.at(partition).skipped_until) continue;
+    const std::int64_t skipped_until = logs_.at(partition).skipped_until;
+    if (offset > 0 && offset == skipped_until) continue;
     const std::vector<entry>& entries = logs_.at(partition).entries;
+    // Nothing waits for the records below an old offset, so the application may stop in the middle of them.
+    const auto needs_no_commit = [&](const entry& one) {
+      return one.is_aborted || (one.times_processed == 0 && &one - entries.data() < skipped_until);
+    };
     if (offset < 0 || offset > std::ssize(entries) ||
-        !std::ranges::all_of(entries.begin() + offset, entries.end(), &entry::is_aborted))
+        !std::ranges::all_of(entries.begin() + offset, entries.end(), needs_no_commit))
       return text(partition, " is committed up to ", offset, " of ", entries.size());
   }
   return {};
