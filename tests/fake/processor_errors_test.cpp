@@ -115,6 +115,17 @@ TEST_CASE_METHOD(failing_processor,
   CHECK(logged[1] == log_level::error);
 }
 
+TEST_CASE_METHOD(failing_processor, "a processor logs a slow commit only if it lasts") {
+  const std::chrono::seconds delay = GENERATE(3s, 15s);
+  config.consumer.log = [this](log_level level, std::string_view line) {
+    if (line.starts_with("the processor")) logged.push_back(level);
+  };
+  cluster.set_service_time(api_key::end_txn, delay);
+  launch();
+  check_recovery();
+  CHECK(logged == std::vector<log_level>(delay == 3s ? 0 : 1, log_level::error));
+}
+
 TEST_CASE_METHOD(failing_processor, "an idle processor that cannot commit its first position shows a stall") {
   config.consumer.offset_reset = offset_reset::latest;
   reject(api_key::txn_offset_commit, broker_errc::group_authorization_failed);

@@ -558,7 +558,7 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
 }
 
 void transactional_loop::note_retry(const error& failure) {
-  const std::optional<log_level> level = retries_.add(failure, clock::now());
+  const std::optional<log_level> level = retries_.add(failure, is_open_outcome(failure), clock::now());
   if (level && on_error_ && !*on_error_)
     engine().config().log(*level, "the processor retries after " + failure.message());
 }

@@ -14,19 +14,21 @@ namespace kafka::client {
 class retry_series {
  public:
   /// Returns how to log this failure, if at all: the first as a warning, then one per `stall_threshold` as an error.
-  [[nodiscard]] std::optional<log_level> add(const error& why, steady_time now) {
+  /// `is_pending`: the call is only slow so far, which is no reason for a warning.
+  [[nodiscard]] std::optional<log_level> add(const error& why, bool is_pending, steady_time now) {
     const std::lock_guard lock(mutex_);
-    const bool is_first = first_at_ == never;
-    if (is_first) first_at_ = now;
+    if (first_at_ == never) first_at_ = now;
     // One failure is no stall, however long the next attempt takes.
     stalled_by_ = now - first_at_ >= stall_check ? why : error();
-    if (!is_first && now - logged_at_ < stall_threshold) return std::nullopt;
+    const bool has_logged = logged_at_ != never;
+    const bool lasts = now - (has_logged ? logged_at_ : first_at_) >= stall_threshold;
+    if (!lasts && (has_logged || is_pending)) return std::nullopt;
     logged_at_ = now;
-    return is_first ? log_level::warning : log_level::error;
+    return lasts ? log_level::error : log_level::warning;
   }
   void end() {
     const std::lock_guard lock(mutex_);
-    first_at_ = never;
+    first_at_ = logged_at_ = never;
   }
   [[nodiscard]] std::optional<stall> as_stall(steady_time now) const {
     const std::lock_guard lock(mutex_);
@@ -37,7 +39,7 @@ class retry_series {
  private:
   mutable std::mutex mutex_;
   steady_time first_at_ = never;
-  steady_time logged_at_{};
+  steady_time logged_at_ = never;
   error stalled_by_;
 };
 
