@@ -93,6 +93,17 @@ TEST_CASE("calls of inherited clients that wait for a broker fail at once", "[re
   }));
 }
 
+TEST_CASE("stopping an inherited simple consumer does not wait for a commit", "[real_time]") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto consumer = brokers.consumer();
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(consumer.get(), "t", nullptr));
+  REQUIRE(rd_kafka_consume_start(topic.get(), 0, RD_KAFKA_OFFSET_STORED) == 0);
+  REQUIRE(owned<rd_kafka_message_t>(rd_kafka_consume(topic.get(), 0, 30'000)));
+  CHECK(result_in_child([&] { return rd_kafka_consume_stop(topic.get(), 0) == 0; }) == "true");
+  REQUIRE(rd_kafka_consume_stop(topic.get(), 0) == 0);
+}
+
 TEST_CASE("children that are forked while a client starts can send with clients of their own", "[real_time]") {
   const cluster brokers;
   for (int round = 0; round < 30; ++round) {

@@ -215,6 +215,7 @@ rd_kafka_resp_err_t consumer_role::start_simple(rd_kafka_topic_t& topic, std::in
 
 rd_kafka_resp_err_t consumer_role::stop_simple(const topic_partition& where) {
   if (where.partition < 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  if (context_.client.origin.is_inherited()) return RD_KAFKA_RESP_ERR_NO_ERROR;  // the parent fetches and commits
   const auto file_of_partition = [&] {
     const turn mine(context_);
     const consumed_partition* const of = partitions_.find_read(where);
