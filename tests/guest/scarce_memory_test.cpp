@@ -62,9 +62,9 @@ void check_polls(scarce_memory& scene) {
   });
 }
 
-void check_sends(scarce_memory& scene, bool enqueues) {
+void check_sends(scarce_memory& scene, bool enqueues, const fake_topic_options& topic = {}) {
   scene.for_each_allocation([&](int passing) {
-    scene.cluster.create_topic(scene.name, 1);
+    scene.cluster.create_topic(scene.name, 1, topic);
     std::mutex mutex;
     std::multiset<int> delivered;
     int failed = 0;
@@ -101,6 +101,22 @@ TEST_CASE("polls return each record once, whichever large allocation fails") {
   scene.reading.compression_threads = GENERATE(0, 2);
   CAPTURE(scene.sending.compression, scene.reading.compression_threads);
   check_polls(scene);
+}
+
+TEST_CASE("polls that do not wait return the last records, whichever large allocation fails") {
+  scarce_memory scene;
+  scene.for_each_allocation([&](int passing) {
+    consumer reader(scene.reading);
+    const failing_malloc lack(passing);
+    reader.assign({{"t", 0, position::at(0)}});
+    expected_records seen;
+    REQUIRE(wait_until([&] {
+      error failure;
+      const records polled = reader.poll(0s, failure);
+      if (failure || !polled.empty()) seen.add(polled, failure);
+      return seen.is_over();
+    }));
+  });
 }
 
 TEST_CASE("asynchronous polls return each record once, whichever large allocation fails") {
@@ -145,6 +161,36 @@ TEST_CASE("a loop continues and handles each record once, whichever large alloca
   });
 }
 
+TEST_CASE("a processor commits the output of each record once, whichever large allocation fails") {
+  scarce_memory scene;
+  scene.reading.offset_reset = offset_reset::earliest;
+  scene.reading.read_committed = true;
+  scene.for_each_allocation([&](int passing) {
+    scene.cluster.create_topic(scene.name, 1);
+    scene.sending.transactional_id = scene.reading.group_id = scene.name;
+    transactional_processor processor({.consumer = scene.reading, .producer = scene.sending, .topics = {"t"}});
+    for (const failing_malloc lack(passing);
+         scene.cluster.committed_offset(scene.name, "t", 0) != scarce_memory::count;) {
+      std::stop_source stop;
+      const auto handle = [&](const record_view& one, transactional_output& output) {
+        output.send({.topic = scene.name, .value = one.value()});
+        if (one.offset() + 1 == scarce_memory::count) stop.request_stop();
+      };
+      processor.run(handle, stop.get_token(), [](const error& why) { CHECK(why == client_errc::out_of_memory); });
+    }
+    REQUIRE(processor.counts().records == scarce_memory::count);
+    consumer reader(scene.reading);
+    reader.assign({{scene.name, 0, position::at(0)}});
+    for (int next = 0; next < scarce_memory::count;) {
+      const records polled = reader.poll(30s);
+      bool is_right = !polled.empty();
+      for (const record_view& one : polled)
+        is_right = is_right && one.value().view() == scarce_memory::value_of(next++);
+      REQUIRE(is_right);
+    }
+  });
+}
+
 TEST_CASE("while memory stays short, a consumer paces its attempts and reads its other partitions") {
   scarce_memory scene;
   producer sender({.bootstrap_servers = scene.cluster.bootstrap_servers()});
@@ -183,6 +229,29 @@ TEST_CASE("a share consumer gets every record, whichever large allocation fails"
       polled.accept_all();
     }
   });
+}
+
+TEST_CASE("a share consumer without memory for a full poll returns its records at their first attempt") {
+  scarce_memory scene;
+  scene.reading.group_id = scene.name = "g";
+  scene.create_share_group();
+  std::async(std::launch::async, [&] {
+    share_consumer member(scene.reading);
+    member.subscribe({"t"});
+    const acquired_records first = member.poll(30s);  // the rest of its batch waits
+    const failing_malloc lack(0, INT_MAX);
+    const acquired_records next = member.poll(30s);
+    REQUIRE(failing_malloc::has_failed());
+    REQUIRE_FALSE(next.empty());
+    CHECK((*next.begin()).offset() == std::ssize(first));
+    CHECK((*next.begin()).attempt() == 1);
+  }).get();
+}
+
+TEST_CASE("a batch that is too large is split or fails as out_of_memory, whichever large allocation fails") {
+  scarce_memory scene(compression::none);
+  scene.sending.batch_bytes_max = 1'000'000;
+  check_sends(scene, false, {.configs = {{"max.message.bytes", "500000"}}});
 }
 
 TEST_CASE("a record is either written or fails as not written, whichever large allocation fails") {

@@ -223,6 +223,7 @@ records consumer_engine::poll_now(error& failure, error_filter wanted_errors) {
   try {
     out = records(std::move(polled));
   } catch (const std::bad_alloc&) {
+    locked([&] { rewind_all(); });  // now, because an event loop polls again only when records are ready
     failure = {client_errc::out_of_memory, "returning the records of a poll; a later poll reads them again"};
   }
   if (!out.empty()) locked([&] { partitions_.mark_received(); });

@@ -140,7 +140,7 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   try {
     out.records = queue_.take(static_cast<std::size_t>(demand.records), request.hands_over);
   } catch (const std::bad_alloc&) {
-    return {{}, {client_errc::out_of_memory, "returning the records of a poll; they are released"}, false};
+    return {{}, {client_errc::out_of_memory, "returning the records of a poll; try again"}, false};
   }
   if (!out.records.empty()) {
     pace_.end(out.records.size(), now);

@@ -48,7 +48,7 @@ batch_ptr part_of(const producer_batch& whole, const producer_config& config, bu
 /// For each record: which part, and the index in it.
 using record_places = std::vector<std::pair<std::size_t, std::int32_t>>;
 
-/// Copies the records into two sealed parts. The batch keeps all that it has.
+/// Copies the records into two sealed parts, and moves their callbacks. After an error, the batch is unchanged.
 error copy_records(producer_batch& batch, const producer_config& config, buffer_pool& pool,
                    const std::function<bool(std::int32_t index)>& belongs_first, std::array<batch_ptr, 2>& parts,
                    record_places& places) try {
@@ -76,6 +76,18 @@ error copy_records(producer_batch& batch, const producer_config& config, buffer_
     seal(*part, read.header().codec(), batch.compression_level);
     if (part->seal_failure) return part->seal_failure;
   }
+  // No callback moves until all have a place.
+  std::array<std::vector<delivery_callback*>, 2> sources;
+  batch.waiters.for_each([&](delivery_callback& done, timestamp_ms timestamp, std::int32_t before) {
+    const auto [part, index] = places.at(static_cast<std::size_t>(before));
+    parts[part]->waiters.add(nullptr, timestamp, index);
+    sources[part].push_back(&done);
+  });
+  for (std::size_t part = 0; part < parts.size(); ++part) {
+    auto next = sources[part].begin();
+    parts[part]->waiters.for_each(
+        [&](delivery_callback& done, timestamp_ms, std::int32_t) { done = std::move(**next++); });
+  }
   return {};
 } catch (const std::bad_alloc&) {
   return {client_errc::out_of_memory, "splitting a batch"};
@@ -88,10 +100,6 @@ error divide(producer_batch& batch, const producer_config& config, buffer_pool& 
   std::array<batch_ptr, 2> parts;
   record_places places;
   if (error failed = copy_records(batch, config, pool, belongs_first, parts, places)) return failed;
-  batch.waiters.for_each([&](delivery_callback& done, timestamp_ms timestamp, std::int32_t before) {
-    const auto [part, index] = places.at(static_cast<std::size_t>(before));
-    parts[part]->waiters.add(std::move(done), timestamp, index);
-  });
   batch.waiters.clear();
   for (const auto& [before, watch] : std::exchange(batch.watches, {})) {
     const auto [part, index] = places.at(static_cast<std::size_t>(before));

@@ -107,11 +107,11 @@ void produce_machine::split(sent_batch& sent, const error& why, steady_time now)
   divided_batch parts;
   // A batch that an earlier attempt may have written must not be split: the broker would not recognize the parts as
   // duplicates.
-  if (count < 2 || sent.batch->maybe_written ||
-      divide(*sent.batch, config_, pool_, [&](std::int32_t index) { return index < count / 2; }, parts)) {
-    return give_up(state, sent.batch, why, now);
-  }
+  if (count < 2 || sent.batch->maybe_written) return give_up(state, sent.batch, why, now);
   records_.limit(state.queue, sent.batch->sealed_bytes.size() / 2);
+  const auto is_first = [&](std::int32_t index) { return index < count / 2; };
+  if (const error failed = divide(*sent.batch, config_, pool_, is_first, parts))
+    return give_up(state, sent.batch, failed == client_errc::out_of_memory ? failed : why, now);
   for (const batch_ptr& part : {parts.first, parts.second}) records_.adopt(*part);
   state.line.replace(sent.batch, {parts.first, parts.second}, true);
   records_.forget(*sent.batch);
@@ -131,10 +131,10 @@ void produce_machine::drop_bad_records(sent_batch& sent, const protocol::produce
   divided_batch parts;
   const auto is_good = [&](std::int32_t index) { return !bad.contains(index); };
   // Only a batch with both good and bad records is divided, because the parts take over its callbacks.
-  if (bad.empty() || bad.size() == static_cast<std::size_t>(count) || sent.batch->maybe_written ||
-      divide(*sent.batch, config_, pool_, is_good, parts)) {
+  if (bad.empty() || bad.size() == static_cast<std::size_t>(count) || sent.batch->maybe_written)
     return give_up(state, sent.batch, why, now);
-  }
+  if (const error failed = divide(*sent.batch, config_, pool_, is_good, parts))
+    return give_up(state, sent.batch, failed == client_errc::out_of_memory ? failed : why, now);
   records_.adopt(*parts.first);
   state.line.replace(sent.batch, {parts.first}, false);
   error reported = why.with_context("produce to " + to_string(sent.batch->partition))

@@ -3,11 +3,14 @@
 
 #include <algorithm>
 #include <array>
+#include <new>
 #include <span>
 
 namespace kafka {
 
 acquired_records client::acquired_queue::take(std::size_t count, bool hands_over) {
+  constexpr std::size_t few = 16;
+  const std::size_t wanted = count;
   acquired_records out;
   std::vector<record_chunk> chunks;
   for (; count > 0 && !waiting_.empty(); waiting_.pop_front()) {
@@ -31,8 +34,15 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
     }
   }
   const std::span<const record_chunk> kept = chunks;  // moving the vector leaves them in place
-  out.records_ = records(std::move(chunks));
-  out.views_.reserve(out.size());
+  try {
+    out.records_ = records(std::move(chunks));
+    out.views_.reserve(out.size());
+  } catch (const std::bad_alloc&) {
+    // Released records return at once, and would use up their delivery attempts within milliseconds.
+    put_back(std::move(out), hands_over);
+    if (wanted <= few) throw;
+    return take(few, hands_over);
+  }
   acquired_record one;
   one.is_in_loop_ = !hands_over;
   std::array<record_view, 16> some;

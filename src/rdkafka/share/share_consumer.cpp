@@ -84,6 +84,7 @@ rd_kafka_messages_t* rd_kafka_share_s::hand_over(kafka::acquired_records records
     boxes.reserve(records.size());
     open_.reserve(open_.size() + records.size());
   } catch (const std::bad_alloc&) {
+    (void)engine_->take_back(records);
     return nullptr;
   }
   polled_ = std::make_shared<kafka::acquired_records>(std::move(records));
@@ -132,8 +133,7 @@ rd_kafka_error_t* rd_kafka_share_s::wait_for_records(int timeout_ms, rd_kafka_me
       out = hand_over(std::move(polled.records));
       call_back();
       return out ? nullptr
-                 : new_error(
-                       {kafka::client_errc::out_of_memory, "returning the messages of a poll; they are released"});
+                 : new_error({kafka::client_errc::out_of_memory, "returning the messages of a poll; try again"});
     }
     if (topics.empty()) return new_error(polled.failure);
     // Callbacks have the failures of decisions, connections and logins.

@@ -71,7 +71,7 @@ struct rd_kafka_share_s {
 
   /// Gives the engine what is decided, and returns the partitions.
   outcomes send_decisions();
-  /// Without memory, releases the records and returns null.
+  /// Without memory, leaves the records to the next poll and returns null.
   [[nodiscard]] rd_kafka_messages_t* hand_over(kafka::acquired_records records);
   [[nodiscard]] rd_kafka_error_t* wait_for_records(int timeout_ms, rd_kafka_messages_t*& out);
   /// On the strand.
