@@ -138,7 +138,9 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
   // does not wait for the leader.
   if (skips && *from == position::oldest() && !out.is_stopped) made.at.valid_in = known.topic;
   if (report == start_report::skip) made.begin_move(where, 0, skipped_by_guess(where));
-  if (report == start_report::recreation) {
+  // The session notices a recreation only with the next assignment, which may come long after a poll has reported it.
+  const bool is_known = partitions_.has_restarted(where, known.topic) && !made.at.unfinished_move;
+  if (report == start_report::recreation && !is_known) {
     const error why(client_errc::topic_recreated,
                     to_string(where) + ": the topic was recreated while it was being read");
     made.begin_move(where, -1, why.with_partition(where));

@@ -311,7 +311,7 @@ void partition_table::on_returned(assigned_partition& one, const fetched& result
   if (result.failure != client_errc::topic_recreated) return;
   one.at.progress = {};
   one.log.recreation = {};
-  recreated_[*one.topic] = one.log.topic_id = one.log.new_topic_id;
+  restarted_[result.partition] = recreated_[*one.topic] = one.log.topic_id = one.log.new_topic_id;
 }
 
 void partition_table::finish_move(assigned_partition& one, std::int64_t to) {

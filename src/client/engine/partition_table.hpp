@@ -224,6 +224,10 @@ class partition_table {
   [[nodiscard]] bool has_reported(const std::string& topic, const uuid& id) const {
     return recreated_.contains(topic) && recreated_.at(topic) == id;
   }
+  /// The same for this very partition.
+  [[nodiscard]] bool has_restarted(const topic_partition& where, const uuid& id) const {
+    return restarted_.contains(where) && restarted_.at(where) == id;
+  }
   /// Moves the position past all or some of a result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
   /// Takes the ends of the log from a result, and the first position if there is none yet. Returns from where to fetch
@@ -392,6 +396,7 @@ class partition_table {
   std::uint64_t moves_count_ = 0;
   partition_failover failover_;
   std::map<std::string, uuid> recreated_;
+  std::map<topic_partition, uuid> restarted_;
   std::map<topic_partition, std::int64_t> looked_up_;
 };
 
