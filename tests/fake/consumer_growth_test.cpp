@@ -559,6 +559,54 @@ TEST_CASE_METHOD(growth_fixture, "an overdue commit leaves out a seek and an exp
   CHECK(stored(2) == 0);
 }
 
+TEST_CASE_METHOD(growth_fixture, "a consumer that has committed and polls no more does not undo a later commit") {
+  consumer_config config = settings();
+  config.auto_commit_interval = 2s;
+  consumer reader(config);
+  reader.assign({{"t", 0}});
+  REQUIRE(reader.poll(30s).size() == 1);
+  reader.commit();
+  consumer(config).commit(std::vector<group_offset>{{{"t", 0}, 2}});
+  CHECK_FALSE(until([&] { return stored() != 2; }, 3s));
+}
+
+TEST_CASE_METHOD(growth_fixture, "the poll after an overdue commit commits the slow record at once") {
+  consumer_config config = settings();
+  config.auto_commit_interval = 2s;
+  consumer reader(config);
+  reader.assign({{"t", 0}});
+  REQUIRE(reader.poll(30s).size() == 1);
+  append(0, "slow");
+  REQUIRE(reader.poll(30s).size() == 1);
+  REQUIRE(until([&] { return stored() == 1; }));
+  REQUIRE(reader.poll(0ms).empty());
+  CHECK(until([&] { return stored() == 2; }, 1s));
+}
+
+TEST_CASE_METHOD(growth_fixture, "a rebalance after a reported recreation obeys a seek, and reports no second move") {
+  cluster.create_topic("other");
+  consumer* self = nullptr;
+  consumer_config config = settings();
+  config.auto_commit = config.commit_first_position = false;
+  config.on_position_moved = [](const position_move&) {};
+  config.on_rebalance.on_assigned = [&](const auto&) {
+    if (self) self->seek({"t", 0}, position::at(1));
+  };
+  consumer reader = member(config);
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("old"); }));
+  cluster.delete_topic("t");
+  cluster.create_topic("t");
+  append(0, "first");
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("first"); }));
+  self = &reader;
+  reader.subscribe({"t", "other"});
+  REQUIRE(poll_until({&reader}, [&] { return reader.assigned().size() == 2; }));
+  append(0, "second");
+  REQUIRE(poll_until({&reader}, [&] { return seen.contains("second"); }));
+  CHECK(seen.count("first") == 1);
+  CHECK(reader.metrics().positions_moved == 1);
+}
+
 TEST_CASE_METHOD(growth_fixture, "a paused member that commits by name leaves no old offset in a recreated topic") {
   cluster.cap_version(api_key::offset_commit, 9);
   consumer reader = member();

@@ -210,7 +210,7 @@ bool consumer_engine::poll_nothing() {
     if (is_member && (must_notify_poll(now) || must_store(now))) return false;
     partitions_.report_failover();
     partitions_.end_turn();
-    if (config_.auto_commit && overdue_at_.load() == never) commit_by(store_at_);
+    if (config_.auto_commit) schedule_overdue_commit(now);
     end_processing();
   }
   metrics_.begin_poll(now);

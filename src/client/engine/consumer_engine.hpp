@@ -264,6 +264,8 @@ class consumer_engine final : public consumer_reader {
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
   void post_automatic_commit(group::offsets::positions what);
   bool commit_first_positions() override;
+  /// For a poll that makes no automatic commit.
+  void schedule_overdue_commit(steady_time now);
   void post_loop_commit(group::offsets::positions what);
   /// Whether the error only means that the partitions are gone, which is reported in another way.
   [[nodiscard]] bool is_of_rebalance(const error& failure) const;

@@ -64,6 +64,13 @@ void consumer_engine::commit_progress() {
   if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted());
 }
 
+void consumer_engine::schedule_overdue_commit(steady_time now) {
+  // An application that polls at a steady pace commits before this time, and so needs no further request.
+  constexpr std::chrono::milliseconds slack{100};
+  if (const steady_time due = overdue_at_; due == never || due < store_at_)
+    commit_by(now + config_.auto_commit_interval + slack);
+}
+
 void consumer_engine::commit_overdue() {
   steady_time due = overdue_at_;
   if (due == never || after({}) < due || !overdue_at_.compare_exchange_strong(due, never)) return;
@@ -77,13 +84,14 @@ void consumer_engine::commit_overdue() {
     return;
   }
   if (!must_store(after({}))) return;
-  std::vector<topic_partition> settled = partitions_.all();
-  const auto is_open = [this](const topic_partition& one) {
-    return partitions_.is_being_chosen(*partitions_.find(one));
-  };
-  // A commit of all partitions takes the place of the next poll's.
-  if (std::erase_if(settled, is_open) == 0) store_at_ = after(config_.auto_commit_interval);
-  post_automatic_commit(partitions_.processed(settled));
+  group::offsets::positions what = partitions_.processed(partitions_.all());
+  // Only progress: the application may be done with this consumer, and another one may have committed more.
+  std::erase_if(what, [this](const auto& entry) {
+    const assigned_partition& one = *partitions_.find(entry.first);
+    return partitions_.is_being_chosen(one) || one.at.last == position_state::event::assigned ||
+           entry.second.offset == one.log.stored;
+  });
+  post_automatic_commit(std::move(what));
 }
 
 void consumer_engine::commit_deferred() {

@@ -69,7 +69,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   commit_first_positions();
   const bool stores = must_store(now);
   if (stores) store_at_ = now + config_.auto_commit_interval;
-  if (config_.auto_commit && !loop_) commit_by(stores ? never : store_at_);
+  if (config_.auto_commit && !loop_) stores ? commit_by(never) : schedule_overdue_commit(now);
   if (changes.empty() && !stores) return true;
   is_applying_ = !changes.empty();
   guard.unlock();
