@@ -240,6 +240,67 @@ TEST_CASE("outage: a short loss of the network causes no duplicate, failure or r
   });
 }
 
+TEST_CASE("outage: a share consumer keeps its acquired records through a short loss of the network") {
+  const std::int32_t leader = GENERATE(1, 2, 3);
+  const int seconds = GENERATE(range(8, 14));
+  CAPTURE(leader, seconds);
+  share_world world(3);
+  world.set("share.record.lock.duration.ms", "60000");
+  world.cluster.state().set_leader(world.partition("t"), leader);
+  world.fill(1);
+  share_user user(world);
+  acquired_records held = user.poll();
+  REQUIRE_FALSE(held.empty());
+  for (const bool works : {false, true}) {
+    for (const std::int32_t node : {1, 2, 3}) user.client.set_reachable(node, works);
+    user.wait(std::chrono::seconds(seconds));
+  }
+  held.accept_all();
+  CHECK(user.flush().empty());
+  CHECK(user.drain().empty());
+}
+
+TEST_CASE("outage: a pause of the broker that a load balancer has chosen causes no duplicate") {
+  const trial one{{job::send, rule_set::librdkafka}, api_key::produce};
+  site self(one.with);
+  self.cluster.state().find_node(1)->listed = false;  // so the bootstrap address is that of no broker
+  self.work(12s);
+  const fake_verdict slow{fake_verdict::kind::apply_then_delay, {}, 8s};
+  self.answer(api_key::metadata, slow, 1);
+  strike_at(self, one, [] {}, slow);
+  check_recovery(self, 10);
+  CHECK_FALSE(self.has_duplicates());
+}
+
+TEST_CASE("outage: a joining member leaves a silent cluster whose addresses have passed to another one") {
+  fake_cluster_options other{.nodes = 3, .port = 9092, .cluster_id = "standby"};
+  other.security.protocol = security_protocol::sasl_plaintext;
+  other.security.users = {{"alice", "sesame"}};
+  fake::cluster standby(other);
+  const trial one{{job::classic}, api_key::join_group, true};
+  site self(one.with);
+  strike_at(self, one, [] {}, {fake_verdict::kind::swallow});
+  self.work(1s);
+  self.process().forget_connections();
+  for (const std::int32_t node : {1, 2, 3}) self.cluster.stop_node(node);
+  self.network.add_cluster(standby);
+  const auto has_moved = [&] {
+    return std::ranges::count(standby.requests(), api_key::find_coordinator, &recorded_request::key) != 0;
+  };
+  CHECK(self.work_until(has_moved, 15s));
+}
+
+TEST_CASE("outage: an idle consumer whose password was changed does not keep trying it") {
+  site self({job::read, rule_set::native, 1, 1});
+  self.is_idle = true;
+  self.work(5s);
+  self.process().log_in_with({.mechanism = "PLAIN", .username = "alice", .password = "outdated"});
+  const std::size_t opened = self.process().opened();
+  self.work(4min);
+  CHECK(self.process().opened() - opened == 1);
+  check_unharmed(self);
+}
+
 TEST_CASE("outage: a cluster that is slow to respond to everything gets few further logins") {
   const job does = GENERATE(job::send, job::transact, job::read, job::classic, job::admin);
   CAPTURE(does);

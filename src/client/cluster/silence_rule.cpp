@@ -45,6 +45,7 @@ void silence_rule::on_sent(connection_id connection, const outgoing& request, co
         now);
   ++spare_requests_;
   spare_bytes_ += header_bytes + static_cast<std::int64_t>(sent.body.size);
+  if (sent.key == api_key::share_fetch) on->has_share_session = true;
   if (on->doubted_at == never && (sent.key == api_key::fetch || sent.key == api_key::share_fetch))
     on->doubted_at = now + spread(empty_fetches_max);
   const auto* const lookup = get_if<protocol::find_coordinator_request>(&request.request);
@@ -79,12 +80,16 @@ void silence_rule::on_event(connection_id connection, const net::connection_even
   } else if (const auto* ready = std::get_if<net::event::ready>(&what)) {
     on_heard(*on, now);
     on->is_ready = true;
+    was_last_login_rejected_ = false;
     on->metadata_version = ready->versions.best(api_key::metadata).value_or(-1);
     on->lookup_version = ready->versions.best(api_key::find_coordinator, 3).value_or(-1);  // later ones take lists
     setup_ = std::min(setup_.value_or(duration::max()), now - on->opened_at);
     if (on->is_own && can_ask(*on, now)) ask(*on, protocol::metadata_request(), now);
   } else if (const auto* closed = std::get_if<net::event::closed>(&what)) {
-    if (is_rejection(closed->refused)) connect_at_ = now + connect_pause;
+    if (is_rejection(closed->refused)) {
+      connect_at_ = now + connect_pause;
+      was_last_login_rejected_ = true;
+    }
     if (witness_ && witness_->connection == connection && closed->why != client_errc::request_timed_out)
       witness_.reset();
     links_.erase(links_.begin() + (on - links_.data()));
@@ -165,7 +170,10 @@ steady_time silence_rule::due(const link& one) const {
   if (one.requests.empty()) return never;
   const awaited& oldest = one.requests.front();
   const steady_time from = std::max({oldest.due, one.heard_at, one.paused_until});
-  return one.waits_for_members() ? std::max(from, heard_at(one.node_id)) + rebalance_silence : from;
+  if (!one.waits_for_members()) return from;
+  // While the path is in doubt, responses on new connections say nothing about this one.
+  const bool may_be_forgotten = witness_ && one.opened_at <= witness_->silent_since;
+  return (may_be_forgotten ? from : std::max(from, heard_at(one.node_id))) + rebalance_silence;
 }
 
 steady_time silence_rule::overdue_at(const link& one) const {
@@ -178,6 +186,7 @@ steady_time silence_rule::overdue_at(const link& one) const {
 bool silence_rule::is_repeatable(const link& one) const {
   // With acks=0, records may be on their way although no request is in flight.
   if (one.lane == lane::produce) return has_producer_id_ || !one.is_ready;
+  if (one.has_share_session) return false;
   static constexpr std::array harmless{api_key::fetch,
                                        api_key::list_offsets,
                                        api_key::offset_for_leader_epoch,

@@ -96,6 +96,8 @@ class silence_rule {
     bool is_own = false;
     bool is_bootstrap = false;
     bool is_ready = false;
+    /// When such a connection ends, the broker releases the records that the member has acquired.
+    bool has_share_session = false;
     std::int16_t metadata_version = -1;
     std::int16_t lookup_version = -1;
     steady_time opened_at{};
@@ -135,6 +137,9 @@ class silence_rule {
   struct witness {
     connection_id connection = 0;
     std::int32_t node_id = -1;
+    /// A load balancer may have passed it to any broker, which may merely pause. A suspect stands in for that broker,
+    /// and only repeatable requests are given up.
+    bool is_anonymous = false;
     /// It speaks for the connections that were open at this time.
     steady_time silent_since{};
     steady_time asked_at{};
@@ -191,6 +196,7 @@ class silence_rule {
   /// The shortest time that a connection took to become ready. Waits grow with it, for the sake of distant clusters.
   std::optional<duration> setup_;
   bool has_producer_id_ = false;
+  bool was_last_login_rejected_ = false;
   bool wants_metadata_ = false;
   steady_time check_at_ = never;
 

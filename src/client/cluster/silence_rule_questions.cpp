@@ -113,6 +113,8 @@ bool silence_rule::connect_to_one(const std::vector<std::int32_t>& nodes, steady
 void silence_rule::connect(std::int32_t node_id, steady_time now) {
   const node* const address = brokers_.find_address(node_id);
   if (!address || now < connect_at_ || brokers_.is_login_in_doubt() || brokers_.awaits_login()) return;
+  // Open connections outlast a change of the password, and repeating the old one may lock the account.
+  if (was_last_login_rejected_ && overdue_since_ == never) return;
   histories_[node_id].asked_at = now;
   const auto is_earlier = [&](const link& one) {
     const node* const other = one.is_own ? brokers_.find_address(one.node_id) : nullptr;
@@ -164,11 +166,13 @@ void silence_rule::choose_witness(steady_time now) {
         one.lane == lane::produce || one.lane == lane::fetch || oldest.key == api_key::list_offsets;
     return !may_be_slow && is_repeatable(one) ? 1 : 0;
   };
-  const auto best = std::ranges::max_element(links_, {}, worth);
+  const auto rank = [&](const link& one) { return std::pair(worth(one) != 0 && one.node_id >= 0, worth(one)); };
+  const auto best = std::ranges::max_element(links_, {}, rank);
   if (best == links_.end() || worth(*best) == 0) return;
   if (best->is_ready && best->requests.empty()) ask(*best, protocol::metadata_request(), now);
-  witness_ =
-      witness{best->id, best->node_id, silent_since_, best->is_ready ? best->requests.front().due : best->opened_at};
+  const bool is_anonymous = best->node_id < 0;
+  witness_ = witness{best->id, is_anonymous ? *suspects_.rbegin() : best->node_id, is_anonymous, silent_since_,
+                     best->is_ready ? best->requests.front().due : best->opened_at};
 }
 
 void silence_rule::ask_for_coordinators(link& on, steady_time now) {
@@ -203,21 +207,19 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
   if (codec_of<protocol::metadata_request>().decode(body, on->metadata_version, response)) return {};
   const auto& listing = *get_if<protocol::metadata_response>(&response);
   question_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
+  // If the new connection was slow too, the witness may be merely slower. A broker of another cluster is proof too.
+  const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
+  if (on->is_own && witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
+    witness_->proof = connection;
+    check_at_ = witness_->proven_at = now;
+  }
   const std::string& expected = brokers_.cluster_id();
   if (brokers_.config().check_cluster && !expected.empty() && listing.cluster_id != expected) {
     close_if("its broker belongs to another cluster",
              [&](const link& one) { return one.id == connection && one.is_own; });
     return {};
   }
-  if (on->is_own) {
-    // If the new connection was slow too, the witness may be merely slower.
-    const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
-    if (witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
-      witness_->proof = connection;
-      check_at_ = witness_->proven_at = now;
-    }
-    if (can_testify(on->node_id) && on->node_id >= 0) close_own_connections(connection);
-  }
+  if (on->is_own && can_testify(on->node_id) && on->node_id >= 0) close_own_connections(connection);
   if (judge(connection, listing, now)) {
     std::vector<node> listed;
     listed.reserve(listing.brokers.size());
@@ -324,12 +326,19 @@ void silence_rule::judge_path(steady_time now) {
   const steady_time certain_at = seen.proven_at + outage + margin;
   const steady_time likely_at = std::min(certain_at, seen.proven_at + repeatable_wait_max + margin);
   check_at_ = std::min(check_at_, now < likely_at ? likely_at : now < certain_at ? certain_at : never);
+  const auto is_old = [&](const link& one) {
+    return one.is_ready ? one.opened_at <= seen.silent_since : one.id < seen.proof;
+  };
+  // Without a request, it could not show that it has survived.
+  for (link& one : links_) {
+    if (one.has_share_session && is_old(one) && one.requests.empty() && can_ask(one, now))
+      ask(one, protocol::metadata_request(), now);
+  }
   if (now < likely_at) return;
   const std::string why =
       "the open connections are silent, but a new one to " + brokers_.describe(seen.node_id) + " works";
   const std::size_t closed = close_if(why, [&](const link& one) {
-    const bool is_old = one.is_ready ? one.opened_at <= seen.silent_since : one.id < seen.proof;
-    return is_old && one.paused_until <= now && (now >= certain_at || is_repeatable(one));
+    return is_old(one) && one.paused_until <= now && ((now >= certain_at && !seen.is_anonymous) || is_repeatable(one));
   });
   if (closed != 0) out_.log.push_back({log_level::warning, why + "; reconnecting"});
   if (now < certain_at) return;
