@@ -142,6 +142,24 @@ TEST_CASE("once a broker has throttled a fetch, later fetches leave the connecti
   CHECK(scan.query(2, 2000) == no_error);
 }
 
+TEST_CASE("a query does not wait for a first fetch that is slow or throttled") {
+  const bool has_group = GENERATE(false, true);
+  table_scan scan(has_group ? properties{{"group.id", "g"}} : properties{});
+  SECTION("slow") {
+    scan.brokers.control(api_key::fetch, [](fake_request& one) { return one.delay(std::chrono::milliseconds(1500)); });
+  }
+  SECTION("throttled") {
+    scan.brokers.throttle(api_key::fetch, std::chrono::seconds(5));
+  }
+  for (const std::int32_t partition : {0, 2, 4}) {
+    REQUIRE(scan.query(partition, partition == 0 ? patient_ms : 1000) == no_error);
+    scan.start(partition);
+    (void)scan.read(partition, 10);
+  }
+  CHECK(scan.read(4, patient_ms) == 0);
+  scan.brokers.remove_all_controls();
+}
+
 TEST_CASE("a partition that looks up its beginning does not wait for the fetch of a stopped one") {
   table_scan scan;
   scan.leave_held_fetch();

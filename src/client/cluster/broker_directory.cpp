@@ -197,6 +197,29 @@ void broker_directory::reuse_bootstrap(std::int32_t node_id, lane on, steady_tim
   if (found != brokers_.end() && !found->second.links.contains(on)) take_over(found->second, lane::control, on, now);
 }
 
+bool broker_directory::is_lent(broker_lane where) const {
+  if (where.lane == lane::produce || where.lane == lane::fetch) return false;
+  const auto found = brokers_.find(where.node_id);
+  if (found == brokers_.end()) return false;
+  const auto open = found->second.links.find(where.lane);
+  return open != found->second.links.end() && open->second.is_lent;
+}
+
+bool broker_directory::replace_lent(broker_lane where) {
+  auto& links = brokers_.at(where.node_id).links;
+  const auto found = links.find(lane::fetch);
+  if (found == links.end() || !found->second.ready || found->second.in_flight > 0) return false;
+  link& for_fetches = found->second;
+  link& for_queries = links.at(where.lane);
+  std::swap(for_fetches, for_queries);
+  std::swap(for_fetches.idle_until, for_queries.idle_until);  // belongs to the lane
+  for_fetches.is_lent = false;
+  lanes_.at(for_fetches.id).lane = lane::fetch;
+  lanes_.at(for_queries.id).lane = where.lane;
+  changed_.insert(where.node_id);
+  return true;
+}
+
 lane broker_directory::control_or_calls(std::int32_t node_id, steady_time now) {
   reuse_bootstrap(node_id, lane::control, now);
   const auto found = brokers_.find(node_id);

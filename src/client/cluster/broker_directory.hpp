@@ -57,6 +57,8 @@ class broker_directory {
     /// The last request on this connection got no response. The failure of a request is reported before the end of its
     /// connection.
     bool let_down = false;
+    /// Its last request is a fetch, although it belongs to another lane.
+    bool is_lent = false;
     /// Until when the broker reads nothing from this connection, because of a quota.
     steady_time paused_until{};
     /// For a connection from connect_early() that no request has needed: when it is closed. Otherwise `never`.
@@ -193,6 +195,9 @@ class broker_directory {
     friend auto operator<=>(const broker_lane&, const broker_lane&) = default;
   };
   [[nodiscard]] std::optional<broker_lane> find(connection_id connection) const;
+  [[nodiscard]] bool is_lent(broker_lane where) const;
+  /// Exchanges a lent connection for that of the broker's fetch lane. False unless that one is ready and idle.
+  [[nodiscard]] bool replace_lent(broker_lane where);
 
   void ready(connection_id connection, protocol::api_versions versions, network_actions& out);
   /// The connection ended; returns its node and lane.

@@ -58,6 +58,12 @@ error as_misrouting(const error& why) {
   return why.with_severity(error_class::retriable);
 }
 
+/// Whether this is a fetch for the connection of an offset query.
+bool borrows(const outgoing& request) {
+  return request.from == owner::fetcher && request.lane != lane::fetch &&
+         holds<protocol::fetch_request>(request.request);
+}
+
 }  // namespace
 
 api_key key_of(const any_request& request) {
@@ -96,8 +102,16 @@ void router::submit(outgoing&& request, steady_time now) {
 bool router::can_send_at_once(const outgoing& request, steady_time now) {
   const broker_directory::broker_lane where{request.node, request.lane};
   if (request.node == any_node || request.deadline <= now) return false;
-  if (waiting_.contains(where) || muted_until_.contains(where)) return false;
+  if (waiting_.contains(where) || muted_until_.contains(where) || directory_.is_lent(where)) return false;
   return directory_.acquire(where.node_id, where.lane, now, out_) == broker_directory::state::ready;
+}
+
+bool router::awaits_lent(broker_directory::broker_lane where) {
+  if (!directory_.is_lent(where)) return false;
+  if (directory_.ready_link(where.node_id, where.lane).in_flight == 0 && !muted_until_.contains(where)) return false;
+  if (!directory_.replace_lent(where)) return true;
+  muted_until_.erase(where);
+  return false;
 }
 
 void router::enqueue(outgoing&& request) {
@@ -142,6 +156,7 @@ void router::pause(connection_id connection, broker_directory::broker_lane where
   if (time.count() <= 0) return;
   steady_time& until = muted_until_[where];
   until = std::max(until, now + time);
+  if (directory_.is_lent(where)) muted_until_[{where.node_id, lane::fetch}] = until;
   directory_.throttled(where, now, until, out_);
   silence_->on_pause(connection, until);
   out_.postpone.push_back({connection, time});
@@ -311,6 +326,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.deadline_max = request.useless_after;
   send.request.expects_response = request.expects_response;
   ++link.in_flight;
+  link.is_lent = borrows(request);
   silence_->on_sent(link.id, request, send.request, now);
   auto* remote = get_if<remote_request>(&request.request);
   sent_[request.id] = {request.from,
@@ -358,7 +374,8 @@ void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
 }
 
 void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_time now) {
-  const bool waits = is_paused({node_id, on}, waiting, now);
+  const bool is_lent = awaits_lent({node_id, on});
+  const bool waits = is_paused({node_id, on}, waiting, now) || is_lent;
   fail_late(waiting, node_id, now);
   if (waiting.empty() || waits) return;
   const auto state = directory_.acquire(node_id, on, now, out_);
@@ -368,6 +385,11 @@ void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_
   }
   queue ready;
   ready.swap(waiting);
+  if (const auto fetch = std::ranges::find_if(ready, borrows); fetch != ready.end()) {
+    // Everything else that waits for this connection goes first.
+    std::rotate(fetch, fetch + 1, ready.end());
+    send_to_any(now);
+  }
   for (outgoing& request : ready) {
     if (state == broker_directory::state::unknown) {
       fail(std::move(request), directory_.describe(node_id),
@@ -382,7 +404,8 @@ void router::send_to_any(steady_time now) {
   for (auto& [where, waiting] : waiting_) {
     if (where.node_id != any_node || waiting.empty()) continue;
     const auto node_id = directory_.choose(where.lane, now);
-    const bool waits = node_id && is_paused({*node_id, where.lane}, waiting, now);
+    const bool is_lent = node_id && awaits_lent({*node_id, where.lane});
+    const bool waits = (node_id && is_paused({*node_id, where.lane}, waiting, now)) || is_lent;
     fail_late(waiting, any_node, now);
     if (const error& why = directory_.why_refused(any_node, now)) fail_all(waiting, {}, why);
     // While all brokers pause after rejected logins, the machines retry, so that they can report that reason.

@@ -97,6 +97,9 @@ class router {
   [[nodiscard]] error judge_source(const sent_request& sent, const any_response& response, steady_time now);
   void enqueue(outgoing&& request);
   [[nodiscard]] bool can_send_at_once(const outgoing& request, steady_time now);
+  /// Whether requests must wait because a fetch has borrowed their connection. A fetch may be slow or cause a quota's
+  /// pause, so they do not follow it, but take the first of the two connections that is free.
+  [[nodiscard]] bool awaits_lent(broker_directory::broker_lane where);
   void release_delayed(steady_time now);
   void send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_time now);
   void send_to_any(steady_time now);
