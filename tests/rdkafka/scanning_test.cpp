@@ -16,7 +16,8 @@ namespace {
 /// each.
 struct table_scan {
   static constexpr std::int32_t partitions = 6;
-  static constexpr int round_trip_ms = 200;
+  /// From 200 ms on, a second bootstrap server is tried too, which adds sockets.
+  static constexpr int round_trip_ms = 180;
   /// Too short for a second round trip.
   static constexpr int read_ms = 2 * round_trip_ms - 10;
 
