@@ -280,9 +280,11 @@ class follower {
 /// Reads until the limits, the count or a time limit are reached, or until a signal arrives.
 class reading {
  public:
-  /// `order`: takes the records instead of the output, unless it is null.
+  /// `order`: takes the records instead of the output, unless it is null. `starts_by`: until then, a consumer without
+  /// a first fetch may only be far from its brokers.
   reading(const consume_options& options, const consumer_config& config, logged_consumer& source, reading_plan& planned,
-          reading_timer& timer, time_order* order, record_writer& writer, context& work)
+          reading_timer& timer, time_order* order, record_writer& writer, context& work,
+          outage::clock::time_point starts_by)
       : options_(options),
         limits_(planned.limits),
         timer_(timer),
@@ -295,7 +297,7 @@ class reading {
         follower_(options.follow_new ? std::make_unique<follower>(options, config, planned) : nullptr),
         idle_(planned.partitions.empty()),
         from_(source.client),
-        watch_(options.cluster, source.warnings, watched()) {
+        watch_(options.cluster, source.warnings, watched(starts_by)) {
     from_.assign(planned.partitions);
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
@@ -334,11 +336,16 @@ class reading {
   }
 
  private:
-  broker_watch::subject watched() {
+  broker_watch::subject watched(outage::clock::time_point starts_by) {
     return {.command = "consume",
             .consequence = "waiting to resume reading",
             .patience = answer_patience + fetch_wait_max_,
-            .look = [this] { return signs_of(from_.metrics(), polling_ && !idle_); },
+            .look =
+                [this, starts_by] {
+                  outage::signs seen = signs_of(from_.metrics(), polling_ && !idle_);
+                  if (!seen.state && outage::clock::now() < starts_by) seen.state = broker_state::fine;
+                  return seen;
+                },
             .give_up =
                 [this] {
                   work_.interrupted.end_waiting();
@@ -566,7 +573,8 @@ void consume_without_group(const consume_options& options, time_order* order, re
     throw usage_error(
         "--last and --sort-by-time cannot be used with -X group.id, which commits records that are not printed");
   config.read_committed = config.read_committed || options.read_committed;
-  const auto give_up_at = std::chrono::steady_clock::now() + options.cluster.timeout;
+  const auto began = std::chrono::steady_clock::now();
+  const auto give_up_at = began + options.cluster.timeout;
   std::optional<logged_consumer> source;
   if (needs_only_partitions(options, config)) {
     give_up_soon(options.cluster, config.connection);
@@ -574,6 +582,8 @@ void consume_without_group(const consume_options& options, time_order* order, re
   }
   reading_plan planned =
       source ? plan_with(source->client, options, work.interrupted) : make_plan(options, config, work.interrupted);
+  // Planning took one connection and a lookup. The first fetch needs up to two more of each.
+  const auto starts_by = began + 4 * (std::chrono::steady_clock::now() - began);
   begin_output(options, work);
   reading_timer timer(options.duration, options.idle_timeout, std::chrono::steady_clock::now());
   consume_options rest = options;
@@ -581,7 +591,8 @@ void consume_without_group(const consume_options& options, time_order* order, re
   while (!work.interrupted) {
     if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
       if (!source) source.emplace(config);
-      const std::uint64_t printed = reading(rest, config, *source, planned, timer, order, writer, work).run();
+      const std::uint64_t printed =
+          reading(rest, config, *source, planned, timer, order, writer, work, starts_by).run();
       source.reset();
       if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
     }

@@ -58,6 +58,15 @@ class Starts(ConsumingTest):
         self.assertTrue(fake.brokers)
         self.assertIn("UNKNOWN_TOPIC_OR_PARTITION", self.run_cli("consume", "absent", brokers=fake.brokers, code=1)[1])
 
+    def test_brokers_that_are_slow_from_the_start_are_not_called_unreachable(self):
+        fake = cli_test.Fake("--protocol", "SASL_PLAINTEXT", "--user", "ann=secret", "--delay", "1400ms")
+        self.addCleanup(fake.end)
+        self.assertTrue(fake.brokers)
+        settings = ("security.protocol=SASL_PLAINTEXT", "sasl.mechanism=SCRAM-SHA-256", "sasl.username=ann", "sasl.password=secret")
+        login = [word for each in settings for word in ("-X", each)] + ["--timeout", "50s"]
+        self.run_cli("topics", "create", "far", *login, brokers=fake.brokers)
+        self.assertNotIn("unreachable", self.run_cli("consume", "far", "--duration", "12s", *login, brokers=fake.brokers)[1])
+
 
 class Ranges(ConsumingTest):
     def offsets(self, *arguments):
