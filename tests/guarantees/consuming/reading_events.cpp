@@ -20,6 +20,9 @@ void allow_repeats_of_turn(stage& on) {
 // --- the application changes what it reads
 
 void add_topic(stage& on) {
+  // Assigning the same topics again goes back to the committed offsets.
+  const bool is_repeated = std::ranges::count(on.records.expected_partitions(), "returns", &topic_partition::topic) > 0;
+  if (is_repeated && !on.has(subscribes)) return;
   on.in_turn([&] { on.read({"orders", "refunds", "returns"}); });
 }
 
