@@ -116,6 +116,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     for (;;) {
       const auto found = std::ranges::find_if(ready_, needs_call);
       if (found == ready_.end()) return;
+      // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): ready_ changes once the lock is released
       const std::shared_ptr<task_queue> tasks = *found;
       tasks->is_io_thread_called_ = true;
       lock.unlock();
