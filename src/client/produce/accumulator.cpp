@@ -60,6 +60,12 @@ void note_records(producer_batch& batch, steady_time step_began, const std::func
   if (batch.records_seen != batch.writer.record_count()) note_records(batch, std::max(step_began, clock()));
 }
 
+/// Removes the opaque value of a record that was not appended.
+KAFKA_NEVER_INLINE accumulator::append_status take_back(producer_batch& batch, accumulator::append_status why) {
+  if (std::ssize(batch.opaques) > batch.writer.record_count()) batch.opaques.pop_back();
+  return why;
+}
+
 }  // namespace
 
 bool accumulator::exceeds_limit(const message& record) const noexcept {
@@ -199,28 +205,27 @@ bool accumulator::reserve(producer_batch& batch, std::size_t held) noexcept {
   return true;
 }
 
-accumulator::append_status accumulator::append_to_open(producer_batch& batch, const message& record, timestamp_ms now,
-                                                       delivery_callback* done) try {
+KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_to_open(producer_batch& batch,
+                                                                                  const message& record,
+                                                                                  timestamp_ms now,
+                                                                                  delivery_callback* done) try {
   const timestamp_ms timestamp = record.timestamp >= 0 ? record.timestamp : now;
   // Nothing may fail once the record is in the batch.
-  const std::int32_t index = batch.writer.record_count();
-  if (done && *done) batch.waiters.reserve(timestamp, index);
+  if (done && *done) batch.waiters.reserve(timestamp, batch.writer.record_count());
   if (rules_.has_notes) batch.reserve_note();
-  if (config_.on_delivery && std::cmp_less_equal(batch.opaques.capacity(), index))
-    batch.opaques.reserve(2 * static_cast<std::size_t>(index) + 1);
+  if (config_.on_delivery) batch.opaques.push_back(record.opaque);
   const bool fits = record.value_pieces.empty()
                         ? batch.writer.append(timestamp, record.key, record.value, record.headers)
                         : batch.writer.append_gathered(timestamp, record.key, record.value_pieces, record.headers);
-  if (!fits) return append_status::too_large;
+  if (!fits) return take_back(batch, append_status::too_large);
   if (done && *done) {
-    batch.waiters.add(std::move(*done), timestamp, index);
+    batch.waiters.add(std::move(*done), timestamp, batch.writer.record_count() - 1);
   } else {
     batch.has_detached = true;
   }
-  if (record.opaque != 0 && config_.on_delivery) batch.set_last_opaque(record.opaque);
   return append_status::appended;
 } catch (const std::bad_alloc&) {
-  return append_status::no_memory;
+  return take_back(batch, append_status::no_memory);
 }
 
 void accumulator::close_open(queue& in, steady_time now) {
@@ -257,7 +262,8 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(qu
   const bool alone = capacity_for(record) > limits_.batch;
   batch_ptr fresh = open_batch(to, record, alone, result);
   if (!fresh) return result.status;
-  if (const auto status = append_to_open(*fresh, record, now, done); status != append_status::appended) {
+  const auto append_first = [&]() KAFKA_NEVER_INLINE_LAMBDA { return append_to_open(*fresh, record, now, done); };
+  if (const auto status = append_first(); status != append_status::appended) {
     open_batches_.fetch_sub(1, std::memory_order_relaxed);
     forget(*fresh);
     uncharge(*fresh);

@@ -72,7 +72,7 @@ struct producer_batch {
   batch_callbacks waiters;
   /// The index and send_permit::watch of each record that has one.
   std::vector<std::pair<std::int32_t, record_watch*>> watches;
-  /// message::opaque of each record, up to the last that has one; empty without producer_config::on_delivery.
+  /// message::opaque of each record; empty without producer_config::on_delivery.
   std::vector<std::uint64_t> opaques;
   /// With produce_rules::has_notes: the note of each record, and the bytes of all keys and values.
   std::vector<record_note> notes;
@@ -137,11 +137,6 @@ struct producer_batch {
   }
   [[nodiscard]] record_amount amount() const noexcept {
     return {static_cast<std::uint64_t>(record_count()), content_bytes};
-  }
-  void set_last_opaque(std::uint64_t opaque) {
-    if (const auto before = static_cast<std::size_t>(writer.record_count()) - 1; opaques.size() != before)
-      opaques.resize(before);
-    opaques.push_back(opaque);
   }
   /// Call it before the record is encoded: add_note() then allocates nothing, and so no record lacks its note.
   void reserve_note() {
