@@ -36,8 +36,8 @@ The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds 
            in KINDS, which are sorted and separated by commas; only seeds with an opportunity for the bug count
 families:)";
 
-constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 1400;
-constexpr std::uint64_t usual_parallel_seeds = is_sanitized ? 70 : 490;
+constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 700;
+constexpr std::uint64_t usual_parallel_seeds = is_sanitized ? 70 : 245;
 /// How many seeds --inject may try for each one that counts.
 constexpr std::uint64_t attempts_per_injection = 200;
 

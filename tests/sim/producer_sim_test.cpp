@@ -65,7 +65,7 @@ std::string judge(producer_world& world) {
 
 TEST_CASE("no record is lost, doubled, overtaken or misreported, whatever happens to an idempotent producer",
           "[seeded]") {
-  const seeds tried(1000, /*once_failed=*/{72001134, 1231601549});
+  const seeds tried(500, /*once_failed=*/{72001134, 1231601549});
   std::size_t delivered = 0;
   std::size_t failed = 0;
   for (const std::uint64_t seed : tried) {

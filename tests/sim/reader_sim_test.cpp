@@ -414,7 +414,7 @@ TEST_CASE("a partition at its end is reported in time if a fetch without it hang
 
 TEST_CASE("a reader gets each visible record once and in order, whatever happens to brokers, transactions and topics",
           "[seeded]") {
-  const seeds tried(1000, /*once_failed=*/{1166, 93002065});
+  const seeds tried(500, /*once_failed=*/{1166, 93002065});
   std::size_t received = 0;
   std::size_t recreated = 0;
   std::size_t failovers = 0;

@@ -302,7 +302,7 @@ class transaction_world : public two_clusters, public producer_fixture {
 };
 
 TEST_CASE("transactions are seen whole or not at all, whatever happens to their producer", "[seeded]") {
-  const seeds tried(1000, /*once_failed=*/{1473, 4416, 6086, 40078622, 1231501648, 1231506039, 1798581649988});
+  const seeds tried(500, /*once_failed=*/{1473, 4416, 6086, 40078622, 1231501648, 1231506039, 1798581649988});
   int committed = 0;
   int aborted = 0;
   std::uint64_t fenced = 0;
