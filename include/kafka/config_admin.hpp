@@ -42,6 +42,21 @@ enum class config_source : std::int8_t {
 };
 [[nodiscard]] const char* to_string(config_source value) noexcept;
 
+/// How brokers parse a value. The values match Kafka's (KIP-569).
+enum class config_value_type : std::int8_t {
+  unknown = 0,
+  boolean = 1,
+  string = 2,
+  int32 = 3,
+  int16 = 4,
+  int64 = 5,
+  float64 = 6,
+  /// Separated by commas.
+  list = 7,
+  class_name = 8,
+  password = 9,
+};
+
 struct config_entry {
   std::string name{};
   /// Empty if it is not set, or secret.
@@ -50,8 +65,13 @@ struct config_entry {
   bool read_only = false;
   /// Brokers do not report the value.
   bool sensitive = false;
+  /// Unknown before Kafka 2.6. Not compared.
+  config_value_type type = config_value_type::unknown;
 
-  friend bool operator==(const config_entry&, const config_entry&) = default;
+  friend bool operator==(const config_entry& a, const config_entry& b) noexcept {
+    return a.name == b.name && a.value == b.value && a.source == b.source && a.read_only == b.read_only &&
+           a.sensitive == b.sensitive;
+  }
 };
 
 struct config_description {

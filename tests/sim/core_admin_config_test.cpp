@@ -32,6 +32,8 @@ TEST_CASE_METHOD(admin_fixture, "a topic's configuration is changed key by key")
   CHECK(entry_of(reported[0], "retention.ms")->value == "5000");
   CHECK(entry_of(reported[0], "retention.ms")->source == config_source::topic);
   CHECK(entry_of(reported[0], "cleanup.policy")->value == "delete,compact");
+  CHECK(entry_of(reported[0], "retention.ms")->type == config_value_type::int64);
+  CHECK(entry_of(reported[0], "cleanup.policy")->type == config_value_type::list);
   CHECK(entry_of(reported[0], "segment.bytes")->source != config_source::topic);
 
   REQUIRE_FALSE(

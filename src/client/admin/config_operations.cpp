@@ -125,7 +125,8 @@ class configs_description : public resource_operation {
       entries.reserve(one.configs.size());
       for (auto& config : one.configs) {
         entries.push_back({std::move(config.name), std::move(config.value),
-                           static_cast<config_source>(config.config_source), config.read_only, config.is_sensitive});
+                           static_cast<config_source>(config.config_source), config.read_only, config.is_sensitive,
+                           static_cast<config_value_type>(config.config_type)});
       }
       std::sort(entries.begin(), entries.end(), [](auto& left, auto& right) { return left.name < right.name; });
       for (const std::size_t index : done) entries_[index] = entries;
