@@ -102,6 +102,7 @@ class header_range {
 
  private:
   friend struct client::record_chunk;
+  friend class record_view;
   [[nodiscard]] std::span<const header> decoded() const;
 
   const char* data_ = nullptr;
@@ -176,6 +177,21 @@ class retained_messages {
 
 }  // namespace client
 
+/// A whole record batch as the broker sent it, even if a poll returns only some of its records.
+struct batch_description {
+  /// Identifies the batch within its partition. In a compacted topic, the record at this offset may be gone.
+  std::int64_t last_offset = -1;
+  /// -1 if the producer was not idempotent.
+  std::int64_t producer_id = -1;
+  std::int32_t record_count = 0;
+  /// The size with the batch's header, and what it would be without compression.
+  std::uint32_t bytes = 0;
+  std::uint32_t uncompressed_bytes = 0;
+  compression codec = compression::none;
+
+  friend bool operator==(const batch_description&, const batch_description&) noexcept = default;
+};
+
 /// A fetched record. Borrows from the `records` it came from and must not outlive it. Cheap to copy.
 class record_view {
  public:
@@ -191,6 +207,8 @@ class record_view {
   [[nodiscard]] bytes_view key() const noexcept { return key_; }
   [[nodiscard]] bytes_view value() const noexcept { return value_; }
   [[nodiscard]] const header_range& headers() const noexcept { return headers_; }
+  /// The batch that contains the record.
+  [[nodiscard]] batch_description batch() const noexcept;
 
   /// A copy that owns its data. Use it to keep single records without keeping the whole fetched buffer in memory.
   [[nodiscard]] record retain() const;

@@ -61,6 +61,7 @@ std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<re
   const set_origin origin{{*from.content.topic, first.partition()}, from.content.topic, first.offset()};
   if (open_batch(reader.batch(), origin, pool, chunk)) return nullptr;
   chunk.timestamp_type = from.content.timestamp_type;
+  chunk.data.describe_as(from.content.data.description());
   return std::make_unique<kept_batch>(std::move(chunk), memory);
 }
 

@@ -52,6 +52,15 @@ error decompressed(const record_batch_header& header, std::span<const std::byte>
   return {};
 }
 
+batch_description describe(const record_batch& batch, std::int32_t records, std::size_t uncompressed_bytes) noexcept {
+  return {.last_offset = batch.last_offset(),
+          .producer_id = batch.header().producer_id,
+          .record_count = records,
+          .bytes = static_cast<std::uint32_t>(batch.bytes().size()),
+          .uncompressed_bytes = static_cast<std::uint32_t>(uncompressed_bytes),
+          .codec = batch.header().codec()};
+}
+
 }  // namespace
 
 error batch_records::check() const {
@@ -77,6 +86,7 @@ error record_batch::open(buffer_pool& pool, batch_records& out) const {
   if (static_cast<std::size_t>(header_.record_count) > opened.bytes_.size() / record_bytes_min)
     return corrupt("the batch is too short for its record count");
   opened.cursor_ = record_cursor(header_, opened.bytes_.span(), limits_.lenient);
+  opened.description_ = describe(*this, header_.record_count, batch_overhead + opened.bytes_.size());
   out = std::move(opened);
   return {};
 }
@@ -86,6 +96,7 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
   if (header_.codec_id() == 0) {
     opened.bytes_ = bytes_;
     opened.cursor_ = record_cursor::over_messages(bytes_.span(), 0, std::nullopt);
+    opened.description_ = describe(*this, 1, bytes_.size());
     out = std::move(opened);
     return {};
   }
@@ -100,6 +111,7 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
   if (error failed = decompressed(header_, wrapper.value.bytes(), pool, limits_, opened.bytes_)) return failed;
 
   legacy_message inner;
+  std::int32_t count = 0;
   for (auto rest = opened.bytes_.span(); !rest.empty(); rest = rest.subspan(inner.size)) {
     if (limits_.lenient && legacy_message_is_cut_off(rest)) {
       opened.bytes_ = opened.bytes_.slice(0, opened.bytes_.size() - rest.size());
@@ -109,6 +121,7 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
     if (!legacy_crc_matches(rest.first(inner.size))) return corrupt("the CRC of a nested message is wrong");
     if ((inner.attributes & batch_attributes::codec_mask) != 0)
       return corrupt("a compressed message contains another compressed message");
+    ++count;
   }
   if (inner.size == 0) return corrupt("a compressed message contains no messages");
   // In format 1, inner offsets count from the first inner message (KIP-31). If the wrapper has offset 0 but its last
@@ -122,6 +135,7 @@ error record_batch::open_messages(buffer_pool& pool, batch_records& out) const {
   std::optional<timestamp_ms> log_append_time;
   if (header_.timestamp_kind() == timestamp_type::log_append_time) log_append_time = wrapper.timestamp;
   opened.cursor_ = record_cursor::over_messages(opened.bytes_.span(), offset_base, log_append_time);
+  opened.description_ = describe(*this, count, opened.bytes_.size());
   out = std::move(opened);
   return {};
 }

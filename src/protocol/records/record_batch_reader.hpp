@@ -5,6 +5,7 @@
 #include <cstdint>
 
 #include <kafka/error.hpp>
+#include <kafka/record.hpp>
 
 #include "base/buffer_pool.hpp"
 #include "base/shared_bytes.hpp"
@@ -35,6 +36,9 @@ class batch_records {
   [[nodiscard]] record_cursor cursor() const noexcept { return cursor_; }
   /// The bytes that the records borrow from. Memory budgets count their `pinned_bytes()`.
   [[nodiscard]] const shared_bytes& bytes() const noexcept { return bytes_; }
+  [[nodiscard]] const batch_description& description() const noexcept { return description_; }
+  /// For records that were copied out of a fetched batch.
+  void describe_as(const batch_description& fetched) noexcept { description_ = fetched; }
   /// Reads all records once. If this returns no error, cursors cannot fail.
   [[nodiscard]] error check() const;
 
@@ -42,6 +46,7 @@ class batch_records {
   friend class record_batch;
   shared_bytes bytes_;
   record_cursor cursor_;
+  batch_description description_;
 };
 
 /// One batch of a set. Its frame and CRC are right. Shares the set's bytes.

@@ -72,6 +72,10 @@ std::span<const header> header_range::decoded() const {
   return {first, size()};
 }
 
+batch_description record_view::batch() const noexcept {
+  return headers_.chunk_ ? headers_.chunk_->data.description() : batch_description{};
+}
+
 record record_view::retain() const {
   record out;
   out.topic = topic_;
@@ -159,6 +163,7 @@ void client::record_chunk::decode(protocol::record_cursor& walk, std::size_t wan
   common.partition_ = partition;
   common.leader_epoch_ = leader_epoch;
   common.timestamp_type_ = timestamp_type;
+  common.headers_.chunk_ = this;
   protocol::record_cursor at = walk;  // a local one stays in registers
   for (const record_view* const end = out + wanted; out != end; ++out) {
     // The views of a very large poll do not fit in the cache. Each spans two of its lines.

@@ -123,6 +123,19 @@ TEST_CASE("a message alone is a batch of one record") {
   CHECK(reader.batch().next_offset() == 10);
 }
 
+TEST_CASE("the description of a compressed message counts the messages inside") {
+  if (!gzip_is_built()) return;
+  const std::string inside = serialized({.offset = 0, .value = "a"}) + serialized({.offset = 1, .key = "k"});
+  const std::string whole = wrapped({.offset = 12}, inside);
+  const batch_description wanted{.last_offset = 12,
+                                 .record_count = 2,
+                                 .bytes = static_cast<std::uint32_t>(whole.size()),
+                                 .uncompressed_bytes = static_cast<std::uint32_t>(inside.size()),
+                                 .codec = compression::gzip};
+  CHECK(read(whole).owners.at(0).description() == wanted);
+  CHECK(read(inside).owners.at(1).description().record_count == 1);
+}
+
 TEST_CASE("a cursor that skips messages inside a compressed one continues with the next message") {
   if (!gzip_is_built()) return;
   const std::string inside = serialized({.offset = 0, .value = "a"}) + serialized({.offset = 1, .key = "k"}) +

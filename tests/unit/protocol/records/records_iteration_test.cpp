@@ -9,6 +9,7 @@
 #include <vector>
 
 #include "base/backoff.hpp"
+#include "protocol/compression/compression.hpp"
 #include "protocol/records/record_batch_writer.hpp"
 #include "protocol/records/record_chunk.hpp"
 #include "support/catch.hpp"
@@ -109,4 +110,37 @@ TEST_CASE("a cursor that skips more records than it has stops at the end without
   record_ref record;
   CHECK_FALSE(cursor.next(record));
   CHECK_FALSE(cursor.failed());
+}
+
+TEST_CASE("each record of a partly returned batch describes the whole batch") {
+  buffer_pool pool;
+  const std::string value(500, 'v');
+  const std::vector<header> headers{{"a", "1"}};
+  std::size_t plain_bytes = 0;
+  for (const compression codec : {compression::none, compression::lz4}) {
+    if (!compression_supported(codec)) continue;
+    record_batch_writer writer(pool, {.bytes_max = 10'000});
+    for (std::size_t index = 0; index != 4; ++index)
+      REQUIRE(writer.append(1, {}, value, std::span(headers).first(index % 2)));
+    sealed_batch sealed;
+    REQUIRE_FALSE(writer.seal({.codec = codec, .base_offset = 10, .producer = {7, 0, 0}}, sealed));
+    if (codec == compression::none) plain_bytes = sealed.bytes().size();
+    record_batch_reader reader(sealed.bytes());
+    REQUIRE(reader.next() == batch_step::batch);
+    client::record_chunk chunk;
+    REQUIRE_FALSE(reader.batch().open(pool, chunk.data));
+    chunk.topic = std::make_shared<const std::string>("t");
+    chunk.cursor = chunk.data.cursor();
+    chunk.count = 3;
+    chunk.skip(1);
+    const batch_description wanted{.last_offset = 13,
+                                   .producer_id = 7,
+                                   .record_count = 4,
+                                   .bytes = static_cast<std::uint32_t>(sealed.bytes().size()),
+                                   .uncompressed_bytes = static_cast<std::uint32_t>(plain_bytes),
+                                   .codec = codec};
+    const records some(std::vector{chunk});
+    CHECK(std::ranges::count(some, wanted, &record_view::batch) == 2);
+  }
+  CHECK(record_view().batch() == batch_description{});
 }
