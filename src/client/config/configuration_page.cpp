@@ -57,6 +57,20 @@ void append_table(std::string& page, std::string_view title, std::string_view ab
   for (const client::config_row<Config>& row : client::config_rows<Config>()) append_row(page, row, prefix);
 }
 
+/// The name, and the kinds of client that have a row for it: a row takes precedence over ignoring or rejecting it.
+std::string memberless_name(std::string_view name) {
+  std::string clients;
+  const auto add = [&](const auto& config, std::string_view kind) {
+    if (!has_property(config, name)) return;
+    if (!clients.empty()) clients += " and ";
+    clients += kind;
+  };
+  add(producer_config{}, "[producers](#producer)");
+  add(consumer_config{}, "[consumers](#consumer)");
+  add(admin_config{}, "[admin clients](#admin)");
+  return clients.empty() ? code(name) : code(name) + " (except for " + clients + ")";
+}
+
 void append_memberless(std::string& page) {
   page +=
       "\n## Accepted without effect\n\nThese request the client's normal behaviour, apply only to Java, or tune what "
@@ -65,7 +79,7 @@ void append_memberless(std::string& page) {
   for (const client::memberless_property& each : client::memberless_properties()) {
     if (!each.refusal.empty()) continue;
     page += before;
-    page += code(each.name);
+    page += memberless_name(each.name);
     before = ", ";
   }
   page +=
@@ -73,7 +87,8 @@ void append_memberless(std::string& page) {
       "rejected |\n|---|---|---|\n";
   for (const client::memberless_property& each : client::memberless_properties()) {
     if (each.refusal.empty()) continue;
-    page += "| " + code(each.name) + " | " + code(each.harmless) + " | " + std::string(each.refusal) + " |\n";
+    page +=
+        "| " + memberless_name(each.name) + " | " + code(each.harmless) + " | " + std::string(each.refusal) + " |\n";
   }
 }
 

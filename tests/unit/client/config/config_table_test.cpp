@@ -304,6 +304,13 @@ TEST_CASE("docs/configuration.md is what the table says now") {
   CHECK(page == configuration_markdown());
 }
 
+TEST_CASE("the configuration page names the client that applies an otherwise ignored or rejected property") {
+  const std::string page = configuration_markdown();
+  CHECK_THAT(page, Catch::Matchers::Contains("`debug`, `default.api.timeout.ms` (except for [admin clients](#admin))"));
+  CHECK_THAT(page, Catch::Matchers::Contains("`share.acquire.mode` (except for [consumers](#consumer))"));
+  CHECK_THAT(page, Catch::Matchers::Contains("| `retries` (except for [producers](#producer)) |"));
+}
+
 TEST_CASE("the configuration page has a line for every row") {
   const std::string page = configuration_markdown();
   CHECK_THAT(page, Catch::Matchers::Contains("| `linger.ms` | `linger` | `5` | 0 ... 2147483647 | "));
