@@ -25,6 +25,16 @@ class Access(CliTest):
     def setUpClass(cls):
         cls.fake = Fake("--config", "authorizer.class.name=any", "--config", "allow.everyone.if.no.acl.found=true")
 
+    def test_a_quota_entity_may_be_a_certificate_subject_but_not_a_misspelled_type(self):
+        for name in ("CN=a,OU=b", "CN=a,O=Shop\\, Inc.,OU=urn:b"):
+            self.run_cli("quotas", "set", f"user:{name},client-id:c", "producer_byte_rate=5")
+            self.assertEqual(json.loads(self.out("quotas", "list", f"user:{name}", "--json")),
+                             {"user": name, "client-id": "c", "key": "producer_byte_rate", "value": 5})
+            self.run_cli("quotas", "unset", f"client-id:c,user:{name}", "producer_byte_rate")
+            self.assertEqual(self.out("quotas", "list", f"user:{name}"), b"")
+        for entity in ("user:alice,bob", "user:CN=a,clientid:c", "user:CN=a,client-id=c", "user:CN=a,"):
+            self.run_cli("quotas", "set", entity, "producer_byte_rate=5", code=2)
+
     def test_rules_are_added_found_and_deleted(self):
         self.assertEqual(rows(self.out("acls", "add", "alice", "read,describe", "orders", "group:billing")),
                          [["allow", "User:alice", "*", operation, kind, "literal", name]

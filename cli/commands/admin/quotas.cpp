@@ -19,14 +19,26 @@ namespace {
 constexpr const char* entity_doc =
     "user:NAME, client-id:NAME, user:NAME,client-id:NAME or ip:ADDRESS. Omit the name to select the default quota";
 
+/// Whether the text after a comma belongs to the name before it, as in the certificate subject `CN=a,OU=b`. A
+/// misspelled entity type does not. Backslashes stay, because a subject has them in Kafka too: `O=Shop\, Inc.`.
+bool continues_subject(const std::string& name, const std::string& part) {
+  const bool names_type = part.find(':') < part.find('=') || part.starts_with("client-id=");
+  return name.find('=') != std::string::npos && !part.empty() && !names_type;
+}
+
 quota_entity quota_entity_of(const std::string& text) {
   quota_entity out;
+  std::string type;
   for (std::size_t begin = 0; begin <= text.size();) {
     const std::size_t end = std::min(text.find(',', begin), text.size());
     const std::string part = text.substr(begin, end - begin);
     begin = end + 1;
+    if (!out.empty() && continues_subject(out[type].value_or(""), part)) {
+      *out[type] += ',' + part;
+      continue;
+    }
     const std::size_t colon = part.find(':');
-    const std::string type = part.substr(0, colon);
+    type = part.substr(0, colon);
     if (colon == std::string::npos || (type != "user" && type != "client-id" && type != "ip"))
       throw usage_error("\"" + text + "\" is not valid; expected " + entity_doc);
     const std::string name = part.substr(colon + 1);
@@ -130,6 +142,7 @@ constexpr const char* quotas_examples =
     "  kafka-cli quotas list\n"
     "  kafka-cli quotas set user:alice producer_byte_rate=1048576 consumer_byte_rate=2097152\n"
     "  kafka-cli quotas set user: request_percentage=50  the default for all users\n"
+    "  kafka-cli quotas set user:CN=billing,O=shop producer_byte_rate=1048576\n"
     "  kafka-cli quotas unset user:alice,client-id:import producer_byte_rate\n"
     "The other keys are controller_mutation_rate and, for IP addresses, connection_creation_rate.\n";
 
