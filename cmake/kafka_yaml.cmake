@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
-# yaml-cpp, with which kafka-bench reads workload files. The target kafka_yaml always exists: it defines KAFKA_BENCH_YAML as 1 and
-# links the library, or defines it as 0. KAFKA_HAVE_YAML says which.
+# yaml-cpp, with which kafka-bench and `kafka-cli apply` read files. The target kafka_yaml always exists: it defines KAFKA_BENCH_YAML
+# as 1 and links the library, or defines it as 0. KAFKA_HAVE_YAML says which, in all directories.
 include_guard(GLOBAL)
-set(KAFKA_WITH_YAML AUTO CACHE STRING "YAML in kafka-bench (yaml-cpp): ON (required), OFF, or AUTO (when found)")
+set(KAFKA_WITH_YAML AUTO CACHE STRING "YAML in kafka-cli and kafka-bench (yaml-cpp): ON (required), OFF, or AUTO (when found)")
 set_property(CACHE KAFKA_WITH_YAML PROPERTY STRINGS AUTO ON OFF)
 
 # Sets `result` to the name of a target for the library, or to nothing.
@@ -60,11 +60,12 @@ if(KAFKA_WITH_YAML STREQUAL "AUTO" OR KAFKA_WITH_YAML)
   endif()
 endif()
 
+set(KAFKA_HAVE_YAML ${KAFKA_HAVE_YAML} CACHE INTERNAL "")
 add_library(kafka_yaml INTERFACE)
 target_compile_definitions(kafka_yaml INTERFACE KAFKA_BENCH_YAML=$<BOOL:${KAFKA_HAVE_YAML}>)
 if(KAFKA_HAVE_YAML)
-  message(STATUS "asio-kafka: YAML in kafka-bench on (yaml-cpp)")
+  message(STATUS "asio-kafka: YAML in kafka-cli and kafka-bench on (yaml-cpp)")
   target_link_libraries(kafka_yaml INTERFACE ${yaml_library})
 else()
-  message(STATUS "asio-kafka: YAML in kafka-bench off (${why})")
+  message(STATUS "asio-kafka: YAML in kafka-cli and kafka-bench off (${why})")
 endif()
