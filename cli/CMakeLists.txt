@@ -151,6 +151,7 @@ kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
 if(BUILD_SHARED_LIBS)
   kafka_sources(kafka_cli_parts GROUP names ../src/base/name_matcher.cpp ../src/base/pattern_program.cpp)
 endif()
+include(${CMAKE_CURRENT_LIST_DIR}/commands/settings/settings.cmake)
 kafka_compile_together(kafka_cli_parts)
 target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")
 target_compile_options(kafka_cli_parts PRIVATE

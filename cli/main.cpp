@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Exit codes: 0 success (also when standard output was closed early, as by `| head`), 1 failure, 2 usage error, 130
 // after Ctrl-C, 143 after SIGTERM, 129 after SIGHUP. The verifiable commands return 1 instead of 2, like Kafka's own
-// tools. Data goes to standard output, everything else to standard error.
+// tools. `apply --dry-run` returns 3 for drift. Data goes to standard output, everything else to standard error.
 #include <cstdio>
 #include <exception>
 
@@ -11,6 +11,7 @@
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/escapes.hpp"
+#include "cli/text/exit_status.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -39,6 +40,8 @@ int guarded(const std::string& name, const std::function<void()>& step, const in
     if (interrupted.output_closed())
       complain((name + ": interrupted: the output is incomplete because its reader stopped reading").c_str(), 0);
     return 0;
+  } catch (const exit_status& status) {
+    return status.code;
   } catch (const usage_error& wrong) {
     return complain(wrong.what(), usage);
   } catch (const error& failure) {

@@ -28,7 +28,8 @@ constexpr const char* program_examples =
     "Run kafka-cli COMMAND --help for the options of a command. The options above can appear before or "
     "after the command.\n"
     "Data goes to standard output and everything else to standard error. The exit code is 0 on success, 1 "
-    "on failure, 2 for a usage error, 129 after SIGHUP, 130 after Ctrl-C and 143 after SIGTERM.\n"
+    "on failure, 2 for a usage error, 3 if apply --dry-run finds a difference, 129 after SIGHUP, 130 after Ctrl-C and "
+    "143 after SIGTERM.\n"
     "The go-kafka command-line syntax is also supported:\n"
     "  kafka-cli -brokers a:9092,b:9092 -consume -topic orders -offset 1\n";
 

@@ -23,6 +23,8 @@ void declare_reassign(command_set& program);
 void declare_acls(command_set& program);
 void declare_users(command_set& program);
 void declare_quotas(command_set& program);
+void declare_export(command_set& program);
+void declare_apply(command_set& program);
 void declare_transactions(command_set& program);
 void declare_produce(command_set& program);
 void declare_consume(command_set& program);
@@ -56,7 +58,7 @@ inline void declare_commands(command_set& program) {
                  declare_copy, declare_configs, declare_schemas, declare_doctor});
   declare_group("Cluster administration",
                 {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete,
-                 declare_transactions, declare_acls, declare_users, declare_quotas});
+                 declare_transactions, declare_acls, declare_users, declare_quotas, declare_export, declare_apply});
   declare_group("Setup and local testing",
                 {declare_profiles, declare_completion, declare_fake, declare_demo, declare_config_page});
   declare_group("Tools for Kafka's system tests",

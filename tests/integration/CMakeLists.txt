@@ -32,6 +32,7 @@ file(GENERATE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/programs.cmake" CONTENT
 "set(integration_python [[${Python3_EXECUTABLE}]])
 set(integration_cli [[$<TARGET_FILE:kafka-cli>]])
 set(integration_has_bench $<TARGET_EXISTS:kafka-bench>)
+set(integration_has_yaml ${KAFKA_HAVE_YAML})
 set(integration_broker [[${PROJECT_SOURCE_DIR}/scripts/broker]])
 set(integration_tests [[${CMAKE_CURRENT_SOURCE_DIR}]])
 set(integration_folder [[${CMAKE_CURRENT_BINARY_DIR}]])

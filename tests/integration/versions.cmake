@@ -91,6 +91,12 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/Schemas PROPERTIES FIXTURES_REQUIRED integration/${integration_newest})
   mark_slow(integration/${integration_newest} Faults VerifiableProducer Telemetry Schemas)
   mark_slow(integration SchemaPeers)
+  if(integration_has_yaml)
+    add_test(integration/${integration_newest}/Apply "${integration_python}" -B "${integration_tests}/apply_test.py"
+      "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-apply" ${integration_newest})
+    set_tests_properties(integration/${integration_newest}/Apply PROPERTIES TIMEOUT 600)
+    mark_slow(integration/${integration_newest} Apply)
+  endif()
   if(integration_has_bench)
     add_test(integration/${integration_newest}/LoadRunsOnNodes "${integration_python}" -B "${integration_tests}/load_run_test.py"
       "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-load" ${integration_newest} LoadRunsOnNodes)

@@ -109,6 +109,12 @@ class Files(Case):
         output(self.cli, "produce", "events", *options, "-v", value)
         self.assertEqual(output(self.cli, "consume", "events", "-e", *options), value + "\n")
 
+    def test_kafka_cli_applies_and_exports_yaml(self):
+        file, options = self.work / "topic.yaml", ("-q", "-b", self.start_cluster())
+        file.write_text("{apiVersion: kafka.jikkou.io/v1, kind: KafkaTopic, metadata: {name: applied}}")
+        output(self.cli, "apply", file, "--yes", *options)
+        self.assertIn('name: "applied"', output(self.cli, "export", *options))
+
     def test_kafka_bench_measures_both_roles(self):
         told = output(self.bench, "steady", "-b", self.start_cluster(), "-t", "t", "--warm-up", "0", "--seconds", "0.1")
         self.assertRegex(told, "(?s)until acknowledged.*until read")

@@ -1,0 +1,16 @@
+// SPDX-License-Identifier: Apache-2.0
+// Sends the changes of a plan, many in each request.
+#pragma once
+
+#include "cli/commands/settings/change_plan.hpp"
+
+namespace kafka::cli::settings {
+
+/// Asks the cluster whether it would accept the topics and quotas. Kafka has no such request for ACLs. Prints what it
+/// rejects, and then throws. In a dry run, the user needs no right to make the changes.
+void validate_changes(admin& client, const change_plan& plan, bool is_dry_run);
+
+/// Unless all changes succeed, prints what was done, and then throws.
+void execute_changes(admin& client, const change_plan& plan, const interrupts& interrupted);
+
+}  // namespace kafka::cli::settings

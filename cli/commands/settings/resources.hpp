@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+// Topics, ACLs and quotas, as files declare them or as a cluster has them.
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <set>
+#include <string>
+#include <string_view>
+
+#include <kafka/access_admin.hpp>
+#include <kafka/quota_admin.hpp>
+
+namespace kafka::cli::settings {
+
+/// A line of a file, counted from 1. Empty for what a cluster has.
+struct origin {
+  std::string_view file = {};
+  int line = 0;
+
+  [[nodiscard]] std::string text() const { return std::string(file) + ": line " + std::to_string(line); }
+};
+
+struct setting {
+  std::string value = {};
+  origin where = {};
+  /// Brokers do not report the value.
+  bool is_hidden = false;
+};
+
+struct topic_resource {
+  /// -1: the broker's default for a new topic, and any number for an existing one.
+  std::int32_t partitions = -1;
+  std::int16_t replicas = -1;
+  /// What the topic overrides, even with the default value.
+  std::map<std::string, setting> configs = {};
+  origin where = {};
+  origin partitions_at = {};
+  origin replicas_at = {};
+};
+
+struct quota_resource {
+  /// By Kafka's keys.
+  std::map<std::string, double> values = {};
+  origin where = {};
+};
+
+/// Sorted by resource.
+using acl_map = std::map<acl_binding, origin>;
+
+struct resources {
+  std::map<std::string, topic_resource> topics;
+  acl_map acls;
+  /// The principals that files name, even without ACLs.
+  std::set<std::string> principals;
+  std::map<quota_entity, quota_resource> quotas;
+};
+
+/// These settings belong to a running reassignment, so they are neither exported nor changed.
+[[nodiscard]] inline bool is_throttle(std::string_view key) {
+  return key.ends_with(".replication.throttled.replicas");
+}
+
+}  // namespace kafka::cli::settings
