@@ -244,6 +244,10 @@ const message* record_input::next_row() {
   csv_record_reader& rows = *current_->rows();
   try {
     const json_record* row = rows.next();
+    if (line_number_ == 0 && rows.line_after_title() > 0) {
+      remarks_.push_back(current_->name() + ": skipped the lines above the column names in line " +
+                         std::to_string(rows.line_after_title()));
+    }
     line_number_ = rows.line_number();
     if (!row) return nullptr;
     ++lines_;

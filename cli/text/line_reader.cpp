@@ -38,6 +38,12 @@ std::uint64_t line_reader::waiting() const noexcept {
 
 std::size_t line_reader::find_delimiter(std::size_t from) const noexcept {
   const std::string_view held(buffer_.data(), end_);
+  if (splits_at_returns_) {
+    for (std::size_t at = from; at < end_; ++at) {
+      if (held[at] == '\n' || (held[at] == '\r' && at + 1 < end_ && held[at + 1] != '\n')) return at;
+    }
+    return std::string_view::npos;
+  }
   if (delimiter_.size() == 1) return held.find(delimiter_.front(), from);
   return delimiter_.empty() ? std::string_view::npos : held.find(delimiter_, from);
 }

@@ -19,6 +19,10 @@ class line_reader {
 
   /// Lines end with this text instead of a line feed. Empty: the whole input is one line. Call it before next().
   void set_delimiter(std::string delimiter) { delimiter_ = std::move(delimiter); }
+  /// Whether a carriage return without a line feed after it also ends the next lines. Not with set_delimiter.
+  void split_at_returns(bool is_wanted) noexcept { splits_at_returns_ = is_wanted; }
+  /// Whether the line that next() has just returned ended with such a carriage return.
+  [[nodiscard]] bool ended_at_return() const noexcept { return begin_ > 0 && buffer_[begin_ - 1] == '\r'; }
 
   /// The next line without its line feed, valid until the next call; nothing at the end. A last line without a line
   /// feed counts, unless the source was stopped, because the rest of the line may be missing. Throws what the source
@@ -40,6 +44,7 @@ class line_reader {
   std::size_t begin_ = 0;
   std::size_t end_ = 0;
   bool finished_ = false;
+  bool splits_at_returns_ = false;
 };
 
 }  // namespace kafka::cli

@@ -71,6 +71,12 @@ class Csv(CliTest):
             self.assertEqual([(each["key"], each["value"]) for each in self.records(name)],
                              [("k1", "two\nlines"), (None, "gr\u00fcn")])
 
+    def test_a_skipped_title_causes_one_notice(self):
+        name = self.topic()
+        told = self.run_cli("produce", name, "--csv", stdin=b"Orders\r\rkey,value\rk,a\rk,b\r")[1]
+        self.assertEqual(told.count("standard input: skipped the lines above the column names in line 3"), 1)
+        self.assertEqual(self.out("consume", name, "-e"), b"a\nb\n")
+
     def test_an_ambiguous_csv_row_is_rejected_with_its_line_number(self):
         name = self.topic()
         for data, told in ((b"key,value\nk,\"a\nb\"\nk,v,w\n", "standard input: line 4: the row has 3 cells"),

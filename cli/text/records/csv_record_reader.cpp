@@ -29,6 +29,13 @@ std::string name_of(std::string_view cell) {
   return to_lower(std::string(cell.substr(0, cell.find_last_not_of(' ') + 1)));
 }
 
+std::ptrdiff_t known_columns(const csv_row& row) {
+  std::ptrdiff_t count = 0;
+  for (std::size_t at = 0; at < row.size(); ++at)
+    count += std::count(std::begin(column_names), std::end(column_names), name_of(row[at]));
+  return count;
+}
+
 }  // namespace
 
 const json_record* csv_record_reader::next() {
@@ -66,7 +73,7 @@ bool csv_record_reader::read_row() {
       if (!line && lines_ + 1 == row_begin_) return false;
       if (!line) refuse_csv("a quoted cell has no closing quote");
       ++lines_;
-      complete = row_.add(*line);
+      complete = row_.add(*line, from_.ended_at_return() ? '\r' : '\n');
     }
   } while (row_.is_blank());
   return true;
@@ -74,21 +81,56 @@ bool csv_record_reader::read_row() {
 
 void csv_record_reader::read_heading() {
   constexpr std::string_view separator_hint = "sep=";  // for Excel
-  for (;;) {
+  constexpr std::size_t title_lines_max = 20;
+  std::vector<std::string> title;
+  from_.split_at_returns(true);
+  while (title.size() <= title_lines_max) {
+    const bool follows_return = from_.ended_at_return();
     const auto line = from_.next();
-    if (!line) return;
-    row_begin_ = ++lines_;
+    if (!line) break;
+    ++lines_;
+    if (title.empty()) row_begin_ = lines_;
     if (line->find_first_not_of(" \r,;\t") == std::string_view::npos || line->starts_with(separator_hint)) continue;
-    choose_separator(*line);
+    // Below other text, the word "value" alone may be data.
+    if (!choose_separator(*line) || (!title.empty() && known_columns(row_) < 2)) {
+      title.emplace_back(*line);
+      continue;
+    }
+    row_begin_ = lines_;
     name_columns();
+    check_title(title);
+    if (!title.empty()) line_after_title_ = lines_;
+    from_.split_at_returns(follows_return || from_.ended_at_return());
     has_heading_ = true;
     return;
   }
+  if (title.empty()) return;
+  refuse_csv("the first row must name the columns, including \"value\", separated by commas, semicolons or tabs");
 }
 
-void csv_record_reader::choose_separator(std::string_view line) {
-  if (line.substr(0, line.size() - 1).find('\r') != std::string_view::npos)
-    refuse_csv("lines end with a carriage return only; save the file with LF or CRLF line endings");
+void csv_record_reader::check_title(const std::vector<std::string>& lines) const {
+  csv_row row = row_;
+  bool is_complete = true;
+  bool has_record = false;
+  for (const std::string& line : lines) {
+    if (is_complete) row.clear();
+    try {
+      is_complete = row.add(line);
+    } catch (const std::runtime_error&) {
+      is_complete = true;
+      continue;
+    }
+    // Spreadsheets pad a title, or a label with its text, with empty cells.
+    std::size_t filled = 0;
+    for (std::size_t at = 0; at < row.size(); ++at) filled += row[at].empty() ? 0U : 1U;
+    const bool has_value = !row[places_[value]].empty();
+    if (has_value ? filled > 1 || places_[value] > 0 : filled > 2 && row.size() > places_[value]) has_record = true;
+  }
+  if (has_record || !is_complete)
+    refuse_csv("the lines above these column names could be records; remove them, or move the names to the first row");
+}
+
+bool csv_record_reader::choose_separator(std::string_view line) {
   for (const char separator : {',', ';', '\t'}) {
     csv_row tried(separator);
     try {
@@ -102,9 +144,9 @@ void csv_record_reader::choose_separator(std::string_view line) {
     // A spreadsheet with one column writes no separator, and quotes only the one that it would use.
     row_ = tried.size() > 1 ? std::move(tried) : csv_row('\0');
     if (row_.size() == 0) row_.add(line);
-    return;
+    return true;
   }
-  refuse_csv("the first row must name the columns, including \"value\", separated by commas, semicolons or tabs");
+  return false;
 }
 
 void csv_record_reader::name_columns() {

@@ -19,12 +19,9 @@ std::string_view csv_row::operator[](std::size_t cell) const {
   return std::string_view(text_).substr(begin, ends_[cell] - begin);
 }
 
-bool csv_row::add(std::string_view line) {
+bool csv_row::add(std::string_view line, char ending) {
   bool more = true;
-  if (open_) {
-    text_ += '\n';
-    more = take_quoted(line);
-  }
+  if (open_) more = take_quoted(line);
   while (more) {
     const std::size_t begin = std::min(line.find_first_not_of(' '), line.size());
     if (!line.substr(begin).starts_with('"')) {
@@ -37,6 +34,7 @@ bool csv_row::add(std::string_view line) {
     quoted_ = open_ = true;
     more = take_quoted(line);
   }
+  if (open_) text_ += ending;
   return !open_;
 }
 

@@ -18,8 +18,8 @@ class csv_row {
   /// Begins a new row.
   void clear();
   /// Adds a line, which may end with a carriage return but not with a line feed. Returns whether the row is complete.
-  /// Throws std::runtime_error for quotes that do not enclose a whole cell.
-  bool add(std::string_view line);
+  /// Throws std::runtime_error for quotes that do not enclose a whole cell. `ending` followed the line.
+  bool add(std::string_view line, char ending = '\n');
 
   [[nodiscard]] std::size_t size() const noexcept { return ends_.size(); }
   /// Empty for a cell that the row does not have. Valid until the row changes.

@@ -30,9 +30,9 @@ cell_text cell_of(bytes_view of) {
 }
 
 /// Keys (an absent one as "none") and values.
-std::vector<csv_pair> pairs_of(std::string_view text) {
+std::vector<csv_pair> pairs_of(std::string_view text, std::size_t piece = 4096) {
   csv_source source(text);
-  line_reader lines(source);
+  line_reader lines(source, piece);
   csv_record_reader reader(lines);
   std::vector<csv_pair> out;
   while (const json_record* record = reader.next())
@@ -147,13 +147,42 @@ TEST_CASE("a line end within quotes is kept as it is") {
   CHECK(pairs_of("value,key\r\n\"a\r\nb\",k\r\n") == std::vector<csv_pair>{{"k", "a\r\nb"}});
 }
 
+TEST_CASE("a carriage return alone ends CSV rows only if it ends the header, wherever a read ends") {
+  const std::vector<csv_pair> expected{{"a", "b\rc\nd\r\ne"}, {"f", "g"}};
+  for (std::size_t piece = 1; piece < 40; ++piece) {
+    CHECK(pairs_of("key,value\ra,\"b\rc\nd\r\ne\"\r\rf,g\r", piece) == expected);
+    CHECK(pairs_of("sep=;\rOrders\rkey;value\ra;\"b\rc\nd\r\ne\"\rf;g", piece) == expected);
+    CHECK(pairs_of("key,value\r\r\na,\"b\rc\nd\r\ne\"\r\r\nf,g\r\r\n", piece) == expected);
+    CHECK(pairs_of("\r\r\nkey,value\r\na,b\rc\r\n", piece) == std::vector<csv_pair>{{"a", "b\rc"}});
+  }
+  CHECK_THAT(csv_complaint("key,value\ra,b\ra,b,c\r"), Contains("line 3: the row has 3 cells"));
+}
+
+TEST_CASE("a title above an unmistakable CSV header is skipped") {
+  const std::vector<csv_pair> expected{{"a", "b"}};
+  CHECK(pairs_of("Orders of May\nkey,value\na,b\n") == expected);
+  CHECK(pairs_of("Orders, May;\r\n;\r\n\"two\nlines\";\r\nValue;Key\r\nb;a\r\n") == expected);
+  CHECK(pairs_of("\"Shop\" orders\nExported:,today,\noffset,key,value\n0,a,b\n") == expected);
+  CHECK_THAT(csv_complaint("Orders\nkey,value,note\n"), Contains("line 2: unknown column"));
+}
+
+TEST_CASE("lines above a CSV header are not skipped if they could be records") {
+  CHECK_THAT(csv_complaint("a,b\nkey,value\nx,y\n"), Contains("line 2: the lines above"));
+  CHECK_THAT(csv_complaint(",b\nkey,value\n"), Contains("line 2: the lines above"));
+  CHECK_THAT(csv_complaint("t,0,a,\ntopic,offset,key,value\n"), Contains("line 2: the lines above"));
+  CHECK_THAT(csv_complaint("a,\"b\nkey,value\nc,d\"\n"), Contains("line 2: the lines above"));
+  CHECK_THAT(csv_complaint("price\nvalue\nworth\n"), Contains("line 1: the first row"));
+  std::string text = "key,value\n";
+  for (int line = 0; line < 20; ++line) text.insert(0, "title\n");
+  CHECK(csv_complaint(text).empty());
+  CHECK_THAT(csv_complaint("title\n" + text), Contains("line 1: the first row"));
+}
+
 TEST_CASE("ambiguous CSV is rejected with its line number") {
   CHECK_THAT(csv_complaint("k,v\n"), Contains("line 1: the first row must name the columns"));
-  CHECK_THAT(csv_complaint("Orders of May\nkey,value\n"), Contains("line 1: the first row"));
   CHECK_THAT(csv_complaint("value,keys\n"), Contains("line 1: unknown column \"keys\""));
   CHECK_THAT(csv_complaint("key, value\na, b\n"), Contains("line 1: remove the spaces after the separators"));
   CHECK_THAT(csv_complaint("value,Value\n"), Contains("duplicate column"));
-  CHECK_THAT(csv_complaint("value,key\ra,b\r"), Contains("line 1: lines end with a carriage return only"));
   CHECK_THAT(csv_complaint("key,value\na,b\na,b,c\n"), Contains("line 3: the row has 3 cells"));
   CHECK_THAT(csv_complaint("key,value\n\na\n"), Contains("line 3: the row has 1 cells, but the value is expected"));
   CHECK_THAT(csv_complaint("key,value\n\"a\nb\"c,d\n"), Contains("line 2: unexpected text after the closing quote"));
