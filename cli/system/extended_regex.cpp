@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/system/extended_regex.hpp"
 
+#include <cstring>
 #include <stdexcept>
 
 #ifdef __GLIBC__
@@ -10,6 +11,31 @@
 #endif
 
 namespace kafka::cli {
+namespace {
+
+std::optional<std::string> literal_of(std::string_view expression) {
+  constexpr std::string_view operators = "\\.[(){*+?|^$";
+  std::string text;
+  for (std::size_t at = 0; at < expression.size(); ++at) {
+    const bool is_escaped = expression[at] == '\\' && at + 1 < expression.size();
+    const char next = expression[is_escaped ? ++at : at];
+    const bool is_operator = operators.find(next) != std::string_view::npos;
+    if (is_operator != is_escaped && next != ']' && next != '}') return std::nullopt;
+    text += next;
+  }
+  if (text.empty()) return std::nullopt;
+  return text;
+}
+
+bool contains_literal(std::string_view bytes, std::string_view text) noexcept {
+#ifdef _WIN32
+  return bytes.find(text) != std::string_view::npos;
+#else
+  return bytes.size() >= text.size() && ::memmem(bytes.data(), bytes.size(), text.data(), text.size()) != nullptr;
+#endif
+}
+
+}  // namespace
 
 #ifdef __GLIBC__
 
@@ -42,10 +68,11 @@ struct extended_regex::compiled : portable_regex {
 
 #endif
 
-extended_regex::extended_regex(const std::string& expression) : compiled_(std::make_shared<compiled>(expression)) {}
+extended_regex::extended_regex(const std::string& expression)
+    : compiled_(std::make_shared<compiled>(expression)), literal_(literal_of(expression)) {}
 
 bool extended_regex::finds(std::string_view bytes) const {
-  return compiled_->finds(bytes);
+  return literal_ ? contains_literal(bytes, *literal_) : compiled_->finds(bytes);
 }
 
 }  // namespace kafka::cli

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <optional>
 #include <string>
 #include <string_view>
 
@@ -20,6 +21,8 @@ class extended_regex {
  private:
   struct compiled;
   std::shared_ptr<const compiled> compiled_;
+  /// Set if the expression matches only this text, which a plain search finds many times faster.
+  std::optional<std::string> literal_;
 };
 
 }  // namespace kafka::cli

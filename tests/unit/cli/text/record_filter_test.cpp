@@ -50,6 +50,17 @@ TEST_CASE("bytes are matched as they are, zeros and all") {
   CHECK_FALSE(passes(part::content, "c", made(nullptr, bytes_view(std::string_view("abc").substr(0, 2)))));
 }
 
+TEST_CASE("a literal expression matches the same values as that expression in a group") {
+  for (const char* expression :
+       {"ab", "a.b", "a\\.b", "a]", "b}", "\\{a\\}", "a\\\\b", "a\\b", "\\<b", "a|b", "a\\|b", "\\w", "a{2}", "\xff"}) {
+    for (const char* value : {"", "a", "aab", "a.b", "axb", "[a]", "{a}b}", "a\\b", "a|b", "<b", "a\xff"}) {
+      CAPTURE(expression, value);
+      CHECK(passes(part::content, expression, made(nullptr, value)) ==
+            passes(part::content, std::string("(") + expression + ")", made(nullptr, value)));
+    }
+  }
+}
+
 TEST_CASE("a long value is no trouble") {
   const std::string value(2'000'000, 'x');
   CHECK(passes(part::content, "(x|y)*x$", made(nullptr, value)));
