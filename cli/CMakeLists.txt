@@ -21,6 +21,9 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/schemas/record_encoder.cpp
   commands/share_reading.cpp
   commands/time_order.cpp
+  schemas/field_condition.cpp
+  schemas/field_scanner.cpp
+  schemas/record_finder.cpp
   session/interrupts.cpp
   session/progress.cpp
   session/reading_range.cpp

@@ -301,7 +301,7 @@ class reading {
     from_.assign(planned.partitions);
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
-    if (!options.filter.empty()) {
+    if (options.searches()) {
       done_.found = 0;
     } else if (!has_fewer) {
       done_.records_total = options.count;
@@ -640,15 +640,23 @@ void consume(const consume_options& options, context& work) {
   if (options.csv_mark && !options.csv) throw usage_error("--csv-mark requires --csv");
   if (options.format) (void)record_format(*options.format);
   for (const std::string& each : options.filter.notices()) notice("kafka-cli: consume: " + each);
+  for (const field_condition& each : options.fields) {
+    if (const std::string line = notice_for_expression(each.expression(), "~ in --where"); !line.empty())
+      notice("kafka-cli: consume: " + line);
+  }
   if (options.count == 0U || options.last == 0U) return;
   record_writer writer(options, work);
   if (options.share_group) {
     begin_output(options, work);
-    return consume_for_share_group(options, writer, work);
+    consume_for_share_group(options, writer, work);
+  } else if (options.group) {
+    consume_for_group(options, writer, work);
+  } else if (options.sort_by_time) {
+    consume_in_time_order(options, writer, work);
+  } else {
+    consume_without_group(options, nullptr, writer, work);
   }
-  if (options.group) return consume_for_group(options, writer, work);
-  if (options.sort_by_time) return consume_in_time_order(options, writer, work);
-  consume_without_group(options, nullptr, writer, work);
+  writer.finish();
 }
 
 }  // namespace kafka::cli

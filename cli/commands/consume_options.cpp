@@ -29,6 +29,8 @@ constexpr const char* consume_examples =
     "  kafka-cli consume jobs --share-group workers -n 1  take one record from a queue\n"
     "  kafka-cli consume orders returns -o @-48h:-24h  records from 48 to 24 hours ago\n"
     "  kafka-cli consume --pattern 'orders-.*' -o :end --grep apples\n"
+    "  kafka-cli consume orders -e --key customer-7  all records with this key\n"
+    "  kafka-cli consume orders -e --where /customer/id=42 --where '/total>9.99'\n"
     "  kafka-cli consume --pattern 'orders-.*' --follow-new  include topics created later\n"
     "  kafka-cli consume orders --from @2026-11-24T08:00Z -n 5 -f '%p %o %k: %s\\n'\n"
     "  kafka-cli consume orders --registry http://localhost:8081  decode Avro, Protobuf and JSON Schema\n"
@@ -47,6 +49,7 @@ struct consume_words {
   std::vector<std::string> grep = {};
   std::vector<std::string> grep_key = {};
   std::vector<std::string> grep_header = {};
+  std::vector<std::string> where = {};
 };
 
 void check_sharing(const consume_options& options, const consume_words& given) {
@@ -65,6 +68,9 @@ void check_sharing(const consume_options& options, const consume_words& given) {
   if (!given.grep.empty() || !given.grep_key.empty() || !given.grep_header.empty())
     throw usage_error(
         "--share-group cannot be used with --grep, because records that do not match would be consumed too");
+  if (options.key || !given.where.empty())
+    throw usage_error(
+        "--share-group cannot be used with --key or --where, because records that do not match would be consumed too");
   if (options.release && options.stop_at_end)
     throw usage_error(
         "--release cannot be used with --end, because the command would run until all records reach their delivery "
@@ -100,7 +106,7 @@ void finish_order(consume_options& options, const consume_words& given) {
     throw usage_error("--last cannot be used with --follow-new, --duration or --idle-timeout");
   options.sort_by_time = options.stop_at_end = true;
   // Matches may be anywhere in a partition.
-  if (given.from || given.from_beginning || !options.filter.empty()) return;
+  if (given.from || given.from_beginning || options.searches()) return;
   options.range.from = {starting_point::kind::last,
                         static_cast<std::int64_t>(std::min<std::uint64_t>(*options.last, INT64_MAX))};
 }
@@ -125,6 +131,7 @@ void finish_consume(consume_options& options, const consume_words& given) {
   for (const std::string& each : given.grep) options.filter.add(part::content, each, "--grep");
   for (const std::string& each : given.grep_key) options.filter.add(part::key, each, "--grep-key");
   for (const std::string& each : given.grep_header) options.filter.add(part::header, each, "--grep-header");
+  for (const std::string& each : given.where) options.fields.emplace_back(each);
   options.duration = time_limit_of("--duration", given.duration);
   options.idle_timeout = time_limit_of("--idle-timeout", given.idle_timeout);
   finish_order(options, given);
@@ -173,12 +180,12 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
                "partitions assigned to this member, up to their end at the time of assignment.");
   consume.add("--duration", given.duration, "Exit after reading for this long, such as 30s or 5m");
   consume.add("--idle-timeout", given.idle_timeout,
-              "Exit when everything is read and no record has arrived for this long, such as 5s. Records that --grep "
+              "Exit when everything is read and no record has arrived for this long, such as 5s. Records that a filter "
               "rejects count as arrived. Joining a group and outages do not count as idle time.");
   consume
       .add("--last", options.last,
            "Print the N latest records of all partitions together, in time order, and exit. Reads the last N records "
-           "of each partition. With --from or --grep, reads the whole range and prints the N latest matches.")
+           "of each partition. With --from or a filter, reads the whole range and prints the N latest matches.")
       .whole_from(0);
   consume.flag("--sort-by-time", options.sort_by_time,
                "Print the records of all partitions in the order of their timestamps, after reading has ended. "
@@ -193,13 +200,20 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
   consume.repeatable("--grep-key", given.grep_key, "Like --grep, but search only the key");
   consume.repeatable("--grep-header", given.grep_header,
                      "Like --grep, but search the headers, each formatted as name=value");
+  consume.add("--key", options.key, "Print only records with exactly this key, after decoding");
+  consume.repeatable("--where", given.where,
+                     "Print only records whose JSON or decoded value has a matching field, such as /customer/id=42 or "
+                     "'/items/0/price>9.99'. If the option is repeated, all conditions must hold.\n"
+                     "The field is a JSON Pointer. Operators: =, !=, <, > and ~ (contains a match, like --grep).\n"
+                     "Numbers are compared exactly. Text in double quotes is compared only with strings. A record "
+                     "without the field never matches.");
 }
 
 }  // namespace
 
 bool shows_progress(const consume_options& options, bool is_bounded) {
   if (options.sort_by_time) return true;
-  const bool searches = !options.filter.empty();
+  const bool searches = options.searches();
   if (is_terminal(output_descriptor)) return searches && (!options.format || options.format->ends_with("\\n"));
   return searches || options.count || is_bounded;
 }

@@ -9,6 +9,7 @@
 
 #include "cli/commands/command.hpp"
 #include "cli/commands/schemas/schema_options.hpp"
+#include "cli/schemas/field_condition.hpp"
 #include "cli/session/cluster_options.hpp"
 #include "cli/session/reading_range.hpp"
 #include "cli/text/records/record_filter.hpp"
@@ -41,6 +42,8 @@ struct consume_options {
   bool read_committed = false;
   /// Which records to show, and to count.
   record_filter filter;
+  std::optional<std::string> key;
+  std::vector<field_condition> fields;
   std::optional<std::string> format;
   bool json = false;
   bool csv = false;
@@ -57,6 +60,8 @@ struct consume_options {
   bool release = false;
   bool reject = false;
   schema_options schemas;
+
+  [[nodiscard]] bool searches() const noexcept { return !filter.empty() || key || !fields.empty(); }
 };
 
 /// Whether a line of progress is drawn. `is_bounded`: reading has an end. Records that go to the same terminal would

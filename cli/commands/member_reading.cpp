@@ -77,7 +77,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
       watch_(options.cluster, warnings_, watched()) {
-  if (options.filter.empty()) {
+  if (!options.searches()) {
     done_.records_total = options.count;
   } else {
     done_.found = 0;

@@ -25,7 +25,8 @@ record_decoder::parts parts_for_registry(const consume_options& options, const r
   };
   return {.key = use_for(options.key_decoder.has_value(), format.has('k') || format.has('K')),
           .value = use_for(options.decoder.has_value(), format.has('s') || format.has('S')),
-          .needs_keys = options.json || options.csv || format.has('k') || format.has('K') || !options.filter.empty()};
+          .needs_keys = options.json || options.csv || format.has('k') || format.has('K') || !options.filter.empty() ||
+                        options.key};
 }
 
 /// Throws usage_error if the record at which --stop-on-decode-error ends the command could be lost.
@@ -50,7 +51,8 @@ record_writer::record_writer(const consume_options& options, context& work)
       csv_(options.csv),
       visible_(!options.raw && work.out.is_terminal()),
       for_spreadsheet_(options.csv_mark),
-      filter_(options.filter),
+      finder_(options.searches() ? std::make_unique<record_finder>(options.key, options.filter, options.fields)
+                                 : nullptr),
       format_(options.format ? record_format(*options.format) : record_format()),
       out_(work.out),
       schemas_(options.cluster, options.schemas, parts_for_registry(options, format_, work.out.is_terminal()),
@@ -62,6 +64,12 @@ record_writer::record_writer(const consume_options& options, context& work)
   };
   decoder_ = start(options.decoder, "--decode-with");
   key_decoder_ = start(options.key_decoder, "--decode-keys-with");
+}
+
+void record_writer::finish() {
+  if (!finder_) return;
+  out_.flush();
+  finder_->report();
 }
 
 bool record_writer::decode(value_program& program, const shown_record& record, bytes_view& part) {

@@ -7,9 +7,9 @@
 
 #include "cli/commands/consume_options.hpp"
 #include "cli/commands/schemas/record_decoder.hpp"
+#include "cli/schemas/record_finder.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/output.hpp"
-#include "cli/text/records/record_filter.hpp"
 #include "cli/text/records/record_format.hpp"
 #include "cli/text/records/shown_record.hpp"
 #include "cli/text/value_program.hpp"
@@ -36,7 +36,7 @@ class record_writer {
     }
     if (decoder_ && !decode(*decoder_, shown, shown.value)) return false;
     if (key_decoder_ && !decode(*key_decoder_, shown, shown.key)) return false;
-    if (!filter_.empty() && !filter_.passes(shown)) return false;
+    if (finder_ && !finder_->passes(shown)) return false;
     if (json_) {
       const std::size_t begin = out_.text.size();
       append_json_line(out_.text, shown);
@@ -49,6 +49,9 @@ class record_writer {
     return true;
   }
 
+  /// Prints the summary of a search, after the buffered records.
+  void finish();
+
  private:
   /// Replaces the value or the key of the record by what the program makes of it. Returns false after a signal.
   bool decode(value_program& program, const shown_record& record, bytes_view& part);
@@ -58,7 +61,8 @@ class record_writer {
   bool csv_;
   bool visible_;
   bool for_spreadsheet_;
-  const record_filter& filter_;
+  /// Null without a filter.
+  std::unique_ptr<record_finder> finder_;
   record_format format_;
   output& out_;
   record_decoder schemas_;

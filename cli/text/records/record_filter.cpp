@@ -55,6 +55,11 @@ std::string foreign_escape_in(std::string_view rest) {
 
 }  // namespace
 
+std::string notice_for_expression(std::string_view expression, std::string_view option) {
+  const std::string meaning = foreign_escape_in(expression);
+  return meaning.empty() ? "" : std::string(option) + " takes a POSIX extended regular expression, in which " + meaning;
+}
+
 void record_filter::add(part of, const std::string& expression, std::string_view option) {
   try {
     conditions_.push_back({of, extended_regex(expression)});
@@ -62,8 +67,7 @@ void record_filter::add(part of, const std::string& expression, std::string_view
     throw usage_error(std::string(option) + ": \"" + expression +
                       "\" is not a valid regular expression: " + why.what());
   }
-  if (const std::string meaning = foreign_escape_in(expression); !meaning.empty())
-    notices_.push_back(std::string(option) + " takes a POSIX extended regular expression, in which " + meaning);
+  if (std::string line = notice_for_expression(expression, option); !line.empty()) notices_.push_back(std::move(line));
 }
 
 bool record_filter::passes(const shown_record& record) const {

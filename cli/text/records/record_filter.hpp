@@ -10,6 +10,9 @@
 
 namespace kafka::cli {
 
+/// Empty unless the valid expression has an escape that probably does not mean what its author expects.
+[[nodiscard]] std::string notice_for_expression(std::string_view expression, std::string_view option);
+
 /// Accepts records that match all of its regular expressions. They are POSIX extended ones and match bytes. This class
 /// does not use std::regex, whose recursion overflows the stack on a long value.
 class record_filter {
@@ -24,7 +27,7 @@ class record_filter {
 
   /// Throws a usage_error that names the option if `expression` is not a regular expression.
   void add(part of, const std::string& expression, std::string_view option);
-  /// One line for each expression with an escape that probably does not mean what its author expects.
+  /// The results of notice_for_expression that are not empty.
   [[nodiscard]] const std::vector<std::string>& notices() const noexcept { return notices_; }
   [[nodiscard]] bool passes(const shown_record& record) const;
   [[nodiscard]] bool empty() const noexcept { return conditions_.empty(); }

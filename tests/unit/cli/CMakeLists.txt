@@ -42,6 +42,7 @@ if(TARGET kafka_cli_parts)
       session/topic_choice_test.cpp
       streams_test.cpp
       schemas/avro_test.cpp
+      schemas/field_scanner_test.cpp
       schemas/json_validator_test.cpp
       system/decimal_test.cpp
       system/portable_regex_test.cpp

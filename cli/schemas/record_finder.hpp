@@ -1,0 +1,47 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <span>
+#include <string>
+#include <vector>
+
+#include "cli/schemas/field_scanner.hpp"
+#include "cli/text/records/record_filter.hpp"
+
+namespace kafka::cli {
+
+/// Applies --key, --grep and --where to decoded records, in this order, and counts those that it cannot judge.
+class record_finder {
+ public:
+  /// The filter and the conditions must outlive this.
+  record_finder(std::optional<std::string> key, const record_filter& filter,
+                std::span<const field_condition> conditions);
+
+  [[nodiscard]] bool passes(const shown_record& record);
+  /// Prints the counts, and a warning for each condition that applied to no record. Prints nothing for --grep alone.
+  void report() const;
+
+ private:
+  struct field_counts {
+    std::uint64_t missing = 0;
+    std::uint64_t incomparable = 0;
+    std::uint64_t compared = 0;
+  };
+  bool has_key(const shown_record& record);
+  bool has_fields(bytes_view value);
+
+  std::optional<std::string> key_;
+  const record_filter& filter_;
+  std::span<const field_condition> conditions_;
+  field_scanner scanner_;
+  std::uint64_t read_ = 0;
+  std::uint64_t matched_ = 0;
+  std::uint64_t null_keys_ = 0;
+  std::uint64_t undecodable_keys_ = 0;
+  std::uint64_t undecodable_values_ = 0;
+  std::vector<field_counts> fields_;
+};
+
+}  // namespace kafka::cli

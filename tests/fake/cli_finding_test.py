@@ -1,0 +1,88 @@
+# SPDX-License-Identifier: Apache-2.0
+"""kafka-cli consume with --key and --where.
+
+Usage: cli_finding_test.py KAFKA_CLI [unittest's own arguments]
+"""
+
+import re
+
+from cli_documented_test import PAGE, Terminal
+from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
+
+ORDER = {"type": "record", "name": "Order", "fields": [
+    {"name": "customer", "type": {"type": "record", "name": "Customer", "fields": [{"name": "id", "type": "long"}]}}]}
+
+
+class Finding(SchemaTest):
+    def test_a_key_matches_only_as_a_whole_and_an_empty_one_is_not_null(self):
+        self.produce("-K", ":", lines=["k.1:a", "k.10:b", "kx1:c", ":d", "e", '"k.1":f'])
+        self.assertEqual(self.consume("--key", "k.1"), (["a"], ["6 records read, 1 matched, 0 undecodable, 1 without a key"]))
+        self.assertEqual(self.consume("--key", "", "-q"), (["d"], []))
+
+    def test_the_summary_counts_the_records_that_could_not_be_compared(self):
+        self.send(b'{"a":1,"b":2}', b'{"a":1,"b":0}', b'{"a":2}', b'{"a":[],"b":2}', b"text", None)
+        self.assertEqual(self.consume("--where", "/a=1", "--where", "/b>1"), (['{"a":1,"b":2}'], [
+            "6 records read, 1 matched, 1 undecodable, 1 without /a, 1 with another type in /a, 2 without /b"]))
+
+    def test_a_condition_that_applies_to_no_record_causes_a_warning_despite_quiet(self):
+        self.send(b"text")
+        self.assertIn("no searched value is JSON", self.consume("--where", "/id=1", "-q")[1][0])
+        self.send(b'{"id":2}')
+        self.assertIn("no searched record has /di", self.consume("--where", "/di=1", "-q")[1][0])
+        self.assertIn("the type of /id", self.consume("--where", "/id>one", "-q")[1][0])
+        self.assertEqual(self.consume("--where", "/id=1", "-q"), ([], []))
+        self.assertIn("use [0-9]", self.consume("--where", r"/id~\d")[1][0])
+
+    def test_every_way_of_reading_applies_the_filters_and_prints_the_summary(self):
+        self.produce("-K", ":", lines=["a:[1]", "b:[2]", "c:[3]"])
+        for number, search in enumerate((("--key", "b"), ("--where", "/0=2"))):
+            for way in (("-n", "1"), ("-o", "1:3"), ("--last", "1"), ("--sort-by-time",), ("--decode-with", "cat"), ("--grep", "[23]"),
+                        ("-g", f"member-{number}"), ("-g", f"manual-{number}", "-p", "0")):
+                with self.subTest(search=search, way=way):
+                    lines, told = self.consume(*search, *way)
+                    self.assertEqual(lines, ["[2]"])
+                    self.assertIn("read, 1 matched", told[-1])
+            self.assertEqual(self.consume("-g", f"member-{number}")[0], [])
+            self.assertIn("would be consumed too", self.run_cli("consume", self.name, "--share-group", "s", *search, code=2)[1])
+
+    def test_avro_keys_and_values_are_compared_after_decoding(self):
+        value, text = frame(self.registry.add("v", PAY), PAY_BYTES), self.registry.add("k", '"string"')
+        for key in (b"\x02k", b'\x04k"', b"\x7e"):
+            self.send(value, value[:-1], key=frame(text, key))
+        for key in ("k", '"k"', 'k"'):
+            lines, told = self.consume(*self.url, "--key", key, "--where", "/sum=12.340")
+            self.assertEqual(lines, [PAY_JSON])
+            self.assertIn("6 records read, 1 matched, 3 undecodable", told[-1])
+
+    def test_the_replay_in_the_manual_keeps_bytes_and_headers_and_places_records_by_key(self):
+        (command,) = re.findall(r"^kafka-cli consume orders-dead .*\|\n.*$", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+        self.name = "orders-dead"
+        self.run_cli("topics", "create", self.name, "--partitions", "1")
+        self.run_cli("topics", "create", "orders", "direct", "--partitions", "5")
+        schema = self.registry.add("v", ORDER)
+        wanted = [frame(schema, b"\x54"), b'{ "customer": {"id": 42.0} }']
+        for number in range(6):
+            for topic, values in (("orders-dead", [*wanted, frame(schema, b"\x56"), b"\xff"]), ("direct", wanted)):
+                self.name = topic
+                self.send(*values, key=b"\xfe%d" % number, headers=[("cause", b"\xff\0"), ("cause", None)])
+        self.file("kafka-cli/shop.properties", f"bootstrap.servers={self.fake.brokers}\nschema.registry.url={self.registry.url}\n")
+        terminal = Terminal(self.fake.brokers, str(self.folder))
+        terminal.environment.update(KAFKA_PROFILE="shop", no_proxy="*")
+        terminal.run(command)
+        replayed, direct = ({(each["partition"], each["offset"]): (each["key"], each["value"], each["headers"])
+                             for each in self.records(topic, "--no-registry")} for topic in ("orders", "direct"))
+        self.assertEqual(replayed, direct)
+        self.assertGreater(len({partition for partition, _ in replayed}), 1)
+
+
+class FindingProtobuf(SchemaTest):
+    def test_a_64_bit_field_is_compared_as_a_number_although_its_json_is_a_string(self):
+        schema = ("--schema-file", self.file("order.proto", 'syntax = "proto3"; message Order { int64 order_id = 1; }'))
+        self.send(b"\x08\x09", b"\x08\x0a", b"")
+        for condition in ("/orderId=10", "/orderId>9"):
+            self.assertEqual(self.consume(*schema, "--where", condition),
+                             (['{"orderId":"10"}'], ["3 records read, 1 matched, 0 undecodable, 1 without /orderId"]))
+
+
+if __name__ == "__main__":
+    main()
