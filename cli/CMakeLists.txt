@@ -90,9 +90,12 @@ kafka_sources(kafka_cli_parts GROUP commands LEVEL QUICK
   commands/schemas/schemas.cpp
   commands/share_findings.cpp
   commands/target_cluster.cpp
+  commands/topics/analysis_findings.cpp
+  commands/topics/analysis_report.cpp
   commands/topics/topic_watch.cpp
   commands/topics/topics_add_partitions.cpp
   commands/topics/topics_alter.cpp
+  commands/topics/topics_analyze.cpp
   commands/topics/topics_create.cpp
   commands/topics/topics_delete.cpp
   commands/topics/topics_describe.cpp
@@ -117,6 +120,8 @@ kafka_sources(kafka_cli_parts GROUP jobs
   commands/admin/replica_moves.cpp
   commands/demo.cpp
   commands/groups/record_times.cpp
+  commands/topics/hot_keys.cpp
+  commands/topics/topic_tally.cpp
   commands/verifiable/verifiable_consumer.cpp
   commands/verifiable/verifiable_events.cpp
   commands/verifiable/verifiable_producer.cpp

@@ -15,6 +15,7 @@ void declare_topics_alter(command_set& program);
 void declare_topics_add_partitions(command_set& program);
 void declare_topics_delete(command_set& program);
 void declare_topics_rate(command_set& program);
+void declare_topics_analyze(command_set& program);
 void declare_configs(command_set& program);
 void declare_records_delete(command_set& program);
 void declare_cluster(command_set& program);
@@ -51,11 +52,12 @@ inline void declare_commands(command_set& program) {
     program.begin_group(heading);
     for (const auto declare : members) declare(program);
   };
-  declare_group("Everyday commands",
-                {declare_produce, declare_consume, declare_topics_list, declare_topics_describe, declare_topics_create,
-                 declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
-                 declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset, declare_offsets,
-                 declare_copy, declare_configs, declare_schemas, declare_doctor});
+  declare_group(
+      "Everyday commands",
+      {declare_produce, declare_consume, declare_topics_list, declare_topics_describe, declare_topics_create,
+       declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
+       declare_topics_analyze, declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset,
+       declare_offsets, declare_copy, declare_configs, declare_schemas, declare_doctor});
   declare_group("Cluster administration",
                 {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete,
                  declare_transactions, declare_acls, declare_users, declare_quotas, declare_export, declare_apply});

@@ -205,7 +205,7 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   if (too_short.empty()) return made;
   const std::string reported = describe_short(options.range.from.value, too_short);
   if (made.partitions.empty()) throw error(client_errc::no_such_offset, reported);
-  std::fprintf(stderr, "kafka-cli: consume: %s; reading the other partitions\n", reported.c_str());
+  std::fprintf(stderr, "kafka-cli: %s: %s; reading the other partitions\n", options.command, reported.c_str());
   return made;
 }
 
@@ -283,7 +283,7 @@ class reading {
   /// `order`: takes the records instead of the output, unless it is null. `starts_by`: until then, a consumer without
   /// a first fetch may only be far from its brokers.
   reading(const consume_options& options, const consumer_config& config, logged_consumer& source, reading_plan& planned,
-          reading_timer& timer, time_order* order, record_writer& writer, context& work,
+          reading_timer& timer, time_order* order, record_sink& writer, context& work,
           outage::clock::time_point starts_by)
       : options_(options),
         limits_(planned.limits),
@@ -325,7 +325,7 @@ class reading {
       // On a terminal, the last records take the place of the progress.
       work_.out.flush();
     }
-    limits_.report_cut_short();
+    limits_.report_cut_short(options_.command);
     gaps_.finish(from_);
     if (const error verdict = watch_.verdict()) throw error(verdict);
     if (!finished() && !work_.interrupted)
@@ -337,7 +337,7 @@ class reading {
 
  private:
   broker_watch::subject watched(outage::clock::time_point starts_by) {
-    return {.command = "consume",
+    return {.command = options_.command,
             .consequence = "waiting to resume reading",
             .patience = answer_patience + fetch_wait_max_,
             .look =
@@ -441,7 +441,7 @@ class reading {
     // The watch reports an outage.
     if (why == client_errc::request_timed_out || breaks_connections(why) || watch_.explains(why)) return;
     if (!why.retriable() && why != broker_errc::unknown_topic_or_partition) throw error(why);
-    notice(std::string("kafka-cli: consume: continuing after an error: ") + why.what());
+    notice(std::string("kafka-cli: ") + options_.command + ": continuing after an error: " + why.what());
   }
 
   void write(const records& batch, progress_meter& meter) {
@@ -487,7 +487,7 @@ class reading {
   time_order* const order_;
   std::string held_;
   context& work_;
-  record_writer& writer_;
+  record_sink& writer_;
   gap_watch gaps_;
   work_done done_;
   std::uint64_t shown_ = 0;
@@ -567,8 +567,8 @@ consumer_config make_groupless_config(const cluster_options& options) {
 }
 
 /// `order`: takes the records instead of the output, unless it is null.
-void consume_without_group(const consume_options& options, time_order* order, record_writer& writer, context& work) {
-  consumer_config config = make_groupless_config(options.cluster);
+void consume_without_group(const consume_options& options, consumer_config config, time_order* order,
+                           record_sink& writer, context& work) {
   if (order && !config.group_id.empty())
     throw usage_error(
         "--last and --sort-by-time cannot be used with -X group.id, which commits records that are not printed");
@@ -611,7 +611,7 @@ void consume_without_group(const consume_options& options, time_order* order, re
 void consume_in_time_order(const consume_options& options, record_writer& writer, context& work) {
   std::uint64_t left = options.count.value_or(UINT64_MAX);
   time_order order(options.last ? time_order::keep::latest : time_order::keep::earliest, options.last.value_or(left));
-  consume_without_group(options, &order, writer, work);
+  consume_without_group(options, make_groupless_config(options.cluster), &order, writer, work);
   if (work.interrupted) return;
   order.finish([&](std::string_view text) {
     work.out.text += text;
@@ -621,6 +621,18 @@ void consume_in_time_order(const consume_options& options, record_writer& writer
 }
 
 }  // namespace
+
+void scan_records(consume_options options, record_sink& sink, context& work) {
+  options.stop_at_end = true;
+  options.prints_records = false;
+  consumer_config config = make_consumer_config(options.cluster);
+  config.group_id.clear();
+  config.group_instance_id.clear();
+  // Retention may delete the first records meanwhile.
+  const bool names_offset = options.range.from.what == starting_point::kind::absolute;
+  config.offset_reset = names_offset ? offset_reset::none : offset_reset::earliest;
+  consume_without_group(options, std::move(config), nullptr, sink, work);
+}
 
 void check_topics_of_member(const consume_options& options, admin_session& admin) {
   const bool needs_topics = options.stop_at_end || options.idle_timeout;
@@ -654,7 +666,7 @@ void consume(const consume_options& options, context& work) {
   } else if (options.sort_by_time) {
     consume_in_time_order(options, writer, work);
   } else {
-    consume_without_group(options, nullptr, writer, work);
+    consume_without_group(options, make_groupless_config(options.cluster), nullptr, writer, work);
   }
   writer.finish();
 }

@@ -212,7 +212,7 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
 }  // namespace
 
 bool shows_progress(const consume_options& options, bool is_bounded) {
-  if (options.sort_by_time) return true;
+  if (options.sort_by_time || !options.prints_records) return true;
   const bool searches = options.searches();
   if (is_terminal(output_descriptor)) return searches && (!options.format || options.format->ends_with("\\n"));
   return searches || options.count || is_bounded;

@@ -60,8 +60,23 @@ struct consume_options {
   bool release = false;
   bool reject = false;
   schema_options schemas;
+  /// For messages, because other commands read with scan_records.
+  const char* command = "consume";
+  bool prints_records = true;
 
   [[nodiscard]] bool searches() const noexcept { return !filter.empty() || key || !fields.empty(); }
+};
+
+/// Takes the records that a command reads.
+class record_sink {
+ public:
+  /// Returns false if the record is not wanted, or if stopped() is true.
+  virtual bool write(const record_view& record) = 0;
+  /// Whether a signal kept the last record from being handled.
+  [[nodiscard]] virtual bool stopped() const noexcept { return false; }
+
+ protected:
+  ~record_sink() = default;
 };
 
 /// Whether a line of progress is drawn. `is_bounded`: reading has an end. Records that go to the same terminal would
@@ -73,6 +88,8 @@ struct consume_options {
 
 /// The work of the command `consume`.
 void consume(const consume_options& options, context& work);
+/// Reads like `consume --end` into `sink`. Uses no group, whatever the properties say.
+void scan_records(consume_options options, record_sink& sink, context& work);
 /// A member of a group waits for topics that do not exist. Throws kafka::error if the command would then never end, and
 /// prints a notice if it would end without a message.
 void check_topics_of_member(const consume_options& options, admin_session& admin);

@@ -162,7 +162,7 @@ std::vector<topic_partition> topics_limits::unfinished() const {
   return open;
 }
 
-void topics_limits::report_cut_short() const {
+void topics_limits::report_cut_short(const std::string& command) const {
   std::string names;
   std::size_t count = 0;
   for (const topic_entry& each : topics_) {
@@ -172,7 +172,7 @@ void topics_limits::report_cut_short() const {
   }
   if (count == 0) return;
   if (count > 1) names += " and " + std::to_string(count - 1) + " more";
-  notice("kafka-cli: consume: stopped reading " + names + " after " + std::to_string(look_ahead_records) +
+  notice("kafka-cli: " + command + ": stopped reading " + names + " after " + std::to_string(look_ahead_records) +
          " records or " + std::to_string(look_ahead_bytes >> 20U) +
          " MiB with later timestamps; if records of the range were written even later, -o @TIME:end includes them");
 }

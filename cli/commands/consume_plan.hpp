@@ -121,7 +121,7 @@ class topics_limits {
                                            record.key().size() + record.value().size());
   }
   /// Prints a notice if partitions were not searched to their ends for records of the range of time.
-  void report_cut_short() const;
+  void report_cut_short(const std::string& command) const;
   /// Whether the partitions have ends.
   [[nodiscard]] bool bounded() const noexcept { return !topics_.empty(); }
   [[nodiscard]] bool finished() const noexcept;

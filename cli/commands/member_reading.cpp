@@ -397,7 +397,7 @@ void member_reading::read() {
     meter.update(done_);
   }
   flush();
-  if (by_hand_) by_hand_->limits.report_cut_short();
+  if (by_hand_) by_hand_->limits.report_cut_short(options_.command);
   if (const error verdict = watch_.verdict()) throw error(verdict);
   report_time_limit();
   if (const error failure = try_to_store()) throw error(failure);

@@ -18,17 +18,17 @@ namespace kafka::cli {
 
 /// Appends records that pass the filter to the output, in the chosen format. On a terminal, control characters of
 /// records are escaped, unless --raw is given.
-class record_writer {
+class record_writer final : public record_sink {
  public:
   /// Reads the schema files, and starts the programs that decode values and keys, if there are any.
   record_writer(const consume_options& options, context& work);
 
   /// Whether a signal kept the last record from being decoded. No other is written after that.
-  [[nodiscard]] bool stopped() const noexcept { return stopped_; }
+  [[nodiscard]] bool stopped() const noexcept override { return stopped_; }
 
   /// Returns false if the filter rejects the record, or if stopped() is true. Throws std::runtime_error if a program
   /// cannot decode the record, or a schema with --stop-on-decode-error.
-  bool write(const record_view& record) {
+  bool write(const record_view& record) override {
     shown_record shown(record);
     if (stopped_ || !schemas_.decode(shown)) {
       stopped_ = true;

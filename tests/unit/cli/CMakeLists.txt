@@ -15,6 +15,7 @@ if(TARGET kafka_cli_parts)
       commands/copy_records_test.cpp
       commands/demo_records_test.cpp
       commands/followed_topics_test.cpp
+      commands/hot_keys_test.cpp
       commands/member_ends_test.cpp
       commands/offset_reset_plan_test.cpp
       commands/progress_page_test.cpp
