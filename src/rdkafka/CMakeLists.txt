@@ -92,19 +92,21 @@ else()
   set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
 endif()
 # It always contains the client and the embedded cluster, because their shared libraries export too little.
+set(objects ${kafka_client_objects} ${kafka_fake_objects})
+list(FILTER objects EXCLUDE REGEX "_async_")
 if(BUILD_SHARED_LIBS)
-  target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_rdkafka_static)
+  target_sources(asio_kafka_rdkafka PRIVATE ${objects})
 else()
   target_link_libraries(asio_kafka_rdkafka PRIVATE asio_kafka_client asio_kafka_fake)
 endif()
 kafka_link_statically(asio_kafka_rdkafka)
 target_link_libraries(asio_kafka_rdkafka PRIVATE ${KAFKA_LINK_TARGETS} ${CMAKE_DL_LIBS})
 
-# The archive contains the client, because builds name only this file. These are the objects of libasio_kafka.a, so a program that
-# links both gets each of them once.
-set(objects $<TARGET_OBJECTS:asio_kafka_rdkafka_objects> ${kafka_client_objects} ${kafka_fake_objects})
-list(FILTER objects EXCLUDE REGEX "_async_")
+# The archive contains the client, because builds name only this file.
+list(PREPEND objects $<TARGET_OBJECTS:asio_kafka_rdkafka_objects>)
 add_library(asio_kafka_rdkafka_static STATIC ${objects})
+include(package/private_names.cmake)
+kafka_make_names_private(asio_kafka_rdkafka_static ${objects})
 kafka_ensure_source(asio_kafka_rdkafka_static)
 kafka_library(asio_kafka_rdkafka_static rdkafka)
 set_target_properties(asio_kafka_rdkafka_static PROPERTIES ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")

@@ -4,8 +4,8 @@
 import subprocess
 import sys
 
-UNUSED = ("kafka::fake::", "rd_kafka_mock_cluster_new", "rd_kafka_CreateTopics", "kafka::rdkafka::admin_order::",
-          "kafka::protocol::create_topics_request")
+UNUSED = ("rd_ak::fake::", "rd_kafka_mock_cluster_new", "rd_kafka_CreateTopics", "rd_ak::rdkafka::admin_order::",
+          "rd_ak::protocol::create_topics_request")
 
 
 def main() -> None:

@@ -29,3 +29,4 @@ target_include_directories(asio_kafka_rdkafka_cpp SYSTEM PUBLIC "$<BUILD_INTERFA
 target_link_libraries(asio_kafka_rdkafka_cpp PRIVATE $<BUILD_INTERFACE:asio_kafka_internal>)
 target_compile_options(asio_kafka_rdkafka_cpp PRIVATE ${KAFKA_SEPARATE_SECTIONS} $<${KAFKA_OPTIMIZED}:-O2>)
 kafka_compile_together(asio_kafka_rdkafka_cpp)
+kafka_make_names_private(asio_kafka_rdkafka_cpp $<TARGET_OBJECTS:asio_kafka_rdkafka_cpp>)
