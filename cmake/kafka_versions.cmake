@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # What the versions of the compiler, CMake, Boost and OpenSSL allow. Sets KAFKA_HAVE_ASYNC, and KAFKA_TOOLS_NEED to what is too old
-# for everything but the C++ libraries.
+# for everything but the libraries.
 
 set(KAFKA_HAVE_ASYNC ON)
 set(KAFKA_TOOLS_NEED "")

@@ -350,6 +350,10 @@ class OldVersions(IncludingProject):
         self.assertNotEqual(code, 0)
         self.assertIn("KAFKA_BUILD_CLI needs CMake 3.25 or newer (found 3.22.1)", output)
 
+    def test_librdkafka_is_provided_and_found_with_cmake_3_22(self) -> None:
+        self.configure(f"set(CMAKE_VERSION 3.22.1)\n{Librdkafka.PROVIDE}find_package(RdKafka 2.16 CONFIG REQUIRED)", "-DKAFKA_BUILD_RDKAFKA=ON")
+        self.assertIn("librdkafka.so.1", " ".join(self.commands("all")))
+
     def test_boringssl_and_an_old_openssl_are_rejected_unless_tls_is_off(self) -> None:
         (self.folder / "openssl").mkdir()
         for header, found in (("opensslv.h", "an older version"), ("base.h", "BoringSSL")):

@@ -203,7 +203,8 @@ class conf_object final : public RdKafka::Conf {
   }
 
   /// Must be first: node-rdkafka 2 casts a Conf to a class of its own, whose two pointers are then here.
-  [[maybe_unused]] std::array<void*, 2> for_application_{};
+  std::array<void*, 2> for_application_{};
+  static_assert(sizeof(for_application_) == 2 * sizeof(void*));  // a use for clang: g++ 11 warns of [[maybe_unused]]
   ConfType type_;
   client_settings client_;
   topic_settings topic_;

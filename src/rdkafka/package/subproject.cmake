@@ -32,6 +32,13 @@ add_library(rdkafka++ ALIAS RdKafka::rdkafka++)
 
 # Other subprojects that call find_package(RdKafka) get these targets too, and no second library.
 include(CMakePackageConfigHelpers)
-file(CONFIGURE OUTPUT "${CMAKE_FIND_PACKAGE_REDIRECTS_DIR}/rdkafka-config.cmake" CONTENT "# asio-kafka has defined the targets.\n")
-write_basic_package_version_file("${CMAKE_FIND_PACKAGE_REDIRECTS_DIR}/rdkafka-config-version.cmake"
+set(redirects "${CMAKE_FIND_PACKAGE_REDIRECTS_DIR}")
+if(CMAKE_VERSION VERSION_LESS 3.24)  # it has no such folder
+  set(redirects "${CMAKE_CURRENT_BINARY_DIR}/redirects")
+  foreach(name IN ITEMS RdKafka rdkafka)
+    set(${name}_DIR "${redirects}" CACHE PATH "Provided by asio-kafka" FORCE)
+  endforeach()
+endif()
+file(CONFIGURE OUTPUT "${redirects}/rdkafka-config.cmake" CONTENT "# asio-kafka has defined the targets.\n")
+write_basic_package_version_file("${redirects}/rdkafka-config-version.cmake"
   VERSION ${rdkafka_version} COMPATIBILITY AnyNewerVersion)

@@ -1,10 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 # A user's project, for `scripts/test --on oldest`.
 cmake_minimum_required(VERSION 3.22)
-project(application CXX)
+project(application C CXX)
 get_filename_component(root ../../.. ABSOLUTE)
 
 include(FetchContent)
+set(KAFKA_PROVIDE_RDKAFKA ON)
+set(KAFKA_BUILD_RDKAFKA ON)
 FetchContent_Declare(asio_kafka SOURCE_DIR "${root}")
 FetchContent_MakeAvailable(asio_kafka)
 
@@ -30,7 +32,19 @@ target_link_options(plugin PRIVATE LINKER:--no-undefined)
 add_executable(all_clients "${root}/tests/package/program/program.cpp")
 target_link_libraries(all_clients PRIVATE asio_kafka::client asio_kafka::fake asio_kafka::registry)
 
+find_package(RdKafka 2.16 CONFIG REQUIRED)  # as another dependency of the project would
+add_executable(rdkafka_c "${root}/tests/package/rdkafka_program/program.c")
+target_link_libraries(rdkafka_c PRIVATE RdKafka::rdkafka)
+add_executable(rdkafka_cpp "${root}/tests/package/rdkafka_program/program.cpp")
+target_link_libraries(rdkafka_cpp PRIVATE RdKafka::rdkafka++)
+add_executable(rdkafka_static "${root}/tests/guest/own_namespace.cpp")
+target_link_libraries(rdkafka_static PRIVATE asio_kafka_rdkafka_static)
+
 enable_testing()
+add_test(NAME a_c_program_for_librdkafka_runs_under_the_launcher
+  COMMAND "${PROJECT_BINARY_DIR}/bin/asio-kafka-run" --check $<TARGET_FILE:rdkafka_c>)
+add_test(NAME a_cxx17_program_for_librdkafka_runs COMMAND rdkafka_cpp)
+add_test(NAME a_program_with_its_own_namespace_kafka_runs_on_the_librdkafka_archive COMMAND rdkafka_static)
 add_test(NAME the_other_libraries_work COMMAND all_clients)
 add_test(NAME a_plugin_exports_only_its_own_function
   COMMAND Python3::Interpreter -B "${root}/tests/guest/hidden_plugin.py" $<TARGET_FILE:plugin>)
