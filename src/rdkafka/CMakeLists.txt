@@ -113,6 +113,14 @@ set_target_properties(asio_kafka_rdkafka_static PROPERTIES ARCHIVE_OUTPUT_DIRECT
 target_include_directories(asio_kafka_rdkafka_static SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 target_link_libraries(asio_kafka_rdkafka_static PRIVATE ${KAFKA_LINK_TARGETS})
 
+# kafka_write_wrapper_script(FOLDER): many builds name -lrdkafka++ alone or last, because librdkafka's shared wrapper brings the
+# C library. This linker script does the same.
+function(kafka_write_wrapper_script folder)
+  if(NOT APPLE)
+    file(CONFIGURE OUTPUT "${folder}/librdkafka++.so" CONTENT "INPUT(librdkafka++.a librdkafka.so)\n")
+  endif()
+endfunction()
+
 if(KAFKA_BUILD_RDKAFKA)
   add_subdirectory(launcher)
 endif()

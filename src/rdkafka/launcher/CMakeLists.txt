@@ -39,6 +39,7 @@ endfunction()
 write_launcher("${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/bin" "${CMAKE_BINARY_DIR}/rdkafka" "${PROJECT_SOURCE_DIR}/src/rdkafka")
 # That folder of headers has our rdkafkacpp.h, which does not fit the system's librdkafka++.so.1.
 configure_file(rdkafka++.pc.in "${CMAKE_BINARY_DIR}/rdkafka/pkgconfig/rdkafka++.pc" @ONLY)
+kafka_write_wrapper_script("${CMAKE_BINARY_DIR}/rdkafka")
 
 # Into folders where no loader, compiler or pkg-config looks by itself: the system's librdkafka stays in use.
 if(KAFKA_INSTALL)

@@ -10,10 +10,8 @@ file(MAKE_DIRECTORY "${lib}")
 set(shared_library librdkafka.so.1)
 if(APPLE)
   set(shared_library librdkafka.1.dylib)
-else()
-  # Many builds name only -lrdkafka++, because librdkafka's shared wrapper brings the C library. The linker reads this as a script.
-  file(CONFIGURE OUTPUT "${lib}/librdkafka++.so" CONTENT "INPUT(librdkafka++.a librdkafka.so)\n")
 endif()
+kafka_write_wrapper_script("${lib}")
 file(CREATE_LINK ../${shared_library} "${lib}/${shared_library}" SYMBOLIC)
 file(CREATE_LINK ${shared_library} "${lib}/librdkafka${CMAKE_SHARED_LIBRARY_SUFFIX}" SYMBOLIC)
 # Names for -l, which would prefer the shared library. With a path instead, CMake's pkg_check_modules would link in the wrong order.
