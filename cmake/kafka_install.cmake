@@ -109,6 +109,17 @@ if(TARGET kafka-cli-manual)
     COMPONENT asio_kafka_programs OPTIONAL)  # missing if only the target kafka-cli was built
 endif()
 
+# What `cmake --install` needs, in a build folder that also has tests or examples.
+if(PROJECT_IS_TOP_LEVEL)
+  add_custom_target(installable)
+  foreach(target IN LISTS libraries shared_libraries ITEMS kafka-cli kafka-cli-manual kafka-bench
+      asio_kafka_rdkafka asio_kafka_rdkafka_static asio_kafka_rdkafka_cpp)
+    if(TARGET ${target})
+      add_dependencies(installable ${target})
+    endif()
+  endforeach()
+endif()
+
 if(PROJECT_IS_TOP_LEVEL AND NOT KAFKA_STATIC)  # its libraries are for its own programs only
   include(kafka_packages)
 endif()

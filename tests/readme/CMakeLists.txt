@@ -30,3 +30,11 @@ add_test(NAME readme/links_lead_somewhere_and_each_example_is_listed
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" links)
 set_tests_properties(readme/the_table_of_apis_is_the_codes readme/the_pages_show_lines_of_the_examples
   readme/links_lead_somewhere_and_each_example_is_listed PROPERTIES LABELS readme)
+
+# Only in a build like that of scripts/demo.
+if(CMAKE_GENERATOR STREQUAL "Ninja" AND CMAKE_BUILD_TYPE STREQUAL "Release" AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU" AND
+   PROJECT_IS_TOP_LEVEL AND KAFKA_INSTALL AND TARGET kafka-cli AND KAFKA_HAVE_TLS AND KAFKA_HAVE_SNAPPY AND NOT BUILD_SHARED_LIBS)
+  add_test(NAME readme/the_steps_after_the_demo_use_its_build
+    COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/steps_test.py" "${PROJECT_BINARY_DIR}" $<TARGET_OBJECTS:readme_program>)
+  set_tests_properties(readme/the_steps_after_the_demo_use_its_build PROPERTIES LABELS readme TIMEOUT 120)
+endif()
