@@ -5,6 +5,7 @@
 #include <atomic>
 #include <functional>
 #include <stop_token>
+#include <string>
 #include <thread>
 #include <utility>
 #include <vector>
@@ -289,6 +290,26 @@ TEST_CASE("a failed look-up of a partition's tail is reported and repeated") {
   REQUIRE(notice);
   CHECK(notice->err == RD_KAFKA_RESP_ERR_UNKNOWN);
   CHECK(next_message(client.get())->offset == 3);
+}
+
+TEST_CASE("without a reset policy, the error's text tells an offset outside the log from a missing one") {
+  const std::string start = GENERATE("assign", "assign at 500", "classic", "consumer");
+  const bool has_committed = GENERATE(false, true);
+  const cluster brokers(1);
+  brokers.fill(3);
+  if (has_committed) REQUIRE(rd_kafka_commit(quiet_consumer(brokers).get(), list_of({{0, 400}}).get(), 0) == 0);
+  const bool has_offset = start == "assign at 500";
+  const auto client = quiet_consumer(
+      brokers, {{"auto.offset.reset", "error"}, {"group.protocol", start == "consumer" ? "consumer" : "classic"}});
+  const auto partitions = list_of({{0, has_offset ? 500 : RD_KAFKA_OFFSET_INVALID}});
+  REQUIRE((start.starts_with("assign") ? rd_kafka_assign : rd_kafka_subscribe)(client.get(), partitions.get()) == 0);
+
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE(notice);
+  REQUIRE(notice->err == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET);
+  const std::string text = rd_kafka_message_errstr(notice.get());
+  CAPTURE(start, has_committed, text);
+  CHECK(text.ends_with(has_offset || has_committed ? "Broker: Offset out of range" : "Local: No offset stored"));
 }
 
 TEST_CASE("queries for watermarks look up the leaders once, and again when a leader has moved or stopped") {

@@ -75,10 +75,13 @@ void feeder::on_failure(consumed_partition& of, const error& why) {
   const bool lacks_position = !may_reset && !context_.engine().position_of(of.where);
   const rd_kafka_resp_err_t code = lacks_position ? RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET : code_of(why);
   // Programs tell by this text why there is no position.
-  const bool has_none_committed = code == RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET && of.sought < 0 && !of.fed.has_records;
-  partitions_.report(
-      of, code,
-      has_none_committed ? why.message() + ": " + rd_kafka_err2str(RD_KAFKA_RESP_ERR__NO_OFFSET) : why.message());
+  std::string text = why.message();
+  if (why == client_errc::no_such_offset && !lacks_position) {
+    text.append(": ").append(rd_kafka_err2str(RD_KAFKA_RESP_ERR_OFFSET_OUT_OF_RANGE));
+  } else if (lacks_position && of.sought < 0 && !of.fed.has_records) {
+    text.append(": ").append(rd_kafka_err2str(RD_KAFKA_RESP_ERR__NO_OFFSET));
+  }
+  partitions_.report(of, code, text);
 }
 
 // --- responses
