@@ -52,8 +52,8 @@ _LAW = (
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
-# Private headers whose inline text helpers kafka-cli and kafka-bench may use.
-_OPEN_TO_TOOLS = ("base/base64.hpp", "base/text.hpp")
+# Private headers whose inline helpers kafka-cli and kafka-bench may use.
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {

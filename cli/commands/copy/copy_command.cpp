@@ -31,12 +31,12 @@ class copy_run {
     job_.progress.check();
     notice("target: " + describe_target(job_.target.admin));
     select_topics(job_);
-    topic_list topics = check_selected();
-    if (!topics.empty()) groups_.preview();
+    check_selected();
+    if (!selected().empty()) groups_.preview();
     if (options_.dry_run) print_plan(job_, out_);
-    report(topics);
+    report();
     if (options_.dry_run) return job_.conclude();
-    admit(topics);
+    admit();
 
     progress_meter meter(true);
     findings unmoved;
@@ -56,33 +56,29 @@ class copy_run {
   }
 
  private:
-  /// Plans and checks the topics that are not admitted yet, and returns those that have not ended. Changes nothing in
+  [[nodiscard]] topic_list selected() { return job_.in_stage(topic_stage::selected); }
+
+  /// Plans and checks the topics that are not admitted yet. Changes nothing in
   /// either cluster, so a topic that fails here stays with the run that has it.
-  topic_list check_selected() {
-    topic_list topics = job_.active();
-    std::erase_if(topics, [](const topic_copy* topic) { return topic->stage != topic_stage::selected; });
-    if (topics.empty()) return topics;
-    find_pairs(job_, topics);
-    plan_partitions(job_, topics, plan_stage::preview);
-    claims_.refuse_loops(topics);
-    drop_ended(topics);
-    check_targets(job_, topics, schemas_);
+  void check_selected() {
+    if (selected().empty()) return;
+    find_pairs(job_);
+    plan_partitions(job_, plan_stage::preview);
+    claims_.refuse_loops(selected());
+    check_targets(job_, schemas_);
     job_.print_target_warnings();
-    return topics;
   }
 
-  void report(topic_list& topics) {
-    for (topic_copy* topic : topics) job_.report(*topic);
-    drop_ended(topics);
+  void report() {
+    for (topic_copy* topic : selected()) job_.report(*topic);
   }
 
-  void admit(topic_list& topics) {
-    if (topics.empty()) return;
+  void admit() {
+    if (selected().empty()) return;
     job_.progress.create_if_missing();
-    create_targets(job_, topics);
+    create_targets(job_, selected());
     job_.print_target_warnings();
-    drop_ended(topics);
-    for (topic_copy* topic : topics) topic->stage = topic_stage::admitted;
+    job_.advance_to(topic_stage::admitted);
   }
 
   /// Starts sessions until one reaches the end, or no topic is left. Only an outage is waited for without limit.
@@ -114,9 +110,9 @@ class copy_run {
   error try_session(const std::function<void()>& on_commit) {
     try {
       if (job_.active().empty()) await_new_topics();
-      topic_list topics = check_selected();
-      report(topics);
-      admit(topics);
+      check_selected();
+      report();
+      admit();
       if (!job_.active().empty()) is_done_ = copy_session(job_, claims_, schemas_, watch_, on_commit).run();
       return {};
     } catch (const session_void& ended) {

@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
@@ -56,11 +57,17 @@ topic_copy& copy_job::add(const std::string& source_name) {
   return topic;
 }
 
-topic_list copy_job::active() {
+topic_list copy_job::active(topic_stage from) {
   topic_list list;
   for (auto& [name, topic] : topics) {
-    if (!topic.has_ended()) list.push_back(&topic);
+    if (topic.stage() >= from && !topic.has_ended()) list.push_back(&topic);
   }
+  return list;
+}
+
+topic_list copy_job::in_stage(topic_stage stage) {
+  topic_list list = active(stage);
+  std::erase_if(list, [stage](const topic_copy* topic) { return topic->stage() != stage; });
   return list;
 }
 
@@ -80,9 +87,20 @@ std::vector<topic_partition> copy_job::selected(const topic_copy& topic) const {
   return partitions;
 }
 
+void copy_job::set_stage(topic_copy& topic, topic_stage stage) {
+  KAFKA_ASSERT(stage > topic.stage() && !topic.has_ended(), "a topic never returns to a stage, and ends once");
+  topic.stage_ = stage;
+  KAFKA_ASSERT(topic.has_ended() || stage < topic_stage::claimed || topic.claim,
+               "a run holds only what it has claimed");
+}
+
+void copy_job::advance_to(topic_stage stage) {
+  for (topic_copy* topic : in_stage(static_cast<topic_stage>(static_cast<int>(stage) - 1))) set_stage(*topic, stage);
+}
+
 void copy_job::end(topic_copy& topic, const std::string& cause, topic_stage stage) {
   if (topic.has_ended()) return;
-  topic.stage = stage;
+  set_stage(topic, stage);
   topic.cause = cause;
   ++ended_count_;
   if (!is_single()) print_warning("kafka-cli: copy: " + topic.source.name + ": " + cause);
@@ -97,7 +115,7 @@ void copy_job::conclude(const findings& found) {
   const std::string refusal = refusal_in(found);
   std::vector<std::string> given_up, taken_over;
   for (const auto& [name, topic] : topics) {
-    if (topic.has_ended()) (topic.stage == topic_stage::taken_over ? taken_over : given_up).push_back(name);
+    if (topic.has_ended()) (topic.stage() == topic_stage::taken_over ? taken_over : given_up).push_back(name);
   }
   if (ended_count_ == 0 && refusal.empty()) return;
   if (ended_count_ == 0) throw std::runtime_error(refusal);

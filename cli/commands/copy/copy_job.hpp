@@ -26,13 +26,16 @@ class copy_job {
 
   /// Adds a topic, unless it is there.
   topic_copy& add(const std::string& source_name);
-  /// Those that have not ended.
-  [[nodiscard]] topic_list active();
+  /// The topics that have reached the stage `from`, and have not ended.
+  [[nodiscard]] topic_list active(topic_stage from = topic_stage::selected);
+  [[nodiscard]] topic_list in_stage(topic_stage stage);
   [[nodiscard]] topic_copy& with_target(std::string_view name);
   /// The selected partitions of a topic's source.
   [[nodiscard]] std::vector<topic_partition> selected(const topic_copy& topic) const;
   [[nodiscard]] bool is_selected(std::int32_t partition) const;
 
+  /// Moves all topics of the preceding stage to this one.
+  void advance_to(topic_stage stage);
   /// Gives up a topic. The others continue.
   void end(topic_copy& topic, const std::string& cause, topic_stage stage = topic_stage::failed);
   /// The same for topics of `cluster`, which is `source` or `target`.
@@ -75,6 +78,7 @@ class copy_job {
   work_done done;
 
  private:
+  static void set_stage(topic_copy& topic, topic_stage stage);
   /// Prints all findings but the last that the options do not accept, and returns that one.
   [[nodiscard]] std::string refusal_in(const findings& found);
 

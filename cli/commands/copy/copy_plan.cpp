@@ -18,18 +18,17 @@ namespace {
 
 class planner {
  public:
-  planner(copy_job& job, topic_list& topics, plan_stage stage) : job_(job), topics_(topics), stage_(stage) {}
+  planner(copy_job& job, plan_stage stage) : job_(job), stage_(stage) {}
 
   void plan() {
     const bool is_current = look_up_logs();
-    for (topic_copy* topic : topics_) take_progress(*topic);
-    drop_ended(topics_);
+    for (topic_copy* topic : topics()) take_progress(*topic);
     if (stage_ == plan_stage::fenced) add_unlisted();
     look_up_ends();
     look_up_starts();
-    for (topic_copy* topic : topics_) plan_topic(*topic);
+    for (topic_copy* topic : topics()) plan_topic(*topic);
     if (!job_.options.appends) check_other_records(is_current);
-    for (topic_copy* topic : topics_) {
+    for (topic_copy* topic : topics()) {
       if (is_current || topic->target.partitions.empty()) {
         topic->found = std::move(plans_.at(topic).found);
       } else if (job_.options.dry_run) {
@@ -57,16 +56,15 @@ class planner {
   [[nodiscard]] bool ends_by_time() const { return job_.options.range.until.what == range_end::kind::timestamp; }
   [[nodiscard]] bool has_same_range(const progress_page& page) const { return page.range == job_.options.range_text; }
 
-  void end_failed(const copy_cluster& cluster, const topic_failures& failed) {
-    job_.end(cluster, failed);
-    drop_ended(topics_);
+  [[nodiscard]] topic_list topics() const {
+    return stage_ == plan_stage::preview ? job_.in_stage(topic_stage::selected) : job_.active(topic_stage::held);
   }
 
   partition_spans logs_of(copy_cluster& cluster, up_to end) {
     topic_failures failed;
     partition_spans logs = cluster.logs_of(
-        &cluster == &job_.source ? source_partitions(job_, topics_) : target_partitions(job_, topics_), end, &failed);
-    end_failed(cluster, failed);
+        &cluster == &job_.source ? source_partitions(job_, topics()) : target_partitions(job_, topics()), end, &failed);
+    job_.end(cluster, failed);
     return logs;
   }
 
@@ -95,6 +93,7 @@ class planner {
 
   void take_progress(topic_copy& topic) {
     topic_plan& plan = plans_[&topic];
+    topic.found.clear();
     plan.range = job_.options.range;
     plan.stored = valid_pages(job_, topic, target_logs_);
     for (const auto& [number, page] : plan.stored) {
@@ -107,7 +106,7 @@ class planner {
 
   void add_unlisted() {
     std::vector<unlisted_tail> tails;
-    for (const topic_copy* topic : topics_) {
+    for (const topic_copy* topic : topics()) {
       for (const auto& [number, page] : plans_.at(topic).stored) {
         const auto source = source_stable_.find({topic->source.name, number});
         const offset_span target = target_stable_[{topic->target.name, number}];
@@ -118,13 +117,12 @@ class planner {
     }
     find_unlisted(job_, tails);
     for (const unlisted_tail& tail : tails) plans_.at(tail.topic).tails[tail.match.page.partition] = tail;
-    drop_ended(topics_);
   }
 
   void look_up_ends() {
     if (!ends_by_time()) return;
     std::vector<assignment> queries;
-    for (const topic_copy* topic : topics_) {
+    for (const topic_copy* topic : topics()) {
       for (const topic_partition& where : job_.selected(*topic))
         queries.push_back({where.topic, where.partition, position::since(plans_.at(topic).range.until.value)});
     }
@@ -134,7 +132,7 @@ class planner {
       if (job_.source.passes(each.failure, each.topic, &failed))
         source_stable_.at({each.topic, each.partition}).since_end = each.offset;
     }
-    end_failed(job_.source, failed);
+    job_.end(job_.source, failed);
   }
 
   /// Whether the source got this partition after the copy had started.
@@ -147,7 +145,7 @@ class planner {
     const bool is_from_end = from.what == start_kind::newest || from.what == start_kind::last;
     std::map<topic_partition, range_bounds> by_count;
     std::vector<assignment> by_time;
-    for (const topic_copy* topic : topics_) {
+    for (const topic_copy* topic : topics()) {
       const topic_plan& plan = plans_.at(topic);
       for (const topic_partition& where : job_.selected(*topic)) {
         const range_bounds& log = source_stable_.at(where);
@@ -183,7 +181,7 @@ class planner {
       if (job_.source.passes(each.failure, each.topic, &failed))
         starts_[where] = each.offset >= 0 ? each.offset : source_logs_.at(where).to;
     }
-    end_failed(job_.source, failed);
+    job_.end(job_.source, failed);
   }
 
   void plan_topic(topic_copy& topic) {
@@ -261,7 +259,7 @@ class planner {
     }
     partition_copy& part = topic.partitions[where.partition];
     const std::optional<progress_page> earlier = inherit(part, plan, where.partition);
-    if (earlier && topic.stage == topic_stage::started) {
+    if (earlier && topic.stage() == topic_stage::started) {
       part.read += earlier->records - part.stored->records;
       part.written += earlier->records - part.stored->records;
     }
@@ -290,7 +288,7 @@ class planner {
   void check_other_records(bool is_current) {
     if (!is_current) return;
     partition_spans unknown;
-    for (topic_copy* topic : topics_) {
+    for (topic_copy* topic : topics()) {
       for (auto& [number, part] : topic->partitions) {
         const bool is_complete = part.stored && part.page.next >= part.end;
         if (part.page.may_repeat || (is_complete && !job_.options.follows)) continue;
@@ -316,8 +314,8 @@ class planner {
       }
       return true;
     });
-    end_failed(job_.target, failed);
-    for (topic_copy* topic : topics_) judge_other_records(*topic);
+    job_.end(job_.target, failed);
+    for (topic_copy* topic : topics()) judge_other_records(*topic);
   }
 
   void judge_other_records(const topic_copy& topic) {
@@ -330,7 +328,7 @@ class planner {
       const auto tail = plan.tails.find(number);
       const bool is_doubtful = tail != plan.tails.end() && tail->second.may_lack_originals;
       if (is_cut_over) announce_other_writer(job_, topic);
-      if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage != topic_stage::started)
+      if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage() != topic_stage::started)
         refused.push_back({topic.target.name, number});
     }
     if (!refused.empty())
@@ -338,7 +336,6 @@ class planner {
   }
 
   copy_job& job_;
-  topic_list& topics_;
   const plan_stage stage_;
   std::map<const topic_copy*, topic_plan> plans_;
   partition_spans source_logs_;
@@ -351,9 +348,8 @@ class planner {
 
 }  // namespace
 
-void plan_partitions(copy_job& job, topic_list& topics, plan_stage stage) {
-  for (topic_copy* topic : topics) topic->found.clear();
-  planner(job, topics, stage).plan();
+void plan_partitions(copy_job& job, plan_stage stage) {
+  planner(job, stage).plan();
 }
 
 progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const partition_spans& target_logs) {

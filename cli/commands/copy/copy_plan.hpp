@@ -8,15 +8,15 @@
 namespace kafka::cli::copying {
 
 enum class plan_stage : std::uint8_t {
-  /// An earlier run may still be writing, or have left a transaction open.
+  /// For the selected topics. An earlier run may still be writing, or have left a transaction open.
   preview,
-  /// Earlier runs are fenced, so the stored progress is final.
+  /// For those that the run holds. Earlier runs are fenced, so the stored progress is final.
   fenced,
 };
 
-/// Sets the partitions of the topics from the range and the stored progress, and adds findings. Drops the topics that
-/// it ends. Changes nothing in either cluster, and needs no more requests for many topics than for one.
-void plan_partitions(copy_job& job, topic_list& topics, plan_stage stage);
+/// Sets the partitions of the topics from the range and the stored progress, and adds findings.
+/// Changes nothing in either cluster, and needs no more requests for many topics than for one.
+void plan_partitions(copy_job& job, plan_stage stage);
 
 /// The last pages that were read and belong to today's topics. `target_logs` includes those of the topic's target. Ends
 /// the topic if the pages cannot be decoded.

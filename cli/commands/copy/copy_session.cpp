@@ -36,27 +36,24 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
       reader_(paced_reader_config(job)) {
   claims.take_over();
   refresh_topics(job);
-  topic_list topics = job.active();
-  plan_partitions(job, topics, plan_stage::fenced);
+  plan_partitions(job, plan_stage::fenced);
   job.print_target_warnings();
-  for (topic_copy* topic : topics) {
+  for (topic_copy* topic : job.active()) {
     topic->open_bytes = 0;
     job.report(*topic);
   }
-  drop_ended(topics);
-  grow_targets(job, topics);
-  drop_ended(topics);
+  grow_targets(job, job.active());
   claims.release_ended();
   ended_count_ = job.ended_count();
-  needs_plan_ = topics.empty();
-  writers_.start(topics);
-  assign(topics);
+  needs_plan_ = job.active().empty();
+  writers_.start();
+  assign();
   committed_at_ = checked_at_ = read_at_ = clock::now();
 }
 
-void copy_session::assign(const topic_list& topics) {
+void copy_session::assign() {
   std::vector<assignment> starts;
-  for (const topic_copy* topic : topics) {
+  for (const topic_copy* topic : job_.active()) {
     for (const auto& [number, part] : topic->partitions) {
       if (!job_.options.follows && part.page.next >= part.end) continue;
       starts.push_back({topic->source.name, number, part.start});

@@ -39,7 +39,7 @@ class copy_session {
     reading_limits* limits = nullptr;
   };
 
-  void assign(const topic_list& topics);
+  void assign();
   [[nodiscard]] bool is_finished() const noexcept { return !job_.options.follows && limits_.empty(); }
   void read();
   void handle(const error& failure);

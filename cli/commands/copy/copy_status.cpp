@@ -13,17 +13,16 @@ namespace {
 
 /// Sets the partitions from the stored progress. The targets are looked up first and the sources last, so if the
 /// progress has reached the end of a source, it lists all copied records in the target's log.
-void look_up_progress(copy_job& job, topic_list& topics) {
+void look_up_progress(copy_job& job) {
   using up_to = copy_cluster::up_to;
   topic_failures in_source, in_target;
-  partition_spans targets = job.target.logs_of(target_partitions(job, topics), up_to::last_stable, &in_target);
+  partition_spans targets = job.target.logs_of(target_partitions(job, job.active()), up_to::last_stable, &in_target);
   job.progress.read_available();
-  partition_spans sources = job.source.logs_of(source_partitions(job, topics), up_to::high_watermark, &in_source);
+  partition_spans sources = job.source.logs_of(source_partitions(job, job.active()), up_to::high_watermark, &in_source);
   job.end(job.target, in_target);
   job.end(job.source, in_source);
-  drop_ended(topics);
   partition_spans unlisted;
-  for (topic_copy* topic : topics) {
+  for (topic_copy* topic : job.active()) {
     const progress_topic::last_pages pages = valid_pages(job, *topic, targets);
     for (const topic_partition& where : job.selected(*topic)) {
       partition_copy& part = topic->partitions[where.partition];
@@ -78,9 +77,8 @@ void show_status(const copy_options& options, context& work) {
   watch(options.watch, work.out, work.interrupted, [&] {
     job.topics.clear();
     select_topics(job);
-    topic_list topics = job.active();
-    find_pairs(job, topics);
-    look_up_progress(job, topics);
+    find_pairs(job);
+    look_up_progress(job);
     if (!options.json) append_heading(work.out.text, {"topic", "target", "state", "lag", "total"});
     for (auto& [name, topic] : job.topics) append_status(work.out.text, job, topic);
     return true;

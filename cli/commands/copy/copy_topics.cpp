@@ -34,9 +34,8 @@ std::string obstacle_to_pair(const copy_job& job, const topic_copy& topic) {
 }  // namespace
 
 std::vector<std::string> watched_names(copy_job& job, const copy_cluster& cluster) {
-  topic_list topics = job.active();
-  std::erase_if(topics, [](const topic_copy* topic) { return topic->stage == topic_stage::selected; });
-  return names_of(topics, &cluster == &job.source ? &topic_copy::source : &topic_copy::target);
+  return names_of(job.active(topic_stage::admitted),
+                  &cluster == &job.source ? &topic_copy::source : &topic_copy::target);
 }
 
 topic_news note_topics(copy_job& job, const copy_cluster& cluster, std::vector<topic_description> described,
@@ -105,7 +104,8 @@ std::vector<std::string> unselected_among(const copy_job& job, std::vector<std::
   return names;
 }
 
-void find_pairs(copy_job& job, topic_list& topics) {
+void find_pairs(copy_job& job) {
+  const topic_list topics = job.in_stage(topic_stage::selected);
   for (copy_cluster* cluster : {&job.source, &job.target}) {
     const auto side = cluster == &job.source ? &topic_copy::source : &topic_copy::target;
     topic_failures failed;
@@ -116,7 +116,6 @@ void find_pairs(copy_job& job, topic_list& topics) {
   for (topic_copy* topic : topics) {
     if (const std::string obstacle = obstacle_to_pair(job, *topic); !obstacle.empty()) job.end(*topic, obstacle);
   }
-  drop_ended(topics);
 }
 
 void refresh_topics(copy_job& job) {

@@ -16,9 +16,8 @@ void select_topics(copy_job& job);
 /// Those that match the pattern, and are not in job.topics.
 [[nodiscard]] std::vector<std::string> unselected_among(const copy_job& job, std::vector<std::string> names);
 
-/// Describes both sides. Ends and drops the topics whose source does not exist, or cannot be copied to its target at
-/// all.
-void find_pairs(copy_job& job, topic_list& topics);
+/// Describes both sides of the selected topics, and ends those that cannot be copied at all.
+void find_pairs(copy_job& job);
 
 struct topic_news {
   bool has_grown = false;

@@ -196,7 +196,8 @@ std::map<const topic_copy*, config_description> configs_by_topic(copy_job& job, 
 
 }  // namespace
 
-void check_targets(copy_job& job, topic_list& topics, schema_comparison& schemas) {
+void check_targets(copy_job& job, schema_comparison& schemas) {
+  const topic_list topics = job.in_stage(topic_stage::selected);
   topic_list existing = topics;
   std::erase_if(existing, [](const topic_copy* topic) { return topic->target.partitions.empty(); });
   const auto sources = configs_by_topic(job, job.source, topics);
@@ -209,11 +210,9 @@ void check_targets(copy_job& job, topic_list& topics, schema_comparison& schemas
     if (!targets.contains(topic)) plan_target(job, *topic, sources.at(topic), moves);
   }
   validate_creation(job, missing_targets(topics));
-  drop_ended(topics);
-  std::map<std::string, std::int64_t> ages = sample_records(job, topics, schemas);
-  drop_ended(topics);
+  std::map<std::string, std::int64_t> ages = sample_records(job, job.in_stage(topic_stage::selected), schemas);
 
-  for (topic_copy* topic : topics) {
+  for (topic_copy* topic : job.in_stage(topic_stage::selected)) {
     const topic_settings source = settings_in(sources.at(topic));
     const topic_settings target =
         topic->to_create ? topic_settings(topic->to_create->configs.begin(), topic->to_create->configs.end())
@@ -240,7 +239,7 @@ void create_targets(copy_job& job, const topic_list& topics) {
     end_unless_created(job, *missing[index], outcomes[index]);
   }
   // Only now do brokers tell which defaults the new topics have.
-  drop_ended(missing);
+  missing = missing_targets(topics);
   try {
     const auto sources = configs_by_topic(job, job.source, missing),
                targets = configs_by_topic(job, job.target, missing);

@@ -8,8 +8,8 @@
 namespace kafka::cli::copying {
 
 /// Compares the settings of both sides, checks the first records of the planned partitions, and plans missing targets.
-/// Adds findings to the topics, and drops those that it ends.
-void check_targets(copy_job& job, topic_list& topics, schema_comparison& schemas);
+/// Adds findings to the selected topics.
+void check_targets(copy_job& job, schema_comparison& schemas);
 
 void create_targets(copy_job& job, const topic_list& topics);
 /// Adds the partitions that the plans need.

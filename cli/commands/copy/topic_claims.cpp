@@ -52,9 +52,7 @@ void topic_claims::refuse_loops(const topic_list& topics) {
 void topic_claims::take_over() {
   claim_new_topics();
   verify();
-  topic_list claimed = job_.active();
-  std::erase_if(claimed, [this](const topic_copy* topic) { return held_.contains(topic); });
-  refuse_loops(claimed);
+  refuse_loops(job_.in_stage(topic_stage::claimed));
   release_ended();
 
   std::set<std::string> ids;
@@ -70,15 +68,14 @@ void topic_claims::take_over() {
     }
   }
   fence(ids, true);
-  fence(ids_of_older_release(claimed), *job_.uses_transactions);
+  fence(ids_of_older_release(job_.in_stage(topic_stage::claimed)), *job_.uses_transactions);
   await_release();
   write(tombstones);
-  held_.insert(claimed.begin(), claimed.end());
+  job_.advance_to(topic_stage::held);
 }
 
 void topic_claims::claim_new_topics() {
-  topic_list topics = job_.active();
-  std::erase_if(topics, [this](topic_copy* topic) { return own_.contains(topic); });
+  const topic_list topics = job_.in_stage(topic_stage::admitted);
   if (topics.empty()) return;
   job_.progress.read_claims();
   const run_claim claim{.run = job_.run,
@@ -89,7 +86,8 @@ void topic_claims::claim_new_topics() {
   entries.reserve(topics.size());
   for (const topic_copy* topic : topics) entries.push_back({claim_key(topic->name, job_.run), encode_claim(claim)});
   write(entries);
-  for (topic_copy* topic : topics) own_[topic] = claim;
+  for (topic_copy* topic : topics) topic->claim = claim;
+  job_.advance_to(topic_stage::claimed);
   if (!job_.options.follows) warn_about_followers(topics);
 }
 
@@ -109,12 +107,11 @@ void topic_claims::warn_about_followers(const topic_list& topics) {
 void topic_claims::verify() {
   const clock::time_point began = clock::now();
   job_.progress.read_claims();
-  for (const auto& [topic, own] : own_) {
-    if (topic->has_ended()) continue;
+  for (topic_copy* topic : job_.active(topic_stage::claimed)) {
     bool is_listed = false, is_outranked = false;
     for (const run_claim& claim : claims_in(job_.progress, topic->name, *topic)) {
       is_listed = is_listed || claim.run == job_.run;
-      is_outranked = is_outranked || (!claim.has_ended && claim.outranks(own));
+      is_outranked = is_outranked || (!claim.has_ended && claim.outranks(*topic->claim));
     }
     if (!is_listed || is_outranked)
       job_.end(*topic, "another run has taken over the copy of " + topic->source.name, topic_stage::taken_over);
@@ -139,7 +136,6 @@ void topic_claims::try_renew() {
 std::set<std::string> topic_claims::ids_of_older_release(const topic_list& topics) {
   std::set<std::string> ids;
   for (const topic_copy* topic : topics) {
-    if (topic->has_ended()) continue;
     std::int64_t version = 0;
     for (const auto& [number, part] : topic->partitions)
       version = std::max(version, part.stored ? part.stored->version : 0);
@@ -202,17 +198,17 @@ void topic_claims::release_all() {
 void topic_claims::release(bool all) {
   // The next run must still fence this one, to abort the transaction.
   if (!job_.open_transactions.empty()) return;
-  const auto is_due = [all](const auto& each) { return all || each.first->has_ended(); };
+  topic_list due;
   std::vector<entry> entries;
-  for (const auto& each : own_) {
-    if (!is_due(each)) continue;
-    run_claim claim = each.second;
-    claim.has_ended = true;
-    if (each.first->stage != topic_stage::taken_over) claim.failure = each.first->cause;
-    entries.push_back({claim_key(each.first->name, job_.run), encode_claim(claim)});
+  for (auto& [name, topic] : job_.topics) {
+    if (!topic.claim || !(all || topic.has_ended())) continue;
+    due.push_back(&topic);
+    topic.claim->has_ended = true;
+    if (topic.stage() != topic_stage::taken_over) topic.claim->failure = topic.cause;
+    entries.push_back({claim_key(topic.name, job_.run), encode_claim(*topic.claim)});
   }
   write(entries, all ? std::optional(job_.interrupted.closing_time()) : std::nullopt);
-  std::erase_if(own_, is_due);
+  for (topic_copy* topic : due) topic->claim.reset();
 }
 
 void topic_claims::write(const std::vector<entry>& entries, std::optional<std::chrono::milliseconds> patience) {

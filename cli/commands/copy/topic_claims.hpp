@@ -2,7 +2,6 @@
 #pragma once
 
 #include <chrono>
-#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -66,10 +65,6 @@ class topic_claims {
   copy_job& job_;
   /// Where a copy in the other direction has its claims, except for job.progress.
   std::vector<progress_topic> opposite_;
-  /// Those that have not ended.
-  std::map<topic_copy*, run_claim> own_;
-  /// The topics for which take_over has completed.
-  std::set<const topic_copy*> held_;
   clock::time_point verified_at_;
 };
 

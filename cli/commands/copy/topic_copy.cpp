@@ -16,9 +16,9 @@ std::int64_t topic_copy::lag() const noexcept {
 }
 
 const char* topic_copy::state() const noexcept {
-  if (stage == topic_stage::failed) return "failed";
-  if (stage == topic_stage::deleted) return "deleted";
-  if (stage == topic_stage::taken_over) return "taken-over";
+  if (stage_ == topic_stage::failed) return "failed";
+  if (stage_ == topic_stage::deleted) return "deleted";
+  if (stage_ == topic_stage::taken_over) return "taken-over";
   const auto any = [this](const auto& condition) {
     return std::ranges::any_of(partitions, [&condition](const auto& each) { return condition(each.second); });
   };
@@ -37,10 +37,6 @@ std::vector<std::string> names_of(const topic_list& topics, topic_description to
   names.reserve(topics.size());
   for (const topic_copy* topic : topics) names.push_back((topic->*side).name);
   return names;
-}
-
-void drop_ended(topic_list& topics) {
-  std::erase_if(topics, [](const topic_copy* topic) { return topic->has_ended(); });
 }
 
 std::string list_names(const std::vector<std::string>& names) {

@@ -49,11 +49,12 @@ struct partition_copy {
   std::int64_t open_written = 0;
 };
 
+/// README.md has a diagram.
 enum class topic_stage : std::uint8_t {
-  /// Not checked yet.
   selected,
   admitted,
-  /// This run has stored its plan.
+  claimed,
+  held,
   started,
   // A topic that has reached one of the following gets no more records and pages.
   failed,
@@ -70,11 +71,12 @@ struct topic_copy {
   std::optional<new_topic> to_create = {};
   std::map<std::int32_t, partition_copy> partitions = {};
 
-  topic_stage stage = topic_stage::selected;
   /// Not reported yet.
   findings found = {};
   /// Why it has ended.
   std::string cause = {};
+  /// That of this run, until its end is stored.
+  std::optional<run_claim> claim = {};
   /// Whether it was created after the command had started.
   bool is_new = false;
   bool is_source_compacted = false;
@@ -90,20 +92,25 @@ struct topic_copy {
   /// The size of the keys and values since the last commit.
   std::uint64_t open_bytes = 0;
 
-  [[nodiscard]] bool has_ended() const noexcept { return stage >= topic_stage::failed; }
+  [[nodiscard]] topic_stage stage() const noexcept { return stage_; }
+  [[nodiscard]] bool has_ended() const noexcept { return stage_ >= topic_stage::failed; }
   [[nodiscard]] bool has_open_records() const noexcept;
   /// The source offsets that remain to be copied.
   [[nodiscard]] std::int64_t lag() const noexcept;
   /// One of the words that docs/copying.md lists.
   [[nodiscard]] const char* state() const noexcept;
+
+ private:
+  friend class copy_job;
+  topic_stage stage_ = topic_stage::selected;
 };
 
+/// Most steps can end a topic, so each gets its list from copy_job anew.
 using topic_list = std::vector<topic_copy*>;
 
 [[nodiscard]] std::int64_t lag_of(const partition_copy& part) noexcept;
 /// `side` is &topic_copy::source or &topic_copy::target.
 [[nodiscard]] std::vector<std::string> names_of(const topic_list& topics, topic_description topic_copy::* side);
-void drop_ended(topic_list& topics);
 /// `a, b, c and 7 more`.
 [[nodiscard]] std::string list_names(const std::vector<std::string>& names);
 

@@ -29,8 +29,8 @@ void writer_set::look_up_targets(copy_writer& writer) {
   (void)writer.await_topics(names_of(job_.active(), &topic_copy::target), job_.interrupted.closing_time());
 }
 
-void writer_set::start(topic_list topics) {
-  topics_ = std::move(topics);
+void writer_set::start() {
+  topics_ = job_.active();
   if (!topics_.empty()) {
     for (auto& [codec, writer] : writers_) look_up_targets(writer);
   }
@@ -38,7 +38,7 @@ void writer_set::start(topic_list topics) {
     for (auto& [number, part] : topic->partitions) part.page.may_repeat = part.has_unlisted || !*job_.uses_transactions;
   }
   commit();
-  for (topic_copy* topic : topics_) topic->stage = std::max(topic->stage, topic_stage::started);
+  job_.advance_to(topic_stage::started);
 }
 
 void writer_set::finish() {
@@ -89,7 +89,7 @@ void writer_set::flush() {
     if (has_lost) return;
     claims_.try_renew();
     has_lost = std::ranges::any_of(topics_, [](const topic_copy* topic) {
-      return topic->stage == topic_stage::taken_over && topic->has_open_records();
+      return topic->stage() == topic_stage::taken_over && topic->has_open_records();
     });
     if (!has_lost) return;
     for (auto& [codec, writer] : writers_) writer.drop_queued();
@@ -156,13 +156,11 @@ void writer_set::commit() {
   check_gaps(job_, acknowledged);
   add_runs(acknowledged);
   claims_.renew(topic_claims::lease);
-  for (topic_copy* topic : topics_) {
-    if (!topic->has_ended()) send_pages(*topic);
-  }
+  for (topic_copy* topic : job_.active()) send_pages(*topic);
   // Records without their pages would be copied again.
   const auto is_unlisted = [](const topic_copy* topic) { return topic->has_ended() && topic->has_open_records(); };
   if (*job_.uses_transactions && std::ranges::any_of(topics_, is_unlisted)) throw session_void();
-  drop_ended(topics_);
+  topics_ = job_.active(topic_stage::held);
   flush();
   std::vector<offset_span> pages;
   for (auto& [codec, writer] : writers_) {

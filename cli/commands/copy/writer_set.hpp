@@ -19,7 +19,7 @@ class writer_set {
   writer_set(copy_job& job, topic_claims& claims);
 
   /// Stores the plans, so that a later run finds the same starts and knows whose records the targets have.
-  void start(topic_list topics);
+  void start();
   /// The record must stay valid until send() or commit(). Call send() before a record of another topic. Returns about
   /// the memory that it needs until the commit.
   std::uint64_t add(topic_copy& topic, partition_copy& part, const record_view& record);
@@ -43,6 +43,7 @@ class writer_set {
 
   copy_job& job_;
   topic_claims& claims_;
+  /// Includes those that have ended since the last commit.
   topic_list topics_;
   std::map<compression, copy_writer> writers_;
   std::vector<message> unsent_;
