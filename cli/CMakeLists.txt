@@ -128,7 +128,6 @@ kafka_sources(kafka_cli_parts GROUP jobs
   commands/verifiable/verifiable_share_consumer.cpp
   session/time_lookup.cpp)
 kafka_sources(kafka_cli_parts GROUP copy
-  commands/copy/batch_headers.cpp
   commands/copy/cluster_watch.cpp
   commands/copy/codec_choice.cpp
   commands/copy/copy_checks.cpp

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // kafka-cli copy, run inside the test, between two embedded clusters whose logs and responses the test changes.
-#include <atomic>
 #include <thread>
 
-#include "cli/commands/copy/batch_headers.hpp"
 #include "cli/commands/copy/progress_page.hpp"
 #include "fake/two_clusters.hpp"
 #include "support/wait_until.hpp"
@@ -450,10 +448,15 @@ struct many_topics : two_clusters {
     while (count-- > 0) writer.send({.topic = topic, .value = value}, detached);
     REQUIRE_FALSE(writer.close());
   }
-  copying::bytes_by_codec target_bytes(const std::string& topic) {
-    const auto response = admin_of(target).request(
-        {api_key::fetch, copying::header_fetch_version, copying::encode_header_fetch({{{topic, 0}, 0}}, 4 << 20), 1});
-    return copying::decode_header_fetch(response).at({topic, 0}).bytes;
+  /// How many of the target's records have this codec.
+  int count_with(const std::string& topic, compression codec) {
+    consumer reader({.bootstrap_servers = target.bootstrap_servers()});
+    reader.assign({{topic, 0, position::oldest()}});
+    int count = 0;
+    while (reader.position_of({topic, 0}).value_or(0) < target.end_offset(topic, 0)) {
+      for (const record_view& each : reader.poll(std::chrono::milliseconds(100))) count += each.batch().codec == codec;
+    }
+    return count;
   }
 };
 
@@ -485,24 +488,6 @@ TEST_CASE_METHOD(many_topics, "copy creates many large topics although that take
     return is_real ? one.delay(std::chrono::seconds(10 * count)) : one.pass();
   });
   CHECK(copy_all({"-p", "0"}).empty());
-}
-
-TEST_CASE_METHOD(many_topics, "copy does not fetch a large batch of every topic before its first record") {
-  for (int each = 0; each < 12; ++each) {
-    source.create_topic(std::to_string(each));
-    source.append(std::to_string(each), 0, {{.value = std::string(300'000, 'v')}});
-  }
-  std::atomic<int> early_fetches = 0;
-  source.control(api_key::fetch, [&](fake_request& one) {
-    if (one.version() != copying::header_fetch_version) return one.pass();
-    std::int64_t written = 0;
-    for (int each = 0; each < 12; ++each) written += target.end_offset(std::to_string(each), 0);
-    if (written == 0) ++early_fetches;
-    return one.pass();
-  });
-  REQUIRE(copy_all({"--rate", "10"}).empty());
-  source.remove_all_controls();
-  CHECK(early_fetches <= 2);
 }
 
 TEST_CASE_METHOD(many_topics, "a slow run without transactions stops writing a topic that is taken over") {
@@ -538,20 +523,19 @@ TEST_CASE_METHOD(many_topics, "copy keeps the codec of each topic unless an opti
   const words line = GENERATE(words{}, words{"-z", "none"}, words{"--to-property", "compression.type=none"});
   REQUIRE(copy_all(line).empty());
   for (const compression codec : {compression::none, compression::lz4, compression::zstd}) {
-    CHECK(copying::main_codec(target_bytes(std::string(to_string(codec)))) ==
-          (line.empty() ? codec : compression::none));
+    CHECK(count_with(std::string(to_string(codec)), line.empty() ? codec : compression::none) == 100);
     CHECK(committed(std::string(to_string(codec))).size() == 100'000);
   }
 }
 
 TEST_CASE_METHOD(many_topics, "copy follows a source that begins to compress, and warns if it must not") {
   source.create_topic("logs", 1, {.configs = {{"retention.bytes", "100000000"}}});
-  fill("logs", compression::none, 100);
+  fill("logs", compression::none, 1100);
   fill("logs", compression::zstd, 3000);
   if (GENERATE(true, false)) {
     REQUIRE(copy_all().empty());
-    CHECK(target_bytes("logs")[0] < 1'000'000);
-    CHECK(committed("logs").size() == 3'100'000);
+    CHECK(count_with("logs", compression::zstd) >= 2900);
+    CHECK(committed("logs").size() == 4'100'000);
   } else {
     REQUIRE(copy_all({"-z", "none"}).empty());
     CHECK_THAT(said, Contains("less compressed than its source"));
@@ -614,11 +598,13 @@ TEST_CASE_METHOD(two_clusters, "copy moves no group past a record that another p
   append("ab");
   copy(line);
   append("cd");
-  // The codec is looked up after the plan, so only the acknowledged offsets show this record.
-  source.control(
-      api_key::fetch,
+  // It comes just before the run's first batch, so only the acknowledged offsets show it.
+  target.control(
+      api_key::produce,
       [this](fake_request& one) {
-        if (one.version() != copying::header_fetch_version) return one.pass();
+        const std::string body = one.body_json();
+        if (body.find(R"("t")") == std::string::npos && body.find(target.topic_id("t")->str()) == std::string::npos)
+          return one.pass();
         target.append("t", 0, {{.value = "X"}});
         return one.delay(std::chrono::milliseconds(1));
       },

@@ -2,79 +2,40 @@
 #include "cli/commands/copy/codec_choice.hpp"
 
 #include <algorithm>
-#include <functional>
 #include <utility>
 
-#include "cli/commands/copy/batch_headers.hpp"
-
 namespace kafka::cli::copying {
-namespace {
 
-using next_offsets = std::map<topic_partition, std::int64_t>;
-
-std::map<topic_partition, batch_summary> fetch_headers(copy_job& job, const next_offsets& offsets,
-                                                       std::int32_t bytes_max) {
-  std::map<std::int32_t, next_offsets> by_leader;
-  for (const auto& [where, offset] : offsets) {
-    const auto& partitions = job.topics.at(where.topic).source.partitions;
-    const auto found = std::ranges::find(partitions, where.partition, &partition_description::partition);
-    if (found != partitions.end() && found->leader >= 0) by_leader[found->leader][where] = offset;
-  }
-  std::map<topic_partition, batch_summary> summaries;
-  for (const auto& [leader, led] : by_leader) {
-    try {
-      summaries.merge(decode_header_fetch(job.source.admin->request(
-          {api_key::fetch, header_fetch_version, encode_header_fetch(led, bytes_max), leader})));
-    } catch (const error& failure) {
-      if (!is_transient(failure) && !job.interrupted)
-        job.warn("cannot find out how the source is compressed (-z selects a codec): " + failure.name());
-    }
-  }
-  std::erase_if(summaries, [&offsets](const auto& each) { return !offsets.contains(each.first); });
-  return summaries;
+void codec_tally::add(const copy_job& job, topic_copy& topic, const record_view& record) {
+  if (job.fixed_codec || (!topic.doubts_codec && topic.codec != compression::none)) return;
+  const batch_description batch = record.batch();
+  if (batch.codec == compression::none) return;
+  bytes_[&topic][batch.codec] += batch.uncompressed_bytes / static_cast<std::uint32_t>(std::max(batch.record_count, 1));
 }
 
-void set_codec(topic_copy& topic, compression codec) {
-  topic.knows_codec = true;
-  if (codec == compression::none || codec == std::exchange(topic.codec, codec)) return;
-  // The next producer's records may precede the marker of the last one.
-  for (auto& [number, part] : topic.partitions) part.watch.awaits_marker = false;
+void codec_tally::apply(const std::function<void()>& commit) {
+  constexpr std::uint64_t worth_a_commit = 32U << 10U;
+  for (const auto& [topic, sizes] : bytes_) {
+    const auto [codec, bytes] = *std::ranges::max_element(sizes, {}, [](const auto& each) { return each.second; });
+    if (codec != topic->codec && topic->has_open_records()) {
+      if (!topic->doubts_codec && bytes < worth_a_commit) continue;
+      commit();  // two producers must not write to a partition at once
+    }
+    topic->doubts_codec = false;
+    if (codec == std::exchange(topic->codec, codec)) continue;
+    // The next producer's records may precede the marker of the last one.
+    for (auto& [number, part] : topic->partitions) part.watch.awaits_marker = false;
+  }
 }
 
-}  // namespace
-
-void look_up_codecs(copy_job& job, const topic_list& topics, const std::set<topic_copy*>& needed) {
-  next_offsets open;
-  for (const topic_copy* topic : topics) {
-    for (const auto& [number, part] : topic->partitions) {
-      if (!topic->knows_codec) open[{topic->source.name, number}] = part.page.next;
-    }
+void choose_codecs(copy_job& job, const records& polled, const std::function<void()>& commit) {
+  codec_tally tally;
+  topic_copy* topic = nullptr;
+  for (const record_view& record : polled) {
+    if (!topic || topic->source.name != record.topic()) topic = &job.topics.find(record.topic())->second;
+    tally.add(job, *topic, record);
   }
-  // Brokers omit a batch that exceeds the limit, unless it is the first of the response.
-  for (std::int32_t bytes_max = 16 << 10; !open.empty(); bytes_max = std::min(bytes_max * 4, 4 << 20)) {
-    std::map<std::string, bytes_by_codec> sums;
-    next_offsets later;
-    bool has_advanced = false;
-    for (const auto& [where, summary] : fetch_headers(job, open, bytes_max)) {
-      bytes_by_codec& sum = sums[where.topic];
-      std::ranges::transform(sum, summary.bytes, sum.begin(), std::plus());
-      const std::int64_t next = std::max(summary.next, open.at(where));
-      has_advanced = has_advanced || next > open.at(where);
-      if (next < summary.end) later[where] = next;
-    }
-    for (const auto& [name, sum] : sums) {
-      if (sum != bytes_by_codec{}) set_codec(job.topics.at(name), main_codec(sum));
-    }
-    if (!has_advanced) return;
-    // One partition of each topic is enough, now that it is known which have batches. A large limit lets few topics
-    // fill a response, so asking for all would hold up the copy for a round trip for each.
-    std::set<std::string> asked;
-    open.clear();
-    for (const auto& [where, next] : later) {
-      topic_copy& topic = job.topics.at(where.topic);
-      if (!topic.knows_codec && needed.contains(&topic) && asked.insert(where.topic).second) open[where] = next;
-    }
-  }
+  tally.apply(commit);
 }
 
 void size_comparison::compare(copy_job& job, const consumer_metrics& read,
@@ -90,7 +51,7 @@ void size_comparison::compare(copy_job& job, const consumer_metrics& read,
       job.warn("the target " + topic.target.name +
                " is less compressed than its source, so its retention.bytes may delete records that the source keeps");
     limit = 2 * (target->second - tolerated);
-    topic.knows_codec = job.fixed_codec.has_value();
+    topic.doubts_codec = true;
   }
 }
 

@@ -53,7 +53,6 @@ topic_copy& copy_job::add(const std::string& source_name) {
   topic.target.name = options.target_topic.value_or(source_name);
   topic.name = copy_name(source.description.cluster_id, source_name, topic.target.name);
   topic.codec = fixed_codec.value_or(compression::none);
-  topic.knows_codec = fixed_codec.has_value();
   return topic;
 }
 

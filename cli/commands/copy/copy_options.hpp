@@ -40,6 +40,7 @@ struct copy_options {
   std::optional<double> rate;
   bool follows = false;
   bool follows_new = false;
+  bool cuts_over = false;
   bool appends = false;
   bool forces = false;
   bool without_transactions = false;

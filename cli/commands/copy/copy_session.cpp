@@ -2,7 +2,6 @@
 #include "cli/commands/copy/copy_session.hpp"
 
 #include <algorithm>
-#include <set>
 #include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
@@ -87,7 +86,7 @@ void copy_session::read() {
   if (clock::now() < read_at_) return job_.interrupted.wait_until(std::min(read_at_, clock::now() + timeout));
   error failure;
   const records batch = reader_.poll(timeout, failure);
-  choose_codecs(batch);
+  choose_codecs(job_, batch, [this] { commit(); });
   copy(batch);
   if (failure) handle(failure);
   if (batch.empty() && !job_.options.follows) note_positions();
@@ -113,23 +112,6 @@ void copy_session::handle(const error& failure) {
 void copy_session::give_up(topic_copy& topic, const std::string& cause) {
   commit();
   job_.end(topic, cause);
-}
-
-void copy_session::choose_codecs(const records& batch) {
-  std::set<topic_copy*> unknown;
-  std::string_view last;
-  for (const record_view& record : batch) {
-    if (std::exchange(last, record.topic()) == record.topic()) continue;
-    topic_copy& topic = job_.topics.find(last)->second;
-    if (!topic.knows_codec) unknown.insert(&topic);
-  }
-  if (unknown.empty()) return;
-  // Two producers must not write to a partition at once.
-  if (std::ranges::any_of(unknown, &topic_copy::has_open_records)) commit();
-  topic_list topics = job_.active();
-  std::erase_if(topics, [](const topic_copy* topic) { return topic->has_open_records(); });
-  look_up_codecs(job_, topics, unknown);
-  for (topic_copy* topic : unknown) topic->knows_codec = true;
 }
 
 void copy_session::copy(const records& batch) {

@@ -43,7 +43,6 @@ class copy_session {
   [[nodiscard]] bool is_finished() const noexcept { return !job_.options.follows && limits_.empty(); }
   void read();
   void handle(const error& failure);
-  void choose_codecs(const records& batch);
   void copy(const records& batch);
   [[nodiscard]] destination destination_of(const topic_partition& where);
   void copy(const record_view& record, const destination& to);

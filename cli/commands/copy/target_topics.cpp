@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "cli/commands/copy/codec_choice.hpp"
 #include "cli/commands/topics/topics_create.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -131,7 +132,7 @@ void validate_creation(copy_job& job, topic_list topics) {
   }
 }
 
-/// Checks the schemas of the first records of each partition, and returns the age of the oldest of them in each topic.
+/// Checks the first records of each partition, and takes their codec. Returns the age of the oldest in each topic.
 std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_list& topics,
                                                    schema_comparison& schemas) {
   constexpr int sample_size = 1000;
@@ -144,16 +145,19 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   const timestamp_ms now = wall_clock_now();
   std::map<std::string, std::int64_t> ages;
   std::map<topic_partition, int> counts;
+  codec_tally codecs;
   const auto check = [&](const topic_partition& where, const record_view& record) {
     topic_copy& topic = job.topics.at(where.topic);
     std::int64_t& age = ages[where.topic];
     if (record.timestamp() >= 0) age = std::max(age, now - record.timestamp());
     schemas.check(topic, record, topic.found);
+    codecs.add(job, topic, record);
     return ++counts[where] < sample_size;
   };
   topic_failures failed;
   job.source.scan(spans, check, &failed);
   job.end(job.source, failed);
+  codecs.apply();
   return ages;
 }
 

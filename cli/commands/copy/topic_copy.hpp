@@ -88,7 +88,7 @@ struct topic_copy {
   int lost_positions = 0;
 
   compression codec = compression::none;
-  bool knows_codec = false;
+  bool doubts_codec = false;
   /// The size of the keys and values since the last commit.
   std::uint64_t open_bytes = 0;
 

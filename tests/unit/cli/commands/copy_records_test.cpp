@@ -1,8 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What kafka-cli copy concludes from the records and batches of a log.
-#include <kafka/error.hpp>
-
-#include "cli/commands/copy/batch_headers.hpp"
+// What kafka-cli copy concludes from the records of a log.
 #include "cli/commands/copy/tail_match.hpp"
 #include "support/catch.hpp"
 
@@ -67,32 +64,6 @@ TEST_CASE("unlisted records fill pages and keep what a range of time has left ou
   CHECK(match.full_pages.size() == 1);
   CHECK(match.page.records == std::ssize(originals));
   CHECK(match.page.complete_from == 6);
-}
-
-struct fetch_bytes : std::vector<std::byte> {
-  fetch_bytes& put(std::int64_t number, int size) {
-    while (size-- > 0) push_back(static_cast<std::byte>(size < 8 ? number >> (8 * size) : 0));
-    return *this;
-  }
-  /// The fields up to the last offset delta. `size` counts from the leader epoch.
-  fetch_bytes& put_batch(std::int64_t offset, std::int64_t size, int attributes, int last_delta) {
-    return put(offset, 8).put(size, 4).put(0, 4).put(2, 1).put(0, 4).put(attributes, 2).put(last_delta, 4);
-  }
-};
-
-TEST_CASE("the headers of fetched batches give the codec, also of a batch that is cut off") {
-  fetch_bytes response;
-  response.put(0, 10).put(1, 4).put(1, 2).put('t', 1).put(1, 4);
-  response.put(3, 4).put(0, 2).put(100, 8).put(0, 16).put(-1, 4).put(3 * 27, 4);
-  response.put_batch(10, 15, 0, 1).put_batch(12, 15, 0x30, 0).put_batch(13, 5000, 0x14, 6);
-  const batch_summary summary = decode_header_fetch(response).at({"t", 3});
-  CHECK(summary.bytes == bytes_by_codec{15, 0, 0, 0, 5000});
-  CHECK((summary.next == 20 && summary.end == 100));
-  for (std::size_t size = 0; size < response.size(); ++size)
-    CHECK_THROWS_AS(decode_header_fetch(std::span(response.data(), size)), error);
-
-  CHECK((main_codec({900, 0, 0, 20, 10}) == compression::lz4));
-  CHECK((main_codec({900, 0, 0, 0, 0}) == compression::none));
 }
 
 }  // namespace
