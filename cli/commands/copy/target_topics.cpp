@@ -242,16 +242,20 @@ void create_targets(copy_job& job, const topic_list& topics) {
     if (!outcomes[index]) notice("created topic " + missing[index]->target.name);
     end_unless_created(job, *missing[index], outcomes[index]);
   }
-  // Only now do brokers tell which defaults the new topics have.
-  missing = missing_targets(topics);
-  try {
-    const auto sources = configs_by_topic(job, job.source, missing),
-               targets = configs_by_topic(job, job.target, missing);
-    for (const topic_copy* topic : missing)
-      compare_durability(job, *topic, settings_in(sources.at(topic)), settings_in(targets.at(topic)));
-  } catch (const error& failure) {
-    if (!is_transient(failure)) throw;
-    job.warn("cannot compare the settings of the new targets with their sources: " + failure.message());
+  // Only now do brokers tell which defaults the new topics have, and a busy one may not know them yet.
+  for (const auto deadline = std::chrono::steady_clock::now() + job.target.options.timeout;; job.target.pause()) {
+    missing = missing_targets(topics);
+    try {
+      const auto targets = configs_by_topic(job, job.target, missing),
+                 sources = configs_by_topic(job, job.source, missing);
+      for (const topic_copy* topic : missing)
+        compare_durability(job, *topic, settings_in(sources.at(topic)), settings_in(targets.at(topic)));
+      return;
+    } catch (const error& failure) {
+      if (!is_transient(failure)) throw;
+      if (std::chrono::steady_clock::now() >= deadline)
+        return job.warn("cannot compare the settings of the new targets with their sources: " + failure.message());
+    }
   }
 }
 
