@@ -132,6 +132,13 @@ void validate_creation(copy_job& job, topic_list topics) {
   }
 }
 
+void check_keys(copy_job& job, const topic_copy& topic) {
+  if (topic.to_create || topic.target.partitions.size() == topic.source.partitions.size()) return;
+  job.warn_about_target(topic,
+                        "has another partition count than its source, so appended records do not go to the partitions "
+                        "of their keys; kafka-cli consume --json | kafka-cli produce --json places them by key");
+}
+
 /// Checks the first records of each partition, and takes their codec. Returns the age of the oldest in each topic.
 std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_list& topics,
                                                    schema_comparison& schemas) {
@@ -145,6 +152,7 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   const timestamp_ms now = wall_clock_now();
   std::map<std::string, std::int64_t> ages;
   std::map<topic_partition, int> counts;
+  std::set<std::string> keyed;
   codec_tally codecs;
   const auto check = [&](const topic_partition& where, const record_view& record) {
     topic_copy& topic = job.topics.at(where.topic);
@@ -152,6 +160,7 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
     if (record.timestamp() >= 0) age = std::max(age, now - record.timestamp());
     schemas.check(topic, record, topic.found);
     codecs.add(job, topic, record);
+    if (job.options.appends && !record.key().is_null() && keyed.insert(where.topic).second) check_keys(job, topic);
     return ++counts[where] < sample_size;
   };
   topic_failures failed;
