@@ -106,6 +106,25 @@ std::vector<std::string> weaker_settings(const topic_settings& source, const top
   return texts;
 }
 
+std::string earlier_deletion(const topic_settings& source, const topic_settings& target) {
+  if (source.empty() || !has_policy(target, "delete")) return {};
+  const bool deletes = has_policy(source, "delete");
+  for (const std::string key : {"retention.ms", "retention.bytes"}) {
+    if (limit_of(target, key) >= (deletes ? limit_of(source, key) : INT64_MAX)) continue;
+    return "will delete records that the source keeps: " + key + " is " + target.at(key) + ", and " +
+           (deletes ? setting_of(source, key) : "cleanup.policy is " + setting_of(source, "cleanup.policy")) +
+           " in the source";
+  }
+  return {};
+}
+
+void check_complete(const progress_page& page, const std::string& source_name, findings& found) {
+  // A range of time leaves out records by design.
+  if (page.complete_from == page.begin || page.time_to >= 0) return;
+  found.push_back({finding::needs::force, "the target lacks records that " + source_name + " had before offset " +
+                                              std::to_string(page.complete_from)});
+}
+
 progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh, const partition_logs& logs,
                      findings& found) {
   progress_page page = fresh;

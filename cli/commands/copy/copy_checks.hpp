@@ -39,6 +39,9 @@ void check_settings(const std::string& target_name, const topic_settings& source
 /// continues "the target NAME".
 [[nodiscard]] std::vector<std::string> weaker_settings(const topic_settings& source, const topic_settings& target);
 
+/// Why the target will one day delete records that the source keeps, in the same form. Empty if it will not.
+[[nodiscard]] std::string earlier_deletion(const topic_settings& source, const topic_settings& target);
+
 /// False if either is unknown, as before Kafka 2.8.
 [[nodiscard]] inline bool ids_differ(const uuid& one, const uuid& other) noexcept {
   return !one.is_zero() && !other.is_zero() && one != other;
@@ -55,5 +58,8 @@ struct partition_logs {
 /// The state with which a run starts if all findings are accepted. `fresh` is that of a first run with today's options.
 [[nodiscard]] progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh,
                                    const partition_logs& logs, findings& found);
+
+/// Adds a finding if runs have left out records between the copied ones.
+void check_complete(const progress_page& page, const std::string& source_name, findings& found);
 
 }  // namespace kafka::cli::copying

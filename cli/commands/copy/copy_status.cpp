@@ -11,14 +11,16 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Sets the partitions from the stored progress. The targets are looked up first and the sources last, so if the
-/// progress has reached the end of a source, it lists all copied records in the target's log.
+/// Sets the partitions from the stored progress, and adds a finding for each loss. The targets are looked up first and
+/// the sources last, so if the progress has reached the end of a source, it lists all copied records in the target's
+/// log.
 void look_up_progress(copy_job& job) {
   using up_to = copy_cluster::up_to;
   topic_failures in_source, in_target;
   partition_spans targets = job.target.logs_of(target_partitions(job, job.active()), up_to::last_stable, &in_target);
   job.progress.read_available();
   partition_spans sources = job.source.logs_of(source_partitions(job, job.active()), up_to::high_watermark, &in_source);
+  partition_spans ends = job.target.logs_of(target_partitions(job, job.active()), up_to::high_watermark, &in_target);
   job.end(job.target, in_target);
   job.end(job.source, in_source);
   partition_spans unlisted;
@@ -26,9 +28,14 @@ void look_up_progress(copy_job& job) {
     const progress_topic::last_pages pages = valid_pages(job, *topic, targets);
     for (const topic_partition& where : job.selected(*topic)) {
       partition_copy& part = topic->partitions[where.partition];
-      if (pages.contains(where.partition)) part.page = part.stored.emplace(pages.at(where.partition));
-      part.page.next = std::max(part.page.next, sources[where].from);
-      part.likely_end = sources[where].to;
+      const offset_span log = sources[where];
+      part.page.next = log.from;
+      part.likely_end = log.to;
+      if (!pages.contains(where.partition)) continue;
+      const progress_page& page = part.stored.emplace(pages.at(where.partition));
+      const partition_logs logs{to_string(where), log.from, log.to, ends[{topic->target.name, where.partition}].to};
+      part.page = resume(page, page, logs, topic->found);
+      check_complete(page, logs.source_name, topic->found);
     }
     for (const auto& [number, part] : topic->partitions) {
       const topic_partition where{topic->target.name, number};
@@ -55,7 +62,13 @@ std::string last_failure(copy_job& job, topic_copy& topic) {
 
 void append_status(std::string& out, copy_job& job, topic_copy& topic) {
   const std::string stored_failure = topic.has_ended() ? "" : last_failure(job, topic);
-  const std::string& failure = topic.has_ended() ? topic.cause : stored_failure;
+  std::string failure = topic.has_ended() ? topic.cause : stored_failure;
+  std::string_view state = failure.empty() ? topic.state() : "failed";
+  if (failure.empty() && !topic.found.empty()) {
+    failure = topic.found.front().text;
+    job.warn(failure);
+    if (state == "current" || state == "cut-over") state = "incomplete";
+  }
   std::int64_t total = 0;
   for (const auto& [number, part] : topic.partitions) total += part.page.records;
   const auto if_known = [&topic](std::int64_t count) {
@@ -64,7 +77,7 @@ void append_status(std::string& out, copy_job& job, topic_copy& topic) {
   append_line(out, job.options.json,
               {{"topic", topic.source.name},
                {"target", topic.target.name},
-               {"state", failure.empty() ? topic.state() : "failed"},
+               {"state", std::string(state)},
                {"lag", if_known(topic.lag())},
                {"total", if_known(total)},
                {"error", failure.empty() ? bytes_view() : bytes_view(failure), cell::form::json}});

@@ -170,14 +170,21 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   return ages;
 }
 
+/// Like warn_about_target, for what a cut-over accepts only with --force.
+void doubt_target(copy_job& job, topic_copy& topic, const std::string& text) {
+  if (!job.options.cuts_over) return job.warn_about_target(topic, text);
+  topic.found.push_back({finding::needs::force, "the target " + topic.target.name + ' ' + text});
+}
+
 /// Compaction leaves no trace of a tombstone, so only the time since the last run can tell.
-void check_tombstones(copy_job& job, const topic_copy& topic, const topic_settings& source) {
+void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& source) {
   const bool continues = std::ranges::any_of(
       topic.partitions, [](const auto& each) { return each.second.page.records > 0 && lag_of(each.second) > 0; });
   if (continues && topic.is_source_compacted &&
       wall_clock_now() - job.progress.written_at(topic.name) > limit_of(source, "delete.retention.ms"))
-    job.warn("the last copy of " + topic.source.name +
-             " is older than its delete.retention.ms, so the target may keep keys that were deleted since");
+    doubt_target(
+        job, topic,
+        "may keep keys that were deleted since the last copy, which is older than the source's delete.retention.ms");
 }
 
 std::size_t fewest_replicas(const topic_description& topic) {
@@ -232,8 +239,10 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
                          : settings_in(targets.at(topic));
     if (!topic->to_create) {
       if (source.empty() || target.empty())
-        job.warn_about_target(*topic, "cannot be compared with its source without the DescribeConfigs permission");
+        doubt_target(job, *topic, "cannot be compared with its source without the DescribeConfigs permission");
       compare_durability(job, *topic, source, target);
+      if (const std::string text = earlier_deletion(source, target); !text.empty() && !job.options.appends)
+        doubt_target(job, *topic, text);
     }
     topic->is_source_compacted = has_policy(source, "compact");
     topic->has_size_retention = limit_of(target, "retention.bytes") < INT64_MAX;
