@@ -141,6 +141,7 @@ kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/copy_summary.cpp
   commands/copy/copy_topics.cpp
   commands/copy/copy_writer.cpp
+  commands/copy/cut_over.cpp
   commands/copy/group_mover.cpp
   commands/copy/other_writers.cpp
   commands/copy/progress_page.cpp

@@ -72,7 +72,7 @@ bool cluster_watch::apply(cluster_view view) {
   check_lag(view.source.ends);
   drop_unplanned(job_.target, view.target.ends);
   check_target_ends(job_, view.target.ends);
-  for (const finding& each : groups_.move_some()) job_.warn(each.text);
+  for (const finding& each : groups_.move()) job_.warn(each.text);
   return false;
 }
 

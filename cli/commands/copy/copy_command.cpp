@@ -3,12 +3,15 @@
 
 #include <algorithm>
 #include <chrono>
+#include <stdexcept>
+#include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/copy_session.hpp"
 #include "cli/commands/copy/copy_status.hpp"
 #include "cli/commands/copy/copy_summary.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
+#include "cli/commands/copy/cut_over.hpp"
 #include "cli/commands/copy/target_topics.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/text/notice.hpp"
@@ -31,19 +34,21 @@ class copy_run {
     job_.progress.check();
     notice("target: " + describe_target(job_.target.admin));
     select_topics(job_);
+    await_source();
     check_selected();
-    if (!selected().empty()) groups_.preview();
+    if (!selected().empty()) groups_.preview(found_);
+    if (options_.cuts_over) check_cut_over(job_, observed_, found_);
     if (options_.dry_run) print_plan(job_, out_);
     report();
-    if (options_.dry_run) return job_.conclude();
+    if (options_.dry_run || options_.cuts_over) conclude(not_ready);
+    if (options_.dry_run) return;
     admit();
 
     progress_meter meter(true);
-    findings unmoved;
     try {
       copy_all(meter);
       // Before any output, because a closed pipe ends the command with success.
-      if (!job_.interrupted && !job_.active().empty()) unmoved = groups_.move();
+      if (!job_.interrupted && !job_.active().empty()) finish();
     } catch (...) {
       claims_.release_all();
       throw;
@@ -52,10 +57,42 @@ class copy_run {
     if (!job_.is_single() || job_.ended_count() == 0) print_summary(job_, watch_.left_out(), meter.elapsed(), out_);
     if (job_.interrupted && !options_.groups.empty())
       job_.warn("interrupted: the groups' offsets in the target may be out of date; a run without --follow moves them");
-    job_.conclude(unmoved);
+    conclude("do not start the application, and repeat this command: the cut-over is incomplete");
+    if (options_.cuts_over && !job_.interrupted) notice("the application can start on the target");
   }
 
  private:
+  static constexpr const char* not_ready = "not ready for the cut-over; nothing was changed";
+
+  /// An application moves after its groups, so records that are hidden now would stay in the source.
+  void await_source() {
+    if (!options_.cuts_over && (options_.groups.empty() || options_.follows || options_.dry_run)) return;
+    find_pairs(job_);
+    await_transactions(job_, job_.source, found_);
+    if (!options_.cuts_over) return;
+    conclude(not_ready);
+    observed_ = observe_source(job_);
+  }
+
+  void finish() {
+    if (options_.cuts_over) await_transactions(job_, job_.target, found_);
+    for (finding& each : groups_.move()) found_.push_back(std::move(each));
+    if (!options_.cuts_over) return;
+    check_cut_over(job_, observed_, found_);
+    if (!watch_.left_out().empty()) found_.push_back({finding::needs::repair, "new topics match the pattern"});
+  }
+
+  /// Throws if a topic has ended or a finding is not accepted. The error of a cut-over is `consequence`.
+  void conclude(const char* consequence) {
+    try {
+      job_.conclude(std::exchange(found_, {}));
+    } catch (const std::runtime_error& cause) {
+      if (!options_.cuts_over) throw;
+      print_warning(std::string("kafka-cli: copy: ") + cause.what());
+      throw std::runtime_error(consequence);
+    }
+  }
+
   [[nodiscard]] topic_list selected() { return job_.in_stage(topic_stage::selected); }
 
   /// Plans and checks the topics that are not admitted yet. Changes nothing in
@@ -151,6 +188,9 @@ class copy_run {
   schema_comparison schemas_;
   group_mover groups_;
   cluster_watch watch_;
+  /// Those that end no topic, but decide the exit code.
+  findings found_;
+  partition_spans observed_;
   bool is_done_ = false;
 };
 

@@ -15,7 +15,7 @@ namespace {
 constexpr const char* copy_examples =
     "Examples:\n"
     "  kafka-cli copy orders --to-topic orders-2  within a cluster\n"
-    "  kafka-cli copy orders --to-profile production --groups billing\n"
+    "  kafka-cli copy orders --to-profile production --groups billing --cut-over\n"
     "  kafka-cli copy orders --to-topic recent -o -24h --dry-run\n"
     "  kafka-cli copy orders-dead --to-topic orders --append  replay dead letters\n"
     "  kafka-cli copy --pattern 'ord.*' --to-profile production --status\n"
@@ -71,6 +71,9 @@ void finish_copy(copy_options& options, const target_words& given) {
   options.range = parse_reading_range(options.range_text, wall_clock_now());
   if (options.follows && options.range.until != range_end{})
     throw usage_error("--follow cannot be used with a range that has an end");
+  if (options.cuts_over && (options.follows || options.shows_status || options.appends || !options.partitions.empty() ||
+                            options.range.until != range_end{}))
+    throw usage_error("--cut-over cannot be used with --follow, --status, --append, -p or a range that has an end");
   if (is_reversed(options.range))
     throw usage_error("--from: the range " + options.range_text + " ends before it begins");
   if (options.follows_new && !options.pattern) throw usage_error("--follow-new requires --pattern");
@@ -147,6 +150,8 @@ void kafka::cli::declare_copy(command_set& program) {
                                         "Translate the offsets of these groups, such as billing,audit, and commit them "
                                         "for the target. The groups must have no members.")
                             .split_at(',');
+  copy.flag("--cut-over", options->cuts_over,
+            "Copy the last records and move the groups. Exit with 0 only if the application can start on the target.");
   copy.flag("--append", options->appends, "Accept a target that has other records").excludes(groups);
   copy.flag("--force", options->forces,
             "Copy although records may be missing, changed, rejected or misread in the target");

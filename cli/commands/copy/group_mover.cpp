@@ -13,7 +13,8 @@ namespace {
 
 void check_no_members(const copy_cluster& cluster, const group_description& group) {
   if (group.failure != broker_errc::group_id_not_found) cluster.check(group.failure);
-  if (!group.members.empty()) throw std::runtime_error("it has members in the " + cluster.role + " cluster");
+  if (!group.members.empty())
+    throw std::runtime_error("it has members in the " + cluster.role + " cluster; stop its consumers");
 }
 
 std::vector<group_offsets> list_offsets_of(copy_cluster& cluster, const std::vector<group_query>& queries) {
@@ -23,18 +24,6 @@ std::vector<group_offsets> list_offsets_of(copy_cluster& cluster, const std::vec
     return each.failure == client_errc::unsupported_version || each.failure == client_errc::value_not_encodable;
   });
   return is_too_old ? cluster.admin->list_group_offsets(queries) : listed;
-}
-
-std::map<topic_partition, group_offset> committed_offsets(copy_cluster& cluster, const std::string& group,
-                                                          const std::vector<topic_partition>& partitions) {
-  const group_offsets listed = list_offsets_of(cluster, {{group, partitions}}).at(0);
-  cluster.check(listed.failure);
-  std::map<topic_partition, group_offset> offsets;
-  for (const group_offset_result& each : listed.offsets) {
-    cluster.check(each.failure);
-    if (each.stored.offset >= 0) offsets[each.stored.partition] = each.stored;
-  }
-  return offsets;
 }
 
 /// What `step` throws, so that one group does not stop the others. Empty if it succeeds.
@@ -58,7 +47,36 @@ std::vector<topic_partition> partitions_in(const Positions& positions, Side side
   return partitions;
 }
 
+template <class Positions>
+partition_offsets source_offsets(const Positions& positions) {
+  partition_offsets offsets;
+  for (const auto& each : positions) offsets[each.source.partition] = each.source.offset;
+  return offsets;
+}
+
 }  // namespace
+
+partition_offsets translated(copy_job& job, const partition_offsets& offsets) {
+  partition_offsets result;
+  std::map<std::string_view, const topic_copy*> earlier;
+  std::set<std::string_view> copies;
+  for (const auto& [where, offset] : offsets) {
+    const topic_copy& topic = job.topics.at(where.topic);
+    const progress_page& last = topic.partitions.at(where.partition).page;
+    const std::int64_t wanted = std::max(offset, last.begin);
+    result[where] = last.translate(wanted).value_or(wanted < last.from ? -1 : last.target_end());
+    if (wanted < last.from && copies.insert(topic.name).second) earlier[topic.name] = &topic;
+  }
+  if (earlier.empty()) return result;
+  job.progress.for_each_page(copies, [&](std::string_view copy, const progress_page& page) {
+    const auto found = offsets.find({earlier.at(copy)->source.name, page.partition});
+    if (found == offsets.end()) return;
+    const progress_page& last = earlier.at(copy)->partitions.at(page.partition).page;
+    const auto offset = page.translate(std::max(found->second, last.begin));
+    if (offset && page.started == last.started && page.number < last.number) result[found->first] = *offset;
+  });
+  return result;
+}
 
 std::vector<group_mover::group_view> group_mover::look_up() {
   const std::vector<std::string>& names = job_.options.groups;
@@ -85,34 +103,37 @@ std::vector<group_mover::group_view> group_mover::look_up() {
   return groups;
 }
 
-void group_mover::preview() {
+void group_mover::preview(findings& found) {
   for (const group_view& group : look_up()) {
     const std::string obstacle = obstacle_of([&] {
-      const group_positions positions = positions_of(group);
+      group_positions positions = positions_of(group);
       check_no_members(job_.target, group.in_target);
       check_copied(positions, true);
+      if (!job_.options.cuts_over) return;
+      translate(positions);
+      std::erase_if(positions, [](const group_position& each) {
+        return !each.part->stored || each.source.offset > each.part->page.next;
+      });
+      skip_to_records(group.name, positions);
+      drop_reached(group.name, positions);
     });
-    if (!obstacle.empty()) {
-      job_.warn("group " + group.name + " cannot be moved now: " + obstacle);
-    } else if (job_.options.dry_run) {
-      notice("would move group " + group.name);
+    const std::string text = "group " + group.name + " cannot be moved now: " + obstacle;
+    if (obstacle.empty()) {
+      if (job_.options.dry_run) notice("would move group " + group.name);
+    } else if (job_.options.cuts_over) {
+      found.push_back({finding::needs::repair, text});
+    } else {
+      job_.warn(text);
     }
   }
 }
 
 findings group_mover::move() {
-  return move_for(std::chrono::steady_clock::duration::max());
-}
-
-findings group_mover::move_some() {
-  return move_for(std::chrono::seconds(1));
-}
-
-findings group_mover::move_for(std::chrono::steady_clock::duration time) {
   const std::vector<group_view> groups = look_up();
   const auto began = std::chrono::steady_clock::now();
   findings found;
-  for (std::size_t count = 0; count < groups.size() && std::chrono::steady_clock::now() - began < time; ++count) {
+  for (std::size_t count = 0; count < groups.size(); ++count) {
+    if (job_.options.follows && std::chrono::steady_clock::now() - began >= std::chrono::seconds(1)) break;
     const group_view& group = groups[std::exchange(next_, (next_ + 1) % groups.size())];
     const std::string obstacle = obstacle_of([&] { move(group); });
     if (!obstacle.empty())
@@ -123,14 +144,13 @@ findings group_mover::move_for(std::chrono::steady_clock::duration time) {
 
 void group_mover::move(const group_view& group) {
   group_positions positions = positions_of(group);
-  std::map<topic_partition, std::int64_t> offsets;
-  for (const group_position& each : positions) offsets[each.source.partition] = each.source.offset;
+  partition_offsets offsets = source_offsets(positions);
   if (offsets == moved_[group.name]) return;
   check_no_members(job_.target, group.in_target);
   check_copied(positions, false);
   translate(positions);
-  check_other_records(positions);
   skip_to_records(group.name, positions);
+  drop_reached(group.name, positions);
   commit(group.name, positions);
   moved_[group.name] = std::move(offsets);
 }
@@ -139,9 +159,11 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
   check_no_members(job_.source, group.in_source);
   job_.source.check(group.offsets.failure);
   group_positions positions;
+  std::set<std::string> others;
   for (const group_offset_result& each : group.offsets.offsets) {
     const topic_partition& where = each.stored.partition;
     const auto found = job_.topics.find(where.topic);
+    if (found == job_.topics.end() && (each.stored.offset >= 0 || each.failure)) others.insert(where.topic);
     if (found == job_.topics.end() || !job_.is_selected(where.partition)) continue;
     job_.source.check(each.failure);
     if (each.stored.offset < 0) continue;
@@ -153,9 +175,17 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
       throw std::runtime_error("it could skip other records, because a run had --append");
     positions.push_back({&topic, &part->second, each.stored, {.partition = {topic.target.name, where.partition}}});
   }
-  if (!positions.empty()) return positions;
-  check_no_members(job_.target, group.in_target);
-  throw std::runtime_error("it has no committed offsets for the source");
+  if (positions.empty()) {
+    check_no_members(job_.target, group.in_target);
+    throw std::runtime_error("it has no committed offsets for the source");
+  }
+  if (others.empty() || !job_.options.has_own_target) return positions;
+  const std::string text = " also reads " + list_names({others.begin(), others.end()});
+  if (job_.options.cuts_over)
+    throw std::runtime_error("it" + text +
+                             "; name all its topics, or remove unused offsets with kafka-cli groups delete-offsets");
+  job_.warn("group " + group.name + text + ", for which this run does not move it");
+  return positions;
 }
 
 /// An offset outside the copied range is as good as the nearest one inside, if there are no records between them.
@@ -184,32 +214,11 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
 }
 
 void group_mover::translate(group_positions& positions) {
-  const auto offset_of = [](const group_position& one) { return std::max(one.source.offset, one.part->page.begin); };
-  std::map<std::pair<std::string_view, std::int32_t>, group_position*> earlier;
+  const partition_offsets offsets = translated(job_, source_offsets(positions));
   for (group_position& each : positions) {
-    const progress_page& last = each.part->page;
-    if (offset_of(each) < last.from) {
-      earlier[{each.topic->name, last.partition}] = &each;
-    } else {
-      each.target.offset = last.translate(offset_of(each)).value_or(last.target_end());
-    }
-  }
-  if (earlier.empty()) return;
-  std::set<std::string_view> copies;
-  for (const auto& [where, position] : earlier) copies.insert(where.first);
-  job_.progress.for_each_page(copies, [&](std::string_view copy, const progress_page& page) {
-    const auto found = earlier.find({copy, page.partition});
-    if (found == earlier.end() || page.started != found->second->part->page.started) return;
-    if (const auto offset = page.translate(offset_of(*found->second))) found->second->target.offset = *offset;
-  });
-  for (const group_position& each : positions) {
+    each.target.offset = offsets.at(each.source.partition);
     if (each.target.offset < 0)
       throw std::runtime_error("the progress topic has lost its offset in " + to_string(each.source.partition));
-  }
-}
-
-void group_mover::check_other_records(const group_positions& positions) {
-  for (const group_position& each : positions) {
     const std::int64_t others_from = each.part->page.others_from;
     if (others_from >= 0 && each.target.offset > others_from)
       throw std::runtime_error("at offset " + std::to_string(each.target.offset) + " of the target " +
@@ -226,8 +235,8 @@ void group_mover::skip_to_records(const std::string& group, group_positions& pos
   for (group_position& each : positions) {
     offset_span& log = rest.at(each.target.partition);
     if (each.target.offset < std::min(log.from, each.part->page.target_end()))
-      job_.warn("the target " + to_string(each.target.partition) + " has deleted records that group " + group +
-                " has not read in the source");
+      allow_skipping("the target " + to_string(each.target.partition) + " has deleted records that group " + group +
+                     " has not read in the source");
     log.from = each.target.offset = std::max(each.target.offset, log.from);
   }
   try {
@@ -242,18 +251,34 @@ void group_mover::skip_to_records(const std::string& group, group_positions& pos
   }
 }
 
+void group_mover::drop_reached(const std::string& group, group_positions& positions) {
+  if (positions.empty()) return;
+  const group_offsets listed =
+      list_offsets_of(job_.target, {{group, partitions_in(positions, &group_position::target)}}).at(0);
+  job_.target.check(listed.failure);
+  partition_offsets present;
+  for (const group_offset_result& each : listed.offsets) {
+    job_.target.check(each.failure);
+    present[each.stored.partition] = each.stored.offset;
+  }
+  std::erase_if(positions, [&](const group_position& each) {
+    const std::int64_t reached = present.try_emplace(each.target.partition, -1).first->second;
+    if (reached > each.target.offset)
+      allow_skipping("group " + group + " keeps its offset in the target " + to_string(each.target.partition) +
+                     ", where it is further than in the source; kafka-cli groups delete-offsets removes it");
+    return reached >= each.target.offset;
+  });
+}
+
+void group_mover::allow_skipping(const std::string& text) {
+  if (job_.options.cuts_over && !job_.options.forces) throw std::runtime_error(text + "; --force moves it anyway");
+  job_.warn(text);
+}
+
 void group_mover::commit(const std::string& group, const group_positions& positions) {
-  const auto present = committed_offsets(job_.target, group, partitions_in(positions, &group_position::target));
   std::vector<group_offset> offsets;
   std::string moves;
   for (const group_position& each : positions) {
-    const std::string name = to_string(each.target.partition);
-    const auto old = present.find(each.target.partition);
-    const std::int64_t reached = old == present.end() ? -1 : old->second.offset;
-    if (reached > each.target.offset)
-      job_.warn("group " + group + " keeps its offset in the target " + name +
-                ", where it is further than in the source");
-    if (reached >= each.target.offset) continue;
     offsets.push_back(each.target);
     if (each.source.metadata.starts_with("asio-kafka:")) {
       job_.warn("group " + group +
@@ -261,8 +286,8 @@ void group_mover::commit(const std::string& group, const group_positions& positi
     } else {
       offsets.back().metadata = each.source.metadata;
     }
-    moves += (moves.empty() ? "" : ", ") + name + " at " + std::to_string(each.target.offset) +
-             " (source: " + std::to_string(each.source.offset) + ")";
+    moves += (moves.empty() ? "" : ", ") + to_string(each.target.partition) + " at " +
+             std::to_string(each.target.offset) + " (source: " + std::to_string(each.source.offset) + ")";
   }
   if (offsets.empty()) return notice("group " + group + " needs no move");
   for (const group_offset_result& each : job_.target.admin->alter_group_offsets(group, offsets))

@@ -11,6 +11,12 @@
 
 namespace kafka::cli::copying {
 
+using partition_offsets = std::map<topic_partition, std::int64_t>;
+
+/// Replaces the source offsets of planned partitions with those at which a reader continues in the target, or with -1
+/// if the progress topic has lost them.
+[[nodiscard]] partition_offsets translated(copy_job& job, const partition_offsets& offsets);
+
 /// Commits the translated offsets of the named groups in the target cluster. A group is moved in all its copied
 /// partitions or in none, and never backwards.
 class group_mover {
@@ -18,13 +24,12 @@ class group_mover {
   /// `job` must outlive this.
   explicit group_mover(copy_job& job) : job_(job) {}
 
-  /// Says before the copy which groups could not be moved as they are now.
-  void preview();
+  /// Says before the copy which groups could not be moved as they are now. For a cut-over, these are findings.
+  void preview(findings& found);
   /// Moves the groups whose offsets have changed since the last call. All pages must be committed. Returns a finding
-  /// for each group that cannot be moved.
+  /// for each group that cannot be moved. A run that follows stops after a moment, and the next call continues with the
+  /// other groups.
   [[nodiscard]] findings move();
-  /// The same for a run that follows. It moves groups for only a moment, and the next call continues with the others.
-  [[nodiscard]] findings move_some();
 
  private:
   struct group_position {
@@ -46,20 +51,22 @@ class group_mover {
 
   /// Asks for all groups at once.
   [[nodiscard]] std::vector<group_view> look_up();
-  [[nodiscard]] findings move_for(std::chrono::steady_clock::duration time);
 
   // These throw std::runtime_error or kafka::error with the reason why the group stays as it is.
   [[nodiscard]] group_positions positions_of(const group_view& group);
   void check_copied(const group_positions& positions, bool is_preview);
   void translate(group_positions& positions);
-  static void check_other_records(const group_positions& positions);
   void skip_to_records(const std::string& group, group_positions& positions);
+  /// Drops the positions that the group already has in the target.
+  void drop_reached(const std::string& group, group_positions& positions);
+  /// Warns that a group will skip records, which a cut-over accepts only with --force.
+  void allow_skipping(const std::string& text);
   void commit(const std::string& group, const group_positions& positions);
   void move(const group_view& group);
 
   copy_job& job_;
   /// The source offsets with which each group was last moved.
-  std::map<std::string, std::map<topic_partition, std::int64_t>> moved_;
+  std::map<std::string, partition_offsets> moved_;
   /// The index of the group with which the next call begins.
   std::size_t next_ = 0;
 };

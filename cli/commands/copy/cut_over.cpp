@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/copy/cut_over.hpp"
+
+#include <algorithm>
+#include <chrono>
+
+#include "cli/commands/copy/copy_plan.hpp"
+#include "cli/commands/copy/group_mover.hpp"
+#include "cli/text/moment.hpp"
+#include "cli/text/notice.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+/// Ends the topics whose logs cannot be looked up.
+partition_spans active_logs(copy_job& job, copy_cluster& cluster,
+                            copy_cluster::up_to end = copy_cluster::up_to::high_watermark) {
+  topic_failures failed;
+  const auto partitions_of = &cluster == &job.source ? source_partitions : target_partitions;
+  partition_spans logs = cluster.logs_of(partitions_of(job, job.active()), end, &failed);
+  job.end(cluster, failed);
+  return logs;
+}
+
+/// Records that are overdue in the source do not count, because each side deletes whole segments of its own.
+void check_deleted(copy_job& job, findings& found) {
+  partition_spans targets = active_logs(job, job.target);
+  std::erase_if(targets, [](const auto& each) { return each.second.from == 0; });
+  if (targets.empty()) return;
+  std::vector<assignment> queries;
+  for (const config_description& each : job.source.configs_of(names_of(job.active(), &topic_copy::source))) {
+    const topic_copy& topic = job.topics.at(each.resource.name);
+    const topic_settings settings = settings_in(each);
+    const timestamp_ms due = has_policy(settings, "delete") ? wall_clock_now() - limit_of(settings, "retention.ms") : 0;
+    for (const auto& [number, part] : topic.partitions) {
+      if (targets.contains({topic.target.name, number}))
+        queries.push_back({topic.source.name, number, due > 0 ? position::since(due) : position::oldest()});
+    }
+  }
+  partition_offsets kept;
+  for (const offset_result& each : job.source.admin->list_offsets(queries)) {
+    job.source.check(each.failure);
+    if (each.offset >= 0) kept[{each.topic, each.partition}] = each.offset;
+  }
+  for (const auto& [where, offset] : translated(job, kept)) {
+    const topic_copy& topic = job.topics.at(where.topic);
+    const topic_partition target{topic.target.name, where.partition};
+    if (offset < std::min(targets.at(target).from, topic.partitions.at(where.partition).page.target_end()))
+      found.push_back(
+          {finding::needs::force, "the target " + to_string(target) + " has deleted records that the source keeps"});
+  }
+}
+
+}  // namespace
+
+void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
+  const range_end until = job.options.range.until;
+  const std::int64_t limit = until.what == range_end::kind::absolute ? until.value : INT64_MAX;
+  const partition_spans logs = active_logs(job, cluster);
+  for (const auto began = std::chrono::steady_clock::now();; cluster.pause()) {
+    std::vector<std::string> open;
+    for (const auto& [where, stable] : active_logs(job, cluster, copy_cluster::up_to::last_stable)) {
+      if (stable.to < std::min(logs.at(where).to, limit)) open.push_back(to_string(where));
+    }
+    if (open.empty()) return;
+    const std::string text = "an open transaction in the " + cluster.role + ' ' + list_names(open) +
+                             "; kafka-cli transactions can list and abort it";
+    const auto waited = std::chrono::steady_clock::now() - began;
+    if (cluster.options.timeout_given && waited >= cluster.options.timeout)
+      return found.push_back({finding::needs::repair, "timed out waiting for " + text});
+    if (waited >= std::chrono::seconds(2)) job.inform("kafka-cli: copy: waiting for " + text);
+  }
+}
+
+partition_spans observe_source(copy_job& job) {
+  // So a transaction that is open now differs from the end, even if it gets no more records.
+  partition_spans logs = active_logs(job, job.source, copy_cluster::up_to::last_stable);
+  notice("checking for five seconds that the source gets no records");
+  job.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(5));
+  return logs;
+}
+
+void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {
+  for (const topic_copy* topic : job.active()) {
+    const auto doubt = [&](const char* text) {
+      found.push_back({finding::needs::force, "the target " + topic->target.name + text});
+    };
+    if (topic->target.partitions.size() > topic->source.partitions.size())
+      doubt(" has additional partitions, in which no group gets an offset");
+    if (topic->state() == std::string_view("mixed")) doubt(" has records of another writer between the copied ones");
+    for (const auto& [number, part] : topic->partitions) {
+      if (part.stored) check_complete(*part.stored, to_string(topic_partition{topic->source.name, number}), found);
+    }
+  }
+  check_deleted(job, found);
+  std::vector<std::string> changed;
+  for (const auto& [where, log] : active_logs(job, job.source)) {
+    if (!observed.contains(where) || observed.at(where).to != log.to) changed.push_back(to_string(where));
+  }
+  if (!changed.empty())
+    found.push_back(
+        {finding::needs::repair, "the source " + list_names(changed) + " is still written to; stop its producers"});
+}
+
+}  // namespace kafka::cli::copying
