@@ -366,9 +366,10 @@ TEST_CASE_METHOD(unlisted_records, "copy finds the unlisted records of a run wit
 TEST_CASE_METHOD(unlisted_records, "copy without transactions says why it cannot continue exactly and skips nothing") {
   SECTION("with append") {
     fail_after_records({"--no-transactions", "--append"});
+    target.append("t", 0, {source.records("t", 0).back()});
     copy({"--no-transactions", "--append"});
     CHECK_THAT(said, Contains("twice") && Contains("--append"));
-    CHECK(read(target) == "abcdcde");
+    CHECK(read(target) == "abcdee");
   }
   SECTION("after retention") {
     fail_after_records({"--no-transactions"});
@@ -379,14 +380,16 @@ TEST_CASE_METHOD(unlisted_records, "copy without transactions says why it cannot
   }
 }
 
-TEST_CASE_METHOD(unlisted_records, "copy warns if it finds records that the source lacks between unlisted ones") {
+TEST_CASE_METHOD(unlisted_records, "copy knows unlisted records by their producer after the source has lost them") {
   run(source, {"configs", "set", "t", "cleanup.policy=compact"});
   fail_after_records({"--no-transactions"});
   source.append("t", 0, {{.key = "c", .value = "C"}});
   append("f");
   source.compact("t", 0);
-  copy({"--no-transactions"});
-  CHECK_THAT(said, Contains("another writer from offset 2") && Contains("that the source has removed"));
+  commit(source, "g", 3);
+  copy({"--no-transactions", "-g", "g"});
+  CHECK_THAT(said, !Contains("another writer") && !Contains("twice"));
+  CHECK(unread("g") == "deCf");
   CHECK(read(target) == "abcdeCf");
 }
 
@@ -406,6 +409,117 @@ TEST_CASE_METHOD(two_clusters, "copy with status shows the state and the lag and
   copy({"--status", "--json"});
   CHECK(printed == R"({"topic":"t","target":"t","state":"cut-over","lag":0,"total":3,"error":null})"
                    "\n");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy with force copies a partition although another has lost the whole range") {
+  append("abc");
+  source.add_partitions("t", 2);
+  source.append("t", 1, std::vector<fake_record>(3));
+  source.delete_records_before("t", 1, 3);
+  copy({"-o", "0:2", "--force"});
+  CHECK(read(target) == "ab");
+}
+
+TEST_CASE_METHOD(two_clusters, "copy stores nothing if it has nothing to copy") {
+  const words mode = GENERATE(words{}, words{"--no-transactions"});
+  append("a");
+  copy(mode);
+  const std::int64_t end = target.end_offset("_kafka-cli-copy", 0);
+  copy(mode);
+  CHECK(target.end_offset("_kafka-cli-copy", 0) == end);
+}
+
+TEST_CASE_METHOD(two_clusters, "copy uses the transactional id of version 0.6.0 if the target allows no other") {
+  target.control(api_key::init_producer_id, [](fake_request& one) {
+    const bool is_allowed = one.body_json().find(":t:t\"") != std::string::npos;
+    return is_allowed ? one.pass() : one.fail(broker_errc::transactional_id_authorization_failed);
+  });
+  for (const char* letters : {"ab", "c"}) {
+    append(letters);
+    copy();
+    CHECK_THAT(said, !Contains("no transactions") && !Contains("error"));
+  }
+  CHECK(read(target) == "abc");
+  CHECK(target.end_offset("t", 0) == 5);
+}
+
+TEST_CASE_METHOD(two_clusters, "copy keeps sending while it waits for a distant target") {
+  for (int each = 0; each < 40; ++each) source.append("t", 0, {{.value = std::string(100'000, 'v')}});
+  target.set_service_time(api_key::produce, std::chrono::milliseconds(200));
+  copy();
+  CHECK(target.end_offset("t", 0) <= 40 + 2);  // a marker for each commit
+}
+
+/// The test plays a run that follows t without transactions.
+struct other_run : two_clusters {
+  other_run() {
+    append("a");
+    for (fake_cluster* each : {&source, &target})
+      each->create_topic(progress, 1, {.configs = {{"cleanup.policy", "compact"}}});
+    target.create_topic("t", 1, {.configs = {{"retention.ms", "-1"}}});
+  }
+  static void claim(const fake_cluster& from, fake_cluster& to, bool has_heartbeat) {
+    const std::string name = copying::copy_name(admin_of(from).describe_cluster().cluster_id, "t", "t");
+    to.append(progress, 0,
+              {{.key = copying::claim_key(name, "other"),
+                .value = copying::encode_claim({.run = "other", .follows = true, .has_heartbeat = has_heartbeat})}});
+  }
+  /// How long a copy takes while the other run lives for so many seconds.
+  double seconds_beside(fake_cluster& to, int lifetime, bool is_stalled = false) {
+    const auto began = std::chrono::steady_clock::now();
+    const auto seconds = [began] {
+      return std::chrono::duration<double>(std::chrono::steady_clock::now() - began).count();
+    };
+    const std::jthread beats([&] {
+      for (int second = 1; second <= lifetime; ++second) {
+        test::wait_until([&] { return seconds() >= second; });
+        to.append(progress, 0, {{.key = "heartbeat/run:other", .value = copying::encode_heartbeat(is_stalled)}});
+      }
+    });
+    try_copy();
+    return seconds();
+  }
+
+  static constexpr const char* progress = "_kafka-cli-copy";
+};
+
+TEST_CASE_METHOD(other_run, "copy waits for a predecessor while it lives, and longer if it was stalled") {
+  claim(source, target, true);
+  const bool is_stalled = GENERATE(false, true);
+  CHECK(seconds_beside(target, 10, is_stalled) == Approx(is_stalled ? 46 : 16).margin(2));
+  CHECK(read(target) == "a");
+}
+
+TEST_CASE_METHOD(other_run, "a run in the other direction blocks a copy only while it lives") {
+  claim(target, source, true);
+  seconds_beside(source, 3);
+  CHECK_THAT(failure, Contains("would loop"));
+  copy();
+}
+
+TEST_CASE_METHOD(other_run,
+                 "a run of version 0.7.0 in the other direction yields to force or to the loss of its source") {
+  claim(target, source, false);
+  CHECK_THAT(try_copy(), Contains("would loop"));
+  CHECK_THAT(try_copy({"--force", "--follow"}), Contains("would loop"));
+  copy({"--force"});
+  target.delete_topic("t");
+  copy();
+}
+
+TEST_CASE_METHOD(other_run,
+                 "a run without transactions sends heartbeats while the target stalls, and then deletes them") {
+  target.control(
+      api_key::produce,
+      [this](fake_request& one) {
+        return target.end_offset("t", 0) > 0 ? one.delay(std::chrono::seconds(12)) : one.pass();
+      },
+      1);
+  copy({"--no-transactions"});
+  std::vector<fake_record> beats = target.records(progress, 0);
+  std::erase_if(beats, [](const fake_record& each) { return !each.key->starts_with("heartbeat/"); });
+  REQUIRE(std::ranges::count(beats, copying::encode_heartbeat(true), &fake_record::value) >= 6);
+  CHECK_FALSE(beats.back().value);
 }
 
 /// Copies all topics of the source.

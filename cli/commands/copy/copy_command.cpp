@@ -111,11 +111,12 @@ class copy_run {
   }
 
   void admit() {
+    claims_.leave_idle();
     if (selected().empty()) return;
     job_.progress.create_if_missing();
     create_targets(job_, selected());
     job_.print_target_warnings();
-    job_.advance_to(topic_stage::admitted);
+    job_.advance(selected(), topic_stage::admitted);
   }
 
   /// Starts sessions until one reaches the end, or no topic is left. Only an outage is waited for without limit.
@@ -128,7 +129,8 @@ class copy_run {
       job_.done.share = left > 0 ? std::optional(1 - left / std::max(left, offsets_total)) : std::nullopt;
       meter.update(job_.done);
     };
-    for (int failures = 0; !job_.interrupted && (options_.follows_new || !job_.active().empty());) {
+    for (int failures = 0;
+         !job_.interrupted && (options_.follows_new || !job_.active(topic_stage::admitted).empty());) {
       const std::uint64_t records = job_.done.records;
       const std::size_t ended = job_.ended_count();
       const error failure = try_session(on_commit);

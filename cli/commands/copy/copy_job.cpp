@@ -86,22 +86,19 @@ std::vector<topic_partition> copy_job::selected(const topic_copy& topic) const {
   return partitions;
 }
 
-void copy_job::set_stage(topic_copy& topic, topic_stage stage) {
-  KAFKA_ASSERT(stage > topic.stage() && !topic.has_ended(), "a topic never returns to a stage, and ends once");
-  topic.stage_ = stage;
-  KAFKA_ASSERT(topic.has_ended() || stage < topic_stage::claimed || topic.claim,
-               "a run holds only what it has claimed");
-}
-
-void copy_job::advance_to(topic_stage stage) {
-  for (topic_copy* topic : in_stage(static_cast<topic_stage>(static_cast<int>(stage) - 1))) set_stage(*topic, stage);
+void copy_job::advance(const topic_list& moved, topic_stage stage) {
+  for (topic_copy* topic : moved) {
+    KAFKA_ASSERT(stage > topic->stage() && !topic->has_ended(), "a topic never returns to a stage, and ends once");
+    topic->stage_ = stage;
+    if (topic->has_ended()) ++ended_count_;
+    KAFKA_ASSERT(topic->has_ended() || stage < topic_stage::claimed || topic->claim, "a run holds what it has claimed");
+  }
 }
 
 void copy_job::end(topic_copy& topic, const std::string& cause, topic_stage stage) {
   if (topic.has_ended()) return;
-  set_stage(topic, stage);
+  advance({&topic}, stage);
   topic.cause = cause;
-  ++ended_count_;
   if (!is_single()) print_warning("kafka-cli: copy: " + topic.source.name + ": " + cause);
 }
 

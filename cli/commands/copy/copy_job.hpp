@@ -2,6 +2,7 @@
 // What the steps of a copy share.
 #pragma once
 
+#include <atomic>
 #include <cstddef>
 #include <cstdint>
 #include <map>
@@ -34,8 +35,8 @@ class copy_job {
   [[nodiscard]] std::vector<topic_partition> selected(const topic_copy& topic) const;
   [[nodiscard]] bool is_selected(std::int32_t partition) const;
 
-  /// Moves all topics of the preceding stage to this one.
-  void advance_to(topic_stage stage);
+  /// The only way to change a stage.
+  void advance(const topic_list& moved, topic_stage stage);
   /// Gives up a topic. The others continue.
   void end(topic_copy& topic, const std::string& cause, topic_stage stage = topic_stage::failed);
   /// The same for topics of `cluster`, which is `source` or `target`.
@@ -72,13 +73,16 @@ class copy_job {
   /// Unknown until the first producer has started.
   std::optional<bool> uses_transactions;
   bool gets_producer_ids = true;
-  /// The codecs whose producers may have left a transaction open.
-  std::set<compression> open_transactions;
+  /// Whether the only topic has the transactional id of 0.6.0, because the target allows no other.
+  bool uses_copy_id = false;
+  /// The codecs whose producers may have left a transaction open, or requests without a response.
+  std::set<compression> unsettled;
+  /// Whether the target is slow to respond to records outside transactions, and so may append them long after a kill.
+  std::atomic<bool> is_stalled = false;
   /// The committed records, and the size of their keys and values.
   work_done done;
 
  private:
-  static void set_stage(topic_copy& topic, topic_stage stage);
   /// Prints all findings but the last that the options do not accept, and returns that one.
   [[nodiscard]] std::string refusal_in(const findings& found);
 

@@ -2,6 +2,7 @@
 #include "cli/commands/copy/copy_plan.hpp"
 
 #include <algorithm>
+#include <future>
 #include <stdexcept>
 #include <utility>
 
@@ -21,13 +22,14 @@ class planner {
   planner(copy_job& job, plan_stage stage) : job_(job), stage_(stage) {}
 
   void plan() {
-    const bool is_current = look_up_logs();
+    look_up_logs();
+    const bool is_current = job_.progress.is_current();
     for (topic_copy* topic : topics()) take_progress(*topic);
     if (stage_ == plan_stage::fenced) add_unlisted();
     look_up_ends();
     look_up_starts();
     for (topic_copy* topic : topics()) plan_topic(*topic);
-    if (!job_.options.appends) check_other_records(is_current);
+    if (!job_.options.appends && is_current) check_other_records();
     for (topic_copy* topic : topics()) {
       if (is_current || topic->target.partitions.empty()) {
         topic->found = std::move(plans_.at(topic).found);
@@ -60,35 +62,37 @@ class planner {
     return stage_ == plan_stage::preview ? job_.in_stage(topic_stage::selected) : job_.active(topic_stage::held);
   }
 
-  partition_spans logs_of(copy_cluster& cluster, up_to end) {
-    topic_failures failed;
-    partition_spans logs = cluster.logs_of(
-        &cluster == &job_.source ? source_partitions(job_, topics()) : target_partitions(job_, topics()), end, &failed);
-    job_.end(cluster, failed);
-    return logs;
-  }
-
-  /// Returns false if the progress may be out of date. The order matters while another run is writing: the progress
-  /// covers all its records in `target_stable_`, and is not ahead of the logs that are looked up after it.
-  bool look_up_logs() {
-    target_stable_ = logs_of(job_.target, up_to::last_stable);
-    if (stage_ == plan_stage::fenced) job_.progress.read_all();
-    const bool is_current = stage_ == plan_stage::fenced || job_.progress.read_available();
-    target_logs_ = logs_of(job_.target, up_to::high_watermark);
-    if (stage_ == plan_stage::fenced) await_markers();
-    source_logs_ = logs_of(job_.source, up_to::high_watermark);
-    for (const auto& [where, log] : logs_of(job_.source, up_to::last_stable))
-      source_stable_[where].bounds = {log.from, log.to, {}};
-    return is_current;
-  }
-
-  /// Markers follow shortly after a transaction has ended. Until then, its records look like another writer's.
-  void await_markers() {
-    const auto is_open = [this](const auto& log) { return log.second.to < target_logs_[log.first].to; };
-    for (int attempt = 0; attempt < 10 && std::ranges::any_of(target_stable_, is_open); ++attempt) {
-      job_.target.pause();
-      target_stable_ = logs_of(job_.target, up_to::last_stable);
+  /// The order matters while another run is writing: the progress covers all its records in `target_stable_`, and is
+  /// not ahead of the logs that are looked up after it. Otherwise the lookups share their round trips.
+  void look_up_logs() {
+    const auto sources = source_partitions(job_, topics()), targets = target_partitions(job_, topics());
+    topic_failures in_source, in_target;
+    const auto look_up_stable = [&] { target_stable_ = job_.target.logs_of(targets, up_to::last_stable, &in_target); };
+    const bool is_final = stage_ == plan_stage::fenced;
+    if (!is_final) {
+      look_up_stable();
+      job_.progress.read_available(std::chrono::seconds(job_.options.cuts_over ? 3 : 0));
     }
+    std::future<void> source = std::async(std::launch::async, [&] {
+      source_logs_ = job_.source.logs_of(sources, up_to::high_watermark, &in_source);
+      for (const auto& [where, log] : job_.source.logs_of(sources, up_to::last_stable, &in_source))
+        source_stable_[where].bounds = {log.from, log.to, {}};
+    });
+    std::future<void> target = std::async(
+        std::launch::async, [&] { target_logs_ = job_.target.logs_of(targets, up_to::high_watermark, &in_target); });
+    if (is_final) job_.progress.read_all();
+    target.get();
+    // Markers follow shortly after a transaction has ended. Until then, its records look like another writer's.
+    for (int attempt = 0; is_final && attempt <= 10; ++attempt) {
+      look_up_stable();
+      if (std::ranges::all_of(target_stable_,
+                              [&](const auto& log) { return log.second.to >= target_logs_[log.first].to; }))
+        break;
+      job_.target.pause();
+    }
+    source.get();
+    job_.end(job_.target, in_target);
+    job_.end(job_.source, in_source);
   }
 
   void take_progress(topic_copy& topic) {
@@ -190,7 +194,7 @@ class planner {
     check_partition_count(topic, plan, sources.back().partition);
     for (const topic_partition& where : sources) plan_partition(topic, plan, where, sources.size());
     // With --force, the command would succeed although it copies nothing that was asked for.
-    if (job_.options.follows || (job_.options.range.until == range_end{} && topic.lag() > 0)) return;
+    if (job_.options.follows || topic.lag() > 0) return;
     for (const std::size_t index : plan.futile) {
       plan.found[index].remedy = finding::needs::repair;
       plan.found[index].text += "; this run would copy nothing there";
@@ -285,8 +289,7 @@ class planner {
   }
 
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
-  void check_other_records(bool is_current) {
-    if (!is_current) return;
+  void check_other_records() {
     partition_spans unknown;
     for (topic_copy* topic : topics()) {
       for (auto& [number, part] : topic->partitions) {

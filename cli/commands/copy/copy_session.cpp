@@ -7,6 +7,7 @@
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/copy/target_topics.hpp"
+#include "cli/commands/copy/unlisted_records.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
@@ -37,14 +38,13 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
   refresh_topics(job);
   plan_partitions(job, plan_stage::fenced);
   job.print_target_warnings();
-  for (topic_copy* topic : job.active()) {
-    topic->open_bytes = 0;
-    job.report(*topic);
-  }
-  grow_targets(job, job.active());
+  for (topic_copy* topic : job.active(topic_stage::held)) job.report(*topic);
+  grow_targets(job, job.active(topic_stage::held));
   claims.release_ended();
   ended_count_ = job.ended_count();
-  needs_plan_ = job.active().empty();
+  needs_plan_ = job.active(topic_stage::held).empty();
+  // Nothing is sent during the round trips of a commit, so a busy copy to a distant target commits less often.
+  busy_interval_ = std::clamp<clock::duration>(12 * claims.write_time(), commit_interval, 4 * commit_interval);
   writers_.start();
   assign();
   committed_at_ = checked_at_ = read_at_ = clock::now();
@@ -52,7 +52,7 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
 
 void copy_session::assign() {
   std::vector<assignment> starts;
-  for (const topic_copy* topic : job_.active()) {
+  for (const topic_copy* topic : job_.active(topic_stage::held)) {
     for (const auto& [number, part] : topic->partitions) {
       if (!job_.options.follows && part.page.next >= part.end) continue;
       starts.push_back({topic->source.name, number, part.start});
@@ -65,7 +65,8 @@ void copy_session::assign() {
 bool copy_session::run() {
   while (!is_finished() && !needs_plan_ && job_.ended_count() == ended_count_ && !job_.interrupted) {
     read();
-    if (clock::now() < std::min(committed_at_, checked_at_ + commit_interval) + commit_interval) continue;
+    // The clusters are checked directly after a commit, and make_room commits too.
+    if (!is_commit_due() && clock::now() < checked_at_ + 2 * busy_interval_) continue;
     note_positions();
     commit();
     check_clusters();
@@ -135,6 +136,8 @@ copy_session::destination copy_session::destination_of(const topic_partition& wh
   partition_copy& part = topic.partitions.at(where.partition);
   if (!topic.has_ended() && ids_differ(reader_.topic_id_of(where), part.page.source_id))
     give_up(topic, "the source " + where.topic + " was recreated during the copy");
+  // A successor must know a producer before its first unlisted record.
+  if (!*job_.uses_transactions && !topic.has_ended() && topic.pages_codec != topic.codec) commit();
   if (job_.options.follows) return {&topic, &part};
   const auto limits = limits_.find(where.topic);
   return limits == limits_.end() ? destination() : destination{&topic, &part, &limits->second};
@@ -161,11 +164,27 @@ void copy_session::copy(const record_view& record, const destination& to) {
   if (std::exchange(part.is_held, false)) part.page.complete_from = record.offset();
   part.page.leader_epoch = record.leader_epoch();
   open_memory_ += writers_.add(*to.topic, part, record);
-  if (open_memory_ >= size_.limit()) commit();
+  if (++open_records_ >= unlisted_records_max) commit();
+  if (open_memory_ >= full_at_) make_room();
+}
+
+void copy_session::make_room() {
+  writers_.send();
+  for (bool is_pushed = false; !is_commit_due() && !job_.interrupted;) {
+    const std::uint64_t pending = std::min(writers_.pending_bytes(), open_memory_);
+    window_.note_acknowledged(open_memory_ - pending, clock::now() - committed_at_);
+    full_at_ = open_memory_ - pending + window_.limit();
+    if (pending < window_.limit() / 8 * 7) return;
+    has_backlog_ = true;
+    // A small window may not fill a batch.
+    if (window_.limit() < send_window::most && !std::exchange(is_pushed, true)) writers_.push();
+    job_.interrupted.wait_until(clock::now() + std::chrono::milliseconds(5));
+  }
+  commit();
 }
 
 void copy_session::note_positions() {
-  for (topic_copy* topic : job_.active()) {
+  for (topic_copy* topic : job_.active(topic_stage::held)) {
     const auto limits = limits_.find(topic->source.name);
     for (auto& [number, part] : topic->partitions) {
       const topic_partition where{topic->source.name, number};
@@ -193,10 +212,18 @@ void copy_session::pause_finished(const std::string& topic) {
   limits_.erase(limits);
 }
 
+bool copy_session::is_commit_due() const {
+  return clock::now() >=
+         committed_at_ + (has_backlog_ || open_memory_ >= send_window::most ? busy_interval_ : commit_interval);
+}
+
 void copy_session::commit() {
   writers_.commit();
   const clock::time_point now = clock::now();
-  size_.note_commit(open_memory_, now - std::exchange(committed_at_, now));
+  window_.note_acknowledged(open_memory_, now - std::exchange(committed_at_, now));
+  full_at_ = window_.limit();
+  open_records_ = 0;
+  has_backlog_ = false;
   if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
   on_commit_();
   // A run that takes over now finds every record listed.
@@ -206,6 +233,7 @@ void copy_session::commit() {
 void copy_session::check_clusters() {
   const bool has_timeout = job_.source.options.timeout_given;
   try {
+    claims_.recheck_loops();
     needs_plan_ = watch_.check() || needs_plan_;
     if (has_timeout && job_.ended_count() == ended_count_) job_.source.check_stalls(reader_);
   } catch (const error& failure) {

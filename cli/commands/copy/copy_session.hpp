@@ -11,7 +11,7 @@
 #include "cli/commands/copy/cluster_watch.hpp"
 #include "cli/commands/copy/codec_choice.hpp"
 #include "cli/commands/copy/schema_comparison.hpp"
-#include "cli/commands/copy/transaction_size.hpp"
+#include "cli/commands/copy/send_window.hpp"
 #include "cli/commands/copy/writer_set.hpp"
 
 namespace kafka::cli::copying {
@@ -52,6 +52,9 @@ class copy_session {
   void note_positions();
   /// Stops fetching the partitions that have reached their ends, and drops the topic's limits if all have.
   void pause_finished(const std::string& topic);
+  /// Waits until the window has room, or commits.
+  void make_room();
+  [[nodiscard]] bool is_commit_due() const;
   void commit();
   void check_clusters();
 
@@ -64,13 +67,18 @@ class copy_session {
   consumer reader_;
   /// By source topic, for those that are not finished. Empty when following.
   std::map<std::string, reading_limits> limits_;
-  transaction_size size_;
+  send_window window_;
   size_comparison sizes_;
   std::size_t ended_count_ = 0;
   bool needs_plan_ = false;
 
   /// Of the records that were added since the last commit.
   std::uint64_t open_memory_ = 0;
+  std::uint64_t open_records_ = 0;
+  /// The `open_memory_` at which the window may be full, and whether it was since the last commit.
+  std::uint64_t full_at_ = send_window::least;
+  bool has_backlog_ = false;
+  clock::duration busy_interval_ = {};
   clock::time_point committed_at_ = clock::now();
   clock::time_point checked_at_ = clock::now();
   /// When --rate allows the next poll.

@@ -44,26 +44,30 @@ copy_writer::copy_writer(copy_job& job, std::optional<compression> codec) : job_
   if (codec) {
     is_transactional_ = job.uses_transactions.value_or(!job.options.without_transactions) && init_transactions();
     job.uses_transactions = is_transactional_;
+    job.unsettled.erase(*codec);
   }
-  if (!is_transactional_) producer_.emplace(config_for(false));
+  if (!is_transactional_) start({});
 }
 
 copy_writer::~copy_writer() {
-  if (!is_open_) return;
+  if (!is_open_ || !codec_) return;
   error failure;
   if (is_transactional_) {
     producer_->abort(failure, job_.interrupted.closing_time());
-    if (!failure) job_.open_transactions.erase(*codec_);
-  } else if (codec_) {
+  } else {
     // The next writer must find these records in the target, and not get them between its own.
-    producer_->purge(purge::queued);
-    (void)producer_->flush(job_.interrupted.closing_time());
+    const auto drain = [this](std::chrono::milliseconds timeout) {
+      producer_->purge(purge::queued);
+      return producer_->flush(timeout);
+    };
+    failure = has_timed_out_ ? drain(job_.interrupted.closing_time()) : wait_for(drain, std::chrono::seconds(30));
   }
+  if (!failure) job_.unsettled.erase(*codec_);
 }
 
-producer_config copy_writer::config_for(bool transactional) {
-  const cluster_options& options = job_.target.options;
-  // The buffer has room for the largest record that a consumer reads. transaction_size limits its use.
+producer_config writer_config(const copy_job& job, std::optional<compression> codec, const std::string& id) {
+  const cluster_options& options = job.target.options;
+  // The buffer has room for the largest record that a consumer reads. send_window limits its use.
   producer_config config = make_config(options, producer_config{.client_id = options.program,
                                                                 .linger = std::chrono::milliseconds(100),
                                                                 .buffer_memory = 256U << 20U,
@@ -71,25 +75,32 @@ producer_config copy_writer::config_for(bool transactional) {
                                                                 .metadata_max_idle = std::chrono::hours(24 * 20),
                                                                 .compression_threads = -1});
   if (options.timeout_given) config.max_block = options.timeout;
-  config.compression = codec_.value_or(compression::none);
-  if (codec_ != job_.fixed_codec) config.compression_level.reset();
+  config.compression = codec.value_or(compression::none);
+  if (codec != job.fixed_codec) config.compression_level.reset();
   lift_size_limit(config);
   // The properties may be an application's. They must neither weaken the guarantees nor fence its producers.
   config.acks = acks::all;
   config.allow_auto_create_topics = false;
   config.retries = producer_config().retries;
-  config.transactional_id = transactional ? transactional_id(job_.options, job_.run, *codec_) : "";
+  config.transactional_id = id;
   config.transactions_optional = false;
-  if (transactional) config.idempotence = idempotence::on;
+  if (!id.empty()) config.idempotence = idempotence::on;
   // A claim may be written twice. Before Kafka 2.8, idempotence needs a permission that transactions do not.
-  if (!job_.gets_producer_ids || !codec_) config.idempotence = idempotence::off;
+  if (!job.gets_producer_ids || !codec) config.idempotence = idempotence::off;
   config.in_flight_max = std::min(config.in_flight_max, config.idempotence == idempotence::off ? 1 : 5);
-  config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
+  if (!codec) config.linger = std::min(config.linger, std::chrono::milliseconds(100));
   return config;
 }
 
+void copy_writer::start(const std::string& id) {
+  producer_config config = writer_config(job_, codec_, id);
+  config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
+  producer_.emplace(std::move(config));
+}
+
 bool copy_writer::init_transactions() {
-  producer_.emplace(config_for(true));
+  start(job_.uses_copy_id ? job_.options.progress_topic + ':' + job_.topics.begin()->second.name
+                          : transactional_id(job_.options, job_.run, *codec_));
   const auto init = [this](std::chrono::milliseconds timeout) {
     error outcome;
     producer_->init_transactions(outcome, timeout);
@@ -99,14 +110,17 @@ bool copy_writer::init_transactions() {
   const bool is_first = !job_.uses_transactions.has_value();
   if (is_first && denies_transactions(failure)) {
     job_.gets_producer_ids = failure == broker_errc::transactional_id_authorization_failed;
-    job_.warn("the target allows no transactions, so the copy works as with --no-transactions: " + failure.message());
+    // An ACL may name exactly the id that 0.6.0 used.
+    job_.uses_copy_id = job_.gets_producer_ids && job_.is_single() && !job_.uses_copy_id;
+    if (job_.uses_copy_id) return init_transactions();
+    job_.warn("the target allows no transactions, so the copy works as with --no-transactions: " + failure.message() +
+              (job_.gets_producer_ids ? "; allow the ids that begin with " + job_.options.progress_topic : ""));
     return false;
   }
   // A cluster with too few brokers for its transaction log never gets a coordinator.
   if (is_first && failure == client_errc::timed_out)
     throw std::runtime_error(failure.message() + "; if the target cannot have transactions, use --no-transactions");
   check(failure);
-  job_.open_transactions.erase(*codec_);
   return true;
 }
 
@@ -120,17 +134,23 @@ void copy_writer::begin() {
     error failure;
     producer_->begin(failure);
     check(failure);
-    job_.open_transactions.insert(*codec_);
   }
+  if (codec_) job_.unsettled.insert(*codec_);
   is_open_ = true;
 }
 
-void copy_writer::send(std::span<const message> records) {
+void copy_writer::send(std::span<const message> records, std::uint64_t bytes) {
   begin();
+  const topic_partition where{std::string(records.front().topic), *records.front().partition};
+  std::unique_lock lock(mutex_);
+  pending_[where].records += records.size();
+  pending_[where].bytes += bytes;
+  pending_bytes_ += bytes;
+  lock.unlock();
   error failure;
   producer_->send(records, failure);
   if (failure && !failure.partition() && failure.severity() != error_class::abortable)
-    failure = failure.with_partition({std::string(records.front().topic), *records.front().partition});
+    failure = failure.with_partition(where);
   check(failure);
 }
 
@@ -147,10 +167,16 @@ void copy_writer::note_delivery(const delivery_batch& batch) {
   topic_partition where{std::string(batch.topic()), batch.partition()};
   std::int64_t target = batch.base_offset();
   const std::lock_guard lock(mutex_);
+  if (work_done& left = pending_[where]; left.records > 0) {
+    const std::uint64_t bytes = left.bytes * batch.count() / left.records;
+    left.records -= batch.count();
+    left.bytes -= bytes;
+    pending_bytes_ -= bytes;
+  }
   if (batch.error()) {
     delivery_failures_.push_back(batch.error().with_partition(where));
   } else if (where.topic == job_.options.progress_topic) {
-    if (target >= 0) progress_offsets_.push_back({target, target + static_cast<std::int64_t>(batch.count())});
+    job_.progress.note_written({target, target + static_cast<std::int64_t>(batch.count())}, codec_.has_value());
   } else if (target < 0) {
     delivery_failures_.push_back(
         error(broker_errc::duplicate_sequence_number, "a response for " + where.topic + " has no offset")
@@ -171,12 +197,6 @@ void copy_writer::note_delivery(const delivery_batch& batch) {
 void copy_writer::take_acknowledged(acknowledged_runs& runs) {
   const std::lock_guard lock(mutex_);
   runs.merge(acknowledged_);
-}
-
-void copy_writer::take_progress_offsets(std::vector<offset_span>& spans) {
-  const std::lock_guard lock(mutex_);
-  spans.insert(spans.end(), progress_offsets_.begin(), progress_offsets_.end());
-  progress_offsets_.clear();
 }
 
 void copy_writer::push() {
@@ -218,8 +238,8 @@ void copy_writer::commit() {
       producer_->commit(outcome, timeout);
       return outcome;
     }));
-    job_.open_transactions.erase(*codec_);
   }
+  job_.unsettled.erase(*codec_);
   is_open_ = false;
 }
 
@@ -229,10 +249,13 @@ error copy_writer::wait_for(const std::function<error(std::chrono::milliseconds)
   const clock::time_point began = clock::now();
   for (bool is_reported = false;;) {
     error failure = call(std::chrono::milliseconds(500));
+    if (codec_ && job_.uses_transactions == false)
+      job_.is_stalled = failure && clock::now() - began >= std::chrono::milliseconds(1500);
     if (failure != client_errc::timed_out || !failure.retriable()) return failure;
     if (job_.interrupted.late().stop_requested()) return client_errc::closed;
     const auto silence = clock::now() - std::max(began, acknowledged_at_.load());
-    if (patience && silence >= *patience) return failure;
+    has_timed_out_ = patience && silence >= *patience;
+    if (has_timed_out_) return failure;
     if (silence >= std::chrono::seconds(5) && !std::exchange(is_reported, true))
       notice("kafka-cli: copy: waiting for the target: " + failure.cause());
   }

@@ -26,6 +26,10 @@ struct session_void {
   error cause = {};
 };
 
+/// Without a codec, it is for claims and heartbeats.
+[[nodiscard]] producer_config writer_config(const copy_job& job, std::optional<compression> codec,
+                                            const std::string& id = {});
+
 /// A producer for the target, and its open transaction. It ends a topic whose records the target rejects. After an
 /// exception, which is session_void or kafka::error, all its topics need a new writer and a new plan.
 class copy_writer {
@@ -35,14 +39,16 @@ class copy_writer {
   copy_writer(copy_job& job, std::optional<compression> codec);
   copy_writer(const copy_writer&) = delete;
   copy_writer& operator=(const copy_writer&) = delete;
-  /// Aborts an open transaction, which would hold up the target's readers.
+  /// Aborts an open transaction, which would hold up the target's readers, or waits for the last responses.
   ~copy_writer();
 
   /// Looks the topics up together. Otherwise the first record of each waits for a request of its own.
   [[nodiscard]] error await_topics(std::vector<std::string> names, std::chrono::milliseconds timeout);
 
-  /// Records of one topic, with their source offsets as `opaque`.
-  void send(std::span<const message> records);
+  /// Records of one partition, with their source offsets as `opaque`. `bytes` is their size.
+  void send(std::span<const message> records, std::uint64_t bytes);
+  /// About the size of the records that have no response yet.
+  [[nodiscard]] std::uint64_t pending_bytes() const noexcept { return pending_bytes_; }
   void send_progress(const std::string& key, bytes_view value);
   /// Sends the open batches without waiting for them.
   void push();
@@ -53,7 +59,6 @@ class copy_writer {
   void drop_queued();
   /// Moves what was acknowledged since the last call.
   void take_acknowledged(acknowledged_runs& runs);
-  void take_progress_offsets(std::vector<offset_span>& spans);
   /// Call flush() first.
   void commit();
 
@@ -62,7 +67,7 @@ class copy_writer {
  private:
   using clock = std::chrono::steady_clock;
 
-  [[nodiscard]] producer_config config_for(bool transactional);
+  void start(const std::string& id);
   [[nodiscard]] bool init_transactions();
   void begin();
   void note_delivery(const delivery_batch& batch);
@@ -82,12 +87,14 @@ class copy_writer {
   bool is_transactional_ = false;
   bool is_open_ = false;
   bool is_void_ = false;
+  bool has_timed_out_ = false;
 
   /// Guards the next three, which the producer's thread sets.
   std::mutex mutex_;
   acknowledged_runs acknowledged_;
-  std::vector<offset_span> progress_offsets_;
+  std::map<topic_partition, work_done> pending_;
   std::vector<error> delivery_failures_;
+  std::atomic<std::uint64_t> pending_bytes_ = 0;
   std::atomic<clock::time_point> acknowledged_at_{};
   /// The last member, because its thread uses the others.
   std::optional<producer> producer_;

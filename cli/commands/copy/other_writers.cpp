@@ -28,7 +28,13 @@ void search_for_others(copy_job& job, const partition_spans& spans, const acknow
   const auto note = [&](const topic_partition& where, const record_view& record) {
     const auto runs = own.find(where);
     if (runs != own.end() && is_within(runs->second, record.offset())) return true;
-    part_at(job, where).watch.first_other = record.offset();
+    target_watch& watch = part_at(job, where).watch;
+    watch.first_other = record.offset();
+    watch.is_late_run = job.progress.is_from_run(job.with_target(where.topic).name, record);
+    if (watch.is_late_run)
+      job.warn("the target " + to_string(where) + " has some records twice from offset " +
+               std::to_string(record.offset()) +
+               " on, because it appended those of an earlier run late; no group is moved past them");
     return false;
   };
   topic_failures failed;
@@ -58,7 +64,7 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs) {
     part.watch.awaits_marker = *job.uses_transactions;
     if (part.watch.first_other < 0 || part.page.others_from >= 0 || part.page.is_appended) continue;
     part.page.others_from = part.watch.first_other;
-    warn_about_mixing(job, where, part.page.others_from);
+    if (!part.watch.is_late_run) warn_about_mixing(job, where, part.page.others_from);
   }
 }
 
@@ -76,8 +82,8 @@ void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64
   search_for_others(job, spans, {});
   for (const auto& [where, span] : spans) {
     target_watch& watch = part_at(job, where).watch;
-    watch = {.checked_to = span.to, .first_other = watch.first_other};
-    if (watch.first_other >= 0) announce_other_writer(job, job.with_target(where.topic));
+    watch = {.checked_to = span.to, .first_other = watch.first_other, .is_late_run = watch.is_late_run};
+    if (watch.first_other >= 0 && !watch.is_late_run) announce_other_writer(job, job.with_target(where.topic));
   }
 }
 

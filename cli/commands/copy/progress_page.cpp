@@ -203,6 +203,8 @@ std::string encode_claim(const run_claim& claim) {
                {"ended", claim.has_ended},
                {"error", claim.failure}});
   text.pop_back();
+  if (claim.has_heartbeat) text.insert(text.size() - 1, R"(,"heartbeat":true)");
+  if (claim.uses_copy_id) text.insert(text.size() - 1, R"(,"copy_id":true)");
   return text;
 }
 
@@ -215,7 +217,17 @@ run_claim decode_claim(std::string_view text) {
           .follows = flag_in(json, "follows"),
           .has_transactions = flag_in(json, "transactions"),
           .has_ended = flag_in(json, "ended"),
-          .failure = std::string(json.text_of("error"))};
+          .failure = std::string(json.text_of("error")),
+          .has_heartbeat = json.find("heartbeat") && flag_in(json, "heartbeat"),
+          .uses_copy_id = json.find("copy_id") && flag_in(json, "copy_id")};
+}
+
+std::string encode_heartbeat(bool is_stalled) {
+  return is_stalled ? R"({"version":2,"stalled":true})" : R"({"version":2,"stalled":false})";
+}
+
+bool decode_heartbeat(std::string_view text) {
+  return flag_in(parse_json(text), "stalled");
 }
 
 }  // namespace kafka::cli::copying

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored progress of a copy; see docs/copying.md. Every later release must read it. Pure.
+// The stored progress of a copy; see README.md. Every later release must read it. Pure.
 #pragma once
 
 #include <cstddef>
@@ -95,12 +95,18 @@ struct run_claim {
   bool has_ended = false;
   /// Why the run gave up the topic. Empty if it did not.
   std::string failure = {};
+  bool has_heartbeat = false;
+  /// See copy_job::uses_copy_id.
+  bool uses_copy_id = false;
 
   [[nodiscard]] bool outranks(const run_claim& other) const noexcept {
     return turn != other.turn ? turn > other.turn : run > other.run;
   }
   friend bool operator==(const run_claim&, const run_claim&) = default;
 };
+
+/// A heartbeat has the key of a claim for this name, which no copy has. So releases without heartbeats ignore it.
+inline constexpr const char* heartbeats = "heartbeat";
 
 /// Identifies a copy within its target cluster.
 [[nodiscard]] std::string copy_name(const std::string& source_cluster, const std::string& source,
@@ -119,5 +125,8 @@ struct run_claim {
 [[nodiscard]] std::string encode_claim(const run_claim& claim);
 /// Throws like decode_page.
 [[nodiscard]] run_claim decode_claim(std::string_view text);
+/// See copy_job::is_stalled.
+[[nodiscard]] std::string encode_heartbeat(bool is_stalled);
+[[nodiscard]] bool decode_heartbeat(std::string_view text);
 
 }  // namespace kafka::cli::copying

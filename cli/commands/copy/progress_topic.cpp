@@ -46,44 +46,39 @@ offset_span progress_topic::log(copy_cluster::up_to end) {
   return cluster_.logs_of({place_}, end).at(place_);
 }
 
-offset_span progress_topic::settled_log() {
-  const std::int64_t end = log(copy_cluster::up_to::high_watermark).to;
+offset_span progress_topic::settled_log(std::chrono::milliseconds timeout) {
+  const offset_span whole = log(copy_cluster::up_to::high_watermark);
   const auto began = std::chrono::steady_clock::now();
   constexpr int silent_attempts = 20;
   for (int attempt = 0;; ++attempt) {
-    const offset_span stable = log(copy_cluster::up_to::last_stable);
-    if (stable.to >= end) return stable;
+    const offset_span stable = whole.to == pages_end_ ? whole : log(copy_cluster::up_to::last_stable);
+    const auto waited = std::chrono::floor<std::chrono::milliseconds>(std::chrono::steady_clock::now() - began);
+    is_current_ = stable.to >= whole.to;
+    if (is_current_ || waited >= timeout) return stable;
     const std::string cause = "waiting for an open transaction in " + to_string(place_);
     if (attempt == silent_attempts) notice("kafka-cli: copy: " + cause);
-    if (cluster_.options.timeout_given && std::chrono::steady_clock::now() - began >= cluster_.options.timeout)
+    if (cluster_.options.timeout_given && waited >= cluster_.options.timeout)
       cluster_.check({client_errc::timed_out, cause});
     cluster_.pause();
   }
 }
 
-bool progress_topic::read_available() {
-  if (!exists()) return true;
-  const std::int64_t end = log(copy_cluster::up_to::high_watermark).to;
-  read_new(log(copy_cluster::up_to::last_stable));
-  return pages_end_ >= end;
-}
-
-void progress_topic::read_all() {
-  read_new(settled_log());
-}
-
-void progress_topic::read_new(offset_span span) {
-  cluster_.scan({{place_, {std::max(span.from, pages_end_), span.to}}},
-                [this](const topic_partition&, const record_view& record) {
-                  if (const auto run = run_in(record.key())) {
-                    note_claim(record, *run);
-                  } else if (!record.value().is_null()) {
-                    stored_copy& copy = copies_[std::string(copy_name_in(record.key()))];
-                    copy.written_at = record.timestamp();
-                    copy.pages[std::string(partition_in(record.key()))] = {record.offset(), record.value().str()};
-                  }
-                  return true;
-                });
+void progress_topic::read_available(std::chrono::milliseconds timeout) {
+  if (!exists()) return;
+  skip_written();
+  const offset_span span = settled_log(timeout);
+  const auto note = [this](const topic_partition&, const record_view& record) {
+    if (run_in(record.key())) {
+      if (record.offset() >= claims_end_) note_claim(record.key(), record.value(), record.offset());
+    } else if (!record.value().is_null()) {
+      stored_copy& copy = copies_[std::string(copy_name_in(record.key()))];
+      copy.written_at = record.timestamp();
+      copy.pages[std::string(partition_in(record.key()))] = {record.offset(), record.value().str()};
+      if (record.batch().producer_id >= 0) copy.producers.insert(record.batch().producer_id);
+    }
+    return true;
+  };
+  cluster_.scan({{place_, {std::max(span.from, pages_end_), span.to}}}, note);
   pages_end_ = std::max(pages_end_, span.to);
   claims_end_ = std::max(claims_end_, pages_end_);
 }
@@ -91,8 +86,9 @@ void progress_topic::read_new(offset_span span) {
 void progress_topic::read_claims() {
   if (!exists()) return;
   const offset_span span = log(copy_cluster::up_to::high_watermark);
+  skip_written();
   const auto note = [this](const topic_partition&, const record_view& record) {
-    if (const auto run = run_in(record.key())) note_claim(record, *run);
+    if (run_in(record.key())) note_claim(record.key(), record.value(), record.offset());
     return true;
   };
   cluster_.scan({{place_, {std::max(span.from, claims_end_), span.to}}}, note, nullptr,
@@ -100,21 +96,31 @@ void progress_topic::read_claims() {
   claims_end_ = std::max(claims_end_, span.to);
 }
 
-void progress_topic::note_claim(const record_view& record, std::string_view run) {
-  if (record.offset() < claims_end_) return;
-  auto& claims = copies_[std::string(copy_name_in(record.key()))].claims;
-  if (record.value().is_null()) {
-    claims.erase(std::string(run));
-  } else {
-    claims[std::string(run)] = {record.offset(), record.value().str()};
+void progress_topic::note_claim(std::string_view key, bytes_view value, std::int64_t offset) {
+  auto& claims = copies_[std::string(copy_name_in(key))].claims;
+  const std::string run(run_in(key).value());
+  claims.erase(run);
+  if (!value.is_null()) claims[run] = {offset, value.str()};
+}
+
+void progress_topic::note_written(offset_span span, bool has_pages) {
+  constexpr std::size_t spans_max = 1000;  // a run with transactions may not read again for months
+  const std::lock_guard lock(written_mutex_);
+  if (written_.size() < spans_max) written_[span.from] = {span.to, has_pages};
+}
+
+void progress_topic::skip_written() {
+  const std::lock_guard lock(written_mutex_);
+  for (const auto& [from, rest] : std::exchange(written_, {})) {
+    if (from == claims_end_) claims_end_ = rest.first;
+    if (from == pages_end_ && !rest.second) pages_end_ = rest.first;
   }
 }
 
-void progress_topic::skip_pages(std::vector<offset_span> spans) {
-  std::ranges::sort(spans, {}, &offset_span::from);
-  for (const offset_span& each : spans) {
-    if (each.from == claims_end_) claims_end_ = each.to;
-  }
+std::pair<std::int64_t, bool> progress_topic::heartbeat_of(const std::string& run) const {
+  const auto& runs = stored(heartbeats).claims;
+  if (!runs.contains(run)) return {-1, false};
+  return {runs.at(run).offset, decode(decode_heartbeat, runs.at(run).offset, runs.at(run).text)};
 }
 
 const progress_topic::stored_copy& progress_topic::stored(const std::string& copy) const {
@@ -150,12 +156,13 @@ std::vector<run_claim> progress_topic::claims_of(const std::string& copy) const 
 }
 
 void progress_topic::for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit) {
-  cluster_.scan({{place_, settled_log()}}, [&](const topic_partition&, const record_view& record) {
-    const std::string_view copy = copy_name_in(record.key());
-    if (copies.contains(copy) && !run_in(record.key()) && !record.value().is_null())
-      visit(copy, decode(decode_page, record.offset(), record.value()));
-    return true;
-  });
+  cluster_.scan({{place_, settled_log(std::chrono::milliseconds::max())}},
+                [&](const topic_partition&, const record_view& record) {
+                  const std::string_view copy = copy_name_in(record.key());
+                  if (copies.contains(copy) && !run_in(record.key()) && !record.value().is_null())
+                    visit(copy, decode(decode_page, record.offset(), record.value()));
+                  return true;
+                });
 }
 
 }  // namespace kafka::cli::copying

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <functional>
 #include <map>
+#include <mutex>
 #include <set>
 #include <string>
 #include <string_view>
@@ -29,20 +30,28 @@ class progress_topic {
   void check();
   void create_if_missing();
 
-  /// Reads the new pages. Returns false if an open transaction may hide some.
-  bool read_available();
-  /// Reads the new pages, after the transactions that are open now have ended.
-  void read_all();
+  /// Reads the new pages, after waiting at most this long for the transactions that are open now.
+  void read_available(std::chrono::milliseconds timeout = {});
+  void read_all() { read_available(std::chrono::milliseconds::max()); }
+  /// False if an open transaction may have hidden some.
+  [[nodiscard]] bool is_current() const noexcept { return is_current_; }
   [[nodiscard]] last_pages pages_of(const std::string& copy) const;
   /// When the last of them was written.
   [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return stored(copy).written_at; }
+  /// Whether the record's producer has also written pages of the copy, and therefore belongs to one of its runs.
+  [[nodiscard]] bool is_from_run(const std::string& copy, const record_view& record) const {
+    return stored(copy).producers.contains(record.batch().producer_id);
+  }
   /// Reads the pages of these copies again, including versions that compaction has not removed yet.
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
   /// Reads the new claims. They are written outside transactions, so this does not wait for any.
   void read_claims();
-  /// Spares read_claims these offsets, which have only pages.
-  void skip_pages(std::vector<offset_span> spans);
+  /// Spares read_claims what this run has written. Thread-safe. Claims must also be passed to note_claim.
+  void note_written(offset_span span, bool has_pages);
+  void note_claim(std::string_view key, bytes_view value, std::int64_t offset = -1);
+  /// The offset of a run's last heartbeat, or -1, and whether the run was stalled.
+  [[nodiscard]] std::pair<std::int64_t, bool> heartbeat_of(const std::string& run) const;
   [[nodiscard]] std::vector<run_claim> claims_of(const std::string& copy) const;
   /// The offset up to which claims were read.
   [[nodiscard]] std::int64_t claims_end() const noexcept { return claims_end_; }
@@ -57,14 +66,14 @@ class progress_topic {
     std::map<std::string, stored_record> pages;
     std::map<std::string, stored_record> claims;
     timestamp_ms written_at = 0;
+    std::set<std::int64_t> producers;
   };
 
   [[nodiscard]] bool exists();
   void create(bool validate_only);
   [[nodiscard]] offset_span log(copy_cluster::up_to end);
-  [[nodiscard]] offset_span settled_log();
-  void read_new(offset_span span);
-  void note_claim(const record_view& record, std::string_view run);
+  [[nodiscard]] offset_span settled_log(std::chrono::milliseconds timeout);
+  void skip_written();
   [[nodiscard]] const stored_copy& stored(const std::string& copy) const;
   template <class Decoded>
   [[nodiscard]] Decoded decode(Decoded (*decoder)(std::string_view), std::int64_t offset, std::string_view text) const;
@@ -72,10 +81,14 @@ class progress_topic {
   copy_cluster& cluster_;
   const topic_partition place_;
   bool exists_ = false;
+  bool is_current_ = true;
   std::int64_t pages_end_ = 0;
   /// At least `pages_end_`.
   std::int64_t claims_end_ = 0;
   std::map<std::string, stored_copy> copies_;
+  std::mutex written_mutex_;
+  /// By first offset: the end, and whether these are pages.
+  std::map<std::int64_t, std::pair<std::int64_t, bool>> written_;
 };
 
 }  // namespace kafka::cli::copying

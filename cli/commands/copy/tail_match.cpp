@@ -33,7 +33,7 @@ std::uint64_t hash_of(const record_view& record) {
 }
 
 tail_match match_tail(const progress_page& page, std::span<const record_digest> source,
-                      std::span<const record_digest> target) {
+                      std::span<const record_digest> target, std::int64_t cleaned_to) {
   std::vector<record_digest> by_content(source.begin(), source.end());
   std::ranges::sort(by_content, {}, [](const record_digest& each) { return std::pair(each.content, each.timestamp); });
   const auto is_from_source = [&by_content](const record_digest& copy) {
@@ -45,14 +45,21 @@ tail_match match_tail(const progress_page& page, std::span<const record_digest> 
   tail_match match{.page = page};
   auto next = source.begin();
   for (const record_digest& copy : target) {
-    if (next != source.end() && is_copy_of(*next, copy)) {
+    const auto list = [&](const record_digest& original) {
       if (match.page.others_from < 0) match.page.others_from = match.first_other;
-      if (next->follows_omission) match.page.complete_from = next->offset;
-      match.page.leader_epoch = next->leader_epoch;
-      if (auto full = match.page.add({next->offset, copy.offset, 1})) match.full_pages.push_back(std::move(*full));
-      ++next;
-    } else if (is_from_source(copy)) {
+      if (original.follows_omission) match.page.complete_from = original.offset;
+      match.page.leader_epoch = original.leader_epoch;
+      if (auto full = match.page.add({original.offset, copy.offset, 1})) match.full_pages.push_back(std::move(*full));
+    };
+    const bool has_gap = match.page.next < cleaned_to && (next == source.end() || match.page.next < next->offset);
+    if (next != source.end() && is_copy_of(*next, copy)) {
+      list(*next++);
+    } else if (is_from_source(copy) || (copy.is_own && !has_gap)) {
       ++match.repeats;
+    } else if (copy.is_own) {
+      // With the lowest offset that the original can have had, no group reads it again, and no loss is hidden.
+      list({.offset = match.page.next});
+      ++match.without_original;
     } else if (match.first_other < 0) {
       match.first_other = copy.offset;
     }

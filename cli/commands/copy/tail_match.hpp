@@ -21,6 +21,8 @@ struct record_digest {
   std::int32_t leader_epoch = -1;
   /// In the source: whether the record before it is outside the range.
   bool follows_omission = false;
+  /// In the target: whether a run of the copy has written it.
+  bool is_own = false;
 };
 
 /// Of the key, the value and the headers.
@@ -34,11 +36,13 @@ struct tail_match {
   std::int64_t repeats = 0;
   /// The offset of the target's first record that is not from the source; -1: there is none.
   std::int64_t first_other = -1;
+  /// How many of the listed records the source no longer has.
+  std::int64_t without_original = 0;
 };
 
 /// `source` are the records of the range from `page.next` on, and `target` those after `page.target_end()`. Never moves
-/// the page past a record that the target lacks.
+/// the page past a record that the target lacks. Before the offset `cleaned_to`, the source may have removed records.
 [[nodiscard]] tail_match match_tail(const progress_page& page, std::span<const record_digest> source,
-                                    std::span<const record_digest> target);
+                                    std::span<const record_digest> target, std::int64_t cleaned_to = 0);
 
 }  // namespace kafka::cli::copying

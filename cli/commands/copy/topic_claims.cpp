@@ -4,7 +4,6 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "cli/commands/copy/copy_writer.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
@@ -13,6 +12,13 @@ topic_claims::topic_claims(copy_job& job) : job_(job) {
   for (const std::string& name : std::set<std::string>{job.options.progress_topic, default_progress_topic}) {
     if (job.options.has_own_target || name != job.options.progress_topic) opposite_.emplace_back(job.source, name);
   }
+  if (!job.options.dry_run)
+    writer_ = std::make_unique<copy_writer>(job, std::nullopt);  // it connects during the checks
+}
+
+topic_claims::clock::duration topic_claims::life_sign::silence(std::int64_t last_heartbeat, clock::time_point read_at) {
+  if (offset < last_heartbeat) *this = {last_heartbeat, clock::now(), offset.has_value()};
+  return read_at - seen_at;
 }
 
 std::vector<run_claim> topic_claims::claims_in(const progress_topic& progress, const std::string& copy,
@@ -26,26 +32,64 @@ std::vector<run_claim> topic_claims::claims_in(const progress_topic& progress, c
 }
 
 void topic_claims::refuse_loops(const topic_list& topics) {
-  if (topics.empty()) return;
-  const auto refuse = [&](const progress_topic& progress) {
-    for (topic_copy* topic : topics) {
-      const std::string back = copy_name(job_.target.description.cluster_id, topic->target.name, topic->source.name);
-      for (const run_claim& claim : claims_in(progress, back, *topic)) {
-        if (claim.has_ended || claim.run == job_.run || !(claim.follows || job_.options.follows)) continue;
-        job_.end(*topic, "another run copies " + topic->target.name +
-                             " in the other direction, so records would loop; stop it, or if it was killed, repeat it "
-                             "without --follow");
-      }
+  const auto refuse = [&](progress_topic& progress) {
+    for (bool is_known = topics.empty(); !is_known;) {
+      const clock::time_point read_at = clock::now();
+      progress.read_claims();
+      is_known = true;
+      for (topic_copy* topic : topics) is_known = judge_loop(progress, *topic, read_at) && is_known;
+      if (!is_known) job_.source.pause();
     }
   };
   if (!job_.options.has_own_target) refuse(job_.progress);
   for (progress_topic& progress : opposite_) {
     try {
-      progress.read_claims();
+      refuse(progress);
     } catch (const error& failure) {
       if (failure != broker_errc::topic_authorization_failed) throw;
     }
-    refuse(progress);
+  }
+}
+
+bool topic_claims::judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at) {
+  // A run gives up a source that was deleted.
+  if (!job_.options.follows && (topic.target.partitions.empty() || topic.to_create)) return true;
+  const std::string back = copy_name(job_.target.description.cluster_id, topic.target.name, topic.source.name);
+  for (const run_claim& claim : claims_in(progress, back, topic)) {
+    if (claim.has_ended || claim.run == job_.run || !(claim.follows || job_.options.follows)) continue;
+    const std::string loop =
+        "another run copies " + topic.target.name + " in the other direction, so records would loop; stop it";
+    life_sign& sign = opposite_runs_[claim.run];
+    if (!claim.has_heartbeat) {
+      // 0.7.0 shows no sign of life. A loop with a run that does not follow ends with that run.
+      if (job_.options.forces && !job_.options.follows) continue;
+      job_.end(topic, loop + ", or if it was killed, repeat it without --follow, or use --force without --follow here");
+    } else if (sign.silence(progress.heartbeat_of(claim.run).first, read_at) < 3 * run_heartbeat::interval) {
+      job_.inform("kafka-cli: copy: checking whether a run in the other direction is alive");
+      if (!sign.has_changed) return false;
+      job_.end(topic, loop);
+    }
+  }
+  return true;
+}
+
+void topic_claims::recheck_loops() {
+  if (!heartbeat_ || !heartbeat_->has_lapsed) return;
+  refuse_loops(job_.active(topic_stage::held));
+  heartbeat_->has_lapsed = false;
+}
+
+void topic_claims::leave_idle() {
+  if (job_.options.follows || job_.options.cuts_over || !job_.progress.is_current()) return;
+  const auto is_copied = [](const auto& each) {
+    const partition_copy& part = each.second;
+    return part.page == part.stored && !part.page.may_repeat && part.page.next >= part.end;
+  };
+  const auto is_over = [](const run_claim& claim) { return claim.has_ended && claim.failure.empty(); };
+  for (topic_copy* topic : job_.in_stage(topic_stage::selected)) {
+    const std::vector<run_claim> claims = claims_in(job_.progress, topic->name, *topic);
+    if (!claims.empty() && std::ranges::all_of(claims, is_over) && std::ranges::all_of(topic->partitions, is_copied))
+      job_.advance({topic}, topic_stage::idle);
   }
 }
 
@@ -53,53 +97,58 @@ void topic_claims::take_over() {
   claim_new_topics();
   verify();
   refuse_loops(job_.in_stage(topic_stage::claimed));
-  release_ended();
+  await_release();
 
   std::set<std::string> ids;
-  std::vector<entry> tombstones;
-  for (topic_copy* topic : job_.active()) {
+  entries tombstones;
+  for (topic_copy* topic : job_.active(topic_stage::claimed)) {
     for (const run_claim& claim : claims_in(job_.progress, topic->name, *topic)) {
       if (claim.run == job_.run) continue;
-      tombstones.push_back({claim_key(topic->name, claim.run), std::nullopt});
+      tombstones[claim_key(topic->name, claim.run)];
+      if (!claim.has_ended && claim.has_heartbeat) tombstones[claim_key(heartbeats, claim.run)];
       if (claim.has_ended || !claim.has_transactions) continue;
       for (const compression codec :
            {compression::none, compression::gzip, compression::snappy, compression::lz4, compression::zstd})
-        ids.insert(transactional_id(job_.options, claim.run, codec));
+        ids.insert(claim.uses_copy_id ? job_.options.progress_topic + ':' + topic->name
+                                      : transactional_id(job_.options, claim.run, codec));
     }
   }
   fence(ids, true);
-  fence(ids_of_older_release(job_.in_stage(topic_stage::claimed)), *job_.uses_transactions);
-  await_release();
+  fence(ids_of_older_release(), *job_.uses_transactions);
   write(tombstones);
-  job_.advance_to(topic_stage::held);
+  job_.advance(job_.in_stage(topic_stage::claimed), topic_stage::held);
 }
 
 void topic_claims::claim_new_topics() {
   const topic_list topics = job_.in_stage(topic_stage::admitted);
   if (topics.empty()) return;
   job_.progress.read_claims();
-  const run_claim claim{.run = job_.run,
-                        .turn = job_.progress.claims_end(),
-                        .follows = job_.options.follows,
-                        .has_transactions = *job_.uses_transactions};
-  std::vector<entry> entries;
-  entries.reserve(topics.size());
-  for (const topic_copy* topic : topics) entries.push_back({claim_key(topic->name, job_.run), encode_claim(claim)});
-  write(entries);
-  for (topic_copy* topic : topics) topic->claim = claim;
-  job_.advance_to(topic_stage::claimed);
-  if (!job_.options.follows) warn_about_followers(topics);
-}
+  entries claims;
+  for (topic_copy* topic : topics) {
+    topic->claim = {.run = job_.run,
+                    .turn = job_.progress.claims_end(),
+                    .follows = job_.options.follows,
+                    .has_transactions = *job_.uses_transactions,
+                    .has_heartbeat = true,
+                    .uses_copy_id = job_.uses_copy_id};
+    claims[claim_key(topic->name, job_.run)] = encode_claim(*topic->claim);
+  }
+  const clock::time_point began = clock::now();
+  write(claims);
+  write_time_ = std::min<clock::duration>(clock::now() - began, std::chrono::seconds(30));
+  if (!heartbeat_) heartbeat_.emplace(job_, write_time_);
+  if (!*job_.uses_transactions)
+    heartbeat_->urgent_from = std::min(heartbeat_->urgent_from.load(), clock::now() + lease);
+  job_.advance(topics, topic_stage::claimed);
 
-/// Call it before the claims are read again, because a follower ends its claim as soon as it sees that of this run.
-void topic_claims::warn_about_followers(const topic_list& topics) {
+  // Before the claims are read again, because a follower ends its claim as soon as it sees that of this run.
   const auto is_following = [](const run_claim& claim) { return claim.follows && !claim.has_ended; };
   std::vector<std::string> names;
   for (topic_copy* topic : topics) {
     if (std::ranges::any_of(claims_in(job_.progress, topic->name, *topic), is_following))
       names.push_back(topic->source.name);
   }
-  if (names.empty()) return;
+  if (names.empty() || job_.options.follows || job_.options.cuts_over) return;
   job_.warn("no longer followed, because this run takes over: " + list_names(names) +
             "; repeat this command to copy later records");
 }
@@ -117,25 +166,20 @@ void topic_claims::verify() {
       job_.end(*topic, "another run has taken over the copy of " + topic->source.name, topic_stage::taken_over);
   }
   verified_at_ = began;
+  const auto is_unreleased = [](const auto& each) { return each.second.claim && each.second.has_ended(); };
+  if (heartbeat_ && !*job_.uses_transactions && std::ranges::none_of(job_.topics, is_unreleased))
+    heartbeat_->urgent_from = began + lease;
 }
 
 void topic_claims::renew(clock::duration age_max) {
   if (!*job_.uses_transactions && clock::now() - verified_at_ > age_max) verify();
 }
 
-void topic_claims::try_renew() {
-  try {
-    renew(lease / 4);
-  } catch (const error&) {
-    return;  // the producer's own retries repeat no record, unlike those of a new one
-  }
-}
-
 /// A run of 0.6.0 has an id for each topic, and starts its producer before it reads the progress. So it either has
 /// that id by now, or fails at the claim.
-std::set<std::string> topic_claims::ids_of_older_release(const topic_list& topics) {
+std::set<std::string> topic_claims::ids_of_older_release() {
   std::set<std::string> ids;
-  for (const topic_copy* topic : topics) {
+  for (const topic_copy* topic : job_.in_stage(topic_stage::claimed)) {
     std::int64_t version = 0;
     for (const auto& [number, part] : topic->partitions)
       version = std::max(version, part.stored ? part.stored->version : 0);
@@ -169,22 +213,27 @@ void topic_claims::fence(const std::set<std::string>& ids, bool is_required) {
 }
 
 void topic_claims::await_release() {
-  const auto may_write = [this](topic_copy* topic) {
-    return std::ranges::any_of(claims_in(job_.progress, topic->name, *topic), [this](const run_claim& claim) {
-      return claim.run != job_.run && !claim.has_ended && !claim.has_transactions;
-    });
+  std::map<std::string, life_sign> signs;
+  const clock::time_point began = clock::now();
+  const auto may_write = [&](const run_claim& claim) {
+    if (claim.run == job_.run || claim.has_ended || claim.has_transactions) return false;
+    const auto [heartbeat, is_stalled] = job_.progress.heartbeat_of(claim.run);
+    life_sign& sign = signs[claim.run];
+    if (job_.target.options.timeout_given && sign.has_changed && sign.seen_at > began + job_.target.options.timeout)
+      job_.target.check({client_errc::timed_out, "an earlier run without transactions is still writing"});
+    // The second lease is for the requests that it has sent by then.
+    return sign.silence(heartbeat, verified_at_) <
+           2 * lease + 3 * write_time_ + std::chrono::seconds(is_stalled ? 30 : 0);
   };
-  // The second half is for the requests that it has sent by then.
-  const clock::time_point deadline = clock::now() + 2 * lease;
-  while (clock::now() < deadline && std::ranges::any_of(job_.active(), may_write)) {
+  for (;; verify()) {
+    release_ended();  // the run that this one waits for may wait for another topic
+    std::ptrdiff_t writing = 0;
+    for (topic_copy* topic : job_.in_stage(topic_stage::claimed))
+      writing += std::ranges::count_if(claims_in(job_.progress, topic->name, *topic), may_write);
+    if (writing == 0) return;
     job_.inform("kafka-cli: copy: waiting a moment for an earlier run without transactions to stop");
     job_.target.pause();
-    verify();
   }
-}
-
-void topic_claims::release_ended() {
-  release(false);
 }
 
 void topic_claims::release_all() {
@@ -196,27 +245,36 @@ void topic_claims::release_all() {
 }
 
 void topic_claims::release(bool all) {
-  // The next run must still fence this one, to abort the transaction.
-  if (!job_.open_transactions.empty()) return;
+  // The next run must still fence this one, or wait for its requests.
+  const bool has_heartbeats = all && heartbeat_ && heartbeat_->stop();
+  if (!job_.unsettled.empty()) return;
   topic_list due;
-  std::vector<entry> entries;
+  entries records;
+  if (has_heartbeats) records[claim_key(heartbeats, job_.run)];
   for (auto& [name, topic] : job_.topics) {
     if (!topic.claim || !(all || topic.has_ended())) continue;
     due.push_back(&topic);
     topic.claim->has_ended = true;
     if (topic.stage() != topic_stage::taken_over) topic.claim->failure = topic.cause;
-    entries.push_back({claim_key(topic.name, job_.run), encode_claim(*topic.claim)});
+    records[claim_key(topic.name, job_.run)] = encode_claim(*topic.claim);
   }
-  write(entries, all ? std::optional(job_.interrupted.closing_time()) : std::nullopt);
+  write(records, all ? std::optional(job_.interrupted.closing_time()) : std::nullopt);
   for (topic_copy* topic : due) topic->claim.reset();
+  if (heartbeat_ && job_.active().empty()) heartbeat_->urgent_from = clock::time_point::max();
 }
 
-void topic_claims::write(const std::vector<entry>& entries, std::optional<std::chrono::milliseconds> patience) {
-  if (entries.empty()) return;
-  copy_writer writer(job_, std::nullopt);
-  if (patience) job_.target.check(writer.await_topics({job_.options.progress_topic}, *patience));
-  for (const entry& each : entries) writer.send_progress(each.key, each.value);
-  writer.flush(patience);
+void topic_claims::write(const entries& records, std::optional<std::chrono::milliseconds> patience) {
+  if (records.empty()) return;
+  // After a failure, the writer and its records are dropped.
+  std::unique_ptr<copy_writer> writer = std::move(writer_);
+  if (!writer) {
+    writer = std::make_unique<copy_writer>(job_, std::nullopt);
+    if (patience) job_.target.check(writer->await_topics({job_.options.progress_topic}, *patience));
+  }
+  for (const auto& [key, value] : records) writer->send_progress(key, value);
+  writer->flush(patience);
+  for (const auto& [key, value] : records) job_.progress.note_claim(key, value);
+  if (!job_.options.follows) writer_ = std::move(writer);
 }
 
 }  // namespace kafka::cli::copying

@@ -22,6 +22,8 @@ struct target_watch {
   bool awaits_marker = false;
   /// The offset of another writer's first record after the stored progress; -1: none was found.
   std::int64_t first_other = -1;
+  /// Whether that writer is a run of this copy, whose request arrived after a takeover.
+  bool is_late_run = false;
 };
 
 struct partition_copy {
@@ -52,6 +54,7 @@ struct partition_copy {
 /// README.md has a diagram.
 enum class topic_stage : std::uint8_t {
   selected,
+  idle,
   admitted,
   claimed,
   held,
@@ -89,6 +92,8 @@ struct topic_copy {
 
   compression codec = compression::none;
   bool doubts_codec = false;
+  /// The codec of the producer that has last stored its pages in this session.
+  std::optional<compression> pages_codec = {};
   /// The size of the keys and values since the last commit.
   std::uint64_t open_bytes = 0;
 

@@ -10,8 +10,6 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Limits the memory. A run leaves far fewer unlisted records; see transaction_size.
-constexpr std::size_t target_records_max = 2'000'000;
 /// After a rejected batch, later records of the source may be in the target. This many more tell them from others.
 constexpr std::size_t look_ahead = 100'000;
 
@@ -22,8 +20,6 @@ class tail_comparison {
   void add(unlisted_tail& tail) {
     const progress_page& page = tail.match.page;
     tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
-    // The original of a dead letter has the same bytes as its replay, which would then be skipped.
-    if (page.is_appended) return doubt(tail, "with --append, its records cannot be told from others");
     if (tail.target_log.from > page.target_end()) return doubt(tail, "the target has deleted records of that run");
     entries_[{tail.topic->source.name, page.partition}].tail = &tail;
   }
@@ -34,8 +30,9 @@ class tail_comparison {
       read_sources(more);
       for (auto at = entries_.begin(); at != entries_.end();) {
         const entry& each = at->second;
-        tail_match match = match_tail(each.tail->match.page, each.source, each.target);
-        if (more == 0 && match.first_other >= 0) {
+        tail_match match = match_tail(each.tail->match.page, each.source, each.target,
+                                      each.tail->may_lack_originals ? each.tail->source_log.to : 0);
+        if (more == 0 && (match.first_other >= 0 || match.without_original > 0)) {
           ++at;
           continue;
         }
@@ -83,8 +80,17 @@ class tail_comparison {
     const auto note = [&](const topic_partition& where, const record_view& record) {
       entry& each = entries_.at({job_.with_target(where.topic).source.name, where.partition});
       const bool has_own_time = record.timestamp_type() == timestamp_type::log_append_time;
-      each.target.push_back({record.offset(), hash_of(record), has_own_time ? -1 : record.timestamp()});
-      each.is_cut_short = ++count >= target_records_max;
+      const bool is_own = job_.progress.is_from_run(each.tail->topic->name, record);
+      // The original of a dead letter has the same bytes as its replay, which would then be skipped.
+      if (is_own || !each.tail->match.page.is_appended) {
+        each.target.push_back({.offset = record.offset(),
+                               .content = hash_of(record),
+                               .timestamp = has_own_time ? -1 : record.timestamp(),
+                               .is_own = is_own});
+      } else if (each.tail->is_exact) {
+        doubt(*each.tail, "with --append, its records cannot always be told from others");
+      }
+      each.is_cut_short = ++count >= 2 * unlisted_records_max;
       return !each.is_cut_short;
     };
     topic_failures failed;

@@ -9,6 +9,9 @@
 
 namespace kafka::cli::copying {
 
+/// A run commits after so many records, which limits the memory of the comparison.
+inline constexpr std::size_t unlisted_records_max = 1'500'000;
+
 /// A partition whose page says may_repeat, and whose target has more than the page lists.
 struct unlisted_tail {
   const topic_copy* topic = nullptr;

@@ -4,17 +4,19 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "cli/text/moment.hpp"
 
 namespace kafka::cli::copying {
 
 writer_set::writer_set(copy_job& job, topic_claims& claims) : job_(job), claims_(claims) {
-  std::set<compression> codecs = job.open_transactions;
-  for (const topic_copy* topic : job.active()) codecs.insert(topic->codec);
+  std::set<compression> codecs = job.unsettled;
+  for (const topic_copy* topic : job.active(topic_stage::admitted)) codecs.insert(topic->codec);
   for (const compression codec : codecs) writers_.try_emplace(codec, job, codec);
 }
 
 copy_writer& writer_set::writer_of(const topic_copy& topic) {
+  if (job_.uses_copy_id && !writers_.contains(topic.codec)) writers_.clear();
   const auto [entry, is_new] = writers_.try_emplace(topic.codec, job_, topic.codec);
   if (is_new) {
     // A run that has taken over a topic could not fence this producer, which had not started yet.
@@ -25,24 +27,28 @@ copy_writer& writer_set::writer_of(const topic_copy& topic) {
 }
 
 void writer_set::look_up_targets(copy_writer& writer) {
+  if (topics_.size() < 2) return;
   // After a failure, the sends find out which topic is the cause.
-  (void)writer.await_topics(names_of(job_.active(), &topic_copy::target), job_.interrupted.closing_time());
+  (void)writer.await_topics(names_of(job_.active(topic_stage::held), &topic_copy::target),
+                            job_.interrupted.closing_time());
 }
 
 void writer_set::start() {
-  topics_ = job_.active();
-  if (!topics_.empty()) {
-    for (auto& [codec, writer] : writers_) look_up_targets(writer);
-  }
+  topics_ = job_.active(topic_stage::held);
+  if (job_.uses_copy_id) writers_.clear();  // the takeover may have fenced that id
+  for (auto& [codec, writer] : writers_) look_up_targets(writer);
   for (topic_copy* topic : topics_) {
-    for (auto& [number, part] : topic->partitions) part.page.may_repeat = part.has_unlisted || !*job_.uses_transactions;
+    topic->open_bytes = 0;
+    topic->pages_codec.reset();
+    for (auto& [number, part] : topic->partitions)
+      part.page.may_repeat =
+          part.has_unlisted || (!*job_.uses_transactions && (job_.options.follows || part.page.next < part.end));
   }
   commit();
-  job_.advance_to(topic_stage::started);
+  job_.advance(job_.in_stage(topic_stage::held), topic_stage::started);
 }
 
 void writer_set::finish() {
-  commit();
   for (topic_copy* topic : topics_) {
     for (auto& [number, part] : topic->partitions) part.page.may_repeat = part.has_unlisted;
   }
@@ -50,6 +56,8 @@ void writer_set::finish() {
 }
 
 std::uint64_t writer_set::add(topic_copy& topic, partition_copy& part, const record_view& record) {
+  KAFKA_ASSERT(topic.stage() >= topic_stage::started, "records follow the stored plan");
+  KAFKA_ASSERT(*job_.uses_transactions || part.stored->may_repeat, "a successor looks for unlisted records");
   unsent_topic_ = &topic;
   unsent_.push_back({.topic = topic.target.name,
                      .key = record.key(),
@@ -62,6 +70,7 @@ std::uint64_t writer_set::add(topic_copy& topic, partition_copy& part, const rec
   std::uint64_t bytes = record.key().size() + record.value().size();
   topic.open_bytes += bytes;
   for (const header& each : unsent_.back().headers) bytes += each.key.size() + each.value.size();
+  unsent_bytes_ += bytes + sizeof(offset_run);
   return bytes + sizeof(offset_run);
 }
 
@@ -74,20 +83,33 @@ void writer_set::send() {
     job_.warn_about_markers(wall_clock_now() - oldest);
   }
   copy_writer& writer = writer_of(*unsent_topic_);
-  claims_.renew(topic_claims::lease);
-  if (!unsent_topic_->has_ended()) writer.send(unsent_);
+  claims_.renew();
+  if (!unsent_topic_->has_ended()) writer.send(unsent_, unsent_bytes_);
+  unsent_bytes_ = 0;
   unsent_.clear();
 }
 
+void writer_set::push() {
+  for (auto& [codec, writer] : writers_) writer.push();
+}
+
+std::uint64_t writer_set::pending_bytes() const {
+  std::uint64_t bytes = 0;
+  for (const auto& [codec, writer] : writers_) bytes += writer.pending_bytes();
+  return bytes;
+}
+
 void writer_set::flush() {
-  if (writers_.size() > 1) {
-    for (auto& [codec, writer] : writers_) writer.push();
-  }
-  // On a slow link, the queued records would still be written after a run that takes over has stopped waiting.
+  if (writers_.size() > 1) push();
+  // On a slow link, a successor would wait long for the queued records, and one of 0.7.0 not long enough.
   bool has_lost = false;
   const auto stop_if_taken_over = [&] {
     if (has_lost) return;
-    claims_.try_renew();
+    try {
+      claims_.renew(std::chrono::milliseconds(500));
+    } catch (const error&) {
+      return;  // the producer's own retries repeat no record, unlike those of a new one
+    }
     has_lost = std::ranges::any_of(topics_, [](const topic_copy* topic) {
       return topic->stage() == topic_stage::taken_over && topic->has_open_records();
     });
@@ -128,8 +150,10 @@ void writer_set::add_runs(const acknowledged_runs& acknowledged) {
 }
 
 void writer_set::send_pages(topic_copy& topic) {
+  // A page also tells a successor the id of its producer.
+  const bool is_new_producer = std::exchange(topic.pages_codec, topic.codec) != topic.codec;
   for (auto& [number, part] : topic.partitions) {
-    if (part.page == part.stored) continue;
+    if (part.page == part.stored && !(is_new_producer && part.page.may_repeat)) continue;
     copy_writer& writer = writer_of(topic);
     if (topic.has_ended()) return;
     for (const progress_page& page : std::exchange(part.full_pages, {}))
@@ -142,6 +166,7 @@ void writer_set::note_committed(topic_copy& topic) {
   if (topic.has_open_records()) topic.lost_positions = 0;
   job_.done.bytes += std::exchange(topic.open_bytes, 0);
   for (auto& [number, part] : topic.partitions) {
+    KAFKA_ASSERT(topic.has_ended() || part.open_read == part.open_written, "a commit lists every record that was read");
     if (part.page != part.stored) part.stored = part.page;
     job_.done.records += static_cast<std::uint64_t>(part.open_read);
     part.read += std::exchange(part.open_read, 0);
@@ -155,22 +180,19 @@ void writer_set::commit() {
   const acknowledged_runs acknowledged = take_acknowledged();
   check_gaps(job_, acknowledged);
   add_runs(acknowledged);
-  claims_.renew(topic_claims::lease);
-  for (topic_copy* topic : job_.active()) send_pages(*topic);
+  claims_.renew();
+  for (topic_copy* topic : job_.active(topic_stage::held)) send_pages(*topic);
   // Records without their pages would be copied again.
   const auto is_unlisted = [](const topic_copy* topic) { return topic->has_ended() && topic->has_open_records(); };
   if (*job_.uses_transactions && std::ranges::any_of(topics_, is_unlisted)) throw session_void();
   topics_ = job_.active(topic_stage::held);
   flush();
-  std::vector<offset_span> pages;
   for (auto& [codec, writer] : writers_) {
     writer.commit();
-    writer.take_progress_offsets(pages);
     for (topic_copy* topic : topics_) {
       if (topic->codec == codec) note_committed(*topic);
     }
   }
-  job_.progress.skip_pages(std::move(pages));
 }
 
 std::map<std::string, std::uint64_t> writer_set::written_bytes() const {

@@ -20,12 +20,15 @@ class writer_set {
 
   /// Stores the plans, so that a later run finds the same starts and knows whose records the targets have.
   void start();
-  /// The record must stay valid until send() or commit(). Call send() before a record of another topic. Returns about
-  /// the memory that it needs until the commit.
+  /// The record must stay valid until send() or commit(). Call send() before a record of another partition. Returns
+  /// about the memory that it needs until its response.
   std::uint64_t add(topic_copy& topic, partition_copy& part, const record_view& record);
   void send();
+  /// Sends the open batches without waiting for them.
+  void push();
+  [[nodiscard]] std::uint64_t pending_bytes() const;
   void commit();
-  /// The last commit.
+  /// After the last commit, stores that all records are listed.
   void finish();
 
   /// By target topic, the size of the batches that were written.
@@ -47,6 +50,7 @@ class writer_set {
   topic_list topics_;
   std::map<compression, copy_writer> writers_;
   std::vector<message> unsent_;
+  std::uint64_t unsent_bytes_ = 0;
   topic_copy* unsent_topic_ = nullptr;
 };
 

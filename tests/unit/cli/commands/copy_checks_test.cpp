@@ -2,7 +2,7 @@
 #include "cli/commands/copy/copy_checks.hpp"
 
 #include "cli/commands/copy/lag_trend.hpp"
-#include "cli/commands/copy/transaction_size.hpp"
+#include "cli/commands/copy/send_window.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::cli::copying {
@@ -87,13 +87,13 @@ TEST_CASE("the lag of a copy causes a warning if it keeps growing, but not after
 }
 
 TEST_CASE("transactions of a copy grow only while they are full and fast") {
-  transaction_size size;
-  size.note_commit(1, std::chrono::seconds(1));
-  CHECK(size.limit() == transaction_size::least);
-  for (int round = 0; round < 20; ++round) size.note_commit(size.limit(), std::chrono::seconds(1));
-  CHECK(size.limit() == transaction_size::most);
-  size.note_commit(size.limit(), std::chrono::seconds(20));
-  CHECK(size.limit() == transaction_size::most / 4);
+  send_window size;
+  size.note_acknowledged(1, std::chrono::seconds(1));
+  CHECK(size.limit() == send_window::least);
+  for (int round = 0; round < 20; ++round) size.note_acknowledged(size.limit(), std::chrono::seconds(1));
+  CHECK(size.limit() == send_window::most);
+  size.note_acknowledged(size.limit(), std::chrono::seconds(20));
+  CHECK(size.limit() == send_window::most / 4);
 }
 
 }  // namespace

@@ -35,6 +35,17 @@ TEST_CASE("the end of a target is listed as far as it has the source's records i
   CHECK((cut_over.page.others_from == -1 && cut_over.first_other == 2));
 }
 
+TEST_CASE("the records of a run whose originals are gone are listed only in gaps of the source") {
+  std::vector<record_digest> target = digests_of("abcd");
+  for (record_digest& each : target) each.is_own = true;
+  const tail_match cleaned = match_tail({}, digests_of("...c.e"), target, 6);
+  CHECK(cleaned.page.runs == std::vector<offset_run>{{0, 0, 2}, {3, 2, 2}});
+  CHECK((cleaned.without_original == 3 && cleaned.repeats == 0 && cleaned.first_other == -1));
+
+  const tail_match without_room = match_tail({}, digests_of(".e"), target, 2);
+  CHECK((without_room.page.next == 1 && without_room.repeats == 3 && without_room.first_other == -1));
+}
+
 TEST_CASE("a record with another timestamp is not a copy unless one side has lost it") {
   const auto is_listed = [](timestamp_ms source, timestamp_ms target) {
     return match_tail({}, std::array{record_digest{0, 1, source}}, std::array{record_digest{0, 1, target}}).page.next ==

@@ -40,6 +40,18 @@ TEST_CASE("the progress of a copy in version 2 keeps its keys and its meaning") 
   CHECK_FALSE(run_in("east/run:orders:new/3:0").has_value());
 }
 
+TEST_CASE("the optional members of a claim and a heartbeat keep their meaning") {
+  constexpr std::string_view text =
+      R"({"version":2,"run":"a","turn":0,"follows":false,"transactions":false,"ended":false,"error":"",)"
+      R"("heartbeat":true,"copy_id":true})";
+  const run_claim claim{.run = "a", .has_heartbeat = true, .uses_copy_id = true};
+  CHECK(decode_claim(text) == claim);
+  CHECK(encode_claim(claim) == text);
+  CHECK(claim_key(heartbeats, "a") == "heartbeat/run:a");
+  CHECK(decode_heartbeat(R"({"version":2,"stalled":true})"));
+  for (const bool is_stalled : {false, true}) CHECK(decode_heartbeat(encode_heartbeat(is_stalled)) == is_stalled);
+}
+
 TEST_CASE("of two claims for a copy the later one or else exactly one has the higher rank") {
   const run_claim first{.run = "b", .turn = 1}, later{.run = "a", .turn = 2}, rival{.run = "c", .turn = 1};
   CHECK((later.outranks(first) && !first.outranks(later)));

@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <condition_variable>
+#include <thread>
+
+#include "cli/commands/copy/copy_writer.hpp"
+
+namespace kafka::cli::copying {
+
+/// Tells other runs that this one is alive. It has a thread of its own, because the run may wait long for a broker.
+class run_heartbeat {
+ public:
+  using clock = std::chrono::steady_clock;
+  static constexpr std::chrono::seconds interval{5};
+
+  /// `job` must outlive this. `write_time`: how long it took to store the claims.
+  run_heartbeat(copy_job& job, clock::duration write_time)
+      : job_(job), config_(writer_config(job, std::nullopt)), thread_([this, write_time] { run(write_time); }) {}
+  ~run_heartbeat() { stop(); }
+
+  /// Returns whether it has sent any.
+  bool stop() {
+    std::unique_lock lock(mutex_);
+    is_stopped_ = true;
+    lock.unlock();
+    stopped_.notify_one();
+    if (thread_.joinable()) thread_.join();
+    return has_sent_;
+  }
+
+  /// From this time on, a successor may be waiting, and gets a heartbeat every second.
+  std::atomic<clock::time_point> urgent_from = clock::time_point::max();
+  /// Is set after a silence that another run may have taken for this one's death.
+  std::atomic<bool> has_lapsed = false;
+
+ private:
+  void run(clock::duration write_time) {
+    clock::time_point sent_at = clock::now();
+    std::atomic<clock::time_point> stored_at = sent_at;
+    const auto note_stored = [&](const delivery_result& result) {
+      if (!result) return;
+      job_.progress.note_written({result.delivery().offset, result.delivery().offset + 1}, false);
+      if (clock::now() - stored_at.exchange(clock::now()) > 2 * interval) has_lapsed = true;
+    };
+    std::optional<producer> writer;
+    std::unique_lock lock(mutex_);
+    while (!stopped_.wait_for(lock, std::chrono::milliseconds(250), [this] { return is_stopped_; })) {
+      const bool is_urgent = clock::now() >= urgent_from.load() || job_.is_stalled;
+      const bool is_pending = stored_at.load() < sent_at;
+      if (clock::now() < sent_at + (is_urgent ? interval / 5 : interval) + (is_pending ? 2 : 0) * write_time) continue;
+      // Under a quota, brokers mute a connection after each response, but not a new one.
+      error ignored;
+      if (!writer || is_urgent || is_pending) writer = producer::create(config_, ignored);
+      sent_at = clock::now();
+      has_sent_ = true;
+      const std::string key = claim_key(heartbeats, job_.run), value = encode_heartbeat(job_.is_stalled);
+      if (writer)
+        writer->enqueue({.topic = job_.options.progress_topic, .key = key, .value = value, .partition = 0},
+                        note_stored);
+    }
+  }
+
+  copy_job& job_;
+  const producer_config config_;
+  std::mutex mutex_;
+  std::condition_variable stopped_;
+  bool is_stopped_ = false;
+  bool has_sent_ = false;
+  std::thread thread_;
+};
+
+}  // namespace kafka::cli::copying

@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <algorithm>
+#include <chrono>
+#include <cstdint>
+
+namespace kafka::cli::copying {
+
+/// How many bytes may wait for a response. That limits memory, and lets a transaction end long before its timeout on a
+/// slow link. The limit grows only with what was acknowledged, because a quota allows a burst before it throttles.
+/// Pure.
+class send_window {
+ public:
+  static constexpr std::uint64_t least = 128U << 10U;
+  static constexpr std::uint64_t most = 32U << 20U;
+
+  [[nodiscard]] std::uint64_t limit() const noexcept { return limit_; }
+
+  /// Both count from the last commit.
+  void note_acknowledged(std::uint64_t bytes, std::chrono::duration<double> took) noexcept {
+    const auto fitting = static_cast<std::uint64_t>(static_cast<double>(bytes) * (took > goal / 2 ? goal / took : 2));
+    limit_ = std::clamp(fitting, took > goal ? least : limit_, most);
+  }
+
+ private:
+  static constexpr std::chrono::milliseconds goal{5000};
+  std::uint64_t limit_ = least;
+};
+
+}  // namespace kafka::cli::copying
