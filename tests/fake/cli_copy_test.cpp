@@ -716,9 +716,7 @@ TEST_CASE_METHOD(two_clusters, "copy moves no group past a record that another p
   target.control(
       api_key::produce,
       [this](fake_request& one) {
-        const std::string body = one.body_json();
-        if (body.find(R"("t")") == std::string::npos && body.find(target.topic_id("t")->str()) == std::string::npos)
-          return one.pass();
+        if (!writes_records(one)) return one.pass();
         target.append("t", 0, {{.value = "X"}});
         return one.delay(std::chrono::milliseconds(1));
       },

@@ -81,6 +81,11 @@ struct two_clusters : test::blocked_signals {
                      const std::string& metadata = "") {
     REQUIRE_FALSE(admin_of(cluster).alter_group_offsets(group, {{{"t", 0}, offset, 0, metadata}}).at(0).failure);
   }
+  /// Whether a Produce request is for the target t.
+  bool writes_records(const fake_request& one) {
+    const std::string body = one.body_json();
+    return body.find(R"("t")") != std::string::npos || body.find(target.topic_id("t")->str()) != std::string::npos;
+  }
   /// Decides about the first request of this API after the target has got records.
   void after_records(api_key key, const fake_verdict& verdict) {
     target.control(

@@ -146,22 +146,30 @@ class Migration:
         for number, each in enumerate(self.applications):
             for _ in range(kills.count(number)):
                 self.kill_while_writing()
+            if number == 1:
+                self.check_refusal(each.name)
             each.stop_consumer()
             each.feed()  # for the group to read in the target
             each.stop_producer()
             if number % 10 == 1:
-                self.take_over(each.name)
+                self.cut_over(each.name)
                 each.start(self.target)
             else:
                 moving.append(each)
             self.test.wait_until(lambda: self.start_moved(moving) < 10, "the follower moves a group")
         self.test.wait_until(lambda: self.start_moved(moving) == 0, "the follower moves the last groups")
 
-    def take_over(self, name):
+    def check_refusal(self, name):
+        said = self.test.run_cli("copy", name, "--groups", name, "--cut-over", *self.options, code=1)[1]
+        self.test.assertRegex(said, "(?s)stop its consumers.*nothing was changed")
+
+    def cut_over(self, name):
         """A follower that has just been restarted may claim the topic later than this run, which then fails once."""
-        command = ("copy", name, "--groups", name, *self.options)
-        if f"moved group {name}:" not in self.test.run_cli(*command, code=None)[1]:
-            self.test.run_cli(*command)
+        command = ("copy", name, "--groups", name, "--cut-over", *self.options)
+        said = self.test.run_cli(*command, code=None)[1]
+        if "another run has taken over" in said:
+            said = self.test.run_cli(*command)[1]
+        self.test.assertIn("the application can start", said)
 
     def start_moved(self, moving):
         """Starts the applications whose topics and groups the follower has moved. Returns how many are left."""
@@ -254,7 +262,7 @@ class Copy(ClusterTest):
         self.cluster.act("restart", 1)
         self.assertEqual(run.wait(2 * PATIENCE), 0)
 
-        rows = [json.loads(row) for row in self.out(*copy, "--groups", "billing", "--json").splitlines()]
+        rows = [json.loads(row) for row in self.out(*copy, "--groups", "billing", "--cut-over", "--json").splitlines()]
         self.assertEqual((sum(row["written"] for row in rows), sum(row["total"] for row in rows)), (0, RECORDS))
         source = self.read_with_java(self.cluster, "new")
         self.assertEqual(len(source), RECORDS)

@@ -37,6 +37,19 @@ TEST_CASE("a target needs force only if its settings would lose or change record
   CHECK_FALSE(remedy_for("max.message.bytes", "501"));
 }
 
+TEST_CASE("a target deletes earlier than its source only by the limits that apply to each") {
+  const char* const key = GENERATE("retention.ms", "retention.bytes");
+  const auto with = [key](const char* policy, const char* limit) {
+    return topic_settings{{"cleanup.policy", policy}, {key, limit}};
+  };
+  for (const topic_settings& keeps :
+       {with("compact", "5"), with("delete", "8"), with("delete", "-1"), topic_settings()}) {
+    CHECK(earlier_deletion(keeps, with("compact,delete", "7")).empty() == keeps.empty());
+    CHECK(earlier_deletion(with("delete", "7"), keeps).empty());
+    CHECK(earlier_deletion(keeps, keeps).empty());
+  }
+}
+
 TEST_CASE("a copy resumes at its progress and reports what the target would lack") {
   progress_page stored{
       .range = "10:20", .begin = 10, .complete_from = 10, .from = 10, .next = 20, .records = 10, .runs = {{10, 0, 10}}};
