@@ -136,9 +136,8 @@ kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/copy_job.cpp
   commands/copy/copy_options.cpp
   commands/copy/copy_plan.cpp
+  commands/copy/copy_report.cpp
   commands/copy/copy_session.cpp
-  commands/copy/copy_status.cpp
-  commands/copy/copy_summary.cpp
   commands/copy/copy_topics.cpp
   commands/copy/copy_writer.cpp
   commands/copy/cut_over.cpp

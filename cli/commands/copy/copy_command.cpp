@@ -7,9 +7,8 @@
 #include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
+#include "cli/commands/copy/copy_report.hpp"
 #include "cli/commands/copy/copy_session.hpp"
-#include "cli/commands/copy/copy_status.hpp"
-#include "cli/commands/copy/copy_summary.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/copy/cut_over.hpp"
 #include "cli/commands/copy/target_topics.hpp"
