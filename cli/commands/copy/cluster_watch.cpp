@@ -12,56 +12,45 @@
 namespace kafka::cli::copying {
 
 cluster_watch::~cluster_watch() {
-  if (!thread_.joinable()) return;
+  if (!view_.valid()) return;
   for (copy_cluster* cluster : {&job_.source, &job_.target}) cluster->admin->close(std::chrono::milliseconds(0));
-  thread_.join();
 }
 
 bool cluster_watch::check() {
   const clock::time_point began = clock::now();
-  if (!thread_.joinable() && began >= look_at_) start_looking();
-  if (!has_looked_.exchange(false)) return false;
-  thread_.join();
-  const clock::duration took = view_.took;
-  const bool has_news = apply(std::move(view_));
+  if (!view_.valid() && began >= look_at_) {
+    const auto look = [this, began](const auto& targets, const auto& sources) -> cluster_view {
+      return {look_at(job_.target, targets), look_at(job_.source, sources), listed_topics(job_), clock::now() - began};
+    };
+    view_ = std::async(std::launch::async, look, watched_names(job_, job_.target), watched_names(job_, job_.source));
+  }
+  if (!view_.valid() || view_.wait_for(clock::duration()) != std::future_status::ready) return false;
+  cluster_view view = view_.get();
+  const clock::duration took = view.took;
+  const bool has_news = apply(std::move(view));
   // Brokers and this run must keep most of their time for records.
   const clock::time_point now = clock::now();
   look_at_ = now + std::min<clock::duration>(3 * (took + (now - began)), std::chrono::seconds(30));
   return has_news;
 }
 
-void cluster_watch::start_looking() {
-  view_ = {.source = {watched_names(job_, job_.source)}, .target = {watched_names(job_, job_.target)}};
-  thread_ = std::thread([this] {
-    const clock::time_point began = clock::now();
-    try {
-      look_at(job_.target, view_.target);
-      look_at(job_.source, view_.source);
-      view_.listed = listed_topics(job_);
-    } catch (...) {
-      view_.failure = std::current_exception();
-    }
-    view_.took = clock::now() - began;
-    has_looked_ = true;
-  });
-}
-
-void cluster_watch::look_at(copy_cluster& cluster, side_view& side) const {
-  side.topics = cluster.describe(side.names, &side.failed);
+cluster_watch::side_view cluster_watch::look_at(copy_cluster& cluster, const std::vector<std::string>& names) const {
+  side_view side;
+  side.topics = cluster.describe(names, &side.failed);
   std::vector<assignment> queries;
   for (const topic_description& topic : side.topics) {
     for (const partition_description& each : topic.partitions) {
       if (each.leader >= 0 && job_.options.follows) queries.push_back({topic.name, each.partition, position::newest()});
     }
   }
-  if (queries.empty()) return;
+  if (queries.empty()) return side;
   for (const offset_result& each : cluster.admin->list_offsets(queries)) {
     if (!each.failure) side.ends[{each.topic, each.partition}] = each.offset;
   }
+  return side;
 }
 
 bool cluster_watch::apply(cluster_view view) {
-  if (view.failure) std::rethrow_exception(view.failure);
   note_topics(job_, job_.target, std::move(view.target.topics), view.target.failed);
   if (note_topics(job_, job_.source, std::move(view.source.topics), view.source.failed).has_grown &&
       job_.options.follows)

@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <atomic>
 #include <chrono>
-#include <exception>
+#include <future>
 #include <map>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 #include "cli/commands/copy/group_mover.hpp"
@@ -38,23 +36,20 @@ class cluster_watch {
   using clock = std::chrono::steady_clock;
 
   struct side_view {
-    std::vector<std::string> names = {};
     std::vector<topic_description> topics = {};
     topic_failures failed = {};
     /// When following, of the partitions that have a leader.
     std::map<topic_partition, std::int64_t> ends = {};
   };
   struct cluster_view {
-    side_view source = {};
     side_view target = {};
+    side_view source = {};
     std::vector<std::string> listed = {};
-    std::exception_ptr failure = {};
     clock::duration took = {};
   };
 
-  void start_looking();
   /// On the thread.
-  void look_at(copy_cluster& cluster, side_view& side) const;
+  [[nodiscard]] side_view look_at(copy_cluster& cluster, const std::vector<std::string>& names) const;
   [[nodiscard]] bool apply(cluster_view view);
   /// A topic that has ended is not selected again.
   void warn_about_recreated(const std::vector<std::string>& listed);
@@ -67,10 +62,7 @@ class cluster_watch {
   lag_trend trend_;
   std::set<std::string> left_out_;
   clock::time_point look_at_ = clock::now();
-  /// Belongs to the thread until it is joined.
-  cluster_view view_;
-  std::atomic<bool> has_looked_ = false;
-  std::thread thread_;
+  std::future<cluster_view> view_;
 };
 
 }  // namespace kafka::cli::copying

@@ -378,11 +378,9 @@ progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const p
 
 std::vector<topic_partition> target_partitions(const copy_job& job, const topic_list& topics) {
   std::vector<topic_partition> partitions;
-  for (const topic_copy* topic : topics) {
-    for (const topic_partition& each : job.selected(*topic)) {
-      if (each.partition < std::ssize(topic->target.partitions))
-        partitions.push_back({topic->target.name, each.partition});
-    }
+  for (const auto& [name, number] : source_partitions(job, topics)) {
+    const topic_description& target = job.topics.at(name).target;
+    if (number < std::ssize(target.partitions)) partitions.push_back({target.name, number});
   }
   return partitions;
 }

@@ -99,7 +99,7 @@ TEST_CASE("the lag of a copy causes a warning if it keeps growing, but not after
   CHECK(warnings_for([](std::int64_t second) { return second * 37 % 900; }) == 0);
 }
 
-TEST_CASE("transactions of a copy grow only while they are full and fast") {
+TEST_CASE("the window of a copy grows only while it is full and responses are fast") {
   send_window size;
   size.note_acknowledged(1, std::chrono::seconds(1));
   CHECK(size.limit() == send_window::least);
