@@ -11,7 +11,9 @@
 namespace kafka::cli::copying {
 
 copy_cluster::copy_cluster(const char* name, const cluster_options& selected, interrupts& interrupted)
-    : role(name), options(selected), admin(selected, interrupted), interrupted_(interrupted) {
+    : role(name), options(selected), admin(selected, interrupted), interrupted_(interrupted) {}
+
+void copy_cluster::connect() {
   error failure;
   description = admin->describe_cluster(failure);
   check(failure);

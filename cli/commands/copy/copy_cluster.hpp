@@ -31,6 +31,8 @@ class copy_cluster {
 
   /// `name` becomes `role`, which names the cluster in errors. The arguments must outlive this.
   copy_cluster(const char* name, const cluster_options& selected, interrupts& interrupted);
+  /// Sets `description`.
+  void connect();
 
   /// In the order of the names. A topic that does not exist has no partitions.
   [[nodiscard]] std::vector<topic_description> describe(const std::vector<std::string>& names,

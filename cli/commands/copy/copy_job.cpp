@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <random>
 #include <stdexcept>
 #include <utility>
@@ -43,7 +44,16 @@ copy_job::copy_job(const copy_options& given, interrupts& signals)
       closing_(signals, [this] {
         source.admin->close(std::chrono::milliseconds(0));
         target.admin->close(std::chrono::milliseconds(0));
-      }) {}
+      }) {
+  std::future<void> connected = std::async(std::launch::async, &copy_cluster::connect, &target);
+  try {
+    source.connect();
+  } catch (const error&) {
+    target.admin->close(std::chrono::milliseconds(0));
+    throw;
+  }
+  connected.get();
+}
 
 topic_copy& copy_job::add(const std::string& source_name) {
   const auto [entry, is_new] = topics.try_emplace(source_name);

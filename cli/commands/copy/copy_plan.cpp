@@ -82,13 +82,11 @@ class planner {
         std::launch::async, [&] { target_logs_ = job_.target.logs_of(targets, up_to::high_watermark, &in_target); });
     if (is_final) job_.progress.read_all();
     target.get();
+    const auto is_open = [this](const auto& log) { return target_stable_[log.first].to < log.second.to; };
     // Markers follow shortly after a transaction has ended. Until then, its records look like another writer's.
-    for (int attempt = 0; is_final && attempt <= 10; ++attempt) {
+    for (int attempt = 0; is_final && attempt <= 10 && std::ranges::any_of(target_logs_, is_open); ++attempt) {
+      if (attempt > 0) job_.target.pause();
       look_up_stable();
-      if (std::ranges::all_of(target_stable_,
-                              [&](const auto& log) { return log.second.to >= target_logs_[log.first].to; }))
-        break;
-      job_.target.pause();
     }
     source.get();
     job_.end(job_.target, in_target);

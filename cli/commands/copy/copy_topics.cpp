@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <stdexcept>
 #include <utility>
 
@@ -120,7 +121,11 @@ void find_pairs(copy_job& job) {
 
 void refresh_topics(copy_job& job) {
   for (;; job.source.pause()) {
-    const topic_news target = refresh_side(job, job.target), source = refresh_side(job, job.source);
+    topic_failures failed;
+    auto sources =
+        std::async(std::launch::async, &copy_cluster::describe, &job.source, watched_names(job, job.source), &failed);
+    const topic_news target = refresh_side(job, job.target),
+                     source = note_topics(job, job.source, sources.get(), failed);
     if (!target.has_missing && !source.has_missing) return;
   }
 }

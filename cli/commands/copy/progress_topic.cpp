@@ -35,6 +35,7 @@ void progress_topic::create(bool validate_only) {
       .configs = {{"cleanup.policy", "compact"}, {"segment.bytes", "52428800"}}};
   const error failure = cluster_.admin->create_topics({wanted}, validate_only).at(0).failure;
   if (failure != broker_errc::topic_already_exists) cluster_.check(failure);
+  is_new_ = !failure && !validate_only;
 }
 
 void progress_topic::create_if_missing() {

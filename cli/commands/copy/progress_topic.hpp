@@ -29,6 +29,8 @@ class progress_topic {
   /// Throws if the topic is unfit, or is missing and cannot be created.
   void check();
   void create_if_missing();
+  /// Whether this run has created the topic, and has read nothing from it.
+  [[nodiscard]] bool is_new() const noexcept { return is_new_ && claims_end_ == 0; }
 
   /// Reads the new pages, after waiting at most this long for the transactions that are open now.
   void read_available(std::chrono::milliseconds timeout = {});
@@ -81,6 +83,7 @@ class progress_topic {
   copy_cluster& cluster_;
   const topic_partition place_;
   bool exists_ = false;
+  bool is_new_ = false;
   bool is_current_ = true;
   std::int64_t pages_end_ = 0;
   /// At least `pages_end_`.

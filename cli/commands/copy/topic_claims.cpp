@@ -122,7 +122,7 @@ void topic_claims::take_over() {
 void topic_claims::claim_new_topics() {
   const topic_list topics = job_.in_stage(topic_stage::admitted);
   if (topics.empty()) return;
-  job_.progress.read_claims();
+  if (!job_.progress.is_new()) job_.progress.read_claims();
   entries claims;
   for (topic_copy* topic : topics) {
     topic->claim = {.run = job_.run,

@@ -13,6 +13,7 @@ writer_set::writer_set(copy_job& job, topic_claims& claims) : job_(job), claims_
   std::set<compression> codecs = job.unsettled;
   for (const topic_copy* topic : job.active(topic_stage::admitted)) codecs.insert(topic->codec);
   for (const compression codec : codecs) writers_.try_emplace(codec, job, codec);
+  for (auto& [codec, writer] : writers_) lookups_.push_back(look_up_targets(writer));
 }
 
 copy_writer& writer_set::writer_of(const topic_copy& topic) {
@@ -21,22 +22,23 @@ copy_writer& writer_set::writer_of(const topic_copy& topic) {
   if (is_new) {
     // A run that has taken over a topic could not fence this producer, which had not started yet.
     claims_.verify();
-    look_up_targets(entry->second);
+    look_up_targets(entry->second).wait();
   }
   return entry->second;
 }
 
-void writer_set::look_up_targets(copy_writer& writer) {
-  if (topics_.size() < 2) return;
-  // After a failure, the sends find out which topic is the cause.
-  (void)writer.await_topics(names_of(job_.active(topic_stage::held), &topic_copy::target),
-                            job_.interrupted.closing_time());
+/// After a failure, the sends find out which topic is the cause.
+std::future<error> writer_set::look_up_targets(copy_writer& writer) {
+  std::vector<std::string> names = names_of(job_.active(topic_stage::admitted), &topic_copy::target);
+  names.push_back(job_.options.progress_topic);
+  return std::async(std::launch::async, &copy_writer::await_topics, &writer, std::move(names),
+                    job_.interrupted.closing_time());
 }
 
 void writer_set::start() {
+  lookups_.clear();
   topics_ = job_.active(topic_stage::held);
   if (job_.uses_copy_id) writers_.clear();  // the takeover may have fenced that id
-  for (auto& [codec, writer] : writers_) look_up_targets(writer);
   for (topic_copy* topic : topics_) {
     topic->open_bytes = 0;
     topic->pages_codec.reset();

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <future>
 #include <map>
 #include <string>
 #include <vector>
@@ -37,7 +38,7 @@ class writer_set {
  private:
   /// A topic's codec must not change while it has open records.
   [[nodiscard]] copy_writer& writer_of(const topic_copy& topic);
-  void look_up_targets(copy_writer& writer);
+  [[nodiscard]] std::future<error> look_up_targets(copy_writer& writer);
   void flush();
   [[nodiscard]] acknowledged_runs take_acknowledged();
   void add_runs(const acknowledged_runs& acknowledged);
@@ -49,6 +50,8 @@ class writer_set {
   /// Includes those that have ended since the last commit.
   topic_list topics_;
   std::map<compression, copy_writer> writers_;
+  /// They overlap with the takeover, and start() waits for them.
+  std::vector<std::future<error>> lookups_;
   std::vector<message> unsent_;
   std::uint64_t unsent_bytes_ = 0;
   topic_copy* unsent_topic_ = nullptr;
