@@ -127,6 +127,16 @@ TEST_CASE_METHOD(migration, "a run that moves groups fails if a transaction in i
   copy({"-g", "g", "-o", ":2"});
 }
 
+TEST_CASE_METHOD(migration, "a run stops waiting for a transaction whose topic is recreated") {
+  const producer open = open_transaction(source);
+  const std::jthread recreating = after(10, [this] {
+    source.delete_topic("t");
+    source.create_topic("t");
+  });
+  CHECK_FALSE(try_copy({"-g", "g"}).empty());
+  CHECK_THAT(said + failure, Contains("recreated") && !Contains("timed out"));
+}
+
 TEST_CASE_METHOD(migration, "a cut-over fails if a transaction stays open in the target") {
   const producer open = open_transaction(target);
   CHECK_FALSE(cut_over().empty());

@@ -56,11 +56,16 @@ void check_deleted(copy_job& job, findings& found) {
 void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
   const range_end until = job.options.range.until;
   const std::int64_t limit = until.what == range_end::kind::absolute ? until.value : INT64_MAX;
-  const partition_spans logs = active_logs(job, cluster);
+  partition_offsets ends;
   for (const auto began = std::chrono::steady_clock::now();; cluster.pause()) {
+    // A log that is truncated or recreated meanwhile may never reach its first end again.
+    for (const auto& [where, log] : active_logs(job, cluster)) {
+      std::int64_t& end = ends.try_emplace(where, limit).first->second;
+      end = std::min(end, log.to);
+    }
     std::vector<std::string> open;
     for (const auto& [where, stable] : active_logs(job, cluster, copy_cluster::up_to::last_stable)) {
-      if (stable.to < std::min(logs.at(where).to, limit)) open.push_back(to_string(where));
+      if (stable.to < ends.at(where)) open.push_back(to_string(where));
     }
     if (open.empty()) return;
     const std::string text = "an open transaction in the " + cluster.role + ' ' + list_names(open) +
