@@ -1,13 +1,14 @@
 # SPDX-License-Identifier: Apache-2.0
 include("${PROJECT_SOURCE_DIR}/cli/shared.cmake")
 
-# Everything but main, so that the tests can link it. Sees public headers only, except for codec.cpp.
+# Everything but main, so that the tests can link it. Sees public headers only, except for codec.cpp and cores.cpp.
 add_library(kafka_bench_parts STATIC)
 kafka_sources(kafka_bench_parts GROUP common
   files.cpp
   payload.cpp
   stop_signals.cpp
   stopwatch.cpp
+  system/cores.cpp
   units.cpp)
 kafka_sources(kafka_bench_parts GROUP load_test LEVEL COLD ${KAFKA_INPUT_SOURCES})
 # CLI11 takes each unit that includes it ten seconds.

@@ -11,6 +11,7 @@
 #include "bench/program/commands.hpp"
 #include "bench/program/load/load_test.hpp"
 #include "bench/program/load/omb_files.hpp"
+#include "bench/program/load/sizing.hpp"
 #include "bench/program/result/summary.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/result_outputs.hpp"
@@ -88,6 +89,8 @@ fake_cluster start_embedded_cluster(workload& load, cli::cluster_options& option
       throw cli::usage_error("--embedded excludes -X " + each.key);
   }
   if (load.replication > 16) throw cli::usage_error("the embedded cluster of a run is limited to 16 brokers");
+  const std::int32_t nodes = std::max(static_cast<std::int32_t>(load.replication), 3);
+  fit_to_brokers(load, static_cast<std::size_t>(nodes));
   // Its logs are in memory.
   if (std::ranges::find(load.topic_configs, std::string("retention.bytes"), &named_values::value_type::first) ==
       load.topic_configs.end()) {
@@ -97,11 +100,16 @@ fake_cluster start_embedded_cluster(workload& load, cli::cluster_options& option
     const std::uint64_t bytes = (std::uint64_t{1} << 30U) + 2 * load.backlog_bytes;
     load.topic_configs.emplace_back("retention.bytes", std::to_string(bytes / (load.topics * load.partitions)));
   }
-  fake_cluster cluster({.nodes = std::max(static_cast<std::int32_t>(load.replication), 3),
+  const auto threads_before = times_by_thread();
+  fake_cluster cluster({.nodes = nodes,
                         .auto_create_topics = false,
                         .default_replication_factor = 3,
                         .check_records = false,
                         .recorded_requests_max = 0});
+  load.cluster_threads.emplace();
+  for (const auto& [id, used] : times_by_thread()) {
+    if (!threads_before.contains(id)) load.cluster_threads->insert(id);
+  }
   options.brokers = cluster.bootstrap_servers();
   options.default_profile.clear();
   defaults.producer.connection.security = defaults.consumer.connection.security =
@@ -138,6 +146,7 @@ int run_workload(workload load, run_request wanted, client_settings defaults) {
   const client_settings clients = make_client_settings(wanted.cluster, load, std::move(defaults));
   if (wanted.dry_run) {
     (void)make_payload(load);
+    if (load.follows_cluster()) cli::notice("the run may round the partitions up to a multiple of the brokers");
     return print_text(settings_text(describe(clients, load))), 0;
   }
   wanted.outputs.check({wanted.workload_file, wanted.driver_file, wanted.cluster.properties_file,
@@ -202,6 +211,7 @@ int run(int argc, char** argv) {
   if (app.count("WORKLOAD") != 0) warn(read_omb_workload(wanted.workload_file, load));
   if (app.count("--driver") != 0) warn(read_omb_driver(wanted.driver_file, load, defaults));
   options.apply(load);
+  fit_to_processes(load);
   if (load.sample && !load.sample->warning().empty()) warn({load.sample->warning()});
   if (wanted.dry_run) print_text(settings_text(describe(load)) + '\n');
   return run_workload(std::move(load), std::move(wanted), std::move(defaults));

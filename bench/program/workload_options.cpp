@@ -73,7 +73,8 @@ void workload_options::add_topics() {
   heading_ = "Topics and clients";
   const std::vector<CLI::Option*> creating{
       add_count("--topics", &workload::topics, "How many topics to create (default: 1)"),
-      add_count("-p,--partitions", &workload::partitions, "Partitions per topic (default: 12)"),
+      add_count("-p,--partitions", &workload::partitions,
+                "Partitions per topic (default: 12; without a given rate, the next multiple of the brokers)"),
       add_count("-r,--replication", &workload::replication, "The replication factor (default: that of the brokers)"),
       add("--topic-config", {"KEY=VALUE", "key=value"}, "A setting of the topics (repeatable)",
           [](workload& to, const std::string& text) {
@@ -198,6 +199,7 @@ void workload_options::apply(workload& to) const {
   }
   if (app_.count("--producers") != 0) to.producers_given = true;
   if (app_.count("--members") != 0) to.members_given = true;
+  if (app_.count("--partitions") != 0) to.partitions_given = true;
   to.keep_topics = app_.count("--keep-topics") != 0;
   if (to.processes == 1 || app_.count("--index") != 0) return;
   // Kubernetes sets it in the pods of an Indexed Job.

@@ -19,6 +19,7 @@ kafka_add_test(bench_parts
     report_test.cpp
     result_file_test.cpp
     schedule_test.cpp
+    sizing_test.cpp
     steady_tally_test.cpp
     units_test.cpp
     verdict_test.cpp
@@ -41,7 +42,7 @@ if(TARGET kafka-cli AND NOT KAFKA_TEST_SUITES)
         $<TARGET_FILE:kafka-cli> ${class})
     set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
   endforeach()
-  foreach(class IN ITEMS Run Samples Refusals Processes Report)
+  foreach(class IN ITEMS Run Samples Refusals Processes JointSearch Report)
     add_test(NAME fake_bench/${class}
       COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/run_test.py" $<TARGET_FILE:kafka-bench>
         $<TARGET_FILE:kafka-cli> ${class})

@@ -247,6 +247,28 @@ TEST_CASE("a run waits for a broker that does not know its new topic yet") {
   CHECK(refusals > 3);
 }
 
+TEST_CASE("a run flat out loads every broker of a large cluster, with or without racks") {
+  load_fixture test;
+  std::vector<std::string> racks(GENERATE(0U, 14U), "a");
+  std::fill_n(racks.begin(), racks.size() / 2, "b");
+  test.cluster = fake_cluster({.nodes = 14, .racks = racks});
+  test.load = {.replication = 2,
+               .keep_topics = true,
+               .groups = 0,
+               .pace = pace::flat_out,
+               .warm_up_seconds = 0,
+               .size = 100,
+               .keys = 1000,
+               .disk_bytes = 200'000};
+  const run_result result = test.run();
+  CHECK(result.main_phase()->brokers.size() == 14);
+  if (racks.empty()) return;
+  const auto topics =
+      admin({.bootstrap_servers = test.cluster.bootstrap_servers()}).describe_topics({result.id + "-0"});
+  for (const partition_description& each : topics.at(0).partitions)
+    CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
+}
+
 TEST_CASE("an error that no retry fixes ends a run early with its cause") {
   load_fixture test;
   test.load.seconds = 3600;

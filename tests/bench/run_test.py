@@ -105,6 +105,13 @@ class Run(RunTest):
         self.assertIn("waited for a core", out)
         self.assertGreater(json.loads(out)["phases"][0]["cpu_wait"], 0.1)
 
+    def test_the_generators_cpu_includes_its_compression_workers(self):
+        before = os.times().children_user
+        out, _ = self.bench("run", "--rate", "max", "-d", "2", "--warm-up", "0", "--groups", "0", "--json", "-X", "buffer.memory=1000000",
+                            "-X", "batch.size=100000", "-X", "compression.type=gzip", "-X", "compression.threads=1")
+        phase, = json.loads(out)["phases"]
+        self.assertGreater(min(phase["cpu_seconds"], 2 * phase["busiest_thread"]), (os.times().children_user - before) / 4)
+
     def test_kept_topics_have_the_requested_shape_and_a_rate_in_bytes_counts_values(self):
         out, told = self.bench("run", "--rate", "100KiB/s", "-s", "1KiB", "-d", "500ms", "--warm-up", "0", "-p", "5", "--keep-topics",
                                "--topic-config", "retention.ms=123456789", "--json")
@@ -229,6 +236,12 @@ class Samples(RunTest):
         self.assertIn("is compacted", self.bench("run", *SHORT[:-2], "--sample", "sample", "--topic", "customers", code=2)[1])
         self.assertEqual(self.in_topic("customers"), 0)
 
+    def test_a_sample_that_is_sent_to_its_own_topic_gets_a_warning(self):
+        self.cli("topics", "create", "orders", "other")
+        (self.folder / "sample").write_text('{"topic":"orders","partition":0,"offset":0,"value":"v"}\n')
+        told = self.bench("run", *SHORT[:-2], "-q", "--sample", "sample", "-t", "orders", "-t", "other")[1]
+        self.assertEqual(re.findall(r"sample was taken from (\w+)", told), ["orders"])
+
     def test_a_json_array_or_the_output_of_kcat_gets_a_warning(self):
         for lines, says in (('[{"a":1},{"a":2}]', ["a JSON array"]), ('[\n {"a":1}\n]\n', ["a JSON array"]), ("[1]\n[2]\n", []), ("[INFO] [x]", []),
                             ('{"partition":0,"offset":0,"ts":1,"payload":"v"}\n', ["kcat's JSON"]), ('{"payload":"v"}\n', [])):
@@ -325,6 +338,51 @@ class Processes(RunTest):
         _, err = self.bench(*self.SHARED, *SHORT, "--index", "0", "--setup-timeout", "10", code=1)
         self.assertIn("process 1 and 1 more has not joined", err)
         self.assertEqual(self.names("topics"), [])
+
+
+class JointSearch(RunTest):
+    def start_all(self, *arguments):
+        return [self.start(BENCH, "run", "--run-name", "joint", "--processes", "3", "--index", str(index), "-o", f"{index}.json", "--warm-up", "0",
+                           "--step", "1", "--duration", "1", "-X", "heartbeat.interval.ms=200", *arguments) for index in range(3)]
+
+    def result(self, *indexes):
+        return json.loads(self.bench("report", *(f"{index}.json" for index in indexes), "--json")[0])
+
+    def test_the_accounts_stay_exact_while_the_processes_add_clients_together(self):
+        self.start_cluster("--bandwidth", "2000000")
+        running = self.start_all("--topics", "2", "--size", "2kB")
+        next(line for line in running[1].stderr if "producers per topic: 12" in line)
+        for _ in range(2):
+            next(line for line in running[1].stderr if line.startswith(("search: ", "measure: ")))
+        running[1].send_signal(signal.SIGINT)
+        for each in running:
+            self.finish(each, 1, 130)
+        merged = self.result(0, 1, 2)
+        trials = merged["phases"][:merged["search"]["trials"]]
+        self.assertEqual({each["clients"]["producers"] for each in trials}, {3, 12})
+        for index in range(3):
+            part = self.result(index)
+            self.assertEqual([(each["rate"], each["rejected"]) for each in part["phases"][:len(trials)]],
+                             [(each["rate"], each["rejected"]) for each in trials])
+            self.assertEqual(part["records"]["due"], sum(part["records"][key] for key in ("acknowledged", "failed", "unsent")))
+        self.assertEqual((merged["records"]["lost"], self.names("topics"), self.names("groups")), (0, [], []))
+
+    def test_all_processes_end_at_the_disk_budget_and_name_a_larger_one(self):
+        for each in self.start_all("--disk-budget", "4MB"):
+            out, told = self.finish(each, 1)
+            self.assertIn("enough to search up to about", told)
+            self.assertIn("reached its disk budget", out)
+            self.assertRegex(out, r"repeat the run with --disk-budget [\d.]+[MG]B")
+
+    def test_the_others_name_a_killed_process_and_keep_their_trials(self):
+        self.start_cluster("--bandwidth", "2000000")
+        first, *others = self.start_all("--drain", "5")
+        for _ in range(2):
+            next(line for line in first.stderr if line.startswith("search: "))
+        first.kill()
+        for each in others:
+            self.assertIn("process 0 sent nothing for 15 s", self.finish(each, 1)[0])
+        self.assertGreaterEqual(self.result(1, 2)["search"]["trials"], 1)
 
 
 class Report(RunTest):

@@ -9,6 +9,7 @@
 #include <utility>
 
 #include "bench/program/load/rate_search.hpp"
+#include "bench/program/load/trial_share.hpp"
 
 namespace kafka::bench {
 
@@ -30,9 +31,12 @@ struct simulated_cluster {
   /// Above this rate, the latency is over the user's limit.
   double latency_knee = unlimited;
   double disk_records = unlimited;
+  /// Of the generator.
+  std::uint32_t machines = 1;
+  double per_machine = unlimited;
 
   [[nodiscard]] double speed(client_counts clients) const {
-    return std::min({capacity, per_producer * clients.producers, per_member * clients.members});
+    return std::min({capacity, per_producer * clients.producers, per_member * clients.members, per_machine * machines});
   }
   [[nodiscard]] double limit(client_counts clients) const {
     return std::min({speed(clients) * (1 - pause_seconds / pause_period), quota, latency_knee});
@@ -49,18 +53,25 @@ class simulated_search {
   }
 
   search_answer run(client_counts most = most_clients) {
-    rate_search search({.most_clients = most, .limits_latency = !run_.limits.empty()});
-    for (client_counts clients{1, 1}; search.next();) {
+    client_counts clients{cluster_.machines, cluster_.machines};
+    rate_search& search = search_ =
+        rate_search({.first_clients = clients, .most_clients = most, .limits_latency = !run_.limits.empty()});
+    while (search.next()) {
       const trial next = *search.next();
       for (const double rebalanced = seconds() + 3; next.clients != clients && seconds() < rebalanced;)
         serve(0, clients);
       clients = next.clients;
-      search.report(attempt(next));
+      // Several machines need a second to exchange their figures.
+      for (const double agreed = seconds() + 1; cluster_.machines > 1 && seconds() < agreed;) serve(0, clients);
+      const trial_report seen = attempt(next);
+      if (seen.records_left < 0) break;
+      search.report(seen);
     }
     return search.answer();
   }
 
   [[nodiscard]] double seconds() const { return static_cast<double>(ticks_) * tick; }
+  [[nodiscard]] const rate_search& state() const { return search_; }
   [[nodiscard]] double written() const { return written_; }
 
  private:
@@ -108,9 +119,13 @@ class simulated_search {
       if (tried.given_up) tried.waiting.back() = waiting;
     }
     if (wanted.rate > cluster_.latency_knee) longest = 100;
-    tried.due = static_cast<std::uint64_t>(through);
+    tried.due = static_cast<std::uint64_t>(through / cluster_.machines);
     tried.until_acknowledged.add(static_cast<std::uint64_t>(longest * 1e9), tried.due);
     if (was_throttled_) tried.brokers[1].throttle_ms = 1;
+    if (cluster_.machines > 1) {
+      for (double& each : tried.waiting) each /= cluster_.machines;
+      tried = combine_trials(std::vector(cluster_.machines, trial_text(tried, run_.limits)));
+    }
     return {outcome_of(run_, tried), through / (seconds() - start), seconds(), cluster_.disk_records - written_};
   }
 
@@ -118,6 +133,7 @@ class simulated_search {
   std::mt19937 random_;
   double pause_offset_;
   run_result run_;
+  rate_search search_{search_settings{}};
   std::size_t ticks_ = 0;
   double speed_share_ = 1;
   std::array<double, 10> window_{};

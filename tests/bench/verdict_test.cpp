@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/result/verdict.hpp"
 
+#include "bench/program/page/page.hpp"
 #include "bench/program/result/summary.hpp"
 #include "support/catch.hpp"
 
@@ -91,6 +92,38 @@ TEST_CASE("a search says that its threads waited for a core only if they did so 
   run.phases[1].cpu_wait = 0.6;
   CHECK(judge(run).passed);
   CHECK_THAT(judge(run).findings.at(0), Contains("At 1,200 records/s") && Contains("waited for a core for 60%"));
+}
+
+TEST_CASE("a verdict names idle and unevenly loaded brokers, and a search does so in its headline") {
+  run_result run = steady_result();
+  for (const std::int32_t node : {1, 2, 3}) run.phases[0].brokers[node].records = 2500;
+  CHECK(judge(run).findings.empty());
+  run.phases[0].brokers[2].records = 5000;
+  for (const std::int32_t node : {1, 2, 3, 4, 5, 6, 9}) run.cluster.brokers[node] = "host-" + std::to_string(node);
+  CHECK_THAT(html_report({&run, 1}), Contains("by brokers 4 to 6, 9.") && Contains("host-9") &&
+                                         Contains("broker 2 got up to 2 times as many records as brokers 1, 3."));
+  run.searched = true;
+  CHECK_THAT(judge(run).headline, Contains("Only 3 of 7 brokers"));
+}
+
+TEST_CASE("a comparison says so if the runs had different partitions") {
+  std::vector runs(2, steady_result());
+  runs[0].settings = runs[1].settings = {{"partitions per topic", "12"}};
+  CHECK_THAT(comparison_text(runs), !Contains("partitions"));
+  runs[1].settings[0].second = "30";
+  for (const std::string& text : {comparison_text(runs), html_report(runs)})
+    CHECK_THAT(text, Contains("different numbers of partitions per topic (A: 12; B: 30)"));
+}
+
+TEST_CASE("a generator that has used up its cores says how many machines twice the rate needs") {
+  run_result run = steady_result();
+  run.cores = 8;
+  run.phases[0].rate = 0;
+  run.phases[0].blocked = 1;
+  run.phases[0].cpu_seconds = 72;
+  run.phases[0].cpu_share = 0.9;
+  CHECK_THAT(summary_text(run), Contains("For 2,000 records/s (2 MB/s), the generator needs about 3 machines with 8") &&
+                                    !Contains("waited for the brokers"));
 }
 
 TEST_CASE("a queue that has recovered before the end does not fail a rate") {

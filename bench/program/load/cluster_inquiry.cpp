@@ -52,6 +52,7 @@ cluster_facts ask_for_facts(admin& cluster, const std::vector<std::string>& topi
   const cluster_description described = cluster.describe_cluster(untold);
   cluster_facts facts{.id = described.cluster_id};
   if (described.brokers.empty()) return facts;
+  for (const node& each : described.brokers) facts.brokers[each.id] = each.host + ":" + std::to_string(each.port);
   facts.version = broker_version(cluster, described.brokers.front().id);
   for (const topic_description& topic : cluster.describe_topics(topics, untold)) {
     for (const partition_description& each : topic.partitions)

@@ -63,6 +63,12 @@ double disk_budget::expected_room(double written) const {
   return least;
 }
 
+double disk_budget::largest_possible() const {
+  double least = unlimited;
+  for (const auto& [name, one] : disks_) least = std::min(least, one.free_at_first * free_share_with_size / one.share);
+  return least;
+}
+
 std::string disk_budget::limit_text(double written) const {
   const auto fullest =
       std::ranges::min_element(disks_, {}, [&](const auto& each) { return room_on(each.second, written); });

@@ -35,6 +35,8 @@ class disk_budget {
   [[nodiscard]] double room(double written) const;
   /// The bytes that it can write if they spread evenly over the partitions.
   [[nodiscard]] double expected_room(double written) const;
+  /// The highest budget in bytes that the disks could hold, for all processes together.
+  [[nodiscard]] double largest_possible() const;
   /// The limit that is closest, for people.
   [[nodiscard]] std::string limit_text(double written) const;
 

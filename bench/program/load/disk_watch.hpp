@@ -24,6 +24,7 @@ class disk_watch {
   [[nodiscard]] std::string limit_text(const totals& counts) const {
     return budget_.limit_text(static_cast<double>(counts.batch_bytes));
   }
+  [[nodiscard]] const disk_budget& budget() const noexcept { return budget_; }
 
  private:
   [[nodiscard]] std::vector<log_directory> ask() const;

@@ -104,7 +104,7 @@ void generator::parts::add_producers(std::uint32_t wanted) {
   const std::uint32_t first = std::exchange(started.producers, wanted);
   const std::uint64_t added = wanted - first;
   on_each([&](crew& own, std::size_t index) {
-    std::uint64_t turn = load.topic_count() * first;
+    std::uint64_t turn = load.own_share(load.topic_count() * first);
     for (std::uint64_t number = load.index; number < load.topic_count() * added; number += load.processes) {
       if (turn++ % sending != index) continue;
       own.senders.emplace_back(shared, own.thread, static_cast<std::uint32_t>(number / added),
@@ -126,7 +126,7 @@ void generator::parts::add_members(std::uint32_t wanted) {
     seats.push_back({&book, static_cast<std::uint32_t>(first + number % added)});
   }
   on_each([&](crew& own, std::size_t index) {
-    std::uint64_t turn = groups * first;
+    std::uint64_t turn = load.own_share(groups * first);
     for (const group_seat& seat : seats) {
       if (first_reading + turn++ % (crews.size() - first_reading) != index) continue;
       own.members.emplace_back(std::piecewise_construct, std::tie(shared, own.thread, *seat.book), std::tie(seat));
@@ -149,10 +149,12 @@ generator::generator(const plan& shared) : parts_(new parts{shared}) {
   const auto senders = static_cast<std::size_t>(load.own_share(load.topic_count() * shared.most_clients.producers));
   const auto members =
       static_cast<std::size_t>(load.own_share(load.topic_count() * load.groups * shared.most_clients.members));
-  const std::size_t wanted =
-      load.threads != 0 ? static_cast<std::size_t>(load.threads) : std::max(std::thread::hardware_concurrency(), 1U);
+  const std::size_t wanted = load.threads != 0 ? static_cast<std::size_t>(load.threads) : load.cores;
   parts_->sending = std::min(senders, std::max<std::size_t>(wanted - std::min(members, wanted / 2), 1));
   const std::size_t reading = std::min(members, wanted - parts_->sending);
+  // Compressing costs several times as much as reading, so the members would leave their half of the cores idle.
+  if (load.pace == pace::search && load.threads == 0 && shared.clients.producer.compression != compression::none)
+    parts_->sending = std::min(senders, wanted);
   parts_->first_reading = reading == 0 ? 0 : parts_->sending;
   while (parts_->crews.size() < parts_->sending + reading) parts_->crews.emplace_back(shared);
   set_clients(load.clients());

@@ -20,7 +20,7 @@ void load_test::end_sending() {
 }
 
 void load_test::end_reading() {
-  const bool all_sent = !team_ || linger(load_.drain_seconds + 10, [&] { return team_->all_have(team::step::sent); });
+  const bool all_sent = !team_ || linger(silence_seconds(), [&] { return team_->all_have(team::step::sent); });
   // With acks=all, the end of a log is after every acknowledged record that it still has. Otherwise it may yet move.
   const bool ends_are_final = all_sent && plan_.clients.producer.acks == acks::all;
   std::future<end_offsets> asked;
@@ -45,7 +45,7 @@ void load_test::end_reading() {
   if (team_) {
     // A member that left would make the others read its partitions again.
     team_->announce(team::step::read);
-    linger(load_.drain_seconds + 10, [&] { return !all_sent || team_->all_have(team::step::read); });
+    linger(silence_seconds(), [&] { return !all_sent || team_->all_have(team::step::read); });
   }
   members_closed_ = true;
   generator_->close_members(must_end() ? std::chrono::milliseconds(1500) : std::chrono::seconds(10));
@@ -53,7 +53,7 @@ void load_test::end_reading() {
 
 std::vector<std::string> load_test::clean_up() {
   if (is_in_team_ && !members_closed_ && !stop_announced_)
-    team_->announce(team::step::stopped, stop_.stop_requested() ? 0 : 1);
+    team_->stop(stop_.stop_requested() ? team::interrupted : team::failed, "");
   stop_announced_ = true;
   topics_.stop_asking();
   disks_.reset();
@@ -65,7 +65,8 @@ std::vector<std::string> load_test::clean_up() {
     team_->flush(std::chrono::seconds(10));
     const auto others_have_left = [&] {
       team_->listen();
-      return team_->announced(team::step::left).size() >= team_->announced(team::step::joined).size();
+      return team_->announced(team::step::left).size() + (misses_process_ ? 1 : 0) >=
+             team_->announced(team::step::joined).size();
     };
     for (const std::int64_t deadline = in_seconds(20);
          load_.index == 0 && !others_have_left() && load_time() < deadline;)

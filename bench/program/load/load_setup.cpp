@@ -8,6 +8,7 @@
 #include "bench/program/load/cluster_inquiry.hpp"
 #include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/load_test.hpp"
+#include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -23,6 +24,7 @@ std::int64_t checksum_of(const workload& load, const producer_config& config) {
                      std::to_string(config.linger.count()) + " " + std::string(to_string(config.compression));
   // The path of a payload file may differ between machines.
   for (const auto& [name, value] : describe(load)) text += name == "payload" ? "" : name + "=" + value + "\n";
+  if (load.pace == pace::search) text += {load.producers_given ? 'p' : '-', load.members_given ? 'm' : '-'};
   return crc32_partition(text, INT32_MAX);
 }
 
@@ -96,7 +98,7 @@ void load_test::prepare() {
     set_up([&] { return topics_.unusable_topic(plan_.topics); });
     if (team_) team_->announce(team::step::created, plan_.tag);
   }
-  plan_.most_clients = topics_.most_clients();
+  plan_.most_clients = agree_on_clients(topics_.most_clients());
   generator_.emplace(plan_);
   recorder_.emplace(plan_, *generator_, result_, listener_.on_interval);
   set_up([&] { return unready_member(); });
@@ -106,6 +108,11 @@ void load_test::prepare() {
 
   result_.settings.emplace_back("threads", count_text(generator_->threads()));
   result_.settings.emplace_back("brokers", count_text(topics_.brokers()));
+  if (!load_.existing_topics.empty()) {
+    std::string counts;
+    for (const run_topic& each : plan_.topics) counts += (counts.empty() ? "" : ", ") + count_text(each.partitions);
+    result_.settings.emplace_back("partitions per topic", counts);
+  }
   // New topics are all alike.
   result_.cluster = ask_for_facts(
       topics_.asking(), load_.existing_topics.empty() ? std::vector{plan_.topics.front().name} : load_.existing_topics);
@@ -115,7 +122,18 @@ void load_test::prepare() {
   for (auto& each : describe(plan_.clients, load_)) result_.settings.push_back(std::move(each));
 
   disks_.emplace(plan_, topics_.asking());
+  if (load_.follows_cluster())
+    listener_.on_notice("brokers: " + count_text(topics_.brokers()) +
+                        ", partitions per topic: " + count_text(load_.partitions));
   listener_.on_notice("disk budget: " + disks_->limit_text({}));
+  if (load_.pace == pace::search) {
+    const double records =
+        disks_->budget().expected_room(0) * static_cast<double>(load_.processes) / (load_.mean_record_bytes() + 10);
+    listener_.on_notice(
+        "that is enough to search up to about " +
+        rate_text(result_, round_rate(std::max(searchable_rate(records, load_.step_seconds, load_.seconds), 0.001))) +
+        (result_.uncompressed_record_bytes > 0 ? ", times the compression ratio" : ""));
+  }
   if (load_.pace == pace::fixed) listener_.on_notice("the run will write " + volume_text(load_));
   watch_disks();
   set_up([] { return ""; });  // throws if the run has ended meanwhile

@@ -55,19 +55,21 @@ load_test::load_test(const workload& load, const client_settings& clients, load_
       listener_(std::move(listener)),
       stop_(std::move(stop)),
       values_(make_payload(load)),
-      plan_{load, checked(clients, load), values_},
+      plan_{load_, checked(clients, load), values_},
       result_{.title = load.title,
               .program = "kafka-bench " KAFKA_CLI_VERSION,
               .processes = static_cast<std::uint32_t>(load.processes),
               .indexes = {static_cast<std::uint32_t>(load.index)},
-              .settings = describe(load),
               .record_bytes = load.size,
               .groups = static_cast<std::uint32_t>(load.groups),
               .limits = load.limits,
               .rate_min = load.rate_min,
               .searched = load.pace == pace::search,
-              .interval_seconds = seconds_between(0, nanoseconds_of(load.interval_seconds))},
-      topics_(load, clients, stop_) {}
+              .interval_seconds = seconds_between(0, nanoseconds_of(load.interval_seconds)),
+              .cores = load.cores},
+      topics_(load_, clients, stop_) {
+  result_.settings = describe(load_);
+}
 
 void load_test::pass_time(std::int64_t deadline) {
   std::this_thread::sleep_until(steady_time_of(std::min(next_sample_, deadline)));
@@ -77,14 +79,7 @@ void load_test::pass_time(std::int64_t deadline) {
   if (disks_ && !producers_closed_ && !must_end()) watch_disks();
   if (stop_.stop_requested() && !std::exchange(result_.interrupted, true))
     listener_.on_notice("ending the run; another Ctrl-C exits at once, without results");
-  if (is_in_team_ && !must_end() && !team_->announced(team::step::stopped).empty()) {
-    const auto [index, failed] = *team_->announced(team::step::stopped).begin();
-    result_.interrupted = failed == 0;
-    if (failed != 0) result_.failure = "process " + std::to_string(index) + " has failed";
-    stop_announced_ = true;
-  }
-  if (is_in_team_ && must_end() && !std::exchange(stop_announced_, true))
-    team_->announce(team::step::stopped, result_.interrupted ? 0 : 1);
+  if (is_in_team_) follow_team();
 }
 
 void load_test::watch_disks() {

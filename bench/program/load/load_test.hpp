@@ -13,6 +13,7 @@
 #include "bench/program/load/recorder.hpp"
 #include "bench/program/load/run_topics.hpp"
 #include "bench/program/load/team.hpp"
+#include "bench/program/load/trial_share.hpp"
 
 namespace kafka::bench {
 
@@ -49,13 +50,29 @@ class load_test {
   void run_fixed(std::int64_t start);
   std::int64_t run_backlog(std::int64_t start, double rate);
   void run_search();
+  /// Adds a lower bound and a larger budget to the answer of a search that has run out of disk space.
+  void advise_on_budget(const rate_search& search);
+  void run_trials(rate_search& search);
   void change_clients(client_counts wanted);
   /// Adds a phase to the result. Returns nothing if the run cannot go on.
   std::optional<trial_report> try_rate(phase_kind kind, double seconds, double rate);
+  /// Waits for the end of a trial. Returns true before that if too many records wait.
+  bool is_overloaded(const phase& tried, std::int64_t start, double seconds);
   /// Returns the time at which the last record got through, or the last throttling ended.
   std::int64_t empty_queues(const phase& tried);
   void end_sending();
   void end_reading();
+
+  /// Ends the run if another process has stopped or fallen silent, and tells the others if this one ends.
+  void follow_team();
+  /// The most clients that every process can carry.
+  [[nodiscard]] client_counts agree_on_clients(client_counts own);
+  [[nodiscard]] std::int64_t agree_on_start(double seconds, double rate);
+  /// These wait until all processes have made the same call. They return nothing if the run is to end.
+  [[nodiscard]] std::vector<std::string> exchange(const std::string& own);
+  [[nodiscard]] std::vector<spread> combine(std::initializer_list<double> own);
+  /// After this long, a silent process counts as dead.
+  [[nodiscard]] double silence_seconds() const noexcept { return load_.drain_seconds + 10; }
 
   /// Records until `done` returns true, which it then returns too. Gives up at the deadline, or when the run is to end.
   bool wait_until(std::int64_t deadline, const std::function<bool()>& done = {});
@@ -69,7 +86,8 @@ class load_test {
   void watch_disks();
   [[nodiscard]] bool must_end() const noexcept { return result_.interrupted || !result_.failure.empty(); }
 
-  const workload& load_;
+  /// `topics_` fits it to the cluster.
+  workload load_;
   load_listener listener_;
   std::stop_token stop_;
   payload values_;
@@ -81,6 +99,11 @@ class load_test {
   /// Whether the others count on this process.
   bool is_in_team_ = false;
   bool stop_announced_ = false;
+  bool is_searching_ = false;
+  bool misses_process_ = false;
+  std::uint64_t exchanges_ = 0;
+  /// The end of the warm-up.
+  std::int64_t search_start_ = 0;
   bool producers_closed_ = false;
   bool members_closed_ = false;
   std::int64_t next_sample_ = 0;

@@ -161,7 +161,7 @@ std::vector<std::string> read_omb_workload(const std::string& path, workload& in
   const std::uint64_t members = file.whole("consumerPerSubscription", 0, 0);
   into.groups = members == 0 ? 0 : groups;
   into.members = std::max<std::uint64_t>(members, 1);
-  into.producers_given = into.members_given = true;
+  into.producers_given = into.members_given = into.partitions_given = true;
   into.rate = file.number("producerRate", 0, INT32_MAX, 0);
   into.pace = into.rate == 0 ? pace::search : into.rate >= omb_flat_out ? pace::flat_out : pace::fixed;
   into.seconds = file.number("testDurationMinutes", 0, workload::seconds_max / 60) * 60;

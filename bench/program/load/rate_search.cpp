@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <cmath>
+#include <utility>
 
 #include "bench/program/result/verdict.hpp"
 
@@ -21,6 +22,11 @@ constexpr double clear_gain = 1.2;
 constexpr std::size_t steps_max = 45;
 constexpr std::ptrdiff_t measurements_max = 10;
 constexpr std::size_t trials_max = 60;
+
+/// Leaves no last increase that is too small to show a gain.
+std::uint32_t grown(std::uint32_t clients, std::uint32_t most) {
+  return 2 * client_growth * clients > most ? most : client_growth * clients;
+}
 
 /// Each further move in the same direction is twice as long.
 double stride_after(std::size_t moves) {
@@ -43,6 +49,10 @@ bool pause_explains(const run_result& run, const phase& tried) {
 double round_rate(double rate) {
   const double unit = std::pow(10, std::floor(std::log10(rate)) - 2);
   return std::round(rate / unit) * unit;
+}
+
+double searchable_rate(double records, double step_seconds, double seconds) {
+  return records / (12 * step_seconds + 2 * seconds);
 }
 
 double overload_seconds(double trial_seconds, double longest_stall) {
@@ -79,7 +89,12 @@ void rate_search::report(trial_report seen) {
     seen.outcome = trial_outcome::overloaded;  // the load itself may cause them
   trials_.push_back({*next_, seen});
   if (trials_.size() == trials_max || seconds_left() < 1.5 * settings_.step_seconds) return next_.reset();
+  if (postponed_) {
+    next_ = std::exchange(postponed_, std::nullopt);
+    return;
+  }
   next_ = is_measuring_ ? next_measurement() : next_step();
+  if (const auto step = next_ ? step_before_budget_ends(*next_) : std::nullopt) postponed_ = std::exchange(next_, step);
 }
 
 // --- the evidence
@@ -114,7 +129,7 @@ rate_search::bracket rate_search::bracket_of(phase_kind kind) const {
 }
 
 search_answer rate_search::answer() const {
-  search_answer found{.clients = clients_};
+  search_answer found{.clients = clients_, .trials = static_cast<std::uint32_t>(trials_.size())};
   for (const past_trial& each : trials_) {
     if (each.kind != phase_kind::measure || each.outcome != trial_outcome::held) continue;
     // All steps together have one vote.
@@ -170,8 +185,8 @@ std::optional<trial> rate_search::step_by_bisection(const bracket& known) {
 
 std::optional<trial> rate_search::after_steps(double estimate) {
   has_enough_clients_ = estimate < estimate_with_fewer_ * clear_gain;
-  const client_counts more{std::min(clients_.producers * client_growth, settings_.most_clients.producers),
-                           std::min(clients_.members * client_growth, settings_.most_clients.members)};
+  const client_counts more{grown(clients_.producers, settings_.most_clients.producers),
+                           grown(clients_.members, settings_.most_clients.members)};
   if (estimate * clear_gain < estimate_with_fewer_) {
     clients_ = fewer_clients_;
     estimate = estimate_with_fewer_;
@@ -189,15 +204,16 @@ std::optional<trial> rate_search::after_steps(double estimate) {
 
 // --- measurements
 
+double rate_search::seconds_to_measure() const {
+  return settings_.seconds * range_wanted + (answer().is_conclusive() ? 0 : 2 * settings_.step_seconds);
+}
+
 std::optional<trial> rate_search::next_measurement() const {
   const bracket known = bracket_of(phase_kind::measure);
   const std::optional<double> rate = rate_to_measure(known);
   if (!rate) return std::nullopt;
-  const double needed = settings_.seconds * range_wanted + (answer().is_conclusive() ? 0 : 2 * settings_.step_seconds);
   // Without a rate that has held, there is nothing to save the space for.
-  const bool has_space =
-      known.held == 0 || *rate * (needed + 2 * settings_.step_seconds) <= trials_.back().records_left;
-  if (has_space && needed <= seconds_left() &&
+  if ((known.held == 0 || has_space_to_measure(*rate)) && seconds_to_measure() <= seconds_left() &&
       std::ranges::count(trials_, phase_kind::measure, &past_trial::kind) < measurements_max)
     return make_trial(phase_kind::measure, *rate);
   return closing_step(known);
@@ -238,6 +254,54 @@ std::optional<trial> rate_search::closing_step(const bracket& known) const {
       trials_, [&](const past_trial& each) { return each.kind == step.kind && each.rate == step.rate; });
   if (tries >= 3 || rate * settings_.step_seconds > trials_.back().records_left) return std::nullopt;
   return step;
+}
+
+// --- the disk budget
+
+bool rate_search::has_space_to_measure(double rate) const {
+  return rate * (seconds_to_measure() + 2 * settings_.step_seconds) <= trials_.back().records_left;
+}
+
+bool rate_search::lacks_space() const {
+  return !trials_.empty() && !has_space_to_measure(trials_.back().rate * range_wanted);
+}
+
+double rate_search::best_rate() const {
+  double best = answer().confirmed_rate;
+  if (best > 0) return best;
+  for (auto held = trials_.begin(); held != trials_.end(); ++held) {
+    const auto overturns = [&held](const past_trial& later) {
+      return later.clients == held->clients && later.rate <= held->rate &&
+             (later.outcome == trial_outcome::overloaded || later.outcome == trial_outcome::rejected);
+    };
+    if (held->outcome == trial_outcome::held && std::none_of(held, trials_.end(), overturns))
+      best = std::max(best, held->rate);
+  }
+  return best;
+}
+
+double rate_search::records_to_continue() const {
+  double rate = trials_.empty() ? settings_.first_rate : 0;
+  for (const past_trial& each : trials_) rate = std::max(rate, each.reached);
+  // Until the steps have ended, the limit may be far higher.
+  return rate * (is_measuring_ ? 2 : 4) / searchable_rate(1, settings_.step_seconds, settings_.seconds);
+}
+
+std::optional<trial> rate_search::step_before_budget_ends(const trial& wanted) const {
+  const double left = trials_.back().records_left;
+  // A step that fails must leave room for this one.
+  const bool is_step = wanted.kind == phase_kind::search;
+  if (wanted.rate * (is_step ? 2 * settings_.step_seconds : settings_.seconds) <= left) return std::nullopt;
+  const double worthwhile = best_rate() * range_wanted;
+  double carried = 0;
+  for (const past_trial& each : trials_) {
+    if (each.outcome == trial_outcome::overloaded) carried = std::max(carried, each.reached * safe_share);
+  }
+  // The budget counts buffered records with more than their size.
+  const double rate =
+      std::min({wanted.rate, carried > worthwhile ? carried : wanted.rate, 0.85 * left / settings_.step_seconds});
+  if (rate <= worthwhile || rate < lowest_rate || (is_step && rate == wanted.rate)) return std::nullopt;
+  return make_trial(phase_kind::search, rate);
 }
 
 }  // namespace kafka::bench

@@ -62,6 +62,12 @@ class rate_search {
   void report(trial_report seen);
   /// What the trials so far support.
   [[nodiscard]] search_answer answer() const;
+  /// The confirmed rate, or else the highest that has held and not failed since, however briefly. 0 if there is none.
+  [[nodiscard]] double best_rate() const;
+  /// Whether the disk budget has no room for another measurement.
+  [[nodiscard]] bool lacks_space() const;
+  /// How many records a new search should be allowed, to get clearly further than this one.
+  [[nodiscard]] double records_to_continue() const;
 
  private:
   struct past_trial : trial, trial_report {};
@@ -87,6 +93,10 @@ class rate_search {
   [[nodiscard]] std::optional<double> rate_to_measure(const bracket& known) const;
   /// Gets the missing evidence from a step, when no further measurement fits.
   [[nodiscard]] std::optional<trial> closing_step(const bracket& known) const;
+  /// If the disk budget is about to end the search: a step that turns its estimate into a rate that has held.
+  [[nodiscard]] std::optional<trial> step_before_budget_ends(const trial& wanted) const;
+  [[nodiscard]] double seconds_to_measure() const;
+  [[nodiscard]] bool has_space_to_measure(double rate) const;
 
   [[nodiscard]] trial make_trial(phase_kind kind, double rate) const;
   [[nodiscard]] double seconds_left() const;
@@ -101,7 +111,12 @@ class rate_search {
   int pauses_in_a_row_ = 0;
   std::vector<past_trial> trials_;
   std::optional<trial> next_;
+  /// What follows step_before_budget_ends().
+  std::optional<trial> postponed_;
 };
+
+/// The highest limit that a search can confirm if it may send so many records.
+[[nodiscard]] double searchable_rate(double records, double step_seconds, double seconds);
 
 /// Judges a trial whose queues have emptied.
 [[nodiscard]] trial_outcome outcome_of(const run_result& run, const phase& tried);

@@ -31,7 +31,8 @@ void recorder::add_phase(phase_kind kind, const pacing& times) {
 }
 
 std::uint64_t recorder::scheduled_by(std::int64_t time) const {
-  // Record n of a phase belongs to producer n modulo their number.
+  // Record n of a phase belongs to producer n modulo their number. A search changes that number only if it is a
+  // multiple of the processes, so their shares stay the same.
   const workload& load = shared_.load;
   const std::uint64_t producers = shared_.topics.size() * load.producers;
   std::uint64_t own = 0;
@@ -51,6 +52,7 @@ std::int64_t recorder::sample() {
   const std::int64_t now = load_time();
   std::int64_t next = now + sample_time;
   if (result_.phases.empty()) return next;
+  if (counts_.acknowledged != before.acknowledged || counts_.read != before.read) last_delivery_ = now;
   waiting_ = minus(scheduled_by(now) + counts_.due_flat_out, counts_.acknowledged + counts_.failed + counts_.unsent);
 
   for (const std::vector<pacing> phases = shared_.schedule.phases(); phase_ < phases.size(); ++phase_) {
@@ -58,6 +60,7 @@ std::int64_t recorder::sample() {
     if (!in_phase_ && now >= times.start) {
       collect();
       usage_at_start_ = usage_;
+      cpu_ = cpu_meter();
       in_phase_ = true;
     }
     if (now < times.end) {
@@ -117,10 +120,10 @@ void recorder::end_phase(const pacing& times) {
     const double cpu = usage_[thread].cpu_seconds - before.cpu_seconds;
     ended.cpu_seconds += cpu;
     ended.busiest_thread = std::max(ended.busiest_thread, cpu / seconds);
-    ended.cpu_wait = std::max(ended.cpu_wait, (usage_[thread].cpu_wait_seconds - before.cpu_wait_seconds) / seconds);
     ended.blocked += (usage_[thread].blocked_seconds - before.blocked_seconds) / seconds /
                      static_cast<double>(shared_.load.own_share(shared_.load.topic_count() * times.producers));
   }
+  cpu_.complete(ended, shared_.load);
   queues_.clear();
   queue_spacing_ = 0;
   in_phase_ = false;
@@ -132,7 +135,7 @@ void recorder::collect() {
   for (const tally& seen : source_.take()) {
     add(seen);
     collected_ += seen.totals;
-    usage_.push_back({seen.time, seen.cpu_seconds, seen.blocked_seconds, seen.cpu_wait_seconds});
+    usage_.push_back({seen.time, seen.cpu_seconds, seen.blocked_seconds});
   }
 }
 

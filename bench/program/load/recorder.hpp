@@ -7,6 +7,7 @@
 #include <optional>
 #include <vector>
 
+#include "bench/program/load/cpu_meter.hpp"
 #include "bench/program/load/generator.hpp"
 #include "bench/program/result/result.hpp"
 
@@ -43,6 +44,8 @@ class recorder {
   [[nodiscard]] const totals& counts() const noexcept { return counts_; }
   [[nodiscard]] std::int64_t waiting() const noexcept { return waiting_; }
   [[nodiscard]] std::int64_t backlog() const noexcept;
+  /// When a record was last acknowledged or read.
+  [[nodiscard]] std::int64_t last_delivery() const noexcept { return last_delivery_; }
   /// The first error that no retry fixes, as of the last collect().
   [[nodiscard]] const error& fatal() const noexcept { return fatal_; }
 
@@ -56,7 +59,6 @@ class recorder {
     std::int64_t time = 0;
     double cpu_seconds = 0;
     double blocked_seconds = 0;
-    double cpu_wait_seconds = 0;
   };
 
   /// Without flat-out phases.
@@ -74,6 +76,7 @@ class recorder {
   totals counts_;
   std::int64_t waiting_ = 0;
   std::int64_t last_progress_ = 0;
+  std::int64_t last_delivery_ = 0;
   error fatal_;
 
   /// The first phase that has not ended, and whether it has begun.
@@ -83,6 +86,7 @@ class recorder {
   std::int64_t queue_spacing_ = 0;
   std::vector<thread_usage> usage_;
   std::vector<thread_usage> usage_at_start_;
+  cpu_meter cpu_;
 
   std::uint64_t intervals_ = 0;
   interval latest_;

@@ -7,6 +7,7 @@
 #include <thread>
 #include <utility>
 
+#include "bench/program/load/sizing.hpp"
 #include "bench/program/system/resources.hpp"
 #include "bench/program/units.hpp"
 #include "cli/session/failures.hpp"
@@ -85,7 +86,7 @@ std::string not_deleted(const char* kind, const std::vector<std::string>& names,
 
 }  // namespace
 
-run_topics::run_topics(const workload& load, const client_settings& clients, std::stop_token stop)
+run_topics::run_topics(workload& load, const client_settings& clients, std::stop_token stop)
     : load_(load),
       stop_(std::move(stop)),
       asking_(patient_admin(clients)),
@@ -101,7 +102,9 @@ void run_topics::check_cluster(admin& cluster, const client_settings& clients) {
   if (nodes.empty()) throw error(client_errc::no_brokers);
   brokers_ = nodes.size();
   if (load_.existing_topics.empty()) {
-    check_new_topics(cluster, clients, nodes.front().id);
+    fit_to_brokers(load_, brokers_);
+    check(load_);
+    check_new_topics(cluster, clients, nodes);
   } else {
     check_existing_topics(cluster);
   }
@@ -122,22 +125,11 @@ std::uint64_t run_topics::sockets_for(client_counts clients) const {
 }
 
 client_counts run_topics::most_clients() const {
-  // Each of them has a buffer that an overload fills.
-  constexpr std::uint64_t of_a_kind_max = 64;
-  if (load_.pace != pace::search) return load_.clients();
   const std::uint32_t partitions = existing_partitions_.empty() ? static_cast<std::uint32_t>(load_.partitions)
                                                                 : std::ranges::max(existing_partitions_);
   const auto sockets_max = raise_descriptor_limit();
-  client_counts most = load_.clients();
-  for (const std::uint32_t count : {2U, 4U, 8U, 16U}) {
-    client_counts more = most;
-    if (!load_.producers_given && load_.topic_count() * count <= of_a_kind_max)
-      more.producers = std::max(most.producers, count);
-    if (!load_.members_given && load_.groups != 0 && load_.topic_count() * load_.groups * count <= of_a_kind_max)
-      more.members = std::max(most.members, std::min(count, partitions));
-    if (!sockets_max || sockets_for(more) <= *sockets_max) most = more;
-  }
-  return most;
+  return bench::most_clients(load_, partitions,
+                             [&](client_counts more) { return !sockets_max || sockets_for(more) <= *sockets_max; });
 }
 
 void run_topics::check_existing_topics(admin& cluster) {
@@ -145,6 +137,10 @@ void run_topics::check_existing_topics(admin& cluster) {
   for (const topic_description& each : cluster.describe_topics(load_.existing_topics)) {
     if (each.failure) throw error(each.failure);
     if (each.internal) throw cli::usage_error("--topic: " + each.name + " is an internal topic");
+    if (load_.sample && load_.sample->topics().contains(each.name)) {
+      warnings_.push_back("--topic: the sample was taken from " + each.name +
+                          ", so the readers of that topic will get its real records again, many times");
+    }
     existing_partitions_.push_back(static_cast<std::uint32_t>(each.partitions.size()));
   }
   error denied;
@@ -168,9 +164,10 @@ void run_topics::check_existing_topics(admin& cluster) {
   check(sized);
 }
 
-void run_topics::check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker) {
+void run_topics::check_new_topics(admin& cluster, const client_settings& clients, const std::vector<node>& nodes) {
   error denied;  // without the permission, the run itself shows what does not fit
-  auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
+  auto described =
+      cluster.describe_configs({{config_resource::kind::broker, std::to_string(nodes.front().id)}}, denied);
   described.resize(1);
   const double replication = load_.replication != 0
                                  ? static_cast<double>(load_.replication)
@@ -192,7 +189,13 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
                            " bytes with its batch exceeds the limit of " + number_text(*largest) +
                            ": set --topic-config max.message.bytes");
   }
-  if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition("kafka-bench-new-topic")}, true));
+  if (load_.index != 0) return;
+  const auto validate = [&] { return cluster.create_topics({definition("kafka-bench-new-topic")}, true); };
+  cli::throw_failure(validate());
+  if (!load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
+  replicas_ = place_replicas(nodes, static_cast<std::size_t>(load_.partitions), static_cast<std::size_t>(replication));
+  // A policy may forbid it. The verdict then names the brokers that the controller has left out.
+  if (!replicas_.empty() && validate().at(0).failure) replicas_.clear();
 }
 
 std::string run_topics::prefix(std::uint32_t tag) const {
@@ -219,7 +222,8 @@ new_topic run_topics::definition(const std::string& name) const {
       .name = name,
       .partitions = static_cast<std::int32_t>(load_.partitions),
       .replication_factor = load_.replication == 0 ? std::int16_t{-1} : static_cast<std::int16_t>(load_.replication),
-      .configs = load_.topic_configs};
+      .configs = load_.topic_configs,
+      .replicas = replicas_};
 }
 
 void run_topics::create_meeting_topic(const std::string& name) {

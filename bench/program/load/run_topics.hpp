@@ -18,9 +18,9 @@ namespace kafka::bench {
 /// nobody else's. Calls throw kafka::error.
 class run_topics {
  public:
-  /// Connects, and checks the workload against the cluster without changing it. Throws cli::usage_error if it cannot
-  /// run there. `stop` ends the calls that only ask, with client_errc::closed.
-  run_topics(const workload& load, const client_settings& clients, std::stop_token stop);
+  /// Connects, fits the workload to the cluster, and checks it without creating anything. Throws cli::usage_error if it
+  /// cannot run there. `stop` ends the calls that only ask, with client_errc::closed.
+  run_topics(workload& load, const client_settings& clients, std::stop_token stop);
 
   [[nodiscard]] std::size_t brokers() const noexcept { return brokers_; }
   /// How the load may harm the records that existing topics have.
@@ -57,12 +57,14 @@ class run_topics {
   [[nodiscard]] std::uint64_t sockets_for(client_counts clients) const;
   void check_cluster(admin& cluster, const client_settings& clients);
   void check_existing_topics(admin& cluster);
-  void check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker);
+  void check_new_topics(admin& cluster, const client_settings& clients, const std::vector<node>& nodes);
 
-  const workload& load_;
+  workload& load_;
   std::stop_token stop_;
   std::size_t brokers_ = 0;
   std::vector<std::uint32_t> existing_partitions_;
+  /// Of new topics. Empty if the controller places them.
+  std::vector<std::vector<std::int32_t>> replicas_;
   std::vector<std::string> warnings_;
   std::vector<std::string> created_topics_;
   std::vector<std::string> created_groups_;

@@ -59,9 +59,10 @@ class exported_line {
     return made;
   }
 
+  [[nodiscard]] std::string topic() const { return std::string(object_.text_of("topic")); }
   [[nodiscard]] std::string source() const {
     const cli::json_value* const partition = object_.find("partition");
-    return std::string(object_.text_of("topic")).append(" ").append(partition ? partition->raw : "");
+    return topic().append(" ").append(partition ? partition->raw : "");
   }
 
  private:
@@ -165,6 +166,7 @@ void sample::read_lines(std::string_view text) {
     try {
       exported_line exported(line, storage_);
       sources[exported.source()].push_back(entries_.size());
+      topics_.insert(exported.topic());
       add(exported.record());
     } catch (const std::runtime_error& failure) {
       throw cli::usage_error(path_ + ": line " + std::to_string(number) + ": " + failure.what());

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -37,6 +38,8 @@ class sample {
   [[nodiscard]] bool is_export() const noexcept { return is_export_; }
   /// Why the lines of the file are probably not the values that the user means. Empty if nothing suggests that.
   [[nodiscard]] const std::string& warning() const noexcept { return warning_; }
+  /// From which the records were exported.
+  [[nodiscard]] const std::set<std::string>& topics() const noexcept { return topics_; }
   /// At least one.
   [[nodiscard]] const std::vector<entry>& entries() const noexcept { return entries_; }
   [[nodiscard]] std::size_t with_key() const noexcept { return with_key_; }
@@ -53,6 +56,7 @@ class sample {
   std::string path_;
   bool is_export_ = false;
   std::string warning_;
+  std::set<std::string> topics_;
   std::deque<std::string> storage_;
   std::vector<entry> entries_;
   std::size_t with_key_ = 0;

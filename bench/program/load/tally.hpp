@@ -51,7 +51,6 @@ struct tally {
   /// These count since the start.
   bench::totals totals = {};
   double cpu_seconds = 0;
-  double cpu_wait_seconds = 0;
   /// Summed over the producers.
   double blocked_seconds = 0;
   std::int64_t time = 0;

@@ -1,14 +1,29 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/load/team.hpp"
 
+#include <algorithm>
 #include <sstream>
 #include <utility>
+
+#include "bench/program/load/schedule.hpp"
 
 namespace kafka::bench {
 
 namespace {
 
 constexpr std::string_view line_start = "kafka-bench-step";
+/// The kinds of lines besides the steps.
+constexpr char shared_line = '=';
+constexpr char heartbeat_line = '.';
+constexpr double heartbeat_seconds = 2;
+
+template <class Value>
+std::string absent_from(const std::map<std::uint64_t, Value>& have, std::uint64_t processes) {
+  std::uint64_t first = 0;
+  while (have.contains(first)) ++first;
+  const std::uint64_t count = processes - have.size();
+  return "process " + std::to_string(first) + (count > 1 ? " and " + std::to_string(count - 1) + " more" : "");
+}
 
 }  // namespace
 
@@ -30,10 +45,22 @@ team::team(const workload& load, const client_settings& clients, std::string top
   consumer_.assign({{.topic = topic_, .partition = 0, .from = position::oldest()}});
 }
 
-void team::announce(step reached, std::int64_t value) {
-  const std::string line = std::string(line_start) + " " + static_cast<char>(reached) + " " +
-                           std::to_string(load_.index) + " " + std::to_string(value);
+void team::write(char kind, const std::string& rest) {
+  const std::string line = std::string(line_start) + " " + kind + " " + std::to_string(load_.index) + " " + rest;
   producer_.enqueue({.topic = topic_, .value = line, .partition = 0});
+  last_written_ = load_time();
+}
+
+void team::announce(step reached, std::int64_t value) {
+  write(static_cast<char>(reached), std::to_string(value));
+}
+
+void team::stop(stop_cause cause, const std::string& reason) {
+  write(static_cast<char>(step::stopped), std::to_string(int{cause}) + " " + reason);
+}
+
+void team::share(const std::string& subject, const std::string& text) {
+  write(shared_line, subject + " " + text);
 }
 
 void team::listen() {
@@ -41,20 +68,49 @@ void team::listen() {
   for (const record_view& record : consumer_.poll({}, failure)) {
     std::istringstream line(record.value().str());
     std::string start;
-    char reached = 0;
+    char kind = 0;
     std::uint64_t index = 0;
-    std::int64_t value = 0;
-    if (line >> start >> reached >> index >> value && start == line_start && index < load_.processes)
-      announced_[static_cast<step>(reached)].emplace(index, value);
+    if (!(line >> start >> kind >> index) || start != line_start || index >= load_.processes) continue;
+    if (!last_heard_.empty()) last_heard_[static_cast<std::size_t>(index)] = load_time();
+    if (std::string subject; kind == shared_line && line >> subject) {
+      std::getline(line >> std::ws, shared_[subject][index]);
+    } else if (std::int64_t value = 0; line >> value) {
+      announced_[static_cast<step>(kind)].emplace(index, value);
+      if (static_cast<step>(kind) == step::stopped && !first_stop_)
+        std::getline(line >> std::ws, first_stop_.emplace(index, "").second);
+    }
   }
 }
 
+std::vector<std::string> team::take(const std::string& subject) {
+  const auto found = shared_.find(subject);
+  if (found == shared_.end() || found->second.size() != load_.processes) return {};
+  std::vector<std::string> texts;
+  texts.reserve(found->second.size());
+  for (auto& [index, text] : found->second) texts.push_back(std::move(text));
+  shared_.erase(found);
+  return texts;
+}
+
 std::string team::missing(step reached) {
-  const auto& have = announced(reached);
-  std::uint64_t first = 0;
-  while (have.contains(first)) ++first;
-  const std::uint64_t count = load_.processes - have.size();
-  return "process " + std::to_string(first) + (count > 1 ? " and " + std::to_string(count - 1) + " more" : "");
+  return absent_from(announced(reached), load_.processes);
+}
+
+std::string team::missing(const std::string& subject) {
+  return absent_from(shared_[subject], load_.processes);
+}
+
+void team::keep_alive() {
+  last_heard_.resize(static_cast<std::size_t>(load_.processes), load_time());
+  if (seconds_between(last_written_, load_time()) >= heartbeat_seconds) write(heartbeat_line, "");
+}
+
+std::optional<std::uint64_t> team::silent_for(double seconds) const {
+  const std::int64_t own = last_heard_.at(static_cast<std::size_t>(load_.index));
+  if (seconds_between(own, load_time()) >= seconds) return load_.index;
+  const auto oldest = std::ranges::min_element(last_heard_);
+  if (seconds_between(*oldest, own) < seconds) return std::nullopt;
+  return static_cast<std::uint64_t>(oldest - last_heard_.begin());
 }
 
 }  // namespace kafka::bench

@@ -88,7 +88,6 @@ tally worker::take() {
   }
   latencies_.clear();
   figures_.cpu_seconds = thread_cpu_seconds();
-  figures_.cpu_wait_seconds = thread_cpu_wait_seconds();
   figures_.time = load_time();
   return std::exchange(figures_, {.totals = figures_.totals, .blocked_seconds = figures_.blocked_seconds});
 }

@@ -121,7 +121,8 @@ void check(const workload& load) {
   }
   if (load.processes == 1) return;
   require(!load.run_name.empty(), "--processes needs --run-name, by which the processes find each other");
-  require(load.pace != pace::search, "the search for a rate is limited to one process: set --rate");
+  // Each of them reads the figures of all others every second.
+  if (load.pace == pace::search) require_count("the number of processes of a search", load.processes, 1, 256);
   require(load.topic_count() * load.producers >= load.processes,
           "each process needs a producer, but " + count_text(load.processes) + " processes would share " +
               count_text(load.topic_count() * load.producers) + ": raise --producers");

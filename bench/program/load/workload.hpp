@@ -6,12 +6,14 @@
 #include <cstdint>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include "bench/program/load/sample.hpp"
 #include "bench/program/result/result.hpp"
+#include "bench/program/system/resources.hpp"
 
 namespace kafka::bench {
 
@@ -42,6 +44,7 @@ struct workload {
   /// Whether the user has chosen that number. Otherwise a search may raise it.
   bool producers_given = false;
   bool members_given = false;
+  bool partitions_given = false;
 
   bench::pace pace = bench::pace::search;
   /// With a fixed pace: records per second of all producers together.
@@ -87,6 +90,10 @@ struct workload {
   double interval_seconds = 1;
   /// How long to wait for groups and for the other processes at the start.
   double setup_seconds = 300;
+  /// Those that this process may use.
+  std::uint32_t cores = usable_cores();
+  /// Set with an embedded cluster: the ids of its threads, if the system tells them.
+  std::optional<std::set<std::string>> cluster_threads = {};
 
   void use_sample(const std::string& path);
   /// With the key and the headers.
@@ -96,6 +103,10 @@ struct workload {
 
   [[nodiscard]] std::uint64_t topic_count() const noexcept {
     return existing_topics.empty() ? topics : existing_topics.size();
+  }
+  /// Whether the run chooses the partitions of its topics, to find the limit of all brokers together.
+  [[nodiscard]] bool follows_cluster() const noexcept {
+    return pace != bench::pace::fixed && !partitions_given && existing_topics.empty();
   }
   [[nodiscard]] client_counts clients() const noexcept {
     return {static_cast<std::uint32_t>(producers), static_cast<std::uint32_t>(members)};

@@ -8,6 +8,7 @@
 #include "bench/program/page/page_style.hpp"
 #include "bench/program/page/run_charts.hpp"
 #include "bench/program/page/run_tables.hpp"
+#include "bench/program/result/bottlenecks.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
 
@@ -63,8 +64,10 @@ std::string comparison_body(std::span<const run_result> runs) {
     verdicts += verdict_card(run, text_element("h2", name, "run " + colour(index)) + origin(run));
     details += phase_table(run, " of " + name) + broker_table(run, " of " + name);
   }
-  return element("div", verdicts, "columns") + comparison_table(runs) + accounts_table(runs) + search_chart(runs) +
-         charts_over_time(runs) + percentile_chart(runs) + details + settings_table(runs);
+  const std::string caution = different_partitions_text(runs);
+  return (caution.empty() ? "" : text_element("p", caution)) + element("div", verdicts, "columns") +
+         comparison_table(runs) + accounts_table(runs) + search_chart(runs) + charts_over_time(runs) +
+         percentile_chart(runs) + details + settings_table(runs);
 }
 
 }  // namespace

@@ -171,7 +171,9 @@ std::string broker_table(const run_result& run, const std::string& suffix) {
   const phase* const main = run.main_phase();
   if (!main || main->brokers.empty()) return {};
   std::vector<row> rows;
-  for (const auto& [node, figures] : main->brokers) {
+  std::map<std::int32_t, broker_figures> brokers = main->brokers;
+  for (const auto& [node, address] : run.cluster.brokers) brokers.try_emplace(node, broker_figures{.address = address});
+  for (const auto& [node, figures] : brokers) {
     const auto produce_time = [&times = figures.produce_time](double share) {
       const std::optional<double> seconds = times.seconds_at(share);
       return cell{seconds ? time_text(*seconds) : no_value};
@@ -179,7 +181,7 @@ std::string broker_table(const run_result& run, const std::string& suffix) {
     rows.push_back(
         {{std::to_string(node)},
          {figures.address, "words"},
-         {count_text(figures.records)},
+         {count_text(figures.records), figures.records == 0 ? "bad" : ""},
          {bytes_text(static_cast<double>(figures.bytes_sent))},
          {bytes_text(static_cast<double>(figures.bytes_fetched))},
          produce_time(0.5),

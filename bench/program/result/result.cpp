@@ -5,26 +5,6 @@
 #include <stdexcept>
 
 namespace kafka::bench {
-namespace {
-
-void merge_phase(phase& into, const phase& other, double own_weight) {
-  into.seconds = std::max(into.seconds, other.seconds);
-  into.add_counts(other);
-  for (std::size_t part = 0; part < into.waiting.size(); ++part) {
-    into.waiting[part] += other.waiting[part];
-    into.backlog[part] += other.backlog[part];
-  }
-  if (other.stall_seconds > into.stall_seconds) {
-    into.stall_seconds = other.stall_seconds;
-    into.stall_start = other.stall_start;
-  }
-  into.cpu_seconds += other.cpu_seconds;
-  into.busiest_thread = std::max(into.busiest_thread, other.busiest_thread);
-  into.cpu_wait = std::max(into.cpu_wait, other.cpu_wait);
-  into.blocked = into.blocked * own_weight + other.blocked * (1 - own_weight);
-}
-
-}  // namespace
 
 std::string_view to_string(phase_kind kind) noexcept {
   constexpr std::array<std::string_view, 5> names{"warm-up", "search", "backlog", "catch-up", "measure"};
@@ -55,6 +35,28 @@ void phase::add_counts(const phase& other) {
   for (const auto& [node, figures] : other.brokers) brokers[node].merge(figures);
 }
 
+void phase::merge(const phase& other, double own_weight) {
+  seconds = std::max(seconds, other.seconds);
+  given_up = given_up || other.given_up;
+  rejected = rejected || other.rejected;
+  add_counts(other);
+  for (std::size_t part = 0; part < waiting.size(); ++part) {
+    waiting[part] += other.waiting[part];
+    backlog[part] += other.backlog[part];
+  }
+  if (other.stall_seconds > stall_seconds) {
+    stall_seconds = other.stall_seconds;
+    stall_start = other.stall_start;
+  }
+  cpu_seconds += other.cpu_seconds;
+  if (std::max(other.busiest_thread, other.cpu_share) > std::max(busiest_thread, cpu_share))
+    busiest_process = other.busiest_process;
+  cpu_share = std::max(cpu_share, other.cpu_share);
+  busiest_thread = std::max(busiest_thread, other.busiest_thread);
+  cpu_wait = std::max(cpu_wait, other.cpu_wait);
+  blocked = blocked * own_weight + other.blocked * (1 - own_weight);
+}
+
 void interval::merge(const interval& other) {
   due += other.due;
   acknowledged += other.acknowledged;
@@ -70,11 +72,23 @@ const phase* run_result::main_phase() const noexcept {
     return of.rejected ? 0 : search && of.rate == search->confirmed_rate ? 2 : 1;
   };
   const phase* found = nullptr;
+  if (search && search->confirmed_rate == 0 && search->lower_bound > 0) {
+    for (const phase& each : phases) {
+      if (each.rate == search->lower_bound && !each.rejected && (!found || each.seconds >= found->seconds))
+        found = &each;
+    }
+    if (found) return found;
+  }
   for (const phase& each : phases) {
     if (each.kind == phase_kind::measure && (!found || rank(each) >= rank(*found))) found = &each;
   }
   if (found) return found;
   return phases.empty() ? nullptr : &phases.back();
+}
+
+std::string run_result::setting(std::string_view name) const {
+  const auto found = std::ranges::find_if(settings, [name](const auto& each) { return each.first == name; });
+  return found == settings.end() ? "" : found->second;
 }
 
 void run_result::add_errors(const std::map<std::string, error_count>& more) {
@@ -107,7 +121,7 @@ void run_result::merge(run_result other) {
       static_cast<double>(indexes.size()) / static_cast<double>(indexes.size() + other.indexes.size());
   for (std::size_t index = 0; index < other.phases.size(); ++index) {
     if (index < phases.size()) {
-      merge_phase(phases[index], other.phases[index], own_weight);
+      phases[index].merge(other.phases[index], own_weight);
     } else {
       phases.push_back(std::move(other.phases[index]));
     }
@@ -127,6 +141,9 @@ void run_result::merge(run_result other) {
   peak_memory_bytes = std::max(peak_memory_bytes, other.peak_memory_bytes);
   interrupted = interrupted || other.interrupted;
   reached_disk_budget = reached_disk_budget || other.reached_disk_budget;
+  cores = std::min(cores, other.cores);
+  // A process that ended early may not have judged the last trial.
+  if (search && other.search && other.search->trials < search->trials) search = other.search;
   if (failure.empty()) failure = std::move(other.failure);
 
   indexes.insert(indexes.end(), other.indexes.begin(), other.indexes.end());

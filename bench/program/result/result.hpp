@@ -67,6 +67,13 @@ struct search_answer {
   /// Whether more of them were tried, and did not raise the rate.
   bool enough_producers = false;
   bool enough_members = false;
+  /// On how many trials it rests.
+  std::uint32_t trials = 0;
+  /// Only if the disk budget was too small: the best rate that has held, a budget in bytes that would get further, and
+  /// whether the brokers lack the space for that.
+  double lower_bound = 0;
+  double disk_budget_needed = 0;
+  bool disks_too_small = false;
 
   [[nodiscard]] bool is_conclusive() const noexcept { return failed_rate > 0 && failed_rate <= confirmed_rate * 1.25; }
   friend bool operator==(const search_answer&, const search_answer&) = default;
@@ -109,7 +116,7 @@ struct phase {
   std::uint64_t rebalances = 0;
   std::map<std::int32_t, broker_figures> brokers = {};
 
-  /// Of the generator's threads, without an embedded cluster.
+  /// Of all threads of the generator, without an embedded cluster.
   double cpu_seconds = 0;
   /// The share of a core that the busiest of them used.
   double busiest_thread = 0;
@@ -121,9 +128,15 @@ struct phase {
   client_counts clients = {};
   /// The highest share of the time for which one of the generator's threads waited for a core. 0 if it is unknown.
   double cpu_wait = 0;
+  /// The highest share of its cores that a process used. 0 if it is unknown.
+  double cpu_share = 0;
+  /// With several processes: the one whose thread or cores were busiest.
+  std::optional<std::uint32_t> busiest_process = {};
 
   /// Adds what clients measure: the counts, the latencies, the brokers and `late_seconds`.
   void add_counts(const phase& other);
+  /// Adds the same phase of other processes. `own_weight` is the share of the processes that this one covers.
+  void merge(const phase& other, double own_weight);
 };
 
 /// What happened in one interval of the timeline.
@@ -166,6 +179,8 @@ struct cluster_facts {
   /// The lowest among the topics of the run.
   std::uint32_t replication_factor = 0;
   std::uint32_t min_in_sync_replicas = 0;
+  /// The addresses of all brokers at the start, by id.
+  std::map<std::int32_t, std::string> brokers = {};
 
   friend bool operator==(const cluster_facts&, const cluster_facts&) = default;
 };
@@ -218,6 +233,8 @@ struct run_result {
   /// The mean size of a record with its key and headers, if the producers compress. Otherwise 0.
   double uncompressed_record_bytes = 0;
   bool reached_disk_budget = false;
+  /// Those that the smallest process could use. 0 if it is unknown.
+  std::uint32_t cores = 0;
 
   [[nodiscard]] bool is_complete() const noexcept { return indexes.size() == processes; }
   /// Whether what the groups have read can be compared with what was due.
@@ -227,8 +244,11 @@ struct run_result {
     return reached_disk_budget && &one == &phases.back();
   }
   /// The phase that the result is about: the last measurement that a search accepted, if possible at its confirmed
-  /// rate, else the last measurement, else the last phase. Null if there is none.
+  /// rate, else the last measurement, else the last phase. The trial of a lower bound precedes them all. Null if there
+  /// is none.
   [[nodiscard]] const phase* main_phase() const noexcept;
+  /// Empty if there is no such setting.
+  [[nodiscard]] std::string setting(std::string_view name) const;
 
   void add_errors(const std::map<std::string, error_count>& more);
   /// Halves the length of the timeline.

@@ -43,6 +43,10 @@ void keys(is<search_answer> auto& of, const auto& key) {
   key("clients", of.clients);
   key("enough_producers", of.enough_producers);
   key("enough_members", of.enough_members);
+  key("trials", if_set{of.trials});
+  key("lower_bound", if_set{of.lower_bound});
+  key("disk_budget_needed", if_set{of.disk_budget_needed});
+  key("disks_too_small", if_set{of.disks_too_small});
 }
 
 void keys(is<cluster_facts> auto& of, const auto& key) {
@@ -50,6 +54,7 @@ void keys(is<cluster_facts> auto& of, const auto& key) {
   key("version", if_set{of.version});
   key("replication_factor", if_set{of.replication_factor});
   key("min_in_sync_replicas", if_set{of.min_in_sync_replicas});
+  key("brokers", if_set{of.brokers});
 }
 
 void keys(is<distribution> auto& of, const auto& key) {
@@ -94,6 +99,8 @@ void keys(is<phase> auto& of, const auto& key) {
   key("blocked", of.blocked);
   key("clients", if_set{of.clients});
   key("cpu_wait", if_set{of.cpu_wait});
+  key("cpu_share", if_set{of.cpu_share});
+  key("busiest_process", if_set{of.busiest_process});
 }
 
 void keys(is<interval> auto& of, const auto& key) {
@@ -190,6 +197,7 @@ void keys(is<run_result> auto& of, const auto& key) {
   key("errors", of.errors);
   key("read_too_early", of.read_too_early);
   key("peak_memory_bytes", of.peak_memory_bytes);
+  key("cores", if_set{of.cores});
   key("phases", of.phases);
   key("interval_seconds", of.interval_seconds);
   key("timeline", of.timeline);
@@ -307,6 +315,13 @@ void expect(bool holds, const char* what) {
   if (!holds) throw std::invalid_argument(std::string("expected ") + what);
 }
 
+json::value parsed(std::string_view text) {
+  boost::system::error_code failure;
+  json::value top = json::parse(json::string_view(text.data(), text.size()), failure);
+  if (failure) throw std::invalid_argument("not JSON: " + failure.message());
+  return top;
+}
+
 void expect_at_most(std::uint64_t count, std::uint64_t most, const char* what) {
   if (count > most)
     throw std::invalid_argument("it has " + count_text(count) + " " + what + ", but the limit is " + count_text(most));
@@ -416,9 +431,7 @@ run_result parse_result(std::string_view text) {
   // Parsed JSON may need twenty times the memory of its text.
   if (text.size() > 1U << 20U && text.find(format_name) == std::string_view::npos)
     throw std::invalid_argument("not a result of kafka-bench run");
-  boost::system::error_code failure;
-  const json::value top = json::parse(json::string_view(text.data(), text.size()), failure);
-  if (failure) throw std::invalid_argument("not JSON: " + failure.message());
+  const json::value top = parsed(text);
   const json::value* const format = top.is_object() ? top.get_object().if_contains("format") : nullptr;
   if (!format || !format->is_string() || format->get_string() != format_name.data())
     throw std::invalid_argument("not a result of kafka-bench run");
@@ -438,6 +451,18 @@ run_result parse_result(std::string_view text) {
          "interval_seconds, timeline and groups within their limits");
   for (const latency_limit& each : run.limits) expect(each.share > 0 && each.share <= 1, "shares up to 1 in limits");
   return run;
+}
+
+std::string phase_json(const phase& one) {
+  std::string text;
+  write_value(text, one);
+  return text;
+}
+
+phase parse_phase(std::string_view text) {
+  phase one;
+  read_value(parsed(text), one);
+  return one;
 }
 
 }  // namespace kafka::bench

@@ -16,4 +16,8 @@ inline constexpr unsigned result_version = 1;
 /// Throws std::invalid_argument, which names the key, for anything but a result of a known version.
 [[nodiscard]] run_result parse_result(std::string_view json);
 
+/// The same for one entry of `phases`, without a line feed.
+[[nodiscard]] std::string phase_json(const phase& one);
+[[nodiscard]] phase parse_phase(std::string_view json);
+
 }  // namespace kafka::bench

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "bench/program/result/bottlenecks.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
 #include "cli/text/escapes.hpp"
@@ -127,6 +128,8 @@ std::string summary_text(const run_result& run) {
 std::string comparison_text(std::span<const run_result> runs) {
   std::vector<text_row> rows{{""}};
   std::string verdicts;
+  if (const std::string caution = different_partitions_text(runs); !caution.empty())
+    verdicts = '\n' + cli::visible(caution) + '\n';
   for (const run_result& run : runs) {
     const std::string label(1, static_cast<char>('A' + rows[0].size() - 1));
     rows[0].push_back(label);

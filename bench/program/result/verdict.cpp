@@ -3,13 +3,27 @@
 
 #include <algorithm>
 #include <cstdio>
+#include <utility>
 
+#include "bench/program/result/bottlenecks.hpp"
 #include "bench/program/units.hpp"
 
 namespace kafka::bench {
 namespace {
 
 using sentences = std::vector<std::string>;
+
+/// From this share on, a thread or a machine has no CPU to spare.
+constexpr double saturated = 0.85;
+
+void add_unless_empty(sentences& to, std::string sentence) {
+  if (!sentence.empty()) to.push_back(std::move(sentence));
+}
+
+/// Whether the run has only some of the figures by which a search has judged its trials.
+bool is_part_of_search(const run_result& run) {
+  return run.searched && !run.is_complete();
+}
 
 double real(std::uint64_t count) {
   return static_cast<double>(count);
@@ -91,9 +105,8 @@ void explain_brokers(const phase& of, sentences& to) {
   }
 }
 
-/// What held the phase back, or disturbed it.
-void explain(const run_result& run, const phase& of, sentences& to) {
-  if (run.is_cut_short(of)) return explain_brokers(of, to);
+/// Whether the generator or the cluster held the producers back.
+void explain_sending(const run_result& run, const phase& of, sentences& to) {
   const bool at_limit = of.rate == 0 || producers_fell_behind(of);
   const double waiting = std::max(of.waiting.back(), 0.0);
   // Producers take records for as long as their buffers have room.
@@ -104,8 +117,13 @@ void explain(const run_result& run, const phase& of, sentences& to) {
     to.push_back("The generator's machine was short of CPU: a thread waited for a core for " +
                  percent_text(of.cpu_wait) + " of the time. With free cores, the result may be better.");
   }
-  if (of.busiest_thread >= 0.85) {
-    to.push_back("The generator was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
+  const std::string who =
+      of.busiest_process ? "Process " + std::to_string(*of.busiest_process) + " of the generator" : "The generator";
+  bool lacked_cpu = true;
+  if (of.cpu_share >= saturated) {
+    to.push_back(who + " was short of CPU: it used " + percent_text(of.cpu_share) + " of its cores.");
+  } else if (of.busiest_thread >= saturated) {
+    to.push_back(who + " was short of CPU: its busiest thread used " + percent_text(of.busiest_thread) +
                  " of a core. More producers, members, threads or processes may reach a higher rate.");
   } else if (at_limit && of.accepted != 0 && generator_was_late) {
     // A failure also holds records back.
@@ -114,11 +132,24 @@ void explain(const run_result& run, const phase& of, sentences& to) {
           "The producers' buffers had room, so the generator's own CPU was probably the limit. Its busiest thread "
           "got " +
           percent_text(of.busiest_thread) + " of a core.");
+  } else {
+    // A thread that always runs or waits for a core is the limit too, even if it fills the buffers by compressing
+    // slowly.
+    lacked_cpu = of.cpu_wait >= 0.1 && of.busiest_thread + of.cpu_wait >= saturated;
+  }
+  if (lacked_cpu) {
+    if (run.failure.empty() && (of.rate == 0 || !is_acceptable(run, of))) add_unless_empty(to, machines_text(run, of));
   } else if (at_limit && of.due != 0) {
     to.push_back("The producers waited for the brokers or the network: " + number_text(waiting) +
                  " records had no acknowledgement near the end, and the generator's busiest thread used " +
                  percent_text(of.busiest_thread) + " of a core.");
   }
+}
+
+/// What held the phase back, or disturbed it.
+void explain(const run_result& run, const phase& of, sentences& to) {
+  if (run.is_cut_short(of)) return explain_brokers(of, to);
+  explain_sending(run, of, to);
   if (consumers_fell_behind(run, of)) {
     to.push_back("The consumers fell behind: they read " + number_text(read_rate(of) / run.groups) +
                  " records/s per group, and their backlog grew to " + number_text(of.backlog.back()) + " records.");
@@ -192,8 +223,11 @@ void explain_clients(const run_result& run, const search_answer& found, const ph
   const bool by_consumers = consumers_fell_behind(run, limiting);
   const bool by_producers = producers_fell_behind(limiting);
   std::string options = !found.enough_producers && (by_producers || !by_consumers) ? "--producers" : "";
-  if (run.groups != 0 && !found.enough_members && (by_consumers || !by_producers))
-    options += options.empty() ? "--members" : " and --members";
+  if (run.groups != 0 && !found.enough_members && (by_consumers || !by_producers)) {
+    // A further member would get no partition.
+    const bool is_full = found.clients.members >= parse_count(run.setting("partitions per topic")).value_or(1e18);
+    options.append(options.empty() ? "" : " and ").append(is_full ? "--partitions" : "--members");
+  }
   to.push_back("The search used " + counted(found.clients.producers, "producer") + " per topic" +
                (run.groups == 0 ? "" : " and " + counted(found.clients.members, "member") + " per group") +
                (options.empty() ? ". Adding clients had stopped raising the rate."
@@ -216,6 +250,11 @@ std::string headline_of_search(const run_result& run, const phase& last) {
   const std::string highest = "The highest sustainable rate" +
                               std::string(run.limits.empty() ? "" : " within the limits") + " is " +
                               rate_text(run, last.rate);
+  if (run.search && run.search->lower_bound > 0 && !run.search->is_conclusive()) {
+    return "The disk budget ended the search. The cluster carries at least " + rate_text(run, run.search->lower_bound) +
+           (run.search->confirmed_rate > 0 ? "."
+                                           : ", which held for " + time_text(last.seconds) + " but is not confirmed.");
+  }
   if (run.search && run.search->confirmed_rate > 0) {
     const std::string failed = rate_text(run, run.search->failed_rate);
     if (run.search->is_conclusive()) return highest + "; " + failed + " failed repeatedly.";
@@ -311,6 +350,7 @@ std::string limit_name(const run_result& run, const latency_limit& limit) {
 }
 
 bool is_sustained(const run_result& run, const phase& of) {
+  if (is_part_of_search(run) && !of.rejected) return true;
   if (of.due == 0 && (of.rate == 0 || run.is_complete())) return false;
   if (of.given_up || never_acknowledged(of) != 0 || producers_fell_behind(of) || consumers_fell_behind(run, of))
     return false;
@@ -327,11 +367,13 @@ bool is_within_limits(const run_result& run, const phase& of) {
 }
 
 bool is_acceptable(const run_result& run, const phase& of) {
+  if (is_part_of_search(run)) return !of.rejected;
   return is_sustained(run, of) && is_within_limits(run, of);
 }
 
 std::string rejection_text(const run_result& run, const phase& of) {
   if (run.is_cut_short(of)) return "ended early";
+  if (is_part_of_search(run)) return "rejected";
   return is_sustained(run, of) ? "over a limit" : "not sustained";
 }
 
@@ -339,6 +381,7 @@ verdict judge(const run_result& run) {
   verdict found;
   if (run.interrupted) found.findings.emplace_back("The run was interrupted.");
   if (!run.failure.empty()) found.findings.push_back("The run ended early: " + run.failure);
+  if (run.search) add_unless_empty(found.findings, disk_budget_text(*run.search));
   if (!run.is_complete()) {
     found.findings.push_back("These are the figures of " + count_text(run.indexes.size()) + " of " +
                              count_text(run.processes) + " processes. Merge all with kafka-bench report.");
@@ -354,6 +397,10 @@ verdict judge(const run_result& run) {
   if (const std::uint64_t lost = run.records.lost + run.records.truncated)
     found.headline += " " + counted(lost, "acknowledged record") + (lost == 1 ? " was lost." : " were lost.");
   const bool acceptable = is_acceptable(run, *main) && (!run.search || run.search->is_conclusive());
+  if (const std::string loaded = loaded_brokers_text(run, *main); !loaded.empty() && (run.searched || main->rate == 0))
+    found.headline += " " + loaded;
+  add_unless_empty(found.findings, idle_brokers_text(run, *main));
+  add_unless_empty(found.findings, uneven_load_text(*main));
   explain(run, *main, found.findings);
   if (run.searched) explain_search(run, *main, found.findings);
   if (const double ratio = compression_ratio(run, *main).value_or(1); ratio >= 20) {

@@ -18,15 +18,16 @@ class busiest_thread {
   /// Nothing if the system does not report it.
   [[nodiscard]] std::optional<double> seconds() const {
     std::optional<double> most;
-    for (const auto& [thread, used] : cpu_seconds_by_thread()) {
+    for (const auto& [thread, used] : times_by_thread()) {
       const auto earlier = before_.find(thread);
-      most = std::max(most.value_or(0), used - (earlier == before_.end() ? 0 : earlier->second));
+      most =
+          std::max(most.value_or(0), used.cpu_seconds - (earlier == before_.end() ? 0 : earlier->second.cpu_seconds));
     }
     return most;
   }
 
  private:
-  std::map<std::string, double> before_ = cpu_seconds_by_thread();
+  std::map<std::string, thread_time> before_ = times_by_thread();
 };
 
 /// The most CPU time that one of a thread's calls has taken.

@@ -14,14 +14,22 @@ struct cpu_time {
   double system_seconds = 0;
 };
 
+struct thread_time {
+  /// User and system time.
+  double cpu_seconds = 0;
+  /// For how long it was ready to run, but had no core.
+  double wait_seconds = 0;
+};
+
+/// As many as the CPU affinity and the container's quota allow.
+[[nodiscard]] std::uint32_t usable_cores();
+
 /// Of all threads, since the process started.
 [[nodiscard]] cpu_time process_cpu_time();
 /// User and system time of the calling thread.
 [[nodiscard]] double thread_cpu_seconds();
-/// For how long the calling thread was ready to run, but had no core. 0 except on Linux.
-[[nodiscard]] double thread_cpu_wait_seconds();
-/// User and system time of each living thread, by its id. Empty except on Linux.
-[[nodiscard]] std::map<std::string, double> cpu_seconds_by_thread();
+/// Of each living thread, by its id. Empty except on Linux.
+[[nodiscard]] std::map<std::string, thread_time> times_by_thread();
 
 /// The peak resident memory of the process, in KiB.
 [[nodiscard]] std::int64_t peak_rss_kib();

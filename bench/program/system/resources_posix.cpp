@@ -35,20 +35,14 @@ double thread_cpu_seconds() {
   return static_cast<double>(used.tv_sec) + static_cast<double>(used.tv_nsec) / 1e9;
 }
 
-double thread_cpu_wait_seconds() {
-  std::ifstream statistics("/proc/thread-self/schedstat");
-  double running_ns = 0;
-  double waiting_ns = 0;
-  return statistics >> running_ns >> waiting_ns ? waiting_ns / 1e9 : 0;
-}
-
-std::map<std::string, double> cpu_seconds_by_thread() {
-  std::map<std::string, double> threads;
+std::map<std::string, thread_time> times_by_thread() {
+  std::map<std::string, thread_time> threads;
   std::error_code failure;
   for (std::filesystem::directory_iterator at("/proc/self/task", failure), end; !failure && at != end;
        at.increment(failure)) {
     std::ifstream statistics(at->path() / "schedstat");
-    if (double nanoseconds = 0; statistics >> nanoseconds) threads[at->path().filename().string()] = nanoseconds / 1e9;
+    if (double running_ns = 0, waiting_ns = 0; statistics >> running_ns >> waiting_ns)
+      threads[at->path().filename().string()] = {running_ns / 1e9, waiting_ns / 1e9};
   }
   return threads;
 }

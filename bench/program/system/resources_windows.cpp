@@ -26,11 +26,7 @@ double thread_cpu_seconds() {
   return seconds_of(user) + seconds_of(system);
 }
 
-double thread_cpu_wait_seconds() {
-  return 0;
-}
-
-std::map<std::string, double> cpu_seconds_by_thread() {
+std::map<std::string, thread_time> times_by_thread() {
   return {};
 }
 
