@@ -44,6 +44,7 @@ _LAW = (
     (r"src/rdkafka/(config/|cluster/|system/)", dict(ours=("base", "protocol", "client", "net", "rdkafka"), boost=(), system=("openssl", "posix"))),
     (r"src/rdkafka/", dict(ours=("base", "protocol", "client", "rdkafka"), boost=(), system=("posix",))),
     (r"bench/program/single/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
+    (r"bench/program/system/cores", dict(ours=("system",), boost=(), system=())),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
     (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
