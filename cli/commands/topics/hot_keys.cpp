@@ -21,21 +21,19 @@ bool hot_keys::add(std::size_t hash, std::int32_t partition, std::string_view ke
     return false;
   }
   if (used_ == capacity) evict();
-  entry& added = entries_[used_];
-  added.at_least = weight;
-  added.at_most = evicted_ + weight;
-  added.hash = hash;
-  added.partition = partition;
-  added.size = static_cast<std::uint32_t>(key.size());
-  key.copy(added.bytes.data(), prefix_max);
-  link(used_++);
+  append({weight, evicted_ + weight, hash, partition, static_cast<std::uint32_t>(key.size()), key.data()});
   return true;
 }
 
-void hot_keys::link(std::size_t index) {
-  std::size_t slot = entries_[index].hash % slot_count;
+void hot_keys::append(const entry& added) {
+  const std::string_view prefix = added.prefix();
+  char* const kept = prefixes_.data() + prefixes_used_;
+  if (!prefix.empty()) std::memmove(kept, prefix.data(), prefix.size());
+  prefixes_used_ += prefix.size();
+  entries_[used_] = {added.at_least, added.at_most, added.hash, added.partition, added.size, kept};
+  std::size_t slot = added.hash % slot_count;
   while (slots_[slot] != 0) slot = (slot + 1) % slot_count;
-  slots_[slot] = static_cast<std::uint16_t>(index + 1);
+  slots_[slot] = static_cast<std::uint16_t>(++used_);
 }
 
 void hot_keys::evict() {
@@ -43,11 +41,9 @@ void hot_keys::evict() {
   std::nth_element(weights_.begin(), weights_.begin() + capacity / 2, weights_.end());
   evicted_ = weights_[capacity / 2];
   std::memset(slots_.data(), 0, slot_count * sizeof slots_[0]);
-  used_ = 0;
+  used_ = prefixes_used_ = 0;
   for (const entry& each : entries_) {
-    if (each.at_most <= evicted_) continue;
-    entries_[used_] = each;
-    link(used_++);
+    if (each.at_most > evicted_) append(each);
   }
 }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <array>
 #include <cstddef>
 #include <cstdint>
 #include <string_view>
@@ -15,7 +14,7 @@ namespace kafka::cli {
 /// heap. Weights are exact for up to `capacity` keys. Beyond that, the error is at most 2 / capacity of the total.
 class hot_keys {
  public:
-  static constexpr std::size_t capacity = 8192;
+  static constexpr std::size_t capacity = 4096;
   /// Longer keys are told apart by their size and hash.
   static constexpr std::size_t prefix_max = 96;
 
@@ -26,10 +25,11 @@ class hot_keys {
     std::size_t hash;
     std::int32_t partition;
     std::uint32_t size;
-    std::array<char, prefix_max> bytes;
+    /// Valid until the next add().
+    const char* bytes;
 
     [[nodiscard]] bool is_cut() const noexcept { return size > prefix_max; }
-    [[nodiscard]] std::string_view prefix() const noexcept { return {bytes.data(), is_cut() ? prefix_max : size}; }
+    [[nodiscard]] std::string_view prefix() const noexcept { return {bytes, is_cut() ? prefix_max : size}; }
   };
   struct ranking {
     /// The heaviest first. Keys that do not stand out from the error are left out.
@@ -37,6 +37,10 @@ class hot_keys {
     /// No other key has more weight.
     std::uint64_t others_at_most = 0;
   };
+
+  hot_keys() = default;
+  hot_keys(const hot_keys&) = delete;
+  hot_keys& operator=(const hot_keys&) = delete;
 
   [[nodiscard]] static std::size_t hash_of(std::int32_t partition, std::string_view key) noexcept;
   /// Returns whether the key is new, or was evicted since its last record. Does not allocate.
@@ -47,10 +51,13 @@ class hot_keys {
   static constexpr std::size_t slot_count = 8 * capacity;
 
   void evict();
-  void link(std::size_t index);
+  void append(const entry& added);
 
   std::vector<entry> entries_ = std::vector<entry>(capacity);
   std::size_t used_ = 0;
+  /// Without gaps, so that the table stays in the processor's cache if keys are short.
+  std::vector<char> prefixes_ = std::vector<char>(capacity * prefix_max);
+  std::size_t prefixes_used_ = 0;
   /// A hash table with linear probing: indexes of entries plus 1, or 0.
   std::vector<std::uint16_t> slots_ = std::vector<std::uint16_t>(slot_count);
   std::vector<std::uint64_t> weights_ = std::vector<std::uint64_t>(capacity);
