@@ -134,6 +134,7 @@ class Exports(ApplyTest):
     def test_the_documented_backup_restores_settings_and_records(self):
         page = PAGE.read_text(encoding="utf-8")
         self.apply(SAMPLE + "---\n" + re.search(r"```yaml\n(.*?)```", page, re.DOTALL)[1])
+        self.apply(principal("other", acl("no", permission="DENY")), "--force")
         for partition in "012":
             self.run_cli("produce", "no", "-p", partition, "-K", ":", "-Z", "-H", "h=1", stdin=b"k:\xff\x00\nk:\n")
 
@@ -240,6 +241,10 @@ items:
         self.assertRegex(self.rejected(topic("new", replicas=3), code=1), "line 7: .*INVALID_REPLICATION_FACTOR")
         self.new_cluster()
         self.assertIn("SECURITY_DISABLED", self.rejected(SAMPLE, code=1))
+
+    def test_a_removed_setting_of_many_topics_gets_a_remedy_and_hides_no_other_problem(self):
+        text = "".join(topic(f"t{n}", "message.format.version: 2.8") for n in range(30)) + topic("z", "message.timestamp.difference.max.ms: 5")
+        self.assertRegex(self.rejected(text, code=1), "(?s)line 9: .*delete it.*line 279: .*replace it.*30 rejected topics.*31 problems, of which 4 are")
 
 
 class AppliedChanges(ApplyTest):

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/settings/change_requests.hpp"
 
+#include <map>
 #include <span>
 #include <stdexcept>
 #include <utility>
@@ -102,11 +103,36 @@ bool is_undecided(const error& failure) {
   return failure == client_errc::closed || failure == client_errc::timed_out || failure.retriable();
 }
 
+/// What to do about a rejected setting that an export of an older cluster can contain.
+const char* remedy_for(std::string_view key) {
+  if (key == "message.format.version" || key == "message.downconversion.enable")
+    return "; Kafka 4 has removed this setting, so delete it from the file";
+  if (key == "message.timestamp.difference.max.ms")
+    return "; for Kafka 4, replace it with message.timestamp.before.max.ms and message.timestamp.after.max.ms";
+  return "";
+}
+
+/// How many rejected topics have each wrong `key: value`.
+using setting_counts = std::map<std::string, std::size_t>;
+/// Further topics are only counted, so that a setting that hundreds share does not hide the other problems.
+constexpr std::size_t repeats_max = 3;
+
 /// Brokers reject a topic's settings as a whole. This adds them one by one, to report each wrong one with its line.
 /// Returns whether it found any.
-bool report_wrong_settings(admin& client, const change& rejected, const error& why, problem_log& problems) {
+bool report_wrong_settings(admin& client, const change& rejected, const error& why, setting_counts& wrong,
+                           problem_log& problems) {
   constexpr std::size_t trials_max = 100;
-  if (why != broker_errc::invalid_config || problems.is_full() || rejected.configs.size() > trials_max) return false;
+  if (why != broker_errc::invalid_config) return false;
+  bool is_repeated = false;
+  for (const config_change& each : rejected.configs) {
+    const auto known = wrong.find(each.name + ": " + each.value);
+    if (known == wrong.end() || known->second < repeats_max) continue;
+    ++known->second;
+    problems.add_unshown();
+    is_repeated = true;
+  }
+  if (is_repeated) return true;
+  if (problems.is_full() || rejected.configs.size() > trials_max) return false;
   change trial = rejected;
   std::vector<config_change> suspects = std::exchange(trial.configs, {});
   // A setting may be valid only together with a later one, so it gets a second trial.
@@ -118,9 +144,11 @@ bool report_wrong_settings(admin& client, const change& rejected, const error& w
       if (failure != broker_errc::invalid_config) continue;
       trial.configs.pop_back();
       suspects.push_back(each);
+      if (!is_final) continue;
       const bool is_declared = each.what == config_change::operation::set;
-      if (is_final)
-        problems.add(is_declared ? rejected.declared->configs.at(each.name).where : rejected.where, failure.what());
+      if (is_declared) ++wrong[each.name + ": " + each.value];
+      problems.add(is_declared ? rejected.declared->configs.at(each.name).where : rejected.where,
+                   failure.message() + remedy_for(each.name));
     }
   }
   return !suspects.empty();
@@ -170,6 +198,7 @@ struct outcomes {
 
 void validate_changes(admin& client, const change_plan& plan, bool is_dry_run) {
   problem_log problems;
+  setting_counts wrong;
   std::size_t forbidden = 0;
   for (const change_batch batch : batches_of(plan)) {
     if (is_acl(batch[0])) break;
@@ -181,10 +210,13 @@ void validate_changes(admin& client, const change_plan& plan, bool is_dry_run) {
       if (is_dry_run &&
           (why == broker_errc::topic_authorization_failed || why == broker_errc::cluster_authorization_failed)) {
         ++forbidden;
-      } else if (!report_wrong_settings(client, batch[index], why, problems)) {
+      } else if (!report_wrong_settings(client, batch[index], why, wrong, problems)) {
         problems.add(origin_of(batch[index], why), why.what());
       }
     }
+  }
+  for (const auto& [text, topics] : wrong) {
+    if (topics > repeats_max) print_warning("apply", counted(topics, "rejected topic") + " have " + text);
   }
   if (forbidden > 0)
     print_warning("apply", "this user is not authorized to validate or make " + counted(forbidden, "change"));

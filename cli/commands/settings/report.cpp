@@ -15,8 +15,10 @@ void reject(const origin& where, std::string_view cause) {
 }
 
 void problem_log::add(std::string_view text) {
-  if (!is_full()) print_warning(std::string("kafka-cli: ").append(text));
   ++count_;
+  if (is_full()) return;
+  ++shown_;
+  print_warning(std::string("kafka-cli: ").append(text));
 }
 
 void problem_log::add(const origin& where, std::string_view cause) {
@@ -24,8 +26,7 @@ void problem_log::add(const origin& where, std::string_view cause) {
 }
 
 std::string problem_log::summary() const {
-  return counted(count_, "problem") +
-         (count_ > shown_max ? ", of which " + std::to_string(shown_max) + " are shown" : "");
+  return counted(count_, "problem") + (count_ > shown_ ? ", of which " + std::to_string(shown_) + " are shown" : "");
 }
 
 }  // namespace kafka::cli::settings

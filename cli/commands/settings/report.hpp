@@ -20,16 +20,18 @@ class problem_log {
  public:
   void add(std::string_view text);
   void add(const origin& where, std::string_view cause);
+  void add_unshown() noexcept { ++count_; }
 
   explicit operator bool() const noexcept { return count_ > 0; }
   /// Whether further problems are only counted.
-  [[nodiscard]] bool is_full() const noexcept { return count_ >= shown_max; }
+  [[nodiscard]] bool is_full() const noexcept { return shown_ == shown_max; }
   /// `3 problems`
   [[nodiscard]] std::string summary() const;
 
  private:
   static constexpr std::size_t shown_max = 20;
   std::size_t count_ = 0;
+  std::size_t shown_ = 0;
 };
 
 }  // namespace kafka::cli::settings
