@@ -22,7 +22,8 @@ TEST_CASE("messages are produced, consumed once and committed on a server that d
   REQUIRE(cluster::send(writer.get(), "b", 1) == no_error);
   REQUIRE(rd_kafka_flush(writer.get(), patient_ms) == no_error);
 
-  const auto reader = client_of(RD_KAFKA_CONSUMER, {{"group.id", "g"}, {"auto.offset.reset", "earliest"}});
+  const auto reader = client_of(
+      RD_KAFKA_CONSUMER, {{"group.id", "g"}, {"auto.offset.reset", "earliest"}, {"enable.auto.commit", "false"}});
   REQUIRE(rd_kafka_subscribe(reader.get(), list_of({{RD_KAFKA_PARTITION_UA, 0}}).get()) == no_error);
   std::set<std::string> values;
   for (int count = 0; count < 2; ++count) {
