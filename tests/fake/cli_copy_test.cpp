@@ -733,6 +733,17 @@ TEST_CASE_METHOD(two_clusters, "copy moves no group past a record that another p
   CHECK_THAT(printed, Contains("mixed"));
 }
 
+TEST_CASE_METHOD(many_topics, "a follower with a distant target commits soon after a burst") {
+  target = fake_cluster({.seed = 2, .delay = std::chrono::milliseconds(150)});
+  fill("t", compression::none, 200);
+  follow({}, [&] {
+    if (!passes("t", "last")) return false;
+    const auto deadline = std::chrono::steady_clock::now() + std::chrono::milliseconds(1500);
+    const auto has_marker = [&] { return target.end_offset("t", 0) > 201; };
+    return test::wait_until(has_marker) && std::chrono::steady_clock::now() < deadline;
+  });
+}
+
 TEST_CASE_METHOD(many_topics, "a follower keeps to its rate and warns that the lag grows") {
   std::size_t copied = 0;
   follow({"--rate", "10"}, [&] {

@@ -170,12 +170,13 @@ void copy_session::copy(const record_view& record, const destination& to) {
 
 void copy_session::make_room() {
   writers_.send();
+  if (open_memory_ >= send_window::most) backlog_at_ = clock::now();
   for (bool is_pushed = false; !is_commit_due() && !job_.interrupted;) {
     const std::uint64_t pending = std::min(writers_.pending_bytes(), open_memory_);
     window_.note_acknowledged(open_memory_ - pending, clock::now() - committed_at_);
     full_at_ = open_memory_ - pending + window_.limit();
     if (pending < window_.limit() / 8 * 7) return;
-    has_backlog_ = true;
+    backlog_at_ = clock::now();
     // A small window may not fill a batch.
     if (window_.limit() < send_window::most && !std::exchange(is_pushed, true)) writers_.push();
     job_.interrupted.wait_until(clock::now() + std::chrono::milliseconds(5));
@@ -213,8 +214,8 @@ void copy_session::pause_finished(const std::string& topic) {
 }
 
 bool copy_session::is_commit_due() const {
-  return clock::now() >=
-         committed_at_ + (has_backlog_ || open_memory_ >= send_window::most ? busy_interval_ : commit_interval);
+  const clock::time_point now = clock::now();
+  return now >= committed_at_ + (now < backlog_at_ + std::chrono::milliseconds(500) ? busy_interval_ : commit_interval);
 }
 
 void copy_session::commit() {
@@ -223,7 +224,6 @@ void copy_session::commit() {
   window_.note_acknowledged(open_memory_, now - std::exchange(committed_at_, now));
   full_at_ = window_.limit();
   open_records_ = 0;
-  has_backlog_ = false;
   if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
   on_commit_();
   // A run that takes over now finds every record listed.

@@ -75,9 +75,10 @@ class copy_session {
   /// Of the records that were added since the last commit.
   std::uint64_t open_memory_ = 0;
   std::uint64_t open_records_ = 0;
-  /// The `open_memory_` at which the window may be full, and whether it was since the last commit.
+  /// The `open_memory_` at which the window may be full.
   std::uint64_t full_at_ = send_window::least;
-  bool has_backlog_ = false;
+  /// When records last came faster than they could be sent.
+  clock::time_point backlog_at_ = {};
   clock::duration busy_interval_ = {};
   clock::time_point committed_at_ = clock::now();
   clock::time_point checked_at_ = clock::now();
