@@ -8,7 +8,9 @@ set_property(CACHE KAFKA_WITH_YAML PROPERTY STRINGS AUTO ON OFF)
 # Sets `result` to the name of a target for the library, or to nothing.
 function(kafka_find_yaml result)
   set(${result} "" PARENT_SCOPE)
-  find_package(yaml-cpp CONFIG QUIET)
+  if(NOT TARGET yaml-cpp::yaml-cpp AND NOT TARGET yaml-cpp)  # an including project may have its own
+    find_package(yaml-cpp CONFIG QUIET)
+  endif()
   foreach(target IN ITEMS yaml-cpp::yaml-cpp yaml-cpp)  # version 0.7 has only the second
     if(TARGET ${target})
       get_target_property(kind ${target} TYPE)
@@ -41,6 +43,11 @@ if(KAFKA_WITH_YAML STREQUAL "AUTO" OR KAFKA_WITH_YAML)
     set(why "no static yaml-cpp found: install libyaml-cpp-dev")
   endif()
   if(yaml_library)
+    get_target_property(yaml_is_imported ${yaml_library} IMPORTED)
+  endif()
+  if(yaml_library AND NOT yaml_is_imported)
+    set(KAFKA_HAVE_YAML ON)  # it is not built yet, so no check can link it
+  elseif(yaml_library)
     # Debian's library does not link with libc++.
     include(CheckCXXSourceCompiles)
     set(CMAKE_REQUIRED_LIBRARIES ${yaml_library})

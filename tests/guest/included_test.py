@@ -283,6 +283,16 @@ class OwnOpenSsl(IncludingProject):
         self.assertRegex(self.commands()[-1], " -lown_SSL .*-lown_Crypto")
 
 
+class OwnYaml(IncludingProject):
+    def test_kafka_cli_links_the_yaml_cpp_that_the_project_builds(self) -> None:
+        output = self.configure(f"""add_library(yaml-cpp STATIC program.cpp)
+            add_library(yaml-cpp::yaml-cpp ALIAS yaml-cpp)
+            {INCLUDE}""", "-DKAFKA_BUILD_CLI=AUTO", "-DKAFKA_WITH_PROTOBUF=OFF")
+        if "CLI11 not found" in output:
+            self.skipTest("CLI11 is not installed")
+        self.assertIn(" libyaml-cpp.a", self.commands("kafka-cli")[-1])
+
+
 class Librdkafka(IncludingProject):
     PROVIDE = f"set(KAFKA_PROVIDE_RDKAFKA ON)\n{INCLUDE}\n"
 
