@@ -3,6 +3,7 @@
 """private_names_test.py COMPILER NATIVE_ARCHIVE RDKAFKA_ARCHIVE...: the names in librdkafka's archives, and the script that sets them."""
 import os
 import re
+import shutil
 import subprocess
 import sys
 import tempfile
@@ -75,6 +76,19 @@ class Script(unittest.TestCase):
             (self.folder / "sed").chmod(0o755)
             self.assertIn("cannot edit binary files", self.rewrite())
             self.assertEqual(self.archive.read_text(), "as it was built")
+
+    def test_an_archiver_with_other_options_leaves_the_archive_with_a_warning(self) -> None:
+        (self.folder / "ar").write_text("#!/bin/sh\nfalse\n")
+        (self.folder / "ar").chmod(0o755)
+        self.assertIn("cannot write", self.rewrite())
+        self.assertEqual(self.archive.read_text(), "as it was built")
+
+    def test_the_archive_has_no_times_even_if_the_tools_store_them_by_default(self) -> None:
+        for name, arguments in (("ar", 'U"$@"'), ("ranlib", '-U "$@"')):
+            (self.folder / name).write_text(f"#!/bin/sh\n{shutil.which(name)} {arguments}\n")
+            (self.folder / name).chmod(0o755)
+        self.assertEqual(self.rewrite(), "")
+        self.assertEqual(set(re.findall(rb"/\d* +(\d+) +\d+ +\d+ +\d+ +\d+ *`\n", self.archive.read_bytes())), {b"0"})
 
 
 if __name__ == "__main__":

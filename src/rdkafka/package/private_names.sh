@@ -44,6 +44,7 @@ while IFS= read -r object; do
   fi
 done <"$list"
 
-"$ar" qc "$work/new.a" "$work/$name"_*
-"$ranlib" "$work/new.a"
+# D omits times and owners, for reproducible builds. Apple's tools may lack it.
+"$ar" qcD "$work/new.a" "$work/$name"_* 2>/dev/null || "$ar" qc "$work/new.a" "$work/$name"_* || keep_archive "$ar cannot write it"
+"$ranlib" -D "$work/new.a" 2>/dev/null || "$ranlib" "$work/new.a" || keep_archive "$ranlib cannot index it"
 mv "$work/new.a" "$archive"
