@@ -16,6 +16,7 @@ endif()
 if(KAFKA_LINUX)
   add_library(kafka_test_world OBJECT EXCLUDE_FROM_ALL
     ${PROJECT_SOURCE_DIR}/tests/random/world/waits.cpp  # it must precede all system headers
+    ${PROJECT_SOURCE_DIR}/tests/random/world/process.cpp
     ${PROJECT_SOURCE_DIR}/tests/random/world/scheduler.cpp
     ${PROJECT_SOURCE_DIR}/tests/random/world/sockets.cpp
     ${PROJECT_SOURCE_DIR}/tests/random/world/stalls.cpp)

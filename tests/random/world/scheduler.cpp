@@ -10,6 +10,8 @@
 #include <climits>
 #include <ctime>
 
+#include "random/world/process.hpp"
+
 namespace kafka::test::world {
 namespace {
 
@@ -24,6 +26,7 @@ struct task {
   std::int64_t deadline = never;
   bool was_woken = false;
   bool may_stall = false;
+  process* owner = nullptr;
   pthread_t handle{};
   void* (*function)(void*) = nullptr;
   void* argument = nullptr;
@@ -379,6 +382,14 @@ int wake(const void* object, int most) {
   return wake_tasks(object, most);
 }
 
+void process::enter() {
+  self->owner = this;
+}
+
+process* process::current() {
+  return self ? self->owner : nullptr;
+}
+
 int thread_count() {
   const tasks_lock lock;
   return count_tasks(state::ready) + count_tasks(state::waiting);
@@ -393,6 +404,7 @@ int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*fu
   added.function = function;
   added.argument = argument;
   added.may_stall = self->may_stall;
+  added.owner = self->owner;
   if (const int failure = KAFKA_REPLACED(pthread_create)(handle, attributes, run_task, &added)) return failure;
   for (int other = 0; other < tasks_used; ++other) {
     // A detached thread had this handle before.

@@ -45,6 +45,9 @@ void wait_on_descriptor(int descriptor, short events, std::int64_t deadline);
 /// Returns how many threads it woke.
 int wake(const void* object, int most);
 
+/// Where the threads of a suspended process stop: after a wait, so that they hold no lock that another process needs.
+void stop_while_suspended();
+
 int start_thread(pthread_t* handle, const pthread_attr_t* attributes, void* (*function)(void*), void* argument);
 void wait_for_thread(pthread_t handle);
 

@@ -7,13 +7,16 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include <cerrno>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
 
+#include "random/world/process.hpp"
 #include "random/world/scheduler.hpp"
 
 using kafka::test::world::is_inside;
+using kafka::test::world::process;
 
 namespace {
 
@@ -64,6 +67,10 @@ int bind(int descriptor, const sockaddr* address, socklen_t size) noexcept {
 
 int connect(int descriptor, const sockaddr* address, socklen_t size) {
   if (!is_inside()) return KAFKA_REPLACED(connect)(descriptor, address, size);
+  if (process* const own = process::current(); own && !own->adopt_socket(descriptor)) {
+    errno = ENETDOWN;
+    return -1;
+  }
   return with_local_name(KAFKA_REPLACED(connect), descriptor, port_of(address));
 }
 

@@ -18,6 +18,7 @@
 #include <ctime>
 #include <random>
 
+#include "random/world/process.hpp"
 #include "random/world/scheduler.hpp"
 
 using namespace kafka::test::world;
@@ -59,6 +60,7 @@ int wait_for_signal(pthread_cond_t* condition, pthread_mutex_t* mutex, const tim
   const unsigned ticket = ticket_for(condition);
   unlock(mutex);
   const bool signalled = wait_on(condition, ticket, deadline_at(until));
+  stop_while_suspended();
   lock(mutex, pthread_mutex_trylock);
   return signalled ? 0 : ETIMEDOUT;
 }
@@ -113,6 +115,7 @@ int sched_yield() noexcept {
 int nanosleep(const timespec* duration, timespec* left) {
   if (!is_inside()) return KAFKA_REPLACED(nanosleep)(duration, left);
   pass_ns(duration->tv_sec * second + duration->tv_nsec);
+  stop_while_suspended();
   return 0;
 }
 
@@ -120,7 +123,10 @@ int nanosleep(const timespec* duration, timespec* left) {
 int sigtimedwait(const sigset_t* signals, siginfo_t* details, const timespec* timeout) {
   if (!is_inside()) return KAFKA_REPLACED(sigtimedwait)(signals, details, timeout);
   const std::int64_t deadline = timeout ? elapsed_ns() + timeout->tv_sec * second + timeout->tv_nsec : never;
-  for (const timespec no_wait{0, 0};; pass_ns(10 * millisecond)) {
+  process* const own = process::current();
+  for (const timespec no_wait{0, 0};; pass_ns((own ? 100 : 10) * millisecond)) {
+    stop_while_suspended();
+    if (const int sent = own ? own->take_signal() : 0) return sent;
     const int number = KAFKA_REPLACED(sigtimedwait)(signals, details, &no_wait);
     if (number > 0 || elapsed_ns() >= deadline) return number;
   }
@@ -208,6 +214,7 @@ int timerfd_create(int clock, int flags) noexcept {
 int epoll_wait(int descriptor, epoll_event* events, int most, int timeout) {
   if (!is_inside()) return KAFKA_REPLACED(epoll_wait)(descriptor, events, most, timeout);
   if (timeout != 0) wait_on_descriptor(descriptor, POLLIN, deadline_in(timeout));
+  stop_while_suspended();
   return KAFKA_REPLACED(epoll_wait)(descriptor, events, most, 0);
 }
 
