@@ -36,7 +36,8 @@ add_executable(random_programs
   sharing/job_board.cpp
   sharing/member_client.cpp
   sharing/share_member.cpp
-  sharing/share_program.cpp)
+  sharing/share_program.cpp
+  families.cpp)
 set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 11
   UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
 target_compile_options(random_programs PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <span>
 #include <string_view>
 
 namespace kafka::test {
@@ -17,12 +18,11 @@ void run_operations_program();
 struct family {
   std::string_view name;
   void (*run)();
+  /// Whether it uses world/process.hpp. Its threads are then never parallel, and it is not checked for leaks.
+  bool has_processes = false;
 };
 
-constexpr family families[] = {
-    {"producer", run_producer_program},     {"transaction", run_transaction_program}, {"reader", run_reader_program},
-    {"group", run_group_program},           {"processor", run_processor_program},     {"share", run_share_program},
-    {"operations", run_operations_program},
-};
+/// Each program that uses main.cpp defines this.
+[[nodiscard]] std::span<const family> families();
 
 }  // namespace kafka::test

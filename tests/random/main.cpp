@@ -25,7 +25,7 @@ namespace kafka::test {
 namespace {
 
 constexpr const char* usage =
-    R"(usage: random_programs [--parallel] [--jobs N] [--calls | --summary] [--inject BUG KINDS] [FAMILY...]
+    R"([--parallel] [--jobs N] [--calls | --summary] [--inject BUG KINDS] [FAMILY...]
 Runs KAFKA_SIM_SEEDS seeds from KAFKA_SIM_FIRST on, or without KAFKA_SIM_SEEDS as many as fit in KAFKA_RANDOM_SECONDS.
 The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds that once failed run too.
 --parallel runs the threads of a seed at the same time, so that a failure may need several runs to appear again
@@ -38,6 +38,7 @@ families:)";
 
 constexpr std::uint64_t usual_seeds = is_sanitized ? 70 : 700;
 constexpr std::uint64_t usual_parallel_seeds = is_sanitized ? 70 : 245;
+constexpr std::uint64_t usual_seeds_with_processes = is_sanitized ? 6 : 30;
 /// How many seeds --inject may try for each one that counts.
 constexpr std::uint64_t attempts_per_injection = 200;
 
@@ -124,7 +125,8 @@ class runner {
   bool run() {
     const std::uint64_t first = setting("KAFKA_SIM_FIRST", 1);
     const std::chrono::seconds time(std::getenv("KAFKA_SIM_SEEDS") ? 0 : setting("KAFKA_RANDOM_SECONDS", 0));
-    const std::uint64_t usual = options_.is_parallel ? usual_parallel_seeds : usual_seeds;
+    std::uint64_t usual = options_.is_parallel ? usual_parallel_seeds : usual_seeds;
+    if (options_.chosen.front()->has_processes) usual = usual_seeds_with_processes;
     const std::uint64_t count = time.count() > 0 ? UINT64_MAX : setting("KAFKA_SIM_SEEDS", usual);
     if (planned_bug() != bug::none) return run_with_bug(first, setting("KAFKA_SIM_SEEDS", 1));
     if (!std::getenv("KAFKA_SIM_FIRST") && !std::getenv("KAFKA_SIM_SEEDS")) start_failed_seeds();
@@ -241,8 +243,8 @@ class runner {
 
 bool parse(const std::vector<std::string_view>& arguments, options& into) {
   for (std::size_t at = 0; at < arguments.size(); ++at) {
-    if (const family* named = std::ranges::find(families, arguments[at], &family::name); named != std::end(families)) {
-      into.chosen.push_back(named);
+    if (const auto named = std::ranges::find(families(), arguments[at], &family::name); named != families().end()) {
+      into.chosen.push_back(&*named);
     } else if (arguments[at] == "--jobs" && at + 1 < arguments.size()) {
       into.jobs = std::strtoul(arguments[++at].data(), nullptr, 10);
       if (into.jobs == 0) return false;
@@ -263,10 +265,10 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
     }
   }
   if (into.chosen.empty()) {
-    for (const family& one : families) into.chosen.push_back(&one);
+    for (const family& one : families()) into.chosen.push_back(&one);
   }
   if (into.jobs == 0) into.jobs = into.is_parallel ? 1 : std::max(1U, std::thread::hardware_concurrency());
-  return true;
+  return !into.is_parallel || std::ranges::none_of(into.chosen, &family::has_processes);
 }
 
 }  // namespace
@@ -277,8 +279,8 @@ int main(int argc, char** argv) try {
   options given;
   if (parse({argv + 1, argv + argc}, given)) return runner(argv[0], std::move(given)).run() ? 0 : 1;
   std::string text = usage;
-  for (const family& one : families) text.append(" ").append(one.name);
-  std::fprintf(stderr, "%s\n", text.c_str());
+  for (const family& one : families()) text.append(" ").append(one.name);
+  std::fprintf(stderr, "usage: %s %s\n", argv[0], text.c_str());
   return 2;
 } catch (const std::system_error& failure) {
   std::fprintf(stderr, "%s\n", failure.what());

@@ -44,7 +44,7 @@ std::int64_t run_once(const family& of, std::uint64_t seed) {
       broken("exception", {thrown.what()});
     }
   }).join();
-  if (!pass_until([] { return world::thread_count() == 1; }, 10s))
+  if (!of.has_processes && !pass_until([] { return world::thread_count() == 1; }, 10s))
     broken("remains", {world::thread_count() - 1, " threads outlive their clients"});
   return world::heap_bytes() - before;
 }
@@ -69,8 +69,11 @@ void run_seed(const family& of, std::uint64_t seed, world::threading how) {
   });
   const int descriptors = open_descriptors();
   const std::int64_t grown = run_once(of, seed);
-  if (const int left = open_descriptors() - descriptors; left > 0) broken("remains", {left, " descriptors stay open"});
-  if (grown > static_bytes_max) broken("remains", {grown, " bytes stay allocated"});
+  if (!of.has_processes) {
+    if (const int left = open_descriptors() - descriptors; left > 0)
+      broken("remains", {left, " descriptors stay open"});
+    if (grown > static_bytes_max) broken("remains", {grown, " bytes stay allocated"});
+  }
 #ifdef KAFKA_COVERAGE
   __gcov_dump();  // _exit would discard the counts
 #endif
