@@ -1,0 +1,44 @@
+# SPDX-License-Identifier: Apache-2.0
+# kafka-cli copy in the virtual time of the random programs; tests/README.md describes the suite.
+if(NOT (TARGET kafka_cli_parts AND TARGET kafka_test_virtual_time
+    AND KAFKA_HAVE_ZLIB AND KAFKA_HAVE_SNAPPY AND KAFKA_HAVE_LZ4 AND KAFKA_HAVE_ZSTD))
+  return()
+endif()
+
+add_executable(copy_programs
+  ../random/frame/injection.cpp
+  ../random/frame/program.cpp
+  ../random/frame/seed.cpp
+  ../random/main.cpp
+  ../random/world/heap.cpp
+  cli_process.cpp
+  copy_program.cpp
+  disturbances.cpp
+  families.cpp
+  guards.cpp
+  judge.cpp
+  migration.cpp)
+set_target_properties(copy_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
+  UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
+set_source_files_properties(../random/world/heap.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-sanitize=all)
+target_compile_options(copy_programs PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
+target_include_directories(copy_programs PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(copy_programs PRIVATE kafka_cli_parts asio_kafka_fake asio_kafka_client asio_kafka_internal kafka_test_world)
+target_link_options(copy_programs PRIVATE ${kafka_fast_linker} LINKER:--wrap=fwrite,--wrap=_exit)
+kafka_trust_strings(copy_programs)
+
+add_test(NAME copy/random_migrations_are_exact COMMAND copy_programs --jobs 1 copy)
+set_tests_properties(copy/random_migrations_are_exact PROPERTIES LABELS copy TIMEOUT 900)
+
+function(kafka_test_copy name seeds)
+  add_test(NAME copy/${name} COMMAND copy_programs --jobs 1 ${ARGN})
+  set_tests_properties(copy/${name} PROPERTIES LABELS copy TIMEOUT 900 ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=${seeds}")
+endfunction()
+kafka_test_copy(records_are_not_committed_without_their_progress 2 unlisted-records)
+kafka_test_copy(a_target_that_is_truncated_during_a_run_is_given_up 2 truncated-target)
+kafka_test_copy(a_source_that_is_recreated_at_any_request_is_not_continued 1 recreated-source)
+kafka_test_copy(the_producer_of_a_new_codec_writes_nothing_after_a_takeover 2 new-codec)
+kafka_test_copy(a_transaction_that_a_failed_run_left_open_is_aborted_by_the_next 2 abandoned-transaction)
+kafka_test_copy(checker_reports_a_lost_record 2 --inject lost lost-record copy)
+kafka_test_copy(checker_reports_a_repeated_record 2 --inject repeated repeated-record copy)
+kafka_test_copy(checker_reports_a_group_that_skips_a_record 2 --inject premature group-skips copy)

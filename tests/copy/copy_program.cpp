@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: Apache-2.0
+// A random migration: runs of kafka-cli copy start, meet and die, while the topics and the clusters change. In the end,
+// all causes of failure are removed as docs/copying.md advises, and a last run must succeed.
+#include <algorithm>
+#include <csignal>
+
+#include "copy/disturbances.hpp"
+#include "copy/families.hpp"
+#include "copy/judge.hpp"
+
+namespace kafka::test {
+namespace {
+
+fake_cluster_options any_side(const char* role) {
+  const fake_cluster_options options{
+      .nodes = between(1, 3), .broker_version = one_of({"3.9", "4.4"}), .delay = one_of({0ms, 2ms, 20ms, 100ms})};
+  note({"the ", role, " has ", options.nodes, " nodes of ", options.broker_version, " at ", options.delay});
+  return options;
+}
+
+class copy_program {
+ public:
+  void run() {
+    set_up();
+    for (int left = between(5, 40); left > 0; --left) {
+      if (judge_.running().empty() && chance(60)) start_run();
+      // Counting requests finds the short moments between the steps of a run.
+      both_.await_requests(between(1, one_of({3, 15, 80})), one_of({300ms, 2500ms, 7000ms}));
+      (this->*any_in(events_))();
+      judge_exits();
+    }
+    settle();
+    finish();
+  }
+
+ private:
+  using event = void (copy_program::*)();
+
+  void set_up() {
+    names_.resize(static_cast<std::size_t>(between(1, 3)));
+    both_.target.set_marker_delay(one_of({0ms, 0ms, 30ms}));
+    for (const std::string& name : names_) {
+      both_.create_source(name, between(1, 3), chance(30));
+      if (chance(20)) both_.create_target(name, chance(30));
+      start_groups(name);
+    }
+    for (int left = between(0, 4); left > 0; --left) write();
+    // Each migration has only some kinds of events, so that one kind does not hide or excuse the effects of another.
+    const auto allow = [this](event what, int percent, std::size_t weight) {
+      if (chance(percent)) events_.insert(events_.end(), weight, what);
+    };
+    allow(&copy_program::write, 100, 6);
+    allow(&copy_program::consume, 100, 2);
+    allow(&copy_program::start_run, 60, 2);
+    allow(&copy_program::stop_run, 60, 3);
+    allow(&copy_program::kill_after_append, 50, 2);
+    allow(&copy_program::suspend_run, 30, 1);
+    allow(&copy_program::transact, 50, 3);
+    allow(&copy_program::compact, 50, 2);
+    allow(&copy_program::expire, 25, 2);
+    allow(&copy_program::recreate, 15, 1);
+    allow(&copy_program::grow, 20, 1);
+    allow(&copy_program::disturb_requests, 50, 3);
+    allow(&copy_program::disturb_node, 30, 1);
+    allow(&copy_program::slow_down, 30, 1);
+  }
+
+  /// The group `all` reads every topic, and each topic has a group of its own name.
+  void start_groups(const std::string& topic) {
+    for (const std::string& group : words{"all", topic}) both_.commit_offset(group, {topic, 0}, 0);
+  }
+
+  /// Often the same again, so that events meet.
+  topic_partition any_partition() {
+    const std::vector<topic_partition> all = both_.partitions_of(any_in(names_));
+    if (chance(40)) busy_ = any_in(all);
+    return busy_;
+  }
+
+  words in_any_mode(words options) const {
+    if (!chance(transactions_percent_)) options.emplace_back("--no-transactions");
+    return options;
+  }
+
+  void judge_exits() {
+    pass(40ms);  // for the markers
+    judge_.judge_exits(std::max(source_faults_.felt_until(), target_faults_.felt_until()));
+  }
+
+  // --- events
+
+  void start_run() {
+    if (judge_.running().size() >= 2 || runs_left_-- <= 0) return;
+    const words topics = chance(60) ? names_ : words{any_in(names_)};
+    words options = in_any_mode(one_of<words>({{}, {}, {"--follow"}, {"--follow"}, {"--cut-over"}}));
+    if (chance(20)) options.emplace_back("--force");
+    if (chance(15)) options.emplace_back("--rate=40");
+    if (chance(15)) options.insert(options.end(), {"-z", one_of({"none", "lz4"})});
+    if (chance(30)) options.insert(options.end(), {"--to-property", "batch.size=2000"});
+    judge_.start(topics, one_of<words>({{}, {}, {"all"}, topics}), std::move(options));
+  }
+
+  void stop_run() {
+    const std::vector<judged_run*> running = judge_.running();
+    if (running.empty()) return;
+    cli_process& process = any_in(running)->process;
+    if (chance(50)) {
+      write();
+      both_.await_requests(between(1, 12), 2s);
+    }
+    chance(75) ? process.end() : interrupt(process);
+  }
+
+  /// Between records and their progress. The topics change before the next run starts.
+  void kill_after_append() {
+    write();
+    if (judge_.running().empty()) start_run();
+    const auto end = [this] {
+      return both_.target_has(busy_) ? both_.target.end_offset(busy_.topic, busy_.partition) : 0;
+    };
+    const std::int64_t before = end();
+    if (judge_.running().empty() || !pass_until([&] { return end() > before; }, 8s, 20ms)) return;
+    for (judged_run* run : judge_.running()) run->process.end();
+    for (int left = between(0, 4); left > 0; --left) (this->*any_in(events_))();
+  }
+
+  static void interrupt(cli_process& process) {
+    note({process.name, " gets SIGINT"});
+    process.send_signal(SIGINT);
+  }
+
+  void suspend_run() {
+    const std::vector<judged_run*> running = judge_.running();
+    // A run without transactions cannot be fenced; see docs/copying.md.
+    if (running.empty() || running.front()->process.has("--no-transactions")) return;
+    judged_run& run = *running.front();
+    note({run.process.name, " is suspended"});
+    run.was_suspended = true;
+    run.process.suspend();
+    write();
+    if (chance(70)) start_run();
+    pass(one_of({500ms, 8000ms, 8000ms, 80'000ms}));
+    note({run.process.name, " continues"});
+    run.process.resume();
+  }
+
+  void write() {
+    using enum compression;
+    if (changes_codecs_ && chance(40)) codec_ = one_of({none, gzip, snappy, lz4, zstd});
+    both_.write(any_partition(), between(1, one_of({3, 40})), codec_, one_of({10U, 10U, 2000U}));
+  }
+
+  void consume() {
+    const topic_partition where = any_partition();
+    const std::string group = chance(50) ? "all" : where.topic;
+    const int from = static_cast<int>(both_.at(where).groups[group]), end = static_cast<int>(both_.stable_end(where));
+    both_.commit_offset(group, where, chance(30) ? end : between(from, end));
+  }
+
+  void transact() {
+    if (both_.open_partition) return both_.end_transaction(chance(60));
+    const topic_partition where = any_partition();
+    both_.open_transaction(where, between(1, 5));
+    if (chance(50)) both_.write(where, between(1, 5));
+  }
+
+  void compact() {
+    if (chance(30) && both_.target_has({progress_topic, 0})) {
+      note({"the progress topic is compacted"});
+      both_.target.compact(progress_topic, 0);
+    }
+    const topic_partition where = any_partition();
+    if (!both_.topics.at(where.topic).is_compacted) return;
+    const bool is_target = chance(30) && both_.target_has(where);
+    note({is_target ? "the target " : "the source ", to_string(where), " is compacted"});
+    (is_target ? both_.target : both_.source).compact(where.topic, where.partition);
+  }
+
+  void expire() {
+    const topic_partition where = any_partition();
+    const int start = static_cast<int>(both_.source.start_offset(where.topic, where.partition));
+    both_.delete_before(where, between(start, static_cast<int>(both_.stable_end(where))));
+  }
+
+  void recreate() {
+    const std::string& topic = any_in(names_);
+    judge_.judge_targets();
+    if (chance(50) && both_.target_has({topic, 0})) return both_.create_target(topic);
+    both_.recreate_source(topic);
+    start_groups(topic);
+    both_.write({topic, 0}, between(1, 60));
+  }
+
+  void grow() {
+    // Before a copy has begun, a target with fewer partitions is refused.
+    if (const std::string& topic = any_in(names_); !both_.copied({topic, 0}).empty()) both_.add_partition(topic);
+  }
+
+  void disturb_requests() { (chance(75) ? target_faults_ : source_faults_).disturb_requests(); }
+  void slow_down() { target_faults_.slow_down(); }
+
+  void disturb_node() {
+    if (chance(30)) return source_faults_.disturb_node(any_partition());
+    const topic_partition where = chance(30) ? topic_partition{progress_topic, 0} : any_partition();
+    if (both_.target_has(where)) target_faults_.disturb_node(where);
+  }
+
+  // --- the end
+
+  /// Ends the faults. Followers must catch up, and the other runs must end.
+  void settle() {
+    source_faults_.heal();
+    target_faults_.heal();
+    both_.end_transaction(chance(60));
+    note({"the faults end"});
+    for (judged_run* run : judge_.running()) {
+      if (!run->process.has("--follow")) run->process.wait();
+    }
+    for (const judged_run* run : judge_.running()) judge_.judge_follower(*run);
+    judge_exits();
+    judge_.judge_targets();
+  }
+
+  void stop_followers() {
+    for (judged_run* run : judge_.running()) {
+      interrupt(run->process);
+      run->process.wait(6s);
+    }
+    judge_exits();
+  }
+
+  void cut_over_too_early() {
+    cli_process& process = judge_.start(names_, {}, in_any_mode({"--cut-over"})).process;
+    for (const millis end = now() + 2min; process.is_running() && now() < end; pass(500ms)) write();
+    if (process.wait() != 1 || !process.said("nothing was changed"))
+      broken("unsafe-cut-over", {process.name, " has not refused a source that gets records"});
+    judge_exits();
+  }
+
+  void finish() {
+    bool needs_force = false;
+    for (const auto& [name, topic] : both_.topics) {
+      if (topic.recreated || topic.target_expires) {
+        stop_followers();
+        judge_.start_afresh(name);
+      }
+      needs_force |= judge_.may_have_lost(name);
+    }
+    if (!needs_force && chance(15)) cut_over_too_early();
+    words options = in_any_mode(chance(60) ? words{"--cut-over"} : words{});
+    if (needs_force) {
+      judge_.start(names_, {}, options).process.wait();
+      options.emplace_back("--force");
+    }
+    words groups = names_;
+    groups.emplace_back("all");
+    cli_process& last = judge_.start(names_, groups, options).process;
+    if (last.wait() != 0) broken("last-run-fails", {last.name, ": ", last.failure});
+    stop_followers();
+    if (last.exit_code == 0) judge_.judge_status(any_in(names_));
+  }
+
+  const fake_cluster_options source_options_ = any_side("source");
+  const fake_cluster_options target_options_ = any_side("target");
+  migration both_{source_options_, target_options_};
+  copy_judge judge_{both_};
+  disturbances source_faults_{both_.source,
+                              "source",
+                              source_options_.nodes,
+                              {api_key::fetch, api_key::list_offsets, api_key::metadata, api_key::offset_fetch}};
+  disturbances target_faults_{
+      both_.target,
+      "target",
+      target_options_.nodes,
+      {api_key::produce, api_key::end_txn, api_key::init_producer_id, api_key::add_partitions_to_txn, api_key::fetch,
+       api_key::list_offsets, api_key::metadata, api_key::offset_commit}};
+  words names_{"a", "b", "c"};
+  topic_partition busy_{"a", 0};
+  std::vector<event> events_;
+  const int transactions_percent_ = one_of({0, 0, 50, 100, 100});
+  const bool changes_codecs_ = chance(50);
+  compression codec_ = compression::none;
+  /// The threads and descriptors of killed runs remain.
+  int runs_left_ = 7;
+};
+
+}  // namespace
+
+void run_copy_program() {
+  copy_program().run();
+}
+
+}  // namespace kafka::test

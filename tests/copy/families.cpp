@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "copy/families.hpp"
+
+#include "random/families.hpp"
+
+namespace kafka::test {
+
+std::span<const family> families() {
+  static constexpr family all[] = {
+      {"copy", run_copy_program, true},
+      {"unlisted-records", run_unlisted_records, true},
+      {"truncated-target", run_truncated_target, true},
+      {"recreated-source", run_recreated_source, true},
+      {"new-codec", run_new_codec, true},
+      {"abandoned-transaction", run_abandoned_transaction, true},
+  };
+  return all;
+}
+
+}  // namespace kafka::test

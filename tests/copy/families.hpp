@@ -1,0 +1,14 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+namespace kafka::test {
+
+void run_copy_program();
+
+void run_unlisted_records();
+void run_truncated_target();
+void run_recreated_source();
+void run_new_codec();
+void run_abandoned_transaction();
+
+}  // namespace kafka::test

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+// Scripts for coincidences that random migrations seldom draw. The seed only chooses the order of the threads.
+#include <algorithm>
+
+#include "copy/families.hpp"
+#include "copy/migration.hpp"
+
+namespace kafka::test {
+namespace {
+
+const topic_partition orders{"orders", 0};
+
+void expect_exit(cli_process& run, int code, std::string_view phrase = {}) {
+  if (run.wait(20s) != code || !run.said(phrase))
+    broken("wrong-exit", {run.name, " should exit with ", code, " and say '", phrase, "'"});
+}
+
+void expect_copied(const migration& both, const std::vector<int>& numbers) {
+  std::vector<int> found;
+  std::string text;
+  for (const record& each : both.copied(orders)) text += joined({" ", found.emplace_back(number_of(each.value))});
+  if (found != numbers) broken("wrong-records", {"the target has the records", text});
+}
+
+/// The follower has not written to the partition before, so no sequence number reveals the truncation.
+cli_process& follow_into_truncation(migration& both, words arguments) {
+  both.create_source(orders.topic, 1);
+  both.write(orders, 3);
+  expect_exit(both.copy(arguments), 0);
+  arguments.emplace_back("--follow");
+  cli_process& follower = both.copy(arguments);
+  pass(5s);
+  both.target.elect_uncleanly(orders.topic, 0, 3 - both.target.leader(orders.topic, 0), 0);
+  both.write(orders, 5);
+  return follower;
+}
+
+}  // namespace
+
+void run_unlisted_records() {
+  migration both({.nodes = 2}, {.nodes = 2});
+  expect_exit(follow_into_truncation(both, {"orders"}), 1);
+  expect_copied(both, {});
+}
+
+void run_truncated_target() {
+  migration both({.nodes = 2}, {.nodes = 2});
+  expect_exit(follow_into_truncation(both, {"orders", "--no-transactions"}), 1, "truncated or recreated");
+}
+
+void run_recreated_source() {
+  for (int requests = 1;; ++requests) {
+    migration both;
+    both.create_source(orders.topic, 1);
+    both.write(orders, 2);
+    expect_exit(both.copy({"orders"}), 0);
+    both.write(orders, 2);
+    cli_process& run = both.copy({"orders"});
+    if (!both.await_requests(requests, 3s, [&run] { run.suspend(); })) return expect_exit(run, 0);
+    both.recreate_source(orders.topic);
+    both.write(orders, 6);
+    run.resume();
+    if (run.wait() == 0) expect_copied(both, {0, 1, 2, 3});
+    if (std::ranges::any_of(both.copied(orders), [](const record& each) { return number_of(each.value) > 3; }))
+      return broken("mixed-sources", {run.name, " has continued in the new topic"});
+  }
+}
+
+void run_new_codec() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  cli_process& follower = both.copy({"orders", "--follow"});
+  pass(5s);
+  follower.suspend();
+  both.write(orders, 3, compression::gzip, 1000);
+  expect_exit(both.copy({"orders"}), 0);
+  follower.resume();
+  expect_exit(follower, 1, "taken over");
+  expect_copied(both, {0, 1, 2});
+}
+
+void run_abandoned_transaction() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  cli_process& follower = both.copy({"orders", "--follow", "--timeout", "2"});
+  pass(5s);
+  const auto outage = both.target.control(
+      api_key::end_txn, [](fake_request& request) { return request.fail(broker_errc::coordinator_load_in_progress); });
+  both.write(orders, 3);
+  expect_exit(follower, 1);
+  both.target.remove_control(outage);
+  // Long before the transaction's timeout.
+  expect_exit(both.copy({"orders"}), 0);
+  expect_copied(both, {0, 1, 2});
+}
+
+}  // namespace kafka::test
