@@ -13,6 +13,7 @@ std::span<const family> families() {
       {"recreated-source", run_recreated_source, true},
       {"new-codec", run_new_codec, true},
       {"abandoned-transaction", run_abandoned_transaction, true},
+      {"abandoned-request", run_abandoned_request, true},
   };
   return all;
 }

@@ -10,5 +10,6 @@ void run_truncated_target();
 void run_recreated_source();
 void run_new_codec();
 void run_abandoned_transaction();
+void run_abandoned_request();
 
 }  // namespace kafka::test

@@ -94,4 +94,18 @@ void run_abandoned_transaction() {
   expect_copied(both, {0, 1, 2});
 }
 
+void run_abandoned_request() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  both.copy({"--pattern", "orders", "--follow-new", "--no-transactions", "--timeout", "3"});
+  pass(3s);
+  both.target.control(api_key::produce, [](fake_request& request) { return request.delay(20s); }, 1);
+  both.write(orders, 3);
+  pass(1s);
+  cli_process& next = both.copy({"orders", "--no-transactions"});
+  pass(40s);
+  expect_exit(next, 0, "waiting a moment");
+  expect_copied(both, {0, 1, 2});
+}
+
 }  // namespace kafka::test

@@ -245,8 +245,11 @@ void topic_claims::release_all() {
 }
 
 void topic_claims::release(bool all) {
+  // A run that only waits for new topics must fall silent, because it may never be able to end its claims.
+  const bool falls_silent = heartbeat_ && (all || job_.active().empty());
+  const bool has_heartbeats = falls_silent && heartbeat_->stop();
+  if (falls_silent) heartbeat_.reset();
   // The next run must still fence this one, or wait for its requests.
-  const bool has_heartbeats = all && heartbeat_ && heartbeat_->stop();
   if (!job_.unsettled.empty()) return;
   topic_list due;
   entries records;
@@ -260,7 +263,6 @@ void topic_claims::release(bool all) {
   }
   write(records, all ? std::optional(job_.interrupted.closing_time()) : std::nullopt);
   for (topic_copy* topic : due) topic->claim.reset();
-  if (heartbeat_ && job_.active().empty()) heartbeat_->urgent_from = clock::time_point::max();
 }
 
 void topic_claims::write(const entries& records, std::optional<std::chrono::milliseconds> patience) {
