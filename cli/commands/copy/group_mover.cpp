@@ -26,6 +26,19 @@ std::vector<group_offsets> list_offsets_of(copy_cluster& cluster, const std::vec
   return is_too_old ? cluster.admin->list_group_offsets(queries) : listed;
 }
 
+partition_offsets offsets_in(copy_cluster& cluster, const std::string& group,
+                             const std::vector<topic_partition>& partitions) {
+  if (partitions.empty()) return {};
+  const group_offsets listed = list_offsets_of(cluster, {{group, partitions}}).at(0);
+  cluster.check(listed.failure);
+  partition_offsets offsets;
+  for (const group_offset_result& each : listed.offsets) {
+    cluster.check(each.failure);
+    offsets[each.stored.partition] = each.stored.offset;
+  }
+  return offsets;
+}
+
 /// What `step` throws, so that one group does not stop the others. Empty if it succeeds.
 std::string obstacle_of(const std::function<void()>& step) {
   try {
@@ -110,6 +123,7 @@ void group_mover::preview(findings& found) {
       check_no_members(job_.target, group.in_target);
       check_copied(positions, true);
       if (!job_.options.cuts_over) return;
+      check_uncommitted(group.name, source_offsets(positions));
       translate(positions);
       std::erase_if(positions, [](const group_position& each) {
         return !each.part->stored || each.source.offset > each.part->page.next;
@@ -213,6 +227,30 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
   if (const auto uncopied = job_.source.first_records(after); !uncopied.empty()) throw ahead(uncopied.begin()->first);
 }
 
+/// In these partitions, a move leaves the start to the consumers' reset policy, or to an offset from a rehearsal.
+void group_mover::check_uncommitted(const std::string& group, const partition_offsets& committed) {
+  std::vector<topic_partition> targets;
+  std::vector<std::string> unread;
+  for (const topic_copy* topic : job_.active()) {
+    const auto first = committed.lower_bound({topic->source.name, 0});
+    const bool is_read = first != committed.end() && first->first.topic == topic->source.name;
+    for (const auto& [number, part] : topic->partitions) {
+      const topic_partition where{topic->source.name, number};
+      if (committed.contains(where)) continue;
+      if (is_read && part.likely_end > part.page.begin) unread.push_back(to_string(where));
+      if (part.page.records > 0) targets.push_back({topic->target.name, number});
+    }
+  }
+  for (const auto& [where, offset] : offsets_in(job_.target, group, targets)) {
+    if (offset > 0)
+      allow_skipping("group " + group + " keeps its offset in the target " + to_string(where) +
+                     ", but has none in the source; kafka-cli groups delete-offsets removes it");
+  }
+  if (!unread.empty())
+    job_.warn("group " + group + " has no offset in " + list_names(unread) +
+              ", so auto.offset.reset=latest may skip the records there; kafka-cli groups reset-offsets sets one");
+}
+
 void group_mover::translate(group_positions& positions) {
   const partition_offsets offsets = translated(job_, source_offsets(positions));
   for (group_position& each : positions) {
@@ -252,15 +290,7 @@ void group_mover::skip_to_records(const std::string& group, group_positions& pos
 }
 
 void group_mover::drop_reached(const std::string& group, group_positions& positions) {
-  if (positions.empty()) return;
-  const group_offsets listed =
-      list_offsets_of(job_.target, {{group, partitions_in(positions, &group_position::target)}}).at(0);
-  job_.target.check(listed.failure);
-  partition_offsets present;
-  for (const group_offset_result& each : listed.offsets) {
-    job_.target.check(each.failure);
-    present[each.stored.partition] = each.stored.offset;
-  }
+  partition_offsets present = offsets_in(job_.target, group, partitions_in(positions, &group_position::target));
   std::erase_if(positions, [&](const group_position& each) {
     const std::int64_t reached = present.try_emplace(each.target.partition, -1).first->second;
     if (reached > each.target.offset)

@@ -55,6 +55,7 @@ class group_mover {
   // These throw std::runtime_error or kafka::error with the reason why the group stays as it is.
   [[nodiscard]] group_positions positions_of(const group_view& group);
   void check_copied(const group_positions& positions, bool is_preview);
+  void check_uncommitted(const std::string& group, const partition_offsets& committed);
   void translate(group_positions& positions);
   void skip_to_records(const std::string& group, group_positions& positions);
   /// Drops the positions that the group already has in the target.
