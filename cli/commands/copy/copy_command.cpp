@@ -1,6 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/copy/copy_command.hpp"
-
 #include <algorithm>
 #include <chrono>
 #include <stdexcept>

@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "cli/commands/commands.hpp"
-#include "cli/commands/copy/copy_command.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
 #include "cli/text/usage_error.hpp"

@@ -50,4 +50,7 @@ struct copy_options {
   watch_options watch;
 };
 
+/// The work of the command `copy`.
+void copy_topics(const copy_options& options, context& work);
+
 }  // namespace kafka::cli::copying
