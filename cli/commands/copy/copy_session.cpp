@@ -33,7 +33,8 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
       watch_(watch),
       on_commit_(std::move(on_commit)),
       writers_(job, claims),
-      reader_(paced_reader_config(job)) {
+      reader_(paced_reader_config(job)),
+      window_(writer_config(job, std::nullopt).buffer_memory) {
   claims.take_over();
   refresh_topics(job);
   plan_partitions(job, plan_stage::fenced);

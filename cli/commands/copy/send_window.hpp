@@ -15,16 +15,20 @@ class send_window {
   static constexpr std::uint64_t least = 128U << 10U;
   static constexpr std::uint64_t most = 32U << 20U;
 
+  /// Leaves room in the producer's buffer, because a send that blocks fails during an outage.
+  explicit send_window(std::uint64_t buffer_memory = 2 * most) : most_(std::clamp(buffer_memory / 2, most / 2, most)) {}
+
   [[nodiscard]] std::uint64_t limit() const noexcept { return limit_; }
 
   /// Both count from the last commit.
   void note_acknowledged(std::uint64_t bytes, std::chrono::duration<double> took) noexcept {
     const auto fitting = static_cast<std::uint64_t>(static_cast<double>(bytes) * (took > goal / 2 ? goal / took : 2));
-    limit_ = std::clamp(fitting, took > goal ? least : limit_, most);
+    limit_ = std::clamp(fitting, took > goal ? least : limit_, most_);
   }
 
  private:
   static constexpr std::chrono::milliseconds goal{5000};
+  std::uint64_t most_;
   std::uint64_t limit_ = least;
 };
 

@@ -109,5 +109,11 @@ TEST_CASE("the window of a copy grows only while it is full and responses are fa
   CHECK(size.limit() == send_window::most / 4);
 }
 
+TEST_CASE("the send window of a copy leaves room in a buffer of Java's default size") {
+  send_window size(32U << 20U);
+  size.note_acknowledged(send_window::most, std::chrono::seconds(1));
+  CHECK(size.limit() == 16U << 20U);
+}
+
 }  // namespace
 }  // namespace kafka::cli::copying
