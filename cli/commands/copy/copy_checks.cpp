@@ -119,8 +119,7 @@ std::string earlier_deletion(const topic_settings& source, const topic_settings&
 }
 
 void check_complete(const progress_page& page, const std::string& source_name, findings& found) {
-  // A range of time leaves out records by design.
-  if (page.complete_from == page.begin || page.time_to >= 0) return;
+  if (!page.lacks_records()) return;
   found.push_back({finding::needs::force, "the target lacks records that " + source_name + " had before offset " +
                                               std::to_string(page.complete_from)});
 }

@@ -75,6 +75,8 @@ struct progress_page {
   [[nodiscard]] std::int64_t target_end() const noexcept {
     return runs.empty() ? target_from : runs.back().target + runs.back().count;
   }
+  /// Whether runs have left out records. A range of time does so by design.
+  [[nodiscard]] bool lacks_records() const noexcept { return complete_from != begin && time_to < 0; }
 
   /// Adds records that follow the earlier ones. If the page is full, returns it and becomes the next one.
   [[nodiscard]] std::optional<progress_page> add(const offset_run& run);

@@ -25,6 +25,7 @@ const char* topic_copy::state() const noexcept {
   if (!any([](const partition_copy& part) { return part.stored.has_value(); })) return "new";
   if (any([](const partition_copy& part) { return part.page.others_from >= 0; })) return "mixed";
   if (lag() > 0) return "behind";
+  if (any([](const partition_copy& part) { return part.page.lacks_records(); })) return "incomplete";
   return any([](const partition_copy& part) { return part.watch.first_other >= 0; }) ? "cut-over" : "current";
 }
 
