@@ -83,7 +83,8 @@ consumer_config copy_cluster::reader_config() const {
   return config;
 }
 
-void copy_cluster::scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed, up_to end) {
+void copy_cluster::scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed, up_to end,
+                        std::optional<consumer>* kept) {
   partition_spans open;
   std::vector<assignment> starts;
   for (const auto& [where, span] : spans) {
@@ -96,7 +97,7 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
   config.read_committed = end == up_to::last_stable;
   // A fetch that waits at the end of one partition must not hold up the others.
   config.fetch_wait_max = std::chrono::milliseconds(20);
-  consumer reader(config);
+  consumer reader = kept && *kept ? *std::exchange(*kept, std::nullopt) : consumer(config);
   reader.assign(std::move(starts));
   std::vector<topic_partition> finished;
   const auto finish_if = [&](const auto& condition) {
@@ -139,6 +140,7 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
     }
     if (!finished.empty()) reader.pause(std::exchange(finished, {}));
   }
+  if (kept) kept->emplace(std::move(reader)).unsubscribe();
 }
 
 bool copy_cluster::skip_deleted(consumer& reader, const topic_partition& where) {

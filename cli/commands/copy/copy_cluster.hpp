@@ -47,9 +47,10 @@ class copy_cluster {
   /// For a consumer of committed records that has no group and never moves its position by itself.
   [[nodiscard]] consumer_config reader_config() const;
   /// Passes the records of each span to `visit`, until that returns false for the partition. Skips records that are
-  /// deleted meanwhile. With `high_watermark`, includes those of open and aborted transactions.
+  /// deleted meanwhile. With `high_watermark`, includes those of open and aborted transactions. `kept` holds the
+  /// consumer for the next such scan, which then needs no new connections.
   void scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed = nullptr,
-            up_to end = up_to::last_stable);
+            up_to end = up_to::last_stable, std::optional<consumer>* kept = nullptr);
   /// The offset of the first committed record of each span that has one.
   [[nodiscard]] std::map<topic_partition, std::int64_t> first_records(const partition_spans& spans,
                                                                       topic_failures* failed = nullptr);

@@ -84,7 +84,7 @@ void progress_topic::read_available(std::chrono::milliseconds timeout) {
   claims_end_ = std::max(claims_end_, pages_end_);
 }
 
-void progress_topic::read_claims() {
+void progress_topic::read_claims(bool is_regular) {
   if (!exists()) return;
   const offset_span span = log(copy_cluster::up_to::high_watermark);
   skip_written();
@@ -92,8 +92,11 @@ void progress_topic::read_claims() {
     if (run_in(record.key())) note_claim(record.key(), record.value(), record.offset());
     return true;
   };
+  const auto now = std::chrono::steady_clock::now();
+  if (now > others_wrote_at_ + std::chrono::seconds(15)) claims_reader_.reset();
+  if (span.to > claims_end_) others_wrote_at_ = now;
   cluster_.scan({{place_, {std::max(span.from, claims_end_), span.to}}}, note, nullptr,
-                copy_cluster::up_to::high_watermark);
+                copy_cluster::up_to::high_watermark, is_regular ? &claims_reader_ : nullptr);
   claims_end_ = std::max(claims_end_, span.to);
 }
 

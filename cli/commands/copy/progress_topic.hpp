@@ -48,7 +48,8 @@ class progress_topic {
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
   /// Reads the new claims. They are written outside transactions, so this does not wait for any.
-  void read_claims();
+  /// `is_regular`: it is called again within seconds.
+  void read_claims(bool is_regular = false);
   /// Spares read_claims what this run has written. Thread-safe. Claims must also be passed to note_claim.
   void note_written(offset_span span, bool has_pages);
   void note_claim(std::string_view key, bytes_view value, std::int64_t offset = -1);
@@ -89,6 +90,9 @@ class progress_topic {
   /// At least `pages_end_`.
   std::int64_t claims_end_ = 0;
   std::map<std::string, stored_copy> copies_;
+  /// Kept while other runs write, because each of their heartbeats would otherwise cost a login.
+  std::optional<consumer> claims_reader_;
+  std::chrono::steady_clock::time_point others_wrote_at_;
   std::mutex written_mutex_;
   /// By first offset: the end, and whether these are pages.
   std::map<std::int64_t, std::pair<std::int64_t, bool>> written_;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <condition_variable>
 #include <thread>
 
@@ -51,7 +52,9 @@ class run_heartbeat {
       if (clock::now() < sent_at + (is_urgent ? interval / 5 : interval) + (is_pending ? 2 : 0) * write_time) continue;
       // Under a quota, brokers mute a connection after each response, but not a new one.
       error ignored;
-      if (!writer || is_urgent || is_pending) writer = producer::create(config_, ignored);
+      const auto is_muted = [](const auto& broker) { return broker.second.throttled; };
+      if (!writer || is_pending || (is_urgent && std::ranges::any_of(writer->metrics().brokers, is_muted)))
+        writer = producer::create(config_, ignored);
       sent_at = clock::now();
       has_sent_ = true;
       const std::string key = claim_key(heartbeats, job_.run), value = encode_heartbeat(job_.is_stalled);
