@@ -57,6 +57,14 @@ void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
   const range_end until = job.options.range.until;
   const std::int64_t limit = until.what == range_end::kind::absolute ? until.value : INT64_MAX;
   partition_offsets ends;
+  if (until.what == range_end::kind::timestamp && !job.active().empty()) {
+    std::vector<assignment> queries;
+    for (const auto& [topic, number] : source_partitions(job, job.active()))
+      queries.push_back({topic, number, position::since(until.value)});
+    for (const offset_result& each : cluster.admin->list_offsets(queries)) {
+      if (!each.failure && each.offset >= 0) ends[{each.topic, each.partition}] = each.offset;
+    }
+  }
   for (const auto began = std::chrono::steady_clock::now();; cluster.pause()) {
     // A log that is truncated or recreated meanwhile may never reach its first end again.
     for (const auto& [where, log] : active_logs(job, cluster)) {
