@@ -744,6 +744,41 @@ TEST_CASE_METHOD(many_topics, "a follower with a distant target commits soon aft
   });
 }
 
+TEST_CASE_METHOD(many_topics, "an idle follower opens no connections for its own heartbeats or those of others") {
+  std::ptrdiff_t connections = 0;
+  const std::chrono::seconds delay(GENERATE(0, 2));  // late claims make heartbeats urgent
+  follow({"--no-transactions"}, [&] {
+    if (!passes("t", "a")) return false;
+    if (delay.count() > 0)
+      target.control(api_key::list_offsets, [delay](fake_request& one) { return one.delay(delay); });
+    for (int beat = 0; beat < 12; ++beat) {
+      if (beat == 6) target.clear_requests();
+      if (delay.count() == 0) target.append("_kafka-cli-copy", 0, {{.key = "heartbeat/run:other", .value = "{}"}});
+      const auto due = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+      test::wait_until([due] { return std::chrono::steady_clock::now() >= due; });
+    }
+    connections = std::ranges::count(target.requests(), api_key::api_versions, &recorded_request::key);
+    return passes("t", "b");
+  });
+  CHECK(connections <= 2);
+}
+
+TEST_CASE_METHOD(many_topics, "a quota does not hold up the urgent heartbeats of a follower") {
+  std::int64_t beats = 0;
+  follow({"--no-transactions"}, [&] {
+    if (!passes("t", "a")) return false;
+    target.throttle(api_key::produce, std::chrono::seconds(25));
+    if (!passes("t", "b")) return false;
+    beats = -target.end_offset("_kafka-cli-copy", 0);
+    const auto due = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+    test::wait_until([due] { return std::chrono::steady_clock::now() >= due; });
+    beats += target.end_offset("_kafka-cli-copy", 0);
+    target.throttle(api_key::produce, {});
+    return true;
+  });
+  CHECK(beats >= 13);
+}
+
 TEST_CASE_METHOD(many_topics, "a follower keeps to its rate and warns that the lag grows") {
   std::size_t copied = 0;
   follow({"--rate", "10"}, [&] {

@@ -110,6 +110,14 @@ TEST_CASE_METHOD(migration, "a cut-over of a pattern fails if a matching topic a
   CHECK_THAT(said + failure, Contains("t2") && Contains("the cut-over is incomplete"));
 }
 
+TEST_CASE_METHOD(two_clusters, "a run that moves groups does not wait for a transaction after its range of time") {
+  append("ab", 1'600'000'000'000);
+  commit(source, "g", 1);
+  const producer open = migration::open_transaction(source);
+  copy({"-g", "g", "-o", "@1500000000000:1600000001000"});
+  CHECK(unread("g") == "b");
+}
+
 TEST_CASE_METHOD(migration, "a run that moves groups waits for the records after an open transaction") {
   producer open = open_transaction(source);
   append("c");
@@ -248,6 +256,15 @@ TEST_CASE_METHOD(migration,
     copy({"--status", "--json"});
     CHECK_THAT(printed, Contains(R"("state":"incomplete")") && Contains(cause));
     check_needs_force(cause);
+  }
+}
+
+TEST_CASE_METHOD(migration, "the summary of a run that is forced past a loss says incomplete, as do later ones") {
+  append("cd");
+  source.delete_records_before("t", 0, 3);
+  for (const words& line : {words{"--json", "--force"}, words{"--json"}}) {
+    copy(line);
+    CHECK_THAT(printed, Contains(R"("state":"incomplete")"));
   }
 }
 
