@@ -84,7 +84,11 @@ void field_condition::parse_operand(std::string_view text) {
   } catch (const std::invalid_argument& why) {
     throw std::invalid_argument(std::string("not a valid regular expression: ") + why.what());
   }
-  number_ = exact_number::parse(text);
+  std::string digits(text);
+  // As text, .5 would be less than "0.1".
+  if (const std::size_t at = text.starts_with('-') ? 1 : 0; text.size() > at + 1 && text[at] == '.')
+    digits.insert(at, 1, '0');
+  number_ = exact_number::parse(digits);
   if (number_) integer_ = number_->to_integer();
 }
 

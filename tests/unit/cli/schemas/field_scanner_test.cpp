@@ -35,6 +35,8 @@ TEST_CASE("a field condition compares numbers of any length exactly") {
                 {"<-9223372036854775807", "-9223372036854775808", matches},
                 {">0.1", "0.10000000000000000000001", matches},
                 {"=-12.3", "-12.30", matches},
+                {">.5", R"("0.1")", differs},
+                {">-.5", "0", matches},
                 {"=1000", "1e3", matches},
                 {"=0", "-0", matches},
                 {"!=42", "42.0", differs},
