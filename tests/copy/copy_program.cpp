@@ -43,6 +43,7 @@ class copy_program {
       both_.create_source(name, between(1, 3), chance(30));
       if (chance(20)) both_.create_target(name, chance(30));
       start_groups(name);
+      if (chance(70)) complete_groups(name);
     }
     for (int left = between(0, 4); left > 0; --left) write();
     // Each migration has only some kinds of events, so that one kind does not hide or excuse the effects of another.
@@ -68,6 +69,15 @@ class copy_program {
   /// The group `all` reads every topic, and each topic has a group of its own name.
   void start_groups(const std::string& topic) {
     for (const std::string& group : words{"all", topic}) both_.commit_offset(group, {topic, 0}, 0);
+  }
+
+  /// A cut-over needs an offset for each partition.
+  void complete_groups(const std::string& topic) {
+    for (const topic_partition& where : both_.partitions_of(topic)) {
+      for (const std::string& group : words{"all", topic}) {
+        if (!both_.at(where).groups.contains(group)) both_.commit_offset(group, where, 0);
+      }
+    }
   }
 
   /// Often the same again, so that events meet.
@@ -245,6 +255,7 @@ class copy_program {
         judge_.start_afresh(name);
       }
       needs_force |= judge_.may_have_lost(name);
+      complete_groups(name);
     }
     if (!needs_force && chance(15)) cut_over_too_early();
     words options = in_any_mode(chance(60) ? words{"--cut-over"} : words{});

@@ -89,6 +89,13 @@ bool copy_judge::has_cause_in(const judged_run& run, const std::string& topic) {
   const bool cuts_over = process.has("--cut-over");
   if (known.recreated || (process.said("taken over") && has_rival(run, topic))) return true;
   if (!process.has("--force")) {
+    const auto lacks_offset = [&run](const auto& each) {
+      return std::ranges::any_of(run.groups, [&each](const std::string& group) {
+        return (group == "all" || group == each.first.topic) && !each.second.contains(group);
+      });
+    };
+    if (cuts_over && process.said("has no offset in") && std::ranges::any_of(run.group_offsets, lacks_offset))
+      return true;
     if (known.target_expires && process.said("retention.ms")) return true;
     if (may_have_lost(topic) && (cuts_over || process.said("deleted before they were copied"))) return true;
   }

@@ -172,11 +172,10 @@ TEST_CASE_METHOD(migration, "a cut-over needs all topics of its groups, and anot
   CHECK(failure.empty());
 }
 
-TEST_CASE_METHOD(migration, "a cut-over warns of records without an offset, and needs force if the target has one") {
+TEST_CASE_METHOD(migration, "a cut-over needs force if a group has no source offset in a partition with records") {
   source.add_partitions("t", 3);
   source.append("t", 1, {{.value = "c"}});
-  CHECK(cut_over().empty());
-  CHECK_THAT(said, Contains("has no offset in t-1, so"));
+  check_needs_force("has no offset in t-1, so");
   admin_of(target).alter_group_offsets("g", {{{"t", 1}, 1}});
   check_needs_force("t-1, but has none in the source");
 }

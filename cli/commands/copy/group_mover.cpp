@@ -247,8 +247,8 @@ void group_mover::check_uncommitted(const std::string& group, const partition_of
                      ", but has none in the source; kafka-cli groups delete-offsets removes it");
   }
   if (!unread.empty())
-    job_.warn("group " + group + " has no offset in " + list_names(unread) +
-              ", so auto.offset.reset=latest may skip the records there; kafka-cli groups reset-offsets sets one");
+    allow_skipping("group " + group + " has no offset in " + list_names(unread) +
+                   ", so auto.offset.reset=latest may skip the records there; kafka-cli groups reset-offsets sets one");
 }
 
 void group_mover::translate(group_positions& positions) {
