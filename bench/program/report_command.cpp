@@ -11,6 +11,7 @@
 #include "bench/program/result/result_file.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/result_outputs.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::bench {
@@ -23,9 +24,15 @@ struct loaded_run {
 
 std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
   std::vector<loaded_run> runs;
+  std::vector<std::string> empty_files;
   for (const std::string& file : files) {
     try {
-      run_result next = parse_result(read_text_file(file, 1U << 30U));
+      const std::string text = read_text_file(file, 1U << 30U);
+      if (text.empty()) {
+        empty_files.push_back(file);
+        continue;
+      }
+      run_result next = parse_result(text);
       const auto same = std::ranges::find(runs, next.id, [](const loaded_run& each) { return each.result.id; });
       if (same == runs.end()) {
         runs.push_back({std::move(next), std::filesystem::path(file).filename().string()});
@@ -37,6 +44,12 @@ std::vector<loaded_run> load_runs(const std::vector<std::string>& files) {
     } catch (const std::invalid_argument& wrong) {
       throw cli::usage_error(file + ": " + wrong.what());
     }
+  }
+  // The redirected output of a killed process is empty.
+  const bool is_complete = std::ranges::all_of(runs, &run_result::is_complete, &loaded_run::result);
+  for (const std::string& file : empty_files) {
+    if (is_complete) throw cli::usage_error(file + ": not JSON: the file is empty");
+    cli::print_warning("kafka-bench: warning: " + file + " is empty");
   }
   return runs;
 }

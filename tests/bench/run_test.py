@@ -394,6 +394,15 @@ class Report(RunTest):
             (self.folder / "part.json").write_text("\ufeff" + first.read_text(), encoding=encoding)
             self.assertIn("40 read", self.bench("report", "part.json", second, code=0)[0])
 
+    def test_an_empty_file_is_skipped_only_if_a_process_is_missing(self):
+        first, second = (self.STORED / f"version-1-part-{index}.json" for index in (0, 1))
+        (self.folder / "killed.json").touch()
+        out, told = self.bench("report", "killed.json", second, code=1)
+        self.assertIn("1 of 2 processes", out)
+        self.assertIn("killed.json is empty", told)
+        self.bench("report", "killed.json", first, second, code=2)
+        self.bench("report", "killed.json", code=2)
+
     def test_a_file_beyond_a_limit_is_refused_with_that_limit(self):
         with (self.folder / "large").open("w") as large:
             large.truncate(5 << 30)
