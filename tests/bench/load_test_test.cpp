@@ -251,8 +251,10 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
   load_fixture test;
   std::vector<std::string> racks(GENERATE(0U, 14U), "a");
   std::fill_n(racks.begin(), racks.size() / 2, "b");
-  test.cluster = fake_cluster({.nodes = 14, .racks = racks});
-  test.load = {.replication = 2,
+  test.cluster = fake_cluster({.nodes = 14, .default_replication_factor = 2, .racks = racks});
+  test.cluster.control(api_key::describe_configs,
+                       [](fake_request& request) { return request.fail(broker_errc::cluster_authorization_failed); });
+  test.load = {.replication = GENERATE(0U, 2U),
                .keep_topics = true,
                .groups = 0,
                .pace = pace::flat_out,
@@ -263,8 +265,9 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
   const run_result result = test.run();
   CHECK(result.main_phase()->brokers.size() == 14);
   if (racks.empty()) return;
-  const auto topics =
-      admin({.bootstrap_servers = test.cluster.bootstrap_servers()}).describe_topics({result.id + "-0"});
+  admin asking({.bootstrap_servers = test.cluster.bootstrap_servers()});
+  CHECK(asking.list_topics().size() == 1);
+  const auto topics = asking.describe_topics({result.id + "-0"});
   for (const partition_description& each : topics.at(0).partitions)
     CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
 }

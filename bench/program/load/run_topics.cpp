@@ -104,7 +104,7 @@ void run_topics::check_cluster(admin& cluster, const client_settings& clients) {
   if (load_.existing_topics.empty()) {
     fit_to_brokers(load_, brokers_);
     check(load_);
-    check_new_topics(cluster, clients, nodes);
+    check_new_topics(cluster, clients, nodes.front().id);
   } else {
     check_existing_topics(cluster);
   }
@@ -164,10 +164,9 @@ void run_topics::check_existing_topics(admin& cluster) {
   check(sized);
 }
 
-void run_topics::check_new_topics(admin& cluster, const client_settings& clients, const std::vector<node>& nodes) {
+void run_topics::check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker) {
   error denied;  // without the permission, the run itself shows what does not fit
-  auto described =
-      cluster.describe_configs({{config_resource::kind::broker, std::to_string(nodes.front().id)}}, denied);
+  auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
   described.resize(1);
   const double replication = load_.replication != 0
                                  ? static_cast<double>(load_.replication)
@@ -189,13 +188,7 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
                            " bytes with its batch exceeds the limit of " + number_text(*largest) +
                            ": set --topic-config max.message.bytes");
   }
-  if (load_.index != 0) return;
-  const auto validate = [&] { return cluster.create_topics({definition("kafka-bench-new-topic")}, true); };
-  cli::throw_failure(validate());
-  if (!load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
-  replicas_ = place_replicas(nodes, static_cast<std::size_t>(load_.partitions), static_cast<std::size_t>(replication));
-  // A policy may forbid it. The verdict then names the brokers that the controller has left out.
-  if (!replicas_.empty() && validate().at(0).failure) replicas_.clear();
+  if (load_.index == 0) cli::throw_failure(cluster.create_topics({definition("kafka-bench-new-topic")}, true));
 }
 
 std::string run_topics::prefix(std::uint32_t tag) const {
@@ -248,6 +241,33 @@ bool run_topics::exists(const std::string& topic) {
   return !failure;
 }
 
+/// A broker's setting would not do: it takes a permission on the cluster, and the controller may have another.
+std::size_t run_topics::default_replication(const std::string& probe) {
+  created_topics_.push_back(probe);
+  if (changing_.create_topics({{.name = probe, .partitions = 1, .configs = load_.topic_configs}}).at(0).failure)
+    return 0;
+  // Brokers learn of a new topic one after the other.
+  for (int attempt = 0; attempt < 100; ++attempt) {
+    const topic_description made = asking_.describe_topics({probe}).at(0);
+    if (!made.partitions.empty()) return made.partitions.front().replicas.size();
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  }
+  return 0;
+}
+
+void run_topics::choose_replicas(const std::string& first_topic) {
+  if (!load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
+  const std::vector<node> nodes = asking_.describe_cluster().brokers;
+  const auto partitions = static_cast<std::size_t>(load_.partitions);
+  if (place_replicas(nodes, partitions, 1).empty()) return;
+  // kafka-bench clean recognizes the probe by the number at the end of its name.
+  const std::size_t replication =
+      load_.replication != 0 ? static_cast<std::size_t>(load_.replication) : default_replication(first_topic + "0");
+  replicas_ = place_replicas(nodes, partitions, replication);
+  // A policy may forbid it. The verdict then names the brokers that the controller has left out.
+  if (asking_.create_topics({definition(first_topic)}, true).at(0).failure) replicas_.clear();
+}
+
 void run_topics::create(const std::vector<run_topic>& topics) {
   for (const run_topic& topic : topics)
     created_groups_.insert(created_groups_.end(), topic.groups.begin(), topic.groups.end());
@@ -262,6 +282,7 @@ void run_topics::create(const std::vector<run_topic>& topics) {
     }
     return;
   }
+  choose_replicas(topics.front().name);
   for (auto next = topics.begin(); next != topics.end() && !stop_.stop_requested();) {
     std::vector<new_topic> some;
     do {

@@ -57,7 +57,10 @@ class run_topics {
   [[nodiscard]] std::uint64_t sockets_for(client_counts clients) const;
   void check_cluster(admin& cluster, const client_settings& clients);
   void check_existing_topics(admin& cluster);
-  void check_new_topics(admin& cluster, const client_settings& clients, const std::vector<node>& nodes);
+  void check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker);
+  /// Creates a topic of this name to see it. 0 if no broker describes that topic.
+  [[nodiscard]] std::size_t default_replication(const std::string& probe);
+  void choose_replicas(const std::string& first_topic);
 
   workload& load_;
   std::stop_token stop_;
