@@ -14,6 +14,7 @@
 #include "bench/program/result/verdict.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"
+#include "support/wait_until.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -270,6 +271,24 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
   const auto topics = asking.describe_topics({result.id + "-0"});
   for (const partition_description& each : topics.at(0).partitions)
     CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
+}
+
+TEST_CASE("records that are read before a process has heard of their trial count for that trial") {
+  const load_fixture test;
+  const client_settings clients = make_client_settings({.brokers = test.cluster.bootstrap_servers()}, test.load);
+  const payload values = make_payload(test.load);
+  plan shared{test.load, clients, values, 1, {{"t", 1, {"g"}}}};
+  generator source(shared);
+  run_result result;
+  recorder late(shared, source, result, {});
+  const std::int64_t start = load_time();
+  const pacing times{.start = start, .end = start + nanoseconds_of(0.1), .rate = 100};
+  shared.schedule.add(times);
+  source.follow_schedule();
+  CHECK(kafka::test::wait_until([&] { return source.glance().read == 10; }));
+  late.collect();
+  late.add_phase(phase_kind::search, times);
+  CHECK(result.phases.at(0).until_read.count == 10);
 }
 
 TEST_CASE("an error that no retry fixes ends a run early with its cause") {

@@ -28,6 +28,7 @@ void recorder::add_phase(phase_kind kind, const pacing& times) {
     result_.started_ms = start_ / 1'000'000;
   }
   result_.phases.push_back({.kind = kind, .start = seconds_between(start_, times.start), .rate = times.rate});
+  result_.phases.back().add_counts(std::exchange(ahead_, {}));
 }
 
 std::uint64_t recorder::scheduled_by(std::int64_t time) const {
@@ -141,8 +142,8 @@ void recorder::collect() {
 
 void recorder::add(const tally& seen) {
   for (const auto& [index, figures] : seen.phases) {
-    if (index >= result_.phases.size()) continue;
-    result_.phases[index].add_counts(figures);
+    if (index > result_.phases.size()) continue;
+    (index < result_.phases.size() ? result_.phases[index] : ahead_).add_counts(figures);
     latest_.until_acknowledged.merge(figures.until_acknowledged);
     latest_.until_read.merge(figures.until_read);
   }

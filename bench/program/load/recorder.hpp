@@ -82,6 +82,8 @@ class recorder {
   /// The first phase that has not ended, and whether it has begun.
   std::size_t phase_ = 0;
   bool in_phase_ = false;
+  /// What the members have read of the next phase, which another process has begun before this one heard of it.
+  phase ahead_;
   std::vector<queue_sample> queues_;
   std::int64_t queue_spacing_ = 0;
   std::vector<thread_usage> usage_;
