@@ -74,7 +74,7 @@ void workload_options::add_topics() {
   const std::vector<CLI::Option*> creating{
       add_count("--topics", &workload::topics, "How many topics to create (default: 1)"),
       add_count("-p,--partitions", &workload::partitions,
-                "Partitions per topic (default: 12; without a given rate, the next multiple of the brokers)"),
+                "Partitions per topic (default: 12; a search or --rate max rounds up to a multiple of the brokers)"),
       add_count("-r,--replication", &workload::replication, "The replication factor (default: that of the brokers)"),
       add("--topic-config", {"KEY=VALUE", "key=value"}, "A setting of the topics (repeatable)",
           [](workload& to, const std::string& text) {

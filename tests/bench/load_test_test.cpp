@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <set>
+#include <thread>
 
 #include <kafka/fake_cluster.hpp>
 #include <kafka/partitioner.hpp>
@@ -289,6 +290,22 @@ TEST_CASE("records that are read before a process has heard of their trial count
   late.collect();
   late.add_phase(phase_kind::search, times);
   CHECK(result.phases.at(0).until_read.count == 10);
+}
+
+TEST_CASE("a run flat out keeps twelve partitions if the cluster's policy refuses more") {
+  load_fixture test;
+  test.cluster = fake_cluster({.nodes = 5});
+  test.load = {.groups = 0, .pace = pace::flat_out, .warm_up_seconds = 0, .size = 100, .disk_bytes = 200'000};
+  test.cluster.control(
+      api_key::create_topics, [](fake_request& request) { return request.fail(broker_errc::policy_violation); }, 1);
+  CHECK(test.run().setting("partitions per topic") == "12");
+}
+
+TEST_CASE("a quota of one core does not put the clients of a given rate on one thread") {
+  load_fixture test;
+  test.load.seconds = 0.2;
+  test.load.cores = 1;
+  CHECK(test.run().setting("threads") == (std::thread::hardware_concurrency() > 1 ? "2" : "1"));
 }
 
 TEST_CASE("an error that no retry fixes ends a run early with its cause") {

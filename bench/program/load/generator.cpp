@@ -149,7 +149,9 @@ generator::generator(const plan& shared) : parts_(new parts{shared}) {
   const auto senders = static_cast<std::size_t>(load.own_share(load.topic_count() * shared.most_clients.producers));
   const auto members =
       static_cast<std::size_t>(load.own_share(load.topic_count() * load.groups * shared.most_clients.members));
-  const std::size_t wanted = load.threads != 0 ? static_cast<std::size_t>(load.threads) : load.cores;
+  // A given rate measures latency, so a CPU quota must not make the members wait on the producers' thread.
+  const std::size_t usual = load.pace == pace::fixed ? std::max(std::thread::hardware_concurrency(), 1U) : load.cores;
+  const std::size_t wanted = load.threads != 0 ? static_cast<std::size_t>(load.threads) : usual;
   parts_->sending = std::min(senders, std::max<std::size_t>(wanted - std::min(members, wanted / 2), 1));
   const std::size_t reading = std::min(members, wanted - parts_->sending);
   // Compressing costs several times as much as reading, so the members would leave their half of the cores idle.

@@ -102,7 +102,17 @@ void run_topics::check_cluster(admin& cluster, const client_settings& clients) {
   if (nodes.empty()) throw error(client_errc::no_brokers);
   brokers_ = nodes.size();
   if (load_.existing_topics.empty()) {
+    const std::uint64_t usual = load_.partitions;
     fit_to_brokers(load_, brokers_);
+    if (load_.partitions != usual) {
+      // Managed clusters limit partitions. Every process asks, because all need the same number.
+      const error refusal = cluster.create_topics({definition("kafka-bench-new-topic")}, true).at(0).failure;
+      if (refusal == broker_errc::policy_violation || refusal == broker_errc::invalid_partitions) {
+        warnings_.push_back("using " + count_text(usual) + " partitions per topic, because the cluster refuses " +
+                            count_text(load_.partitions) + ": " + refusal.message());
+        load_.partitions = usual;
+      }
+    }
     check(load_);
     check_new_topics(cluster, clients, nodes.front().id);
   } else {
