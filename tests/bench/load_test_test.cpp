@@ -274,6 +274,23 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
     CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
 }
 
+TEST_CASE("a run on racks places no replicas if the brokers have a topic policy") {
+  load_fixture test;
+  const bool has_policy = GENERATE(false, true);
+  fake_cluster_options options{.nodes = 4, .racks = {"a", "a", "b", "b"}};
+  if (has_policy) options.broker_configs = {{"create.topic.policy.class.name", "Policy"}};
+  test.cluster = fake_cluster(options);
+  test.load = {
+      .replication = 2, .groups = 0, .pace = pace::flat_out, .warm_up_seconds = 0, .size = 100, .disk_bytes = 200'000};
+  std::atomic<bool> has_placed = false;
+  test.cluster.control(api_key::create_topics, [&has_placed](fake_request& request) {
+    if (request.body_json().find("rokerIds") != std::string::npos) has_placed = true;
+    return request.pass();
+  });
+  (void)test.run();
+  CHECK(has_placed == !has_policy);
+}
+
 TEST_CASE("records that are read before a process has heard of their trial count for that trial") {
   const load_fixture test;
   const client_settings clients = make_client_settings({.brokers = test.cluster.bootstrap_servers()}, test.load);

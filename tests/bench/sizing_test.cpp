@@ -25,7 +25,8 @@ TEST_CASE("only a run that looks for a limit rounds its default partitions up to
   CHECK(partitions({.pace = pace::flat_out}, 30) == 30);
   CHECK(partitions({.pace = pace::fixed}, 30) == 12);
   CHECK(partitions({.partitions_given = true}, 30) == 12);
-  CHECK(partitions({.topics = 1000}, 30) == 12);
+  CHECK(partitions({.topics = 100}, 30) == 30);
+  CHECK(partitions({.topics = 500}, 100) == 12);
 }
 
 TEST_CASE("on three racks, all brokers lead and follow equally, and each partition is in every rack") {

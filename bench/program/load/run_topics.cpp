@@ -178,6 +178,9 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
   error denied;  // without the permission, the run itself shows what does not fit
   auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
   described.resize(1);
+  has_topic_policy_ = std::ranges::any_of(described[0].entries, [](const config_entry& each) {
+    return each.name == "create.topic.policy.class.name" && !each.value.value_or("").empty();
+  });
   const double replication = load_.replication != 0
                                  ? static_cast<double>(load_.replication)
                                  : topic_setting(load_, described[0], "", "default.replication.factor").value_or(0);
@@ -266,7 +269,8 @@ std::size_t run_topics::default_replication(const std::string& probe) {
 }
 
 void run_topics::choose_replicas(const std::string& first_topic) {
-  if (!load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
+  // A policy gets null counts for placed replicas, and an exception from it makes a KRaft controller resign.
+  if (has_topic_policy_ || !load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
   const std::vector<node> nodes = asking_.describe_cluster().brokers;
   const auto partitions = static_cast<std::size_t>(load_.partitions);
   if (place_replicas(nodes, partitions, 1).empty()) return;
@@ -274,7 +278,8 @@ void run_topics::choose_replicas(const std::string& first_topic) {
   const std::size_t replication =
       load_.replication != 0 ? static_cast<std::size_t>(load_.replication) : default_replication(first_topic + "0");
   replicas_ = place_replicas(nodes, partitions, replication);
-  // A policy may forbid it. The verdict then names the brokers that the controller has left out.
+  // A policy that only the controller has may forbid it. The verdict then names the brokers that the controller has
+  // left out.
   if (asking_.create_topics({definition(first_topic)}, true).at(0).failure) replicas_.clear();
 }
 

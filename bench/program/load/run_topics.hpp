@@ -65,6 +65,7 @@ class run_topics {
   workload& load_;
   std::stop_token stop_;
   std::size_t brokers_ = 0;
+  bool has_topic_policy_ = false;
   std::vector<std::uint32_t> existing_partitions_;
   /// Of new topics. Empty if the controller places them.
   std::vector<std::vector<std::int32_t>> replicas_;

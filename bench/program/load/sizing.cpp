@@ -12,8 +12,8 @@ namespace {
 /// For a process with few cores. Each client has a buffer that an overload fills.
 constexpr std::uint64_t clients_per_topic_max = 16;
 constexpr std::uint64_t clients_of_a_kind_max = 64;
-/// With so many, the random placement of the topics evens out.
-constexpr std::uint64_t plenty_of_leaders = 100;
+/// For each broker. Rounding up the partitions of many topics would multiply them, and the topics spread by themselves.
+constexpr std::uint64_t leaders_max = 100;
 
 std::uint64_t next_multiple(std::uint64_t least, std::uint64_t of) {
   return (least + of - 1) / of * of;
@@ -22,8 +22,8 @@ std::uint64_t next_multiple(std::uint64_t least, std::uint64_t of) {
 }  // namespace
 
 void fit_to_brokers(workload& load, std::size_t brokers) {
-  if (load.follows_cluster() && load.topics * load.partitions < plenty_of_leaders * brokers)
-    load.partitions = next_multiple(load.partitions, brokers);
+  const std::uint64_t even = next_multiple(load.partitions, brokers);
+  if (load.follows_cluster() && load.topics * even <= leaders_max * brokers) load.partitions = even;
 }
 
 void fit_to_processes(workload& load) {
