@@ -224,7 +224,7 @@ class NothingElse(Case):
         paths = self.output("bin/asio-kafka-run", "printenv", "LD_LIBRARY_PATH", "PKG_CONFIG_PATH", "LIBRARY_PATH", "LD_AUDIT",
                             env=clean, cwd=BUILD)
         paths = paths.splitlines()
-        for file in [*BUILD.glob("rdkafka/*.so"), *BUILD.glob("src/*.so"), *BUILD.glob("bin/kafka-*")]:
+        for file in [*BUILD.glob("rdkafka/*[!+].so"), *BUILD.glob("src/*.so"), *BUILD.glob("bin/kafka-*")]:  # librdkafka++.so is a script
             paths += re.findall(r"\(R(?:UN)?PATH\).*\[(.*)\]", self.output("readelf", "--dynamic", file))
         self.assertEqual([path for path in paths for entry in path.split(":") if not entry.startswith(("/", "$ORIGIN"))], [])
 
