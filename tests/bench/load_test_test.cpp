@@ -277,9 +277,10 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
 TEST_CASE("a run on racks places no replicas if the brokers have a topic policy") {
   load_fixture test;
   const bool has_policy = GENERATE(false, true);
-  fake_cluster_options options{.nodes = 4, .racks = {"a", "a", "b", "b"}};
-  if (has_policy) options.broker_configs = {{"create.topic.policy.class.name", "Policy"}};
-  test.cluster = fake_cluster(options);
+  test.cluster = fake_cluster({.nodes = 4, .racks = {"a", "a", "b", "b"}});
+  const config_alteration policy{{config_resource::kind::broker, ""}, {{"create.topic.policy.class.name", "Policy"}}};
+  admin asking({.bootstrap_servers = test.cluster.bootstrap_servers()});
+  if (has_policy) REQUIRE_FALSE(asking.alter_configs({policy}).at(0).failure);
   test.load = {
       .replication = 2, .groups = 0, .pace = pace::flat_out, .warm_up_seconds = 0, .size = 100, .disk_bytes = 200'000};
   std::atomic<bool> has_placed = false;
