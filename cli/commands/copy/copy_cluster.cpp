@@ -107,7 +107,7 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
       return true;
     });
   };
-  while (!open.empty()) {
+  for (int empty_polls = 0; !open.empty();) {
     if (interrupted_) throw error(client_errc::closed);
     error failure;
     const records batch = reader.poll(config.fetch_wait_max, failure);
@@ -137,10 +137,20 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
         return reader.position_of(where).value_or(0) >= wanted.to;
       });
       check_stalls(reader);
+      if (++empty_polls % 100 == 0)
+        finish_if(std::bind_front(&copy_cluster::has_shrunk, this, std::ref(reader), failed));
     }
     if (!finished.empty()) reader.pause(std::exchange(finished, {}));
   }
   if (kept) kept->emplace(std::move(reader)).unsubscribe();
+}
+
+bool copy_cluster::has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where,
+                              offset_span wanted) {
+  // A new leader may report an earlier end to a fetch, but not to a lookup.
+  if (!reader.is_at_end(where) || logs_of({where}, up_to::high_watermark, failed)[where].to >= wanted.to) return false;
+  return !passes({client_errc::no_such_offset, to_string(where) + " was truncated or recreated while it was read"},
+                 where.topic, failed);
 }
 
 bool copy_cluster::skip_deleted(consumer& reader, const topic_partition& where) {

@@ -72,6 +72,8 @@ class copy_cluster {
  private:
   /// Moves a reader whose position was deleted to the oldest record. Returns false if that is not the problem.
   [[nodiscard]] bool skip_deleted(consumer& reader, const topic_partition& where);
+  /// Reports a log that now ends before the span does, so that its scan would never end.
+  bool has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where, offset_span wanted);
 
   interrupts& interrupted_;
 };
