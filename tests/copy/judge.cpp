@@ -65,6 +65,8 @@ void copy_judge::judge_exits(millis faults_end) {
   for (judged_run& run : runs_) {
     const cli_process& process = run.process;
     if (process.is_running() || std::exchange(run.is_judged, true)) continue;
+    // The markers of its last commit follow the response.
+    if (const millis left = process.ended + 40ms - now(); process.exit_code == 0 && left > 0ms) pass(left);
     const auto is_recreated = [this](const std::string& name) { return both_.topics.at(name).recreated.has_value(); };
     if (process.said("another writer") && std::ranges::none_of(run.topics, is_recreated))
       broken("false-blame", {process.name, " has found another writer, but there is none"});
