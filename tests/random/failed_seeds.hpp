@@ -42,6 +42,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1798794005598},     // a new partition goes to a member that has crashed
     {"copy", 1798901318},         // the target is recreated between the lookup of its end and its scan
     {"copy", 1798902292},         // a run exits before the markers of its last commit are written
+    {"copy", 1798902487},         // another run writes its first records during the checks
 };
 
 }  // namespace kafka::test

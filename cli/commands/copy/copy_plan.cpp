@@ -286,6 +286,12 @@ class planner {
                 "; run the command again when it has ended");
   }
 
+  /// Whether another run may have written its first records since the progress was read. The final plan then decides.
+  [[nodiscard]] bool may_be_starting(const topic_copy& topic) const {
+    return stage_ == plan_stage::preview &&
+           !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
+  }
+
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
   void check_other_records() {
     partition_spans unknown;
@@ -299,7 +305,8 @@ class planner {
                                        : part.stored         ? part.stored->target_end()
                                                              : 0;
         unknown[where] = {std::max(log.from, listed_to), log.to};
-        if (!part.stored && log.to < target_logs_[where].to) part.watch.first_other = log.to;
+        if (!part.stored && log.to < target_logs_[where].to && !may_be_starting(*topic))
+          part.watch.first_other = log.to;
       }
     }
     topic_failures failed;
