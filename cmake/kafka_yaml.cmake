@@ -34,6 +34,38 @@ function(kafka_find_yaml result)
   endif()
 endfunction()
 
+# Sets the cache entry `result` if a program links with `library`. Debian's does not link with libc++.
+function(kafka_check_yaml library result)
+  include(CheckCXXSourceCompiles)
+  set(CMAKE_REQUIRED_LIBRARIES ${library})
+  set(CMAKE_REQUIRED_QUIET ON)
+  check_cxx_source_compiles("#include <yaml-cpp/yaml.h>
+    int main() { return YAML::Load(std::string()).IsMap(); }" ${result})
+  if(NOT ${result})
+    unset(${result} CACHE)  # check again after another was installed
+  endif()
+endfunction()
+
+# Sets `result` to a target for the archive beside the imported shared `library`, if there is one that links.
+function(kafka_prefer_yaml_archive library result)
+  get_target_property(kind ${library} TYPE)
+  if(NOT kind STREQUAL "SHARED_LIBRARY")
+    return()
+  endif()
+  get_target_property(archive ${library} LOCATION)
+  cmake_path(REPLACE_FILENAME archive libyaml-cpp.a)
+  if(NOT EXISTS "${archive}")
+    return()
+  endif()
+  get_property(headers TARGET ${library} PROPERTY INTERFACE_INCLUDE_DIRECTORIES)
+  add_library(kafka_yaml_archive STATIC IMPORTED GLOBAL)
+  set_target_properties(kafka_yaml_archive PROPERTIES IMPORTED_LOCATION "${archive}" INTERFACE_INCLUDE_DIRECTORIES "${headers}")
+  kafka_check_yaml(kafka_yaml_archive KAFKA_YAML_ARCHIVE_LINKS)
+  if(KAFKA_YAML_ARCHIVE_LINKS)
+    set(${result} kafka_yaml_archive PARENT_SCOPE)
+  endif()
+endfunction()
+
 set(KAFKA_HAVE_YAML OFF)
 set(why "KAFKA_WITH_YAML=${KAFKA_WITH_YAML}")
 if(KAFKA_WITH_YAML STREQUAL "AUTO" OR KAFKA_WITH_YAML)
@@ -48,18 +80,15 @@ if(KAFKA_WITH_YAML STREQUAL "AUTO" OR KAFKA_WITH_YAML)
   if(yaml_library AND NOT yaml_is_imported)
     set(KAFKA_HAVE_YAML ON)  # it is not built yet, so no check can link it
   elseif(yaml_library)
-    # Debian's library does not link with libc++.
-    include(CheckCXXSourceCompiles)
-    set(CMAKE_REQUIRED_LIBRARIES ${yaml_library})
-    set(CMAKE_REQUIRED_QUIET ON)
-    check_cxx_source_compiles("#include <yaml-cpp/yaml.h>
-      int main() { return YAML::Load(std::string()).IsMap(); }" KAFKA_YAML_LINKS)
-    unset(CMAKE_REQUIRED_LIBRARIES)
+    # People copy kafka-cli to other machines, where a feature that they did not ask for must not keep it from starting.
+    if(KAFKA_WITH_YAML STREQUAL "AUTO")
+      kafka_prefer_yaml_archive(${yaml_library} yaml_library)
+    endif()
+    kafka_check_yaml(${yaml_library} KAFKA_YAML_LINKS)
     if(KAFKA_YAML_LINKS)
       set(KAFKA_HAVE_YAML ON)
     else()
       set(why "yaml-cpp is for another system or standard library")
-      unset(KAFKA_YAML_LINKS CACHE)  # check again after another was installed
     endif()
   endif()
   if(NOT KAFKA_HAVE_YAML AND NOT KAFKA_WITH_YAML STREQUAL "AUTO")

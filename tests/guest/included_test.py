@@ -292,6 +292,15 @@ class OwnYaml(IncludingProject):
             self.skipTest("CLI11 is not installed")
         self.assertIn(" libyaml-cpp.a", self.commands("kafka-cli")[-1])
 
+    def test_kafka_cli_links_the_shared_library_beside_an_archive_only_if_yaml_is_required(self) -> None:
+        files = [subprocess.check_output([COMPILER, f"-print-file-name=libyaml-cpp.{kind}"], text=True) for kind in ("a", "so")]
+        output = self.configure(INCLUDE, "-DKAFKA_BUILD_CLI=AUTO", "-DKAFKA_WITH_PROTOBUF=OFF")
+        if "CLI11 not found" in output or not all(file.startswith("/") for file in files):
+            self.skipTest("CLI11, or one of yaml-cpp's two libraries, is not installed")
+        self.assertEqual(set(re.findall(r"libyaml-cpp\.(a|so)", self.commands("kafka-cli")[-1])), {"a"})
+        self.configure(INCLUDE, "-DKAFKA_WITH_YAML=ON")
+        self.assertEqual(set(re.findall(r"libyaml-cpp\.(a|so)", self.commands("kafka-cli")[-1])), {"so"})
+
 
 class Librdkafka(IncludingProject):
     PROVIDE = f"set(KAFKA_PROVIDE_RDKAFKA ON)\n{INCLUDE}\n"
