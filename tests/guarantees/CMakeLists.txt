@@ -33,16 +33,16 @@ endif()
 target_link_options(guarantees PRIVATE ${kafka_fast_linker})
 kafka_trust_strings(guarantees)
 
-# Sanitizers take many times as long, so they get one mode of each kind.
-set(words "")
-if(KAFKA_SANITIZE)
-  set(words kip848,two_threads)
-endif()
 set(parts 4)
 foreach(part RANGE 1 ${parts})
-  set(name guarantees/hold_on_every_way_part_${part})
-  add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} ${words})
+  set(name guarantees/hold_on_every_way_in_one_mode_part_${part})
+  add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} kip848,two_threads)
   set_tests_properties(${name} PROPERTIES LABELS guarantees PROCESSORS 2 TIMEOUT 900)
+  if(NOT KAFKA_SANITIZE)  # sanitizers take many times as long
+    set(name guarantees/hold_on_every_way_part_${part})
+    add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts})
+    set_tests_properties(${name} PROPERTIES LABELS "guarantees;slow" PROCESSORS 2 TIMEOUT 900)
+  endif()
 endforeach()
 
 find_package(Python3 REQUIRED COMPONENTS Interpreter)

@@ -60,6 +60,9 @@ foreach(version IN LISTS integration_versions)
     if(NOT name STREQUAL selected)
       set_tests_properties("${fixture}/${name}" PROPERTIES COST 100)
     endif()
+    if(name MATCHES "^(GroupTools|VerifiableConsumer)/")  # they start Java's tools many times
+      mark_slow("${fixture}" "${name}")
+    endif()
   endforeach()
 endforeach()
 
