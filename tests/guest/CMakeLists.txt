@@ -65,6 +65,8 @@ if(NOT BUILD_SHARED_LIBS AND NOT KAFKA_STATIC AND NOT KAFKA_FUZZ AND CMAKE_BUILD
       PASS_REGULAR_EXPRESSION "test.mock.num.brokers needs the mock cluster.*-u rd_kafka_mock_cluster_new")
     guest_program(both_apis asio_kafka_client asio_kafka_rdkafka_static)
     guest_test(one_program_uses_the_native_api_and_the_librdkafka_archive guest_both_apis)
+    guest_program(fence_of_other_api asio_kafka_fake asio_kafka_rdkafka_static)
+    guest_test(a_producer_of_the_librdkafka_archive_rejects_the_offsets_of_a_fenced_native_member guest_fence_of_other_api)
     guest_program(own_namespace "$<LINK_LIBRARY:WHOLE_ARCHIVE,asio_kafka_rdkafka_static>")
     guest_test(a_program_with_its_own_namespace_kafka_runs_on_the_whole_librdkafka_archive guest_own_namespace)
     guest_test(the_librdkafka_archives_have_private_names Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/private_names_test.py"

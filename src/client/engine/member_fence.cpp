@@ -2,20 +2,47 @@
 #include "client/engine/member_fence.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <mutex>
 #include <set>
+#include <string_view>
 
 #include "base/process.hpp"
+
+// A program with librdkafka.a and the native archive has two copies of the namespace kafka (private_names.sh), and a
+// producer of one may commit for a consumer of the other. They share only this list, whose layout must therefore stay.
+// It is not exported, because an entry must not outlive the shared library that it is in.
+namespace rd_ak_common {
+
+struct fence_lookup {
+  bool (*rejects)(const char* member_id, std::size_t size, std::int32_t generation);
+  const fence_lookup* next;
+};
+inline constinit std::atomic<const fence_lookup*> fence_lookups{nullptr};
+
+}  // namespace rd_ak_common
 
 namespace kafka::client {
 
 namespace {
+
+using rd_ak_common::fence_lookup;
+using rd_ak_common::fence_lookups;
 
 /// The consumers that have ever lost partitions.
 struct fence_list {
   std::mutex mutex;
   std::set<const member_fence*> all;
 };
+
+/// With the lock of the list. A flag in place of the search could be wrong in a forked child.
+void publish_lookup(fence_lookup& own) {
+  for (const fence_lookup* one = fence_lookups; one; one = one->next) {
+    if (one == &own) return;
+  }
+  while (!fence_lookups.compare_exchange_weak(own.next, &own)) {
+  }
+}
 
 }  // namespace
 
@@ -27,8 +54,20 @@ member_fence::~member_fence() {
 }
 
 void member_fence::on_loss(const std::string& member_id) {
+  constexpr auto this_copy_rejects = [](const char* id, std::size_t size, std::int32_t generation) {
+    auto& listed = per_process<fence_list>();
+    const std::lock_guard guard(listed.mutex);
+    // A member may get the same epoch again, so that alone does not show an unreported loss.
+    return std::ranges::any_of(listed.all, [&](const member_fence* one) {
+      return one->member_id_ == std::string_view(id, size) &&
+             (one->unreported_losses_ > 0 || generation < one->valid_from_);
+    });
+  };
+  static constinit fence_lookup lookup{this_copy_rejects, nullptr};
+
   auto& list = per_process<fence_list>();
   const std::lock_guard lock(list.mutex);
+  publish_lookup(lookup);
   list.all.insert(this);
   is_listed_ = true;
   member_id_ = member_id;
@@ -49,13 +88,10 @@ void member_fence::on_loss_reported() {
 
 bool member_fence::rejects(const group_metadata& member) {
   if (member.member_id.empty()) return false;
-  auto& list = per_process<fence_list>();
-  const std::lock_guard lock(list.mutex);
-  // A member may get the same epoch again, so that alone does not show an unreported loss.
-  return std::ranges::any_of(list.all, [&](const member_fence* one) {
-    return one->member_id_ == member.member_id &&
-           (one->unreported_losses_ > 0 || member.generation_id < one->valid_from_);
-  });
+  for (const fence_lookup* one = fence_lookups; one; one = one->next) {
+    if (one->rejects(member.member_id.data(), member.member_id.size(), member.generation_id)) return true;
+  }
+  return false;
 }
 
 }  // namespace kafka::client
