@@ -29,17 +29,24 @@ if(KAFKA_HAS_GLIBC)
   add_dependencies(asio_kafka_rdkafka asio_kafka_audit)
 endif()
 
-# write_launcher(TO PROGRAMS LIBRARY HEADERS): asio-kafka-run and rdkafka.pc below TO, for these folders; they may move together.
+# write_launcher(TO PROGRAMS LIBRARY HEADERS [FOLDER]): asio-kafka-run and rdkafka.pc below TO, for these folders; they may move
+# together. The linker searches FOLDER, which is in LIBRARY, first.
 function(write_launcher to programs library headers)
+  set(first_folders "")
+  if(ARGN)
+    set(first_folders "-L\${libdir}/${ARGN} ")
+  endif()
   file(RELATIVE_PATH library_from_program "${programs}" "${library}")
   file(RELATIVE_PATH headers_from_library "${library}" "${headers}")
   configure_file(asio-kafka-run.in "${to}/bin/asio-kafka-run" @ONLY)
   configure_file(rdkafka.pc.in "${to}/rdkafka/pkgconfig/rdkafka.pc" @ONLY)
 endfunction()
-write_launcher("${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/bin" "${CMAKE_BINARY_DIR}/rdkafka" "${PROJECT_SOURCE_DIR}/src/rdkafka")
+# Beside the archives, the script would make builds that link them with -lrdkafka++ load a shared library.
+file(MAKE_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka/wrapper")
+kafka_write_wrapper_script("${CMAKE_BINARY_DIR}/rdkafka/wrapper")
+write_launcher("${CMAKE_BINARY_DIR}" "${CMAKE_BINARY_DIR}/bin" "${CMAKE_BINARY_DIR}/rdkafka" "${PROJECT_SOURCE_DIR}/src/rdkafka" wrapper)
 # That folder of headers has our rdkafkacpp.h, which does not fit the system's librdkafka++.so.1.
 configure_file(rdkafka++.pc.in "${CMAKE_BINARY_DIR}/rdkafka/pkgconfig/rdkafka++.pc" @ONLY)
-kafka_write_wrapper_script("${CMAKE_BINARY_DIR}/rdkafka")
 
 # Into folders where no loader, compiler or pkg-config looks by itself: the system's librdkafka stays in use.
 if(KAFKA_INSTALL)
