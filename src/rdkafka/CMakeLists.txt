@@ -105,10 +105,10 @@ target_link_libraries(asio_kafka_rdkafka PRIVATE ${KAFKA_LINK_TARGETS} ${CMAKE_D
 # The archive contains the client, because builds name only this file.
 list(PREPEND objects $<TARGET_OBJECTS:asio_kafka_rdkafka_objects>)
 add_library(asio_kafka_rdkafka_static STATIC ${objects})
-include(package/private_names.cmake)
-kafka_make_names_private(asio_kafka_rdkafka_static ${objects})
 kafka_ensure_source(asio_kafka_rdkafka_static)
 kafka_library(asio_kafka_rdkafka_static rdkafka)
+include(package/private_names.cmake)
+kafka_make_names_private(asio_kafka_rdkafka_static ${objects})
 set_target_properties(asio_kafka_rdkafka_static PROPERTIES ARCHIVE_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/rdkafka")
 target_include_directories(asio_kafka_rdkafka_static SYSTEM PUBLIC "$<BUILD_INTERFACE:${CMAKE_CURRENT_SOURCE_DIR}>")
 target_link_libraries(asio_kafka_rdkafka_static PRIVATE ${KAFKA_LINK_TARGETS})
