@@ -199,7 +199,7 @@ kafka_sources(asio_kafka_more_cold GROUP metric_list
   facade/prometheus_writer.cpp)
 
 # Share groups have their own objects, so that other programs do not link them.
-kafka_sources(asio_kafka_more_fast GROUP share
+kafka_sources(asio_kafka_more_fast GROUP share_records
   loops/share_loop.cpp
   loops/share_workers.cpp
   share/acquired_queue.cpp

@@ -40,9 +40,9 @@ class Archives(unittest.TestCase):
         self.assertIn("rd_kafka_new", names)
         self.assertEqual([name for name in names if "5kafka" in name or not allowed.search(name)][:10], [])
 
-    def test_merging_them_with_the_native_archive_overwrites_none_of_their_members(self) -> None:
-        members = [member for archive in ARCHIVES for member in words("ar", "t", archive)]
-        self.assertCountEqual(members, set(members) - set(words("ar", "t", NATIVE)))
+    def test_merging_them_with_the_native_archive_overwrites_no_member(self) -> None:
+        members = [member for archive in (NATIVE, *ARCHIVES) for member in words("ar", "t", archive)]
+        self.assertCountEqual(members, set(members))
 
 
 class Script(unittest.TestCase):
