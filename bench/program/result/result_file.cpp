@@ -212,7 +212,7 @@ concept is_optional = requires(Value maybe) { maybe.has_value(); };
 
 // --- writing. Boost.JSON would write 12.5 as 1.25E1.
 
-std::string quoted(std::string_view text) {
+std::string json_string(std::string_view text) {
   std::string valid;
   while (!text.empty()) {
     const std::size_t length = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : cli::character_length(text);
@@ -255,9 +255,9 @@ void write_value(std::string& to, const Value& value) {
   } else if constexpr (is_optional<Value>) {
     value ? write_value(to, *value) : void(to += "null");
   } else if constexpr (is<Value, std::string> || is<Value, std::string_view>) {
-    to += quoted(value);
+    to += json_string(value);
   } else if constexpr (is<Value, phase_kind>) {
-    to += quoted(to_string(value));
+    to += json_string(to_string(value));
   } else if constexpr (is<Value, number_set>) {
     stored_set stored{.filled = value.filled};
     for (const number_range& each : value.ranges()) stored.ranges.emplace_back(each.begin, each.end);
