@@ -277,11 +277,17 @@ void delete_topic(stage& on) {
   on.records.delete_topic("orders");
 }
 
+void set_commit_time(stage& on, millis time) {
+  for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit})
+    on.cluster().set_service_time(key, time);
+}
+
 /// Once the application has got over the deletion, the other topic is read as fast as ever.
 void delete_topic_and_go_on(stage& on) {
   delete_topic(on);
   on.records.append_to_all(1);
   on.catch_up();
+  set_commit_time(on, 0ms);  // an earlier event may have made an application wait for each of its commits
   pass(30s);
   on.records.append_to_all(50);
   on.await(guarantee::partitions_are_independent, [&] { return on.records.unprocessed(); }, 3s);
@@ -409,8 +415,7 @@ void recreate_topic_with_backlog(stage& on) {
 /// Commits are still in flight when the event happens.
 template <void (*Event)(stage&)>
 void with_slow_commits(stage& on) {
-  for (const api_key key : {api_key::offset_commit, api_key::txn_offset_commit})
-    on.cluster().set_service_time(key, 300ms);
+  set_commit_time(on, 300ms);
   pass(150ms);
   Event(on);
 }
