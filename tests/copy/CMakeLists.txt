@@ -40,6 +40,7 @@ kafka_test_copy(a_source_that_is_recreated_at_any_request_is_not_continued 1 rec
 kafka_test_copy(the_producer_of_a_new_codec_writes_nothing_after_a_takeover 2 new-codec)
 kafka_test_copy(a_transaction_that_a_failed_run_left_open_is_aborted_by_the_next 2 abandoned-transaction)
 kafka_test_copy(a_follower_that_loses_its_last_topic_during_a_stall_does_not_block_the_next_run 2 abandoned-request)
+kafka_test_copy(a_target_that_gets_its_missing_partition_from_another_run_is_copied_to 2 grown-target)
 kafka_test_copy(checker_reports_a_lost_record 2 --inject lost lost-record copy)
 kafka_test_copy(checker_reports_a_repeated_record 2 --inject repeated repeated-record copy)
 kafka_test_copy(checker_reports_a_group_that_skips_a_record 2 --inject premature group-skips copy)

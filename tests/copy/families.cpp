@@ -14,6 +14,7 @@ std::span<const family> families() {
       {"new-codec", run_new_codec, true},
       {"abandoned-transaction", run_abandoned_transaction, true},
       {"abandoned-request", run_abandoned_request, true},
+      {"grown-target", run_grown_target, true},
   };
   return all;
 }

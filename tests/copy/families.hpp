@@ -11,5 +11,6 @@ void run_recreated_source();
 void run_new_codec();
 void run_abandoned_transaction();
 void run_abandoned_request();
+void run_grown_target();
 
 }  // namespace kafka::test

@@ -108,4 +108,19 @@ void run_abandoned_request() {
   expect_copied(both, {0, 1, 2});
 }
 
+void run_grown_target() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  both.write(orders, 2);
+  expect_exit(both.copy({"orders"}), 0);
+  both.add_partition(orders.topic);
+  both.write(orders, 1);
+  both.target.control(api_key::create_partitions, [](fake_request& request) { return request.delay(6s); }, 1);
+  cli_process& run = both.copy({"orders"});
+  pass(5s);
+  both.target.add_partitions(orders.topic, 2);
+  expect_exit(run, 0);
+  expect_copied(both, {0, 1, 2});
+}
+
 }  // namespace kafka::test

@@ -288,7 +288,12 @@ void grow_targets(copy_job& job, const topic_list& topics) {
   topic_failures failed;
   for (std::size_t index = 0; index < wanted.size(); ++index) {
     const new_partitions& each = wanted[index];
-    if (job.target.passes(results.at(index).failure, each.topic, &failed))
+    const error& outcome = results.at(index).failure;
+    // The request of another run may have arrived in the meantime.
+    if (outcome == broker_errc::invalid_partitions &&
+        std::ssize(job.target.describe({each.topic}, &failed).at(0).partitions) == each.count)
+      continue;
+    if (job.target.passes(outcome, each.topic, &failed))
       notice("the target " + each.topic + " now has " + std::to_string(each.count) + " partitions, like its source");
   }
   job.end(job.target, failed);
