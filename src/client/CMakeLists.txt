@@ -124,7 +124,7 @@ kafka_sources(asio_kafka_small GROUP queries
   admin/topic_queries.cpp)
 # What they need besides.
 kafka_sources(asio_kafka_cold GROUP common
-  cluster/silence_rule_questions.cpp
+  cluster/silence_rule_probes.cpp
   engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp

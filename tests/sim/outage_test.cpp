@@ -313,7 +313,7 @@ TEST_CASE("outage: a cluster that is slow to respond to everything gets few furt
   check_unharmed(self);
 }
 
-TEST_CASE("outage: a healthy client asks no questions, however far away its cluster is") {
+TEST_CASE("outage: a healthy client sends no probes, however far away its cluster is") {
   const job does = GENERATE(job::send, job::transact, job::read, job::classic, job::kip848);
   const int round_trip = GENERATE(0, 300, 900);
   CAPTURE(does, round_trip);
@@ -325,7 +325,7 @@ TEST_CASE("outage: a healthy client asks no questions, however far away its clus
   CHECK(self.process().opened() <= (self.member ? 4U : 3U));
 }
 
-TEST_CASE("outage: an idle consumer spends less than a tenth of its traffic and one login on questions") {
+TEST_CASE("outage: an idle consumer spends less than a tenth of its traffic and one login on probes") {
   const job does = GENERATE(job::read, job::classic, job::share);
   const std::size_t rack_bytes = GENERATE(1U, 1000U);
   CAPTURE(does, rack_bytes);
@@ -339,10 +339,10 @@ TEST_CASE("outage: an idle consumer spends less than a tenth of its traffic and 
     return self.process().bytes_sent() + self.process().bytes_received() - before;
   };
   const std::size_t opened = self.process().opened();
-  const std::size_t without_questions = bytes_in(12s);
+  const std::size_t without_probes = bytes_in(12s);
   self.work(30s);
   self.cluster.clear_requests();
-  CHECK(bytes_in(240s) <= 22 * without_questions);
+  CHECK(bytes_in(240s) <= 22 * without_probes);
   CHECK(11 * self.requests(api_key::metadata) <= self.cluster.requests().size());
   CHECK(self.process().opened() <= opened + 1);
 }

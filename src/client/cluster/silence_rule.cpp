@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the traffic, and finds the suspects. silence_rule_questions.cpp decides about them.
+// Follows the traffic, and finds the suspects. silence_rule_probes.cpp decides about them.
 #include "client/cluster/silence_rule.hpp"
 
 #include <algorithm>
@@ -108,7 +108,7 @@ void silence_rule::on_response(connection_id connection, request_id id, const an
     if (wanted == roles_.end() || found->error_code != 0) return;
     judge(*wanted, *found, now);
     wanted->node_id = found->node_id;
-    wanted->question = 0;
+    wanted->probe = 0;
     wanted->refusal = {};
   }
 }
@@ -255,10 +255,10 @@ void silence_rule::review_empty_fetches(steady_time now) {
   }
   if (!first) return;
   if (close_own_at_ != never) close_own_at_ = now + 2 * empty_fetches_max;
-  const std::int64_t price = traffic_per_question * question_bytes_;
-  if (now < round_at_ || spare_requests_ < traffic_per_question || spare_bytes_ < price) return;
-  // One more question can be saved up, because the broker that is asked cannot confirm itself.
-  spare_requests_ = std::min(spare_requests_ - traffic_per_question, traffic_per_question);
+  const std::int64_t price = traffic_per_probe * probe_bytes_;
+  if (now < round_at_ || spare_requests_ < traffic_per_probe || spare_bytes_ < price) return;
+  // One more probe can be saved up, because the broker that is asked cannot confirm itself.
+  spare_requests_ = std::min(spare_requests_ - traffic_per_probe, traffic_per_probe);
   spare_bytes_ = std::min(spare_bytes_ - price, price);
   suspects_.insert(first->node_id);
   begins_round_ = true;

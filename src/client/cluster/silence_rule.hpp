@@ -19,12 +19,12 @@ namespace kafka::client {
 /// after any lost connection, so the machines need not know of this. Pure.
 ///
 /// A broker is a *suspect* while one of its responses is overdue, or after its fetches have long been empty. A slow
-/// broker looks the same, so that only causes *questions*: small requests to other brokers. Closing takes evidence:
+/// broker looks the same, so that only causes *probes*: small requests to other brokers. Closing takes evidence:
 /// - Another broker does not list the suspect, lists it at another address, or names another coordinator.
 /// - All connections are silent, even the *witness*, whose request takes no time, but a new connection to the witness's
 ///   broker works. So the path has lost the old ones.
 ///
-/// If no open connection can take a question, the rule opens one that the directory does not know. Its failure thus
+/// If no open connection can take a probe, the rule opens one that the directory does not know. Its failure thus
 /// causes no back-off and no report.
 class silence_rule {
  public:
@@ -56,11 +56,11 @@ class silence_rule {
     if (now >= check_at_) review(now);
     return std::exchange(wants_metadata_, false);
   }
-  /// Follows the requests of a step, because they may make a question unnecessary.
+  /// Follows the requests of a step, because they may make a probe unnecessary.
   void flush(steady_time now);
   [[nodiscard]] steady_time deadline() const noexcept { return check_at_; }
 
-  // --- questions and evidence (silence_rule_questions.cpp)
+  // --- probes and evidence (silence_rule_probes.cpp)
 
   /// Follows on_event() for a response that no machine waits for. Returns the pause that the broker requests.
   [[nodiscard]] std::chrono::milliseconds on_answer(connection_id connection, request_id id, const shared_bytes& body,
@@ -72,12 +72,12 @@ class silence_rule {
 
   /// A response is overdue this long after it was due.
   static constexpr std::chrono::seconds patience{2};
-  /// A question to a nearby broker that works has its response by then.
+  /// A probe to a nearby broker that works has its response by then.
   static constexpr std::chrono::milliseconds answer_time{1000};
   /// About the size of the headers of a request and its response.
   static constexpr std::int64_t header_bytes = 24;
-  /// Questions about empty fetches are at most this part of the requests and of the bytes.
-  static constexpr std::int64_t traffic_per_question = 12;
+  /// Probes about empty fetches are at most this part of the requests and of the bytes.
+  static constexpr std::int64_t traffic_per_probe = 12;
 
   static constexpr bool is_of_rebalance(api_key key) noexcept {
     return key == api_key::join_group || key == api_key::sync_group;
@@ -105,7 +105,7 @@ class silence_rule {
     steady_time paused_until{};
     /// When its empty fetches make the broker a suspect.
     steady_time doubted_at = never;
-    /// A question about that was asked, and nothing has cleared the broker since.
+    /// A probe about that was sent, and nothing has cleared the broker since.
     bool is_doubted = false;
     /// How long nothing had arrived when the oldest request was sent.
     duration rest{};
@@ -130,7 +130,7 @@ class silence_rule {
   struct role {
     std::string key;
     request_id lookup = 0;
-    request_id question = 0;
+    request_id probe = 0;
     std::int32_t node_id = -1;
     error refusal;
   };
@@ -166,12 +166,12 @@ class silence_rule {
   void begin_round(steady_time now);
   void follow_up(steady_time now);
   [[nodiscard]] bool can_ask(const link& one, steady_time now) const;
-  [[nodiscard]] bool can_testify(std::int32_t node_id);
+  [[nodiscard]] bool can_be_probed(std::int32_t node_id);
   [[nodiscard]] bool ask_elsewhere(bool trusts_bootstrap, steady_time now);
-  /// To the best of these nodes. False if none can testify.
+  /// To the best of these nodes. False if none can be probed.
   bool connect_to_one(const std::vector<std::int32_t>& nodes, steady_time now);
   void connect(std::int32_t node_id, steady_time now);
-  request_id ask(link& on, const any_request& question, steady_time now);
+  request_id ask(link& on, const any_request& probe, steady_time now);
   void choose_witness(steady_time now);
   /// Returns whether the response was evidence.
   bool judge(connection_id source, const protocol::metadata_response& response, steady_time now);
@@ -189,7 +189,7 @@ class silence_rule {
   network_actions& out_;
   std::vector<link> links_;
   connection_id newest_ = 0;
-  request_id next_question_ = request_id{1} << 61U;
+  request_id next_probe_ = request_id{1} << 61U;
   std::map<std::int32_t, history> histories_;  // any_node: of the path
   std::array<role, 2> roles_;                  // by key type
   std::vector<abandoned_lane> abandoned_;
@@ -213,10 +213,10 @@ class silence_rule {
   steady_time close_own_at_ = never;
   /// After a rejected login or a false alarm, the rule opens no connection before this time.
   steady_time connect_at_{};
-  /// The traffic that no question has been charged to, and the size of a question with its response.
+  /// The traffic that no probe has been charged to, and the size of a probe with its response.
   std::int64_t spare_requests_ = 0;
   std::int64_t spare_bytes_ = 0;
-  std::int64_t question_bytes_ = 0;
+  std::int64_t probe_bytes_ = 0;
 };
 
 }  // namespace kafka::client

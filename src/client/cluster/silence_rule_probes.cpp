@@ -20,7 +20,7 @@ constexpr std::chrono::minutes verdicts_remembered{5};
 constexpr unsigned verdict_doublings_max = 8;
 
 /// By how much earlier verdicts prolong a wait.
-int caution(auto& past, steady_time now) {
+int backoff_factor(auto& past, steady_time now) {
   if (now - past.judged_at > verdicts_remembered) past.verdicts = 0;
   return 1 << std::min(past.verdicts, verdict_doublings_max);
 }
@@ -45,7 +45,7 @@ void silence_rule::close_own_connections(connection_id except) {
   });
 }
 
-// --- questions
+// --- probes
 
 void silence_rule::begin_round(steady_time now) {
   identify();
@@ -56,7 +56,7 @@ void silence_rule::begin_round(steady_time now) {
     follow_up_at_ = std::min(follow_up_at_, now + answer_time + *setup_ / 2);
     check_at_ = std::min(check_at_, follow_up_at_);
   }
-  // For a leader, the client's Metadata request is the question. A bootstrap server may be the suspect under another
+  // For a leader, the client's Metadata request is the probe. A bootstrap server may be the suspect under another
   // name, which is not worth a login at first.
   const bool is_asked = has_silent_leaders_ || ask_elsewhere(is_overdue && now - overdue_since_ < 2 * patience, now) ||
                         connect_to_one(brokers_.known(), now);
@@ -81,7 +81,7 @@ bool silence_rule::can_ask(const link& one, steady_time now) const {
          now <= free_at + *setup_;
 }
 
-bool silence_rule::can_testify(std::int32_t node_id) {
+bool silence_rule::can_be_probed(std::int32_t node_id) {
   return !histories_[node_id].is_unlisted && suspects_.size() > suspects_.count(node_id);
 }
 
@@ -92,7 +92,7 @@ bool silence_rule::ask_elsewhere(bool trusts_bootstrap, steady_time now) {
   };
   link* best = nullptr;
   for (link& one : links_) {
-    if (!can_ask(one, now) || !can_testify(one.node_id) || (one.node_id < 0 && !trusts_bootstrap)) continue;
+    if (!can_ask(one, now) || !can_be_probed(one.node_id) || (one.node_id < 0 && !trusts_bootstrap)) continue;
     if (!best || rank(one) < rank(*best)) best = &one;
   }
   if (best) ask(*best, protocol::metadata_request(), now);
@@ -102,7 +102,7 @@ bool silence_rule::ask_elsewhere(bool trusts_bootstrap, steady_time now) {
 bool silence_rule::connect_to_one(const std::vector<std::int32_t>& nodes, steady_time now) {
   std::optional<std::tuple<steady_time, bool, std::uint64_t, std::int32_t>> best;
   for (const std::int32_t id : nodes) {
-    if (!can_testify(id) || brokers_.throttles(id, now)) continue;
+    if (!can_be_probed(id) || brokers_.throttles(id, now)) continue;
     const std::tuple rank(histories_[id].asked_at, suspects_.contains(id), random_.next(), id);
     if (!best || rank < *best) best = rank;
   }
@@ -136,13 +136,13 @@ void silence_rule::connect(std::int32_t node_id, steady_time now) {
   close_own_at_ = now + own_idle_max;
 }
 
-request_id silence_rule::ask(link& on, const any_request& question, steady_time now) {
-  net::request sent{.id = next_question_++, .key = key_of(question)};
+request_id silence_rule::ask(link& on, const any_request& probe, steady_time now) {
+  net::request sent{.id = next_probe_++, .key = key_of(probe)};
   sent.version = sent.key == api_key::metadata ? on.metadata_version : on.lookup_version;
   // A missed deadline closes the connection, so the requests that follow must be the first to miss theirs.
   const std::chrono::milliseconds timeout = brokers_.config().request_timeout;
   sent.deadline = deadline_after(deadline_after(now + patience, timeout), timeout);
-  if (sent.version < 0 || question.codec().encode(question.storage(), sent.version, sent.body)) return 0;
+  if (sent.version < 0 || probe.codec().encode(probe.storage(), sent.version, sent.body)) return 0;
   histories_[on.node_id].asked_at = now;
   await(on, {sent.id, sent.key, now}, now);
   out_.send.push_back({on.id, std::move(sent)});
@@ -183,7 +183,7 @@ void silence_rule::ask_for_coordinators(link& on, steady_time now) {
     };
     if (held.node_id < 0 || held.node_id == on.node_id || std::ranges::none_of(links_, waits)) continue;
     const auto key_type = static_cast<std::int8_t>(&held - roles_.data());
-    held.question = ask(on, protocol::find_coordinator_request{.key = held.key, .key_type = key_type}, now);
+    held.probe = ask(on, protocol::find_coordinator_request{.key = held.key, .key_type = key_type}, now);
   }
 }
 
@@ -200,13 +200,12 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
   if (key == api_key::find_coordinator) {
     if (codec_of<protocol::find_coordinator_request>().decode(body, on->lookup_version, response)) return {};
     const auto& found = *get_if<protocol::find_coordinator_response>(&response);
-    if (const auto held = std::ranges::find(roles_, id, &role::question); held != roles_.end())
-      judge(*held, found, now);
+    if (const auto held = std::ranges::find(roles_, id, &role::probe); held != roles_.end()) judge(*held, found, now);
     return std::chrono::milliseconds(found.throttle_time_ms);
   }
   if (codec_of<protocol::metadata_request>().decode(body, on->metadata_version, response)) return {};
   const auto& listing = *get_if<protocol::metadata_response>(&response);
-  question_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
+  probe_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
   // If the new connection was slow too, the witness may be merely slower. A broker of another cluster is proof too.
   const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
   if (on->is_own && witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
@@ -219,7 +218,7 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
              [&](const link& one) { return one.id == connection && one.is_own; });
     return {};
   }
-  if (on->is_own && can_testify(on->node_id) && on->node_id >= 0) close_own_connections(connection);
+  if (on->is_own && can_be_probed(on->node_id) && on->node_id >= 0) close_own_connections(connection);
   if (judge(connection, listing, now)) {
     std::vector<node> listed;
     listed.reserve(listing.brokers.size());
@@ -270,7 +269,7 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
     });
   }
   link* const on = find(source);
-  if (on && can_testify(from) && !std::exchange(is_answered_, true) && response.throttle_time_ms == 0)
+  if (on && can_be_probed(from) && !std::exchange(is_answered_, true) && response.throttle_time_ms == 0)
     ask_for_coordinators(*on, now);
   return is_evidence;
 }
@@ -287,7 +286,7 @@ bool silence_rule::abandon(std::int32_t node_id, bool as_coordinator, const std:
     return one.node_id == node_id && is_meant(one.lane) && (node_id >= 0 || is_repeatable(one));
   };
   history& past = histories_[node_id];
-  const steady_time limit = now - (caution(past, now) - 1) * patience;
+  const steady_time limit = now - (backoff_factor(past, now) - 1) * patience;
   const bool is_late =
       std::ranges::any_of(links_, [&](const link& one) { return applies(one) && overdue_at(one) <= limit; });
   // A broker that is cut off responds to other requests, but completes no rebalance and has no new records.
@@ -318,7 +317,7 @@ void silence_rule::judge_path(steady_time now) {
   if (!witness_ || witness_->proof == 0) return;
   const witness seen = *witness_;
   history& past = histories_[any_node];
-  const duration margin = (answer_time / 2 + *setup_ / 2) * caution(past, now);
+  const duration margin = (answer_time / 2 + *setup_ / 2) * backoff_factor(past, now);
   // TCP doubles its pause after each retransmission. So a connection that has merely been through an outage may stay
   // silent for as long again.
   const steady_time since = find(seen.connection) ? seen.asked_at : std::min(seen.asked_at, seen.silent_since);
