@@ -43,6 +43,10 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("real-quota", "{}: use of the quota / records missing, %", ["link_percent", "missing_percent"]),
     ],
     "Silent hosts": [("silent-", "{}: s", ["seconds"])],
+    "Crowded start": [
+        ("crowded-start-", "{}: until all are acknowledged, s / producers stuck", ["seconds", "stuck"]),
+        ("crowded-start-", "{}: connections / attempts", ["connections", "attempts"]),
+    ],
     "Links": [
         *((job, "{}: s", ["seconds"]) for job in ("jitter-load", "rising-delay", "object-storage", "cold-data")),
         *((job, "{}: p90 of the wait, ms", ["p90_wait_ms"]) for job in ("jitter-steady", "turns-slow")),
@@ -85,7 +89,7 @@ def conditions(run: dict[str, Any]) -> str:
         parts.append(f"six embedded brokers with TLS: {f'medians of {runs} rounds' if runs > 1 else 'one round'}; ")
     if run.get("bad_days"):
         parts.append("bad days: one round; ")
-    parts += [f"{jobs}: medians of {runs} rounds; " for jobs, runs in run.get("other_runs", {}).items()]
+    parts += [f"{jobs}: {f'medians of {runs} rounds' if runs > 1 else 'one round'}; " for jobs, runs in run.get("other_runs", {}).items()]
     if links := run.get("links"):
         parts.append(f"links to {links['broker']}: medians of {links['runs']} rounds for loads, otherwise one round; ")
     return (f"{''.join(parts)}{machine['cores']} cores of {machine['cpu']}; "
@@ -144,7 +148,7 @@ def medians(result: Summary, client: str, figures: Iterable[str]) -> str:
 
 def ratios(result: Summary, figures: Sequence[str]) -> str:
     found = result.get("ratios", {})
-    figures = [figure for figure in figures if figure != "missing_percent"]  # usually zero
+    figures = [figure for figure in figures if figure not in ("missing_percent", "stuck")]  # usually zero
     # Differences can be zero or negative, which makes their ratios meaningless.
     if not all(figure in found and "growth" not in figure for figure in figures):
         return ""

@@ -6,6 +6,7 @@ Usage: compare_test.py FOLDER_OF_KAFKA_BENCH [unittest's own arguments]
 
 import json
 import math
+import queue
 import socket
 import struct
 import subprocess
@@ -18,7 +19,7 @@ from xml.etree import ElementTree
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
-from comparison import links, production, tables  # noqa: E402
+from comparison import crowded_start, links, production, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
 from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
@@ -256,6 +257,32 @@ class SilentHosts(unittest.TestCase):
         self.assertIn("### Silent hosts", tables.markdown(run))
 
 
+class CrowdedStart(unittest.TestCase):
+    def test_the_last_first_acknowledgement_counts_and_late_or_silent_producers_are_stuck(self) -> None:
+        began = int(time.monotonic()) - 100  # the limit has passed, so nothing waits
+
+        def figures(*producers: list[int]) -> dict[str, float]:
+            queues: list[queue.Queue[float]] = [queue.Queue() for _ in producers]
+            for times, seconds in zip(queues, producers):
+                for each in seconds:
+                    times.put(began + each)
+            return crowded_start.await_all(queues, began, 90)
+
+        self.assertEqual(figures([18, 19], [1, 50]), {"seconds": 18, "stuck": 0})
+        self.assertEqual(figures([], [1], [91]), {"seconds": 90, "stuck": 2})
+
+    def test_sockets_are_read_from_the_tcp_counters(self) -> None:
+        snmp = "Ip: Forwarding\nIp: 2\nTcp: MaxConn ActiveOpens PassiveOpens\nTcp: -1 700 95\nUdp: NoPorts\nUdp: 0\n"
+        self.assertEqual(crowded_start.sockets(snmp), {"connections": 95, "attempts": 700})
+
+    def test_a_row_wants_twice_the_necessary_time_and_nobody_stuck(self) -> None:
+        result = crowded_start.row(37, {client: [{"seconds": seconds, "stuck": stuck, "connections": 74, "attempts": 80}]
+                                        for client, seconds, stuck in ((OURS, 38, 0), (LIBRARY, 37, 5), ("franz-go", 19, 0))})
+        self.assertEqual([(each["client"], each["figure"]) for each in result["targets"] if not each["met"]],
+                         [(OURS, "seconds"), (LIBRARY, "stuck")])
+        self.assertIn("| 38 / 0 | 37 / 5 | 19 / 0 | 2.00 |", tables.markdown(run_with(result)))
+
+
 class Runs(unittest.TestCase):
     def test_a_saved_run_of_the_service_jobs_gives_the_same_tables_and_a_chart(self):
         with tempfile.TemporaryDirectory() as folder:
@@ -297,6 +324,7 @@ class Runs(unittest.TestCase):
         for options in (("--jobs", "nothing"), ("--jobs", "steady", "--tls"), ("--rates", "0"), ("--seconds", "0"), ("--runs", "0"),
                         ("--jobs", "bad-days", "--tls"), ("--jobs", "steady", "--clients", "java"),
                         ("--jobs", "production", "--tls"), ("--jobs", "nothing-*"), ("--workers", "many"), ("--scale", "0"),
+                        ("--jobs", "crowded-start", "--fake"), ("--producers", "37,0"),
                         ("--jobs", "links", "--tls"), ("--jobs", "links", "--bulk-records", "1"), ("--baseline", str(BENCH / "peers"))):
             self.assertEqual(compare(*options).returncode, 2, options)
 
