@@ -32,7 +32,7 @@ struct task {
   void* argument = nullptr;
 };
 
-constexpr int tasks_max = 256;
+constexpr int tasks_max = 4096;
 task tasks[tasks_max];
 int tasks_used = 0;
 thread_local task* self = nullptr;
@@ -289,6 +289,10 @@ void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_h
 
 void ensure_preemption() {
   if (preempt_one_in == 0) preempt_one_in = 400;
+}
+
+void forbid_preemption() {
+  preempt_one_in = 0;
 }
 
 void leave() {

@@ -22,6 +22,12 @@ namespace {
 
 unsigned next_port = 10'000;
 
+struct {
+  unsigned first_port = 1;
+  unsigned last_port = 0;
+  int (*handler)(int, unsigned) = nullptr;
+} interception;
+
 unsigned port_of(const sockaddr* address) {
   sockaddr_in internet{};
   std::memcpy(&internet, address, sizeof internet);
@@ -52,6 +58,10 @@ int as_internet_address(Call call, int descriptor, sockaddr* address, socklen_t*
 
 }  // namespace
 
+void kafka::test::world::intercept_connects(unsigned first_port, unsigned last_port, int (*handler)(int, unsigned)) {
+  interception = {first_port, last_port, handler};
+}
+
 extern "C" {
 
 int socket(int family, int type, int protocol) noexcept {
@@ -71,7 +81,11 @@ int connect(int descriptor, const sockaddr* address, socklen_t size) {
     errno = ENETDOWN;
     return -1;
   }
-  return with_local_name(KAFKA_REPLACED(connect), descriptor, port_of(address));
+  const unsigned port = port_of(address);
+  if (port < interception.first_port || port > interception.last_port)
+    return with_local_name(KAFKA_REPLACED(connect), descriptor, port);
+  errno = interception.handler(descriptor, port);
+  return errno == 0 ? 0 : -1;
 }
 
 int getsockname(int descriptor, sockaddr* address, socklen_t* size) noexcept {

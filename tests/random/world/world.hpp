@@ -20,7 +20,12 @@ void enter(std::uint64_t seed, threading how, std::int64_t limit_ns, void (*on_h
 void leave();
 /// With some seeds, a thread runs until it waits. After this call, one that only takes locks cannot starve the others.
 void ensure_preemption();
+/// After this call, each thread runs until it waits.
+void forbid_preemption();
 [[nodiscard]] bool is_parallel();
+
+/// From now on, `handler` replaces connect(2) for these ports. It returns 0, or the number of an error.
+void intercept_connects(unsigned first_port, unsigned last_port, int (*handler)(int descriptor, unsigned port));
 
 /// Nanoseconds since the first enter().
 [[nodiscard]] std::int64_t elapsed_ns();

@@ -1,0 +1,20 @@
+# SPDX-License-Identifier: Apache-2.0
+# Many clients on brokers that are slow to accept them: a test for each row of fleets.txt.
+if(NOT TARGET kafka_test_virtual_time OR NOT TARGET asio_kafka_rdkafka)
+  return()
+endif()
+add_executable(fleet listeners.cpp main.cpp)
+set_target_properties(fleet PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON)
+target_include_directories(fleet PRIVATE "${PROJECT_SOURCE_DIR}/tests")
+target_link_libraries(fleet PRIVATE asio_kafka_fake asio_kafka_client asio_kafka_rdkafka asio_kafka_internal kafka_test_world)
+target_link_options(fleet PRIVATE ${kafka_fast_linker})
+kafka_trust_strings(fleet)
+
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS fleets.txt)
+file(STRINGS fleets.txt rows REGEX "^ *[0-9]")
+foreach(row IN LISTS rows)
+  separate_arguments(words UNIX_COMMAND "${row}")
+  list(JOIN words " " name)
+  add_test(NAME "fleet/recovers in time: ${name}" COMMAND fleet ${words})
+  set_tests_properties("fleet/recovers in time: ${name}" PROPERTIES LABELS fleet SKIP_RETURN_CODE 77 TIMEOUT 600)
+endforeach()
