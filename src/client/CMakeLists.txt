@@ -124,6 +124,7 @@ kafka_sources(asio_kafka_small GROUP queries
   admin/topic_queries.cpp)
 # What they need besides.
 kafka_sources(asio_kafka_cold GROUP common
+  cluster/attempt_budget.cpp
   cluster/silence_rule_probes.cpp
   engine/hooked_record.cpp
   engine/member_fence.cpp

@@ -83,6 +83,7 @@ class core {
   [[nodiscard]] const cluster_view& view() const noexcept { return metadata_.view(); }
   [[nodiscard]] const metadata& topics() const noexcept { return metadata_; }
   [[nodiscard]] const broker_directory& brokers() const noexcept { return router_.directory(); }
+  [[nodiscard]] silence_rule& silence() noexcept { return router_.silence(); }
   /// The last failure to reach a broker, or of a metadata request, as the cause for other errors; none if all is well.
   [[nodiscard]] const error& last_failure() const noexcept;
   /// Only with a producer.

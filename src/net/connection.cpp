@@ -14,6 +14,9 @@ namespace kafka::net {
 
 namespace {
 
+/// When TCP first repeats an attempt to connect.
+constexpr std::chrono::seconds first_retransmission{1};
+
 session_options addressed(const connection_options& options, const std::string& host, const std::string& peer,
                           broker_identity meant) {
   session_options out = options.session;
@@ -66,7 +69,8 @@ connection::connection(const connection& first, dialer next)
       dialer_(std::move(next)),
       session_(addressed(*options_, route_.advertised.host, route_.name(), meant_), memory_->handshake),
       stream_(executor_),
-      timer_(executor_->make_timer()) {
+      timer_(executor_->make_timer()),
+      first_connect_at_(first.first_connect_at_) {
   // The first lookup may have replaced the port.
   if (!dialer_.has_addresses()) route_.first_hop = route_.is_proxied ? options_->proxy.address : route_.target;
 }
@@ -136,6 +140,7 @@ void connection::connect(const std::string& address) {
   const auto to = io::parse_endpoint(address, static_cast<std::uint16_t>(route_.first_hop.port));
   if (!to) return take(dialer_.connect_failed("not a valid address", time()));
   if (!route_.is_proxied) start_tls();
+  first_connect_at_ = std::min(first_connect_at_, time());
   stream_.async_connect(
       *to, options_->stream,
       [self = shared_from_this(), attempt = ++attempt_](const io::status& outcome) {
@@ -151,10 +156,10 @@ void connection::on_connected(unsigned attempt, const io::status& failure) {
   } else if (stream_.is_own_peer()) {
     stream_.close();
     take(dialer_.connect_failed("nothing is listening on this port (the socket connected to itself)", time()));
-  } else if (route_.is_proxied) {
-    greet_proxy();
   } else {
-    start_session();
+    dialer_.accepted();
+    owner_->on_accepted(*this);
+    route_.is_proxied ? greet_proxy() : start_session();
   }
   run();
 }
@@ -182,6 +187,7 @@ void connection::connect_without_certificate() {
 void connection::start_session() {
   dialer_.connected();
   session_.opened(time(), std::move(login_));
+  handshake_event_ = event::accepted{!route_.is_proxied && time() - first_connect_at_ >= first_retransmission};
   read();
 }
 
@@ -223,16 +229,10 @@ void connection::read() try {
   close(no_memory_for_response(route_.name()));
 }
 
-void connection::on_handshake_bytes() {
-  has_handshake_progress_ = !socks_;
-  dialer_.responded();
-  owner_->on_response(*this);
-}
-
 void connection::on_read(const io::status& failure, std::size_t count) {
   if (session_.is_closed()) return;
-  if (!session_.was_ready() && (!failure || stream_.is_over())) on_handshake_bytes();
   if (socks_) return on_proxy_read(failure, count);
+  if (!session_.was_ready()) handshake_event_ = event::progress{};
   if (count != 0) session_.commit(count, time());
   while (count != 0 && stream_.is_protected() && !session_.is_closed()) {
     try {
@@ -345,8 +345,9 @@ void connection::run() {
 /// The owner may detach or destroy the connection during a call.
 void connection::deliver() {
   connection_event event;
-  if (std::exchange(has_handshake_progress_, false) && !session_.was_ready() && !session_.is_closed())
-    owner_->on_event(id_, event = event::progress{});
+  if (handshake_event_ && !session_.was_ready() && !session_.is_closed())
+    owner_->on_event(id_, event = *handshake_event_);
+  handshake_event_.reset();
   while (owner_ && session_.next(event)) {
     if (std::holds_alternative<event::login_wanted>(event)) {
       log_in_again();

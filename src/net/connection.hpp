@@ -37,10 +37,10 @@ class connection_owner : public connection_observer {
  public:
   /// The connection has something to write or to report. Returns true if the owner will soon call run_held().
   virtual bool collect(connection& due) = 0;
-  /// The peer has not responded, so a further attempt with this dialer is due.
+  /// No host has accepted the connection, so a further attempt with this dialer is due.
   virtual void on_overdue(connection& /*slow*/, dialer&& /*next*/) {}
-  /// The first bytes of the peer have arrived.
-  virtual void on_response(connection& /*first*/) {}
+  /// TCP has connected.
+  virtual void on_accepted(connection& /*first*/) {}
   /// The connection has ended. Returns true if another attempt continues in its place, so that nothing is reported.
   virtual bool replace(connection& /*ended*/) { return false; }
 
@@ -88,7 +88,6 @@ class connection : public std::enable_shared_from_this<connection> {
   void connect_without_certificate();
   void read();
   void on_read(const io::status& failure, std::size_t count);
-  void on_handshake_bytes();
   void flush();
   void wait_for_room();
   void log_in_again();
@@ -129,8 +128,9 @@ class connection : public std::enable_shared_from_this<connection> {
   stream stream_;
   std::unique_ptr<io::timer> timer_;
   steady_time timer_at_ = never;
-  unsigned attempt_ = 0;                 // distinguishes the current connect from one that timed out
-  bool has_handshake_progress_ = false;  // not yet reported
+  unsigned attempt_ = 0;                             // distinguishes the current connect from one that timed out
+  steady_time first_connect_at_ = never;             // of all sockets for this connection
+  std::optional<connection_event> handshake_event_;  // not yet reported
   bool waiting_for_room_ = false;
   bool scheduled_ = false;
   bool running_ = false;

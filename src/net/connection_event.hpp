@@ -19,11 +19,16 @@
 
 namespace kafka::net {
 
-/// How long an attempt to connect may get no response before another server or address is tried as well. The first
-/// response takes two round trips.
+/// How long a host may take to accept a connection before another server or address is tried as well.
 inline constexpr std::chrono::milliseconds overlap_delay{400};
 
 namespace event {
+/// TCP has connected, so the broker will spend a handshake on this connection, whatever the client does.
+struct accepted {
+  /// TCP had to repeat its attempt. So the host's accept queue is probably full, but it moves.
+  bool was_delayed = false;
+  friend bool operator==(const accepted&, const accepted&) = default;
+};
 /// The handshake is done: requests may be sent, in the versions that the broker supports.
 struct ready {
   protocol::api_versions versions;
@@ -80,7 +85,7 @@ struct closed {
 }  // namespace event
 
 using connection_event = std::variant<event::ready, event::response, event::progress, event::written_out,
-                                      event::request_failed, event::login_wanted, event::closed>;
+                                      event::request_failed, event::login_wanted, event::closed, event::accepted>;
 
 using protocol::identifies_cluster;
 
@@ -94,6 +99,8 @@ using protocol::identifies_cluster;
 class connection_observer {
  public:
   virtual void on_event(connection_id connection, connection_event& what) = 0;
+  /// Whether a connection that no host has accepted may open a further socket now.
+  virtual bool allows_overlap(connection_id /*connection*/) { return true; }
 
  protected:
   ~connection_observer() = default;

@@ -79,9 +79,10 @@ class connection_pool::implementation final : public connection_owner {
   }
 
   void on_overdue(connection& slow, dialer&& next) override {
+    if (!observer_.allows_overlap(slow.id())) return;
     overlapping_.emplace_back(std::make_shared<connection>(slow, std::move(next)))->open(*this, names_);
   }
-  void on_response(connection& first) override {
+  void on_accepted(connection& first) override {
     const auto found = std::ranges::find(overlapping_, first.shared_from_this());
     if (found != overlapping_.end()) found->swap(connections_.at(first.id()));
     end_overlap(first.id());
@@ -114,7 +115,7 @@ class connection_pool::implementation final : public connection_owner {
   connection_observer& observer_;
   resolver names_;
   std::unordered_map<connection_id, std::shared_ptr<connection>> connections_;
-  std::vector<std::shared_ptr<connection>> overlapping_;  // further attempts for connections without a response
+  std::vector<std::shared_ptr<connection>> overlapping_;  // further attempts for connections that no host has accepted
   std::unordered_map<std::string, std::shared_ptr<endpoint_memory>> endpoints_;
   bool holding_ = false;
   std::vector<std::shared_ptr<connection>> held_;

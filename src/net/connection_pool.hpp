@@ -77,7 +77,7 @@ class connection_pool {
   void hold();
   void release();
 
-  /// Starts to connect: looks up the name, tries its addresses and does the handshake with the first that responds.
+  /// Starts to connect: looks up the name, tries its addresses and does the handshake with the first that accepts.
   /// Then reports `ready`, or `closed` with resolve_failed, connect_failed or the error of the handshake. `connection`
   /// must never have been used before. The handshake contains `meant`: another broker at that address ends the
   /// connection with REBOOTSTRAP_REQUIRED.

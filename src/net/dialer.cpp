@@ -49,9 +49,9 @@ dialer::step dialer::next_address(steady_time now) {
   }
   at_ = problems.size();
   problems.emplace_back();
-  // An address that responds quickly and then fails must not keep displacing one that works.
+  // An address that accepts quickly and then fails must not keep displacing one that works.
   const bool is_soon = list_->has_untried() && !memory_.was_misled;
-  if (!list_->is_additional && !has_responded_) list_->overlap_at = now + (is_soon ? overlap_delay : redial_interval);
+  if (!list_->is_additional && !is_accepted_) list_->overlap_at = now + (is_soon ? overlap_delay : redial_interval);
   return again(now);
 }
 
@@ -64,16 +64,11 @@ dialer::step dialer::again(steady_time now) {
 
 std::optional<dialer> dialer::overlap(steady_time now) {
   if (now < list_->overlap_at) return std::nullopt;
-  list_->overlap_at = never;
+  list_->overlap_at = now + redial_interval;
+  if (!list_->has_untried() && deadline_ <= now + overlap_delay) return std::nullopt;
   dialer other(options_, memory_);
   other.overlaps_ = other.list_->is_additional = true;
-  if (list_->has_untried()) {
-    other.list_ = list_;
-  } else {
-    // A peer that has accepted the connection may be overloaded with handshakes.
-    if (deadline_ == never || deadline_ <= now + overlap_delay) return std::nullopt;
-    list_->overlap_at = now + redial_interval;
-  }
+  if (list_->has_untried()) other.list_ = list_;
   return other;
 }
 
@@ -98,14 +93,13 @@ dialer::step dialer::connect_failed(std::string_view why, steady_time now) {
 }
 
 void dialer::connected() {
-  memory_.address = list_->addresses[*at_];
-  memory_.worked = true;
+  accepted();
   memory_.failures = 0;
   deadline_ = never;
 }
 
-void dialer::responded() {
-  has_responded_ = memory_.worked = true;
+void dialer::accepted() {
+  is_accepted_ = memory_.worked = true;
   memory_.address = list_->addresses[*at_];
   memory_.was_misled = false;
   list_->overlap_at = never;
@@ -115,7 +109,7 @@ void dialer::disappointed(std::string_view why) {
   memory_.worked = false;
   if (!at_) return;
   note_problem(why);
-  if (has_responded_) memory_.was_misled = overlaps_;
+  if (is_accepted_) memory_.was_misled = overlaps_;
 }
 
 std::optional<dialer::step> dialer::tick(steady_time now) {

@@ -25,7 +25,7 @@ struct dial_memory {
   bool worked = false;
   /// Consecutive attempts that reached no address. They increase the timeouts (KIP-601).
   unsigned failures = 0;
-  /// An overlapping attempt was the first to get a response, and then failed.
+  /// An overlapping attempt was the first to be accepted, and then failed.
   bool was_misled = false;
 };
 
@@ -52,14 +52,15 @@ class dialer {
   [[nodiscard]] step resolved(const resolution& found, steady_time now);
   /// The connect to the address of the last step failed.
   [[nodiscard]] step connect_failed(std::string_view why, steady_time now);
-  /// The connect to the address of the last step succeeded.
+  /// The connect to the address of the last step succeeded. The other addresses may lead to the same overloaded broker,
+  /// so no further attempt begins.
+  void accepted();
+  /// Follows accepted() when the way to the broker is open, which takes longer through a proxy.
   void connected();
   /// Starts another connect to the connected address.
   [[nodiscard]] step again(steady_time now);
   /// No broker answered at the connected address, so the next attempt starts with another one.
   void disappointed(std::string_view why = "the handshake failed");
-  /// The peer has sent its first bytes, so no further attempt is needed.
-  void responded();
 
   /// When to call overlap().
   [[nodiscard]] steady_time overlap_at() const noexcept { return list_->overlap_at; }
@@ -97,7 +98,7 @@ class dialer {
   std::shared_ptr<address_list> list_;
   std::optional<std::size_t> at_;
   bool overlaps_ = false;
-  bool has_responded_ = false;
+  bool is_accepted_ = false;
   bool resolving_ = false;
   bool is_passing_ = false;
   steady_time deadline_ = never;

@@ -68,9 +68,10 @@ kafka_add_test(simulations
     share_sim_test.cpp
     telemetry_sim_test.cpp
     # Failures that close no connection.
+    outage_sim_test.cpp
     outage_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
-set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 15)
+set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
 kafka_trust_strings(simulations)
 
 # What scripts/seeds runs.

@@ -23,6 +23,7 @@ TEST_CASE("members come, go, stand still and die, and every record is processed 
     }
     INFO(plan.events.text());
     group_world world(std::move(plan), kind, consumer_rules_of(rules, seed));
+    if (!tried.once_failed(seed)) world.silent.draw(seed);
     world.run(60);
     REQUIRE(world.judge.verdict() == "");
     const bool stable = world.heal();

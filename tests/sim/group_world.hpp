@@ -18,6 +18,7 @@
 #include "protocol/messages/fetch.hpp"
 #include "protocol/messages/group_offsets.hpp"
 #include "sim/cluster_events.hpp"
+#include "sim/silences.hpp"
 #include "support/client_fixtures.hpp"
 #include "support/simulated_member.hpp"
 
@@ -198,6 +199,8 @@ class group_world : private standby_cluster, public cluster_fixture {
             network.now().steady + std::chrono::seconds(1 + below(12));
       }
       if (chance(plan.commits) && !members.empty()) commit_some(*members[static_cast<std::size_t>(pick())]);
+      if (!members.empty())
+        silent.strike_sometimes(members[static_cast<std::size_t>(step) % members.size()]->process());
       if (chance(plan.moves)) move_coordinator();
       if (chance(plan.leaders)) move_a_leader();
       if (chance(plan.crashes)) crash_or_start();
@@ -212,6 +215,7 @@ class group_world : private standby_cluster, public cluster_fixture {
     cluster_events::catch_up(live().state());
     for (std::int32_t node = 1; node <= node_count; ++node) live().start_node(node);
     for (const auto& one : members) one->process().set_stopped(false);
+    for (const auto& one : members) silent.end(one->process());
     stopped_until.clear();
     stalled_until.clear();
     if (members.empty()) add_member();
@@ -258,6 +262,7 @@ class group_world : private standby_cluster, public cluster_fixture {
   }
 
   simulated_network network;
+  silences silent;
   group_plan plan;
   group_kind kind;
   std::int32_t partitions = plan.partitions;

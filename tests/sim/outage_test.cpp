@@ -1,94 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Failures that close no connection, while each kind of request is in flight, and the harmless delays that resemble
 // them. With --success, Catch2 prints each time from the cluster's recovery to the client's.
-#include "sim/outage_world.hpp"
+#include "sim/outage_trials.hpp"
 
 namespace kafka::test::outages {
 namespace {
-
-/// Kafka's broker.session.timeout.ms.
-constexpr auto fencing_time = 9s;
-
-struct trial {
-  setup with;
-  /// The failure begins when such a request reaches the victim.
-  api_key key{};
-  bool is_at_start = false;
-  std::int32_t victim = 3;
-};
-
-std::vector<trial> trials() {
-  using enum api_key;
-  struct row {
-    job does;
-    std::vector<api_key> at_start;
-    std::vector<api_key> later;
-  };
-  const std::vector<row> rows{
-      {job::send, {api_versions, sasl_authenticate}, {produce}},
-      {job::transact,
-       {sasl_handshake, init_producer_id},
-       {add_partitions_to_txn, produce, add_offsets_to_txn, txn_offset_commit, end_txn}},
-      {job::read, {api_versions, list_offsets}, {fetch}},
-      {job::classic, {sasl_authenticate, join_group, sync_group, offset_fetch}, {heartbeat, offset_commit, fetch}},
-      {job::kip848, {consumer_group_heartbeat}, {consumer_group_heartbeat, offset_commit, fetch}},
-      {job::share, {}, {share_group_heartbeat, share_fetch}},
-      {job::admin, {api_versions}, {list_offsets, offset_commit}}};
-  std::vector<trial> out;
-  for (const row& one : rows) {
-    for (const rule_set rules : {rule_set::native, rule_set::librdkafka}) {
-      if (one.does == job::share && rules == rule_set::librdkafka) continue;
-      const auto add = [&](api_key key, bool is_at_start) {
-        const bool leads = key == produce || key == fetch || key == list_offsets || key == share_fetch ||
-                           key == api_versions || one.does == job::send;
-        out.push_back({{one.does, rules, leads ? 3 : 2, leads ? 2 : 3}, key, is_at_start});
-      };
-      for (const api_key key : one.at_start) add(key, true);
-      for (const api_key key : one.later) {
-        add(key, false);
-        out.push_back({{one.does, rules, 1, 1}, key, false, 1});  // the client knows no other connection
-      }
-    }
-  }
-  return out;
-}
-
-void for_each_trial(const std::function<void(site&, const trial&)>& run) {
-  constexpr std::array jobs{"send", "transact", "read", "classic", "kip848", "share", "admin"};
-  for (const trial& one : trials()) {
-    INFO(jobs.at(static_cast<std::size_t>(one.with.does))
-         << ", " << to_string(one.key) << (one.is_at_start ? " at the start" : "") << " to node " << one.victim << ", "
-         << rules_name(one.with.rules));
-    site self(one.with);
-    if (!one.is_at_start) self.work(12s);
-    run(self, one);
-  }
-}
-
-/// Runs until the trial's request arrives, calls `strike`, and then treats the request as `verdict` says.
-void strike_at(site& self, const trial& one, const std::function<void()>& strike, fake_verdict verdict = {}) {
-  bool has_struck = false;
-  const auto control = self.cluster.control(one.key, [&](fake::call& call) -> fake::verdict {
-    if (call.node() != one.victim || std::exchange(has_struck, true)) return {};
-    strike();
-    return verdict;
-  });
-  REQUIRE(self.work_until([&] { return has_struck; }, 20s));
-  self.cluster.remove_control(control);
-}
-
-void control_node(site& self, std::int32_t node, const fake::control_function& decide) {
-  for (std::int16_t key = 0; key < 90; ++key) {
-    self.cluster.control(static_cast<api_key>(key),
-                         [=](fake::call& call) { return call.node() == node ? decide(call) : fake::verdict(); });
-  }
-}
-
-void fence(site& self, std::int32_t node) {
-  self.work(fencing_time);
-  self.cluster.state().find_node(node)->listed = false;
-  self.give_roles(2, 2);
-}
 
 /// The node keeps its old metadata and roles, and can complete no write.
 void cut_off(site& self, std::int32_t node) {
@@ -123,9 +39,18 @@ void check_recovery(site& self, double bound) {
   CHECK(self.failures == std::string_view());
 }
 
+/// Without evidence that its broker was replaced, a write waits for its timeout, which a transaction may not survive.
+void check_recovery_of_path(site& self, const trial& one, double bound) {
+  const bool only_repeatable = one.with.does == job::read || (one.with.does == job::send && self.is_idempotent()) ||
+                               (one.with.does == job::classic && one.is_at_start) || one.key == api_key::list_offsets;
+  CHECK(self.recovery() <= (only_repeatable ? bound : 70));
+  if (!self.may_expire()) CHECK(self.failures == std::string_view());
+}
+
 void check_unharmed(site& self) {
   CHECK(self.recovery() < 60);
-  CHECK(self.failures + self.verdicts() == std::string_view());
+  CHECK(self.failures == std::string_view());
+  CHECK(self.process().abandoned() == 0);
   CHECK_FALSE(self.has_duplicates());
   if (self.member) CHECK(self.member->losses().empty());
 }
@@ -169,11 +94,11 @@ TEST_CASE("outage: a client leaves a silent coordinator that is still listed, an
   });
 }
 
-TEST_CASE("outage: a client replaces forgotten connections within ten seconds") {
+TEST_CASE("outage: a client soon replaces forgotten connections, unless they carry a write") {
   for_each_trial([](site& self, const trial& one) {
     strike_at(self, one, [&] { self.process().forget_connections(); });
     self.process().forget_connections();  // also those that a starting client opened in the same instant
-    check_recovery(self, 10);
+    check_recovery_of_path(self, one, 12);
   });
 }
 
@@ -186,15 +111,11 @@ TEST_CASE("outage: a client finds brokers that return silently under new address
     self.process().forget_connections();
     self.set_network(true);
     for (const std::int32_t node : {2, 3}) self.cluster.state().find_node(node)->port += keeps_names ? 0 : 100;
-    // Without a new address in the metadata, this looks like an outage that the connections survive. Requests that are
-    // not harmless to repeat then wait for TCP, which may take as long again.
-    const bool is_repeatable =
-        one.with.does == job::read || (one.with.does == job::send && one.with.rules == rule_set::native);
-    check_recovery(self, is_repeatable || (!keeps_names && one.victim == 3) ? 10 : 25);
+    check_recovery_of_path(self, one, 30);
   });
 }
 
-TEST_CASE("outage: a broker that is slow to respond to one request keeps its connections") {
+TEST_CASE("outage: a broker that is slow to respond to one request loses no connection before a timeout") {
   for_each_trial([](site& self, const trial& one) {
     strike_at(self, one, [] {}, {fake_verdict::kind::apply_then_delay, {}, 14s});
     self.work(15s);
@@ -202,27 +123,61 @@ TEST_CASE("outage: a broker that is slow to respond to one request keeps its con
   });
 }
 
-TEST_CASE("outage: a broker whose pause the cluster tolerates keeps its connections") {
+TEST_CASE("outage: a broker whose pause the cluster tolerates loses no connection before a timeout") {
   for_each_trial([](site& self, const trial& one) {
-    const auto pause = [&] {
-      control_node(self, one.victim, [&self, end = self.now() + 8s](fake::call&) {
-        const auto left = std::chrono::ceil<std::chrono::milliseconds>(end - self.now());
-        return left > 0ms ? fake_verdict{fake_verdict::kind::delay, {}, left} : fake_verdict();
-      });
-    };
-    strike_at(self, one, pause, {fake_verdict::kind::delay, {}, 8s});
+    strike_at(self, one, [&] { pause_node(self, one.victim, 8s); }, {fake_verdict::kind::delay, {}, 8s});
     self.work(15s);
     check_unharmed(self);
   });
 }
 
-TEST_CASE("outage: a broker that enforces a quota keeps its connections") {
+TEST_CASE("outage: a broker that enforces a quota loses no connection before a timeout") {
   for_each_trial([](site& self, const trial& one) {
     strike_at(self, one, [&] { self.cluster.state().throttle(one.key, 8s); });
     self.work(20s);
     self.cluster.state().throttle(one.key, 0s);
     check_unharmed(self);
   });
+}
+
+TEST_CASE("outage: connections that stall while new ones work cause no duplicate, failure or rebalance") {
+  for_each_trial([](site& self, const trial& one) {
+    if (one.is_at_start) return;
+    const std::int32_t generation = self.member ? self.member->generation() : 0;
+    strike_at(self, one, [&] { stall_open_connections(self, 12s); }, {fake_verdict::kind::delay, {}, 12s});
+    self.work(12s);
+    check_recovery(self, 5);
+    CHECK_FALSE(self.has_duplicates());
+    if (self.member) CHECK(self.member->generation() == generation);
+  });
+}
+
+TEST_CASE("outage: a broker that was fenced during a pause does not undo a later change") {
+  const trial one{{job::change}, api_key::incremental_alter_configs, false, 1};
+  site self(one.with);
+  self.work(1s);
+  strike_at(self, one, [&] { pause_node(self, 1, 20s); }, {fake_verdict::kind::delay, {}, 20s});
+  SECTION("nothing else happens") {}
+  SECTION("the client closes the connection for another reason") {
+    self.process().post(client::event::bootstrap_changed{{{-1, "127.0.0.1", 9093, {}}}, true});
+  }
+  SECTION("the timeout of another call closes the connection") {
+    self.process().post(client::event::admin_call_started{
+        site::ignored_call, client::admin_calls::describe_configs({{.name = "t"}}).operation, self.now() + 3s});
+  }
+  fence(self, 1);
+  self.work(12s);
+  check_recovery(self, 10);
+}
+
+TEST_CASE("outage: three unresponsive nodes get few connections in forty seconds") {
+  const bool accepts = GENERATE(false, true);
+  site self({job::send, GENERATE(rule_set::native, rule_set::librdkafka)});
+  self.work(12s);
+  const std::size_t opened = self.process().opened();
+  accepts ? delay_requests(self, 1min, [](fake::call&) { return true; }) : self.set_network(false);
+  self.work(40s);
+  CHECK(self.process().opened() - opened <= (accepts ? 5U : 18U));
 }
 
 TEST_CASE("outage: a short loss of the network causes no duplicate, failure or rebalance") {

@@ -10,7 +10,8 @@
 
 namespace kafka::test::outages {
 
-enum class job : std::uint8_t { send, transact, read, classic, kip848, share, admin };
+/// `change` raises the topic's retention again and again.
+enum class job : std::uint8_t { send, transact, read, classic, kip848, share, admin, change };
 
 struct setup {
   job does = job::send;
@@ -22,7 +23,9 @@ struct setup {
 
 class site : public share_world {
  public:
-  explicit site(const setup& chosen) : share_world(options(chosen), 1), does_(chosen.does) {
+  static constexpr client::operation_id ignored_call = 1'000'000;
+
+  explicit site(const setup& chosen) : share_world(options(chosen), 1), does_(chosen.does), rules_(chosen.rules) {
     give_roles(chosen.leader, chosen.coordinator);
     client::core_config settings = core_settings(false);
     if (chosen.rules == rule_set::librdkafka) {
@@ -94,8 +97,11 @@ class site : public share_world {
   }
   bool has_duplicates() {
     const std::vector<std::string> all = values("t");
-    return std::set(all.begin(), all.end()).size() != all.size();
+    return std::set(all.begin(), all.end()).size() != all.size() || has_redelivery_;
   }
+  [[nodiscard]] bool is_idempotent() const { return !sharer_ && sending_.idempotence != idempotence::off; }
+  /// Whether a request may wait for longer than its transaction.
+  [[nodiscard]] bool may_expire() const { return does_ == job::transact && rules_ == rule_set::librdkafka; }
 
   std::optional<simulated_member> member;
   /// Nothing is written for a consumer.
@@ -124,18 +130,28 @@ class site : public share_world {
       if (const auto* committed = cluster.state().offsets().find("g", {"t", 0})) done_ = committed->offset;
     } else if (sharer_) {
       acquired_records found = sharer_->poll_now();
-      for (const acquired_record& one : found) done_ = std::max(done_, one.offset() + 1);
+      for (const acquired_record& one : found) {
+        has_redelivery_ = has_redelivery_ || one.offset() < done_;
+        done_ = std::max(done_, one.offset() + 1);
+      }
       found.accept_all();
       sharer_->tick();
     } else if (does_ == job::read) {
       if (is_first) process_->post(client::event::partitions_assigned{{{{"t", 0}, position::oldest(), 1}}});
       for (const auto& one : process_->take(&client::actions::fetches)) done_ = std::max(done_, one.next_offset);
     } else {
+      if (does_ == job::change) check_retention();
+      std::erase_if(process_->results().calls, [](const auto& one) { return one.id == ignored_call; });
       count(&client::actions::batches);
       count(&client::actions::calls);
       count(&client::actions::transaction_calls);
       if (done_ == begun_) begin(begun_++);
     }
+  }
+  void check_retention() {
+    const auto found = topic().configs.find("retention.ms");
+    const std::int64_t value = found == topic().configs.end() ? 0 : std::stoll(found->second);
+    if (value < std::exchange(retention_, value)) failures += "a late request has lowered the retention\n";
   }
   void count(auto list) {
     for (const auto& one : process_->take(list)) {
@@ -146,7 +162,12 @@ class site : public share_world {
   void begin(std::int64_t number) {
     namespace call = client::transaction_call;
     const auto id = static_cast<client::operation_id>(number + 1);
-    if (does_ == job::admin) {
+    if (does_ == job::change && number > 0) {  // the first call finds the other brokers
+      const config_alteration raise{{.name = "t"}, {{"retention.ms", std::to_string(1'000'000 + number)}}};
+      return process_->post(client::event::admin_call_started{
+          id, client::admin_calls::alter_configs({raise}, false).operation, now() + 5min});
+    }
+    if (does_ == job::admin || does_ == job::change) {
       auto operation = number % 2 == 0
                            ? client::admin_calls::list_offsets({{"t", 0, position::oldest()}}, false).operation
                            : client::admin_calls::alter_group_offsets("g", {{{"t", 0}, 0}}).operation;
@@ -171,6 +192,9 @@ class site : public share_world {
   }
 
   job does_;
+  rule_set rules_;
+  std::int64_t retention_ = 0;
+  bool has_redelivery_ = false;
   std::int32_t coordinator_ = -1;
   producer_config sending_;
   std::unique_ptr<client::accumulator> records_;

@@ -24,6 +24,11 @@ class bootstrapping_fixture : public cluster_fixture {
   void ignore(api_key key, std::size_t times) {
     cluster.control(key, [](auto&) { return fake_verdict{fake_verdict::kind::swallow, {}, {}}; }, times);
   }
+  /// The hosts of the first attempts, which the client chooses at random.
+  void switch_off(std::size_t hosts) {
+    for (std::int32_t id = -3; hosts-- > 0; ++id)
+      client.set_reachable(core.brokers().address_of(id).port - 9091, false);
+  }
   bool gets_metadata(std::chrono::milliseconds limit, bool rebootstraps_quickly = false) {
     const auto before = core.view().version;
     client.post(client::event::bootstrap_changed{with_all_servers({}).bootstrap, true, false, rebootstraps_quickly});
@@ -49,15 +54,24 @@ class bootstrapping_fixture : public cluster_fixture {
   }
 };
 
-TEST_CASE("a client whose first bootstrap servers are silent soon uses another, and closes the other attempts") {
+TEST_CASE("a client whose first bootstrap servers are switched off soon uses another, and closes the other attempts") {
   const std::size_t silent = GENERATE(1U, 2U);
   bootstrapping_fixture self;
-  self.ignore(api_key::api_versions, silent);
+  self.switch_off(silent);
   CHECK(self.gets_metadata(silent == 1 ? 500ms : 1300ms));
   CHECK(self.client.open() == 1);
   self.client.run_for(1min);
   CHECK_FALSE(self.core.last_failure());
   CHECK(self.logins() == 1);
+}
+
+TEST_CASE("a server that has accepted the connection gets ten seconds before another one is tried") {
+  bootstrapping_fixture self;
+  self.ignore(api_key::api_versions, 1);
+  CHECK_FALSE(self.gets_metadata(9900ms));
+  CHECK(self.client.opened() == 1);
+  CHECK(self.gets_metadata(200ms));
+  CHECK(self.client.open() == 1);
 }
 
 TEST_CASE("a start makes one login at any distance, also with a wrong password") {
@@ -75,7 +89,8 @@ TEST_CASE("a start makes one login at any distance, also with a wrong password")
   CHECK(self.gets_metadata(6 * round_trip + 10ms) == is_right);
   self.client.run_for(3s);
   CHECK(self.logins() == 1);
-  if (round_trip < 200ms) CHECK(self.client.opened() == 1);
+  CHECK(self.client.accepted() == 1);
+  if (round_trip < 400ms) CHECK(self.client.opened() == 1);
 }
 
 TEST_CASE("a server that responds after another has rejected the password gets no login") {
@@ -101,7 +116,7 @@ TEST_CASE("attempts do not soon overlap while a token is awaited, or if a proxy 
   const bool has_proxy = GENERATE(true, false);
   bootstrapping_fixture self({.socks5_username = has_proxy ? "bob" : ""});
   if (!has_proxy) self.client.post(client::event::login_awaited{{client_errc::connect_failed, "no token yet"}});
-  self.ignore(api_key::api_versions, 1);
+  self.switch_off(1);
   CHECK_FALSE(self.gets_metadata(3s));
   self.client.post(client::event::login_awaited{});
   CHECK(self.client.opened() == 1);
@@ -110,7 +125,7 @@ TEST_CASE("attempts do not soon overlap while a token is awaited, or if a proxy 
 
 TEST_CASE("a server that has refused is tried again while another attempt hangs, without a busy loop") {
   bootstrapping_fixture self;
-  self.ignore(api_key::api_versions, 1);
+  self.switch_off(1);
   CHECK_FALSE(self.gets_metadata(100ms));
   self.client.refuse(1000);
   self.client.run_for(6s);
@@ -142,12 +157,14 @@ TEST_CASE("brokers that are only slow keep their client, although a bootstrap se
   self.send("t", "a");
   REQUIRE(self.run_until_completed(1));
   const std::string home = self.core.brokers().cluster_id();
-  self.cluster.set_latency(api_key::api_versions, {2s, 2s});
+  self.client.set_round_trip(2s);
   for (const std::int32_t id : {1, 2}) self.cluster.drop_connections(id);
   self.client.nudge();
   const auto before = self.core.view().version;
   self.client.post(client::event::bootstrap_changed{{{-1, "127.0.0.1", 9192, {}}}, true});
-  CHECK(self.client.run_until([&] { return self.core.view().version > before; }, 4500ms));
+  self.client.run_for(1s);
+  self.client.set_round_trip(0s);  // for the third attempt
+  CHECK(self.client.run_until([&] { return self.core.view().version > before; }, 3500ms));
   CHECK_FALSE(standby.requests().empty());
   CHECK(self.core.brokers().cluster_id() == home);
 }

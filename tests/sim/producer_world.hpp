@@ -11,6 +11,7 @@
 #include "base/backoff.hpp"
 #include "client/produce/batch_division.hpp"
 #include "fake/control.hpp"
+#include "sim/silences.hpp"
 #include "sim/two_clusters.hpp"
 
 namespace kafka::test {
@@ -80,6 +81,7 @@ class producer_world : public two_clusters, public producer_fixture {
   void run(int steps) {
     for (int step = 0; step < steps; ++step) {
       send_some();
+      silent.strike_sometimes(client);
       if (chance(plan.crashes)) crash_or_start();
       if (chance(plan.moves)) move_a_leader();
       if (chance(plan.purges)) discard(static_cast<purge>(1 + below(3)));
@@ -93,6 +95,7 @@ class producer_world : public two_clusters, public producer_fixture {
   /// All is well from here on: whatever is under way must come to an end.
   bool heal() {
     healed = true;
+    silent.end(client);
     for (std::int32_t node = 1; node <= node_count; ++node) active_side().cluster.start_node(node);
     client.nudge();
     const bool over = client.run_until(
@@ -125,6 +128,7 @@ class producer_world : public two_clusters, public producer_fixture {
   }
 
   producer_plan plan;
+  silences silent;
   std::map<std::string, fate> fates;
   std::vector<std::vector<std::string>> sent = std::vector<std::vector<std::string>>(partitions);
   std::size_t reported = 0;

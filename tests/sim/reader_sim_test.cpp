@@ -12,6 +12,7 @@
 #include "protocol/records/record_batch_writer.hpp"
 #include "sim/cluster_events.hpp"
 #include "sim/seeded_rules.hpp"
+#include "sim/silences.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::test {
@@ -158,6 +159,7 @@ class reader_world : private standby_cluster, public consumer_fixture {
       if (chance(60)) write_some();
       if (chance(20)) end_some();
       end_overdue();
+      silent.strike_sometimes(client);
       if (chance(plan.moves)) move_a_leader();
       if (chance(plan.crashes)) crash_or_start();
       if (chance(plan.recreations)) recreate();
@@ -173,6 +175,7 @@ class reader_world : private standby_cluster, public consumer_fixture {
   /// All is well from here on: every transaction ends, and everything must be read.
   bool heal() {
     healed = true;
+    silent.end(client);
     cluster_events::catch_up(live().state());
     start_all();
     write_some();
@@ -192,6 +195,7 @@ class reader_world : private standby_cluster, public consumer_fixture {
   }
 
   reader_plan plan;
+  silences silent;
   std::vector<partition_judge> judges;
   std::vector<std::uint64_t> versions;
   std::string verdict;
@@ -424,6 +428,7 @@ TEST_CASE("a reader gets each visible record once and in order, whatever happens
     if (!tried.once_failed(seed)) plan.draw_cluster_events();
     INFO(plan.events.text());
     reader_world world(std::move(plan), consumer_rules_of(rules, seed));
+    if (!tried.once_failed(seed)) world.silent.draw(seed);
     world.run(60);
     const bool over = world.heal();
     INFO("the last error: " << (world.failures.empty() ? "none" : world.failures.back().message()));

@@ -9,6 +9,7 @@
 #include "fake/control.hpp"
 #include "protocol/messages/sasl.hpp"
 #include "sim/seeded_rules.hpp"
+#include "sim/silences.hpp"
 #include "sim/two_clusters.hpp"
 
 namespace kafka::test {
@@ -123,6 +124,7 @@ class transaction_world : public two_clusters, public producer_fixture {
       let_others_write("t", client.now());
       if (below(3) == 0) client.run_for(std::chrono::milliseconds(below(100)));
     }
+    silent.strike_sometimes(client);
     bool failed = false;
     const bool with_offsets = below(3) == 0;
     if (with_offsets) {
@@ -182,12 +184,14 @@ class transaction_world : public two_clusters, public producer_fixture {
 
   void heal() {
     healed = true;
+    silent.end(client);
     for (std::int32_t node = 1; node <= node_count; ++node) active_side().cluster.start_node(node);
     client.nudge();
   }
 
   random_source random;
   std::vector<transaction_content> commits;
+  silences silent;
   int aborted = 0;
   bool fenced = false;
 
@@ -309,6 +313,7 @@ TEST_CASE("transactions are seen whole or not at all, whatever happens to their 
   for (const auto& [seed, rules] : with_rules(tried)) {
     INFO(rules_name(rules) << ", " << again(seed));
     transaction_world world(seed, produce_rules_of(rules, seed));
+    if (!tried.once_failed(seed)) world.silent.draw(seed);
     world.run(15);
     world.settle();
     world.check();

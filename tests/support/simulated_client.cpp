@@ -72,7 +72,10 @@ void simulated_client::carry_out(client::actions& step) {
   };
   for (auto& line : step.log) wire_trace::logged(this, log_.emplace_back(std::move(line.line)), now().steady);
   for (const auto& [connection, why] : step.close) {
-    if (net::session* const session = session_of(connection)) session->close(why);
+    net::session* const session = session_of(connection);
+    if (!session) continue;
+    if (session->is_ready() && session->requests() != 0 && !links_.at(connection).is_optional) ++abandoned_;
+    session->close(why);
   }
   for (const auto& one : step.open) open(one);
   for (const auto& [connection, by] : step.postpone) {
@@ -131,15 +134,17 @@ void simulated_client::open(const client::action::open_connection& what) {
   made.has_peer = true;
   by_peer_[*peer] = what.connection;
   network_.owners_[*peer] = this;
+  made.is_optional = what.is_telemetry;
+  made.begun_at = now().steady;
   made.opens_at = now().steady + round_trip_;
   arrive(made);
 }
 
-void simulated_client::set_reachable(std::int32_t node, bool reachable) {
-  if (reachable) {
-    unreachable_.erase(node);
-  } else {
-    unreachable_.insert(node);
+void simulated_client::restore_network() {
+  unreachable_until_.clear();
+  for (auto& [id, one] : links_) {
+    one.repeats_at = never;
+    if (one.is_forgotten || !one.has_peer) one.session->lost({}, now().steady);
   }
 }
 
@@ -150,7 +155,7 @@ void simulated_client::forget_connections() noexcept {
 bool simulated_client::is_blocked(link& one) {
   const steady_time time = now().steady;
   if (one.repeats_at != never && time < one.repeats_at) return true;
-  if (!one.is_forgotten && !unreachable_.contains(one.node)) {
+  if (!one.is_forgotten && time >= unreachable_until_[one.node]) {
     one.lost_at = one.repeats_at = never;
     return false;
   }
@@ -222,6 +227,12 @@ bool simulated_client::write(link& one) {
 
 bool simulated_client::pump_link(client::connection_id id, link& one) {
   arrive(one);
+  if (!one.is_accepted && one.opens_at == never && !one.session->is_closed() && !is_blocked(one)) {
+    one.is_accepted = true;
+    ++accepted_;
+    net::connection_event accepted = net::event::accepted{now().steady - one.begun_at >= std::chrono::seconds(1)};
+    carry_out(core_.next(id, accepted, now().steady));
+  }
   if (std::exchange(one.has_received, false) && !one.session->was_ready() && !one.session->is_closed()) {
     net::connection_event progress = net::event::progress{};
     carry_out(core_.next(id, progress, now().steady));
@@ -266,7 +277,8 @@ void simulated_client::lose(peer_id peer) {
   link& to = links_.at(found->second);
   by_peer_.erase(found);
   to.has_peer = false;
-  if (!is_blocked(to)) to.session->lost({}, now().steady);
+  to.is_forgotten = is_blocked(to);  // nobody repeats the packets that were lost
+  if (!to.is_forgotten) to.session->lost({}, now().steady);
 }
 
 bool simulated_client::pump_once() {

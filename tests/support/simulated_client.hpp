@@ -94,6 +94,12 @@ class simulated_client {
   [[nodiscard]] std::size_t opened() const noexcept { return opened_; }
   [[nodiscard]] std::size_t open() const noexcept { return links_.size(); }
 
+  /// How many of them a host has accepted.
+  [[nodiscard]] std::size_t accepted() const noexcept { return accepted_; }
+  /// How many ready connections the core has closed while they had requests in flight. Timeouts, and the connections
+  /// for probes and telemetry, do not count.
+  [[nodiscard]] std::size_t abandoned() const noexcept { return abandoned_; }
+
   /// The bytes that have arrived so far, at nodes and from nodes, including those of incomplete messages.
   [[nodiscard]] std::size_t bytes_sent() const noexcept { return bytes_sent_; }
   [[nodiscard]] std::size_t bytes_received() const noexcept { return bytes_received_; }
@@ -116,7 +122,10 @@ class simulated_client {
   /// The connections take nothing more from the client, as after a cable was pulled, or with full socket buffers.
   void set_cut_off(bool cut_off) noexcept { cut_off_ = cut_off; }
   /// While a node is not reachable, all packets to and from it are lost. TCP repeats them after pauses that double.
-  void set_reachable(std::int32_t node, bool reachable);
+  void set_reachable(std::int32_t node, bool reachable) { lose_packets(node, reachable ? steady_time{} : never); }
+  void lose_packets(std::int32_t node, steady_time until) { unreachable_until_[node] = until; }
+  /// All nodes are reachable at once, and the connections that have ended unnoticed are reset.
+  void restore_network();
   /// Nothing passes the present connections any more, not even their end, as if a NAT had forgotten them.
   void forget_connections() noexcept;
   /// From now on, opening a connection takes this long, and each response arrives this long after it was sent.
@@ -160,9 +169,12 @@ class simulated_client {
     peer_id peer;
     std::int32_t node = 0;
     bool has_peer = false;
+    bool is_optional = false;
+    bool is_accepted = false;
     bool has_received = false;  // since the last pump_link()
     /// With a round trip time: when the connection is established.
     steady_time opens_at = never;
+    steady_time begun_at{};
     bool is_forgotten = false;
     /// When a packet was first lost, and when TCP repeats it.
     steady_time lost_at = never;
@@ -204,11 +216,13 @@ class simulated_client {
   client::actions results_;
   std::vector<std::string> log_;
   std::size_t opened_ = 0;
+  std::size_t accepted_ = 0;
+  std::size_t abandoned_ = 0;
   std::size_t refusals_ = 0;
   error refusal_;
   bool stopped_ = false;
   bool cut_off_ = false;
-  std::set<std::int32_t> unreachable_;
+  std::map<std::int32_t, steady_time> unreachable_until_;
   std::chrono::milliseconds round_trip_{0};
   fake::node_links capacities_;
   std::size_t send_buffer_ = 128U << 10U;

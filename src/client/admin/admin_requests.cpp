@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/admin/operation.hpp"
+#include "client/cluster/late_effect.hpp"
 #include "client/cluster/router.hpp"
 
 namespace kafka::client {
@@ -119,7 +120,8 @@ void admin_requests::send(operation_id id, running& call, request_id& next_id, c
     message.request = std::move(request.what.request);
     message.deadline = deadline_of(message.request, call.deadline, config_, now);
     message.useless_after = call.deadline;
-    in_flight_[message.id] = {id, message.node, key_of(message.request), std::move(request.about), request.looks_up};
+    in_flight_[message.id] = {
+        id, message.node, key_of(message.request), message.deadline, std::move(request.about), request.looks_up};
     out.push_back(std::move(message));
   }
 }
@@ -165,6 +167,9 @@ std::vector<node> admin_requests::on_reply(reply& answer, steady_time now) {
   call.operation->on_reply(answer, sent.about, sent.looks_up);
   call.has_news = true;
   if (call.operation->take_failure()) pause(call, now);
+  // Another call's timeout, or a new address of the broker, may have closed the connection early.
+  if (answer.is_abandoned && late_effect_of(sent.key) == late_effect::cluster_change)
+    call.retry_at = std::max(call.retry_at, sent.deadline);
   return brokers;
 }
 

@@ -66,6 +66,7 @@ class admin_requests {
     operation_id operation = 0;
     std::int32_t node = any_node;
     api_key key{};
+    steady_time deadline = never;
     /// As in admin_operation::addressed.
     std::vector<std::size_t> about;
     bool looks_up = false;

@@ -49,8 +49,7 @@ void broker_directory::set_bootstrap(std::vector<node> bootstrap, network_action
   std::int32_t id = (brokers_.empty() ? 0 : std::min(brokers_.begin()->first, 0)) - 1;
   for (auto one = brokers_.begin(); one != brokers_.end() && one->first < 0;) {
     const node& known = one->second.address;
-    if (std::erase_if(bootstrap, [&](const node& each) { return each.host == known.host && each.port == known.port; }) >
-        0) {
+    if (std::erase_if(bootstrap, [&](const node& each) { return is_same_address(each, known); }) > 0) {
       ++one;
       continue;
     }
@@ -73,8 +72,7 @@ void broker_directory::set_bootstrap(std::vector<node> bootstrap, network_action
 
 void broker_directory::add(const node& address, network_actions& out) {
   broker& entry = brokers_[address.id];
-  const bool moved =
-      !entry.address.host.empty() && (entry.address.host != address.host || entry.address.port != address.port);
+  const bool moved = !entry.address.host.empty() && !is_same_address(entry.address, address);
   if (moved) outages_.forget(entry.address);
   if (!(entry.address == address)) entry.name = to_string(address);
   entry.address = address;
@@ -168,6 +166,7 @@ broker_directory::state broker_directory::acquire(std::int32_t node_id, lane on,
     made.idle_until = now + idle_calls_max;
     unused_at_ = std::min(unused_at_, made.idle_until);
   }
+  attempts_.on_open(made.id, entry.address, now);
   bootstrap_timeout_.begin(now);
   logins_.begin(node_id, now);
   lanes_[made.id] = {node_id, on};
@@ -257,7 +256,7 @@ void broker_directory::close_unused(steady_time now, network_actions& out) {
 bool broker_directory::take_over(broker& entry, lane from, lane to, steady_time now) {
   for (auto& [id, server] : brokers_) {
     if (id >= 0) break;  // the bootstrap servers come first
-    if (server.address.host != entry.address.host || server.address.port != entry.address.port) continue;
+    if (!is_same_address(server.address, entry.address)) continue;
     const auto open = server.links.find(from);
     if (open == server.links.end() || !open->second.ready || server.throttled_until > now) continue;
     lanes_[open->second.id] = {entry.address.id, to};
@@ -289,8 +288,7 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now, s
   // Another connection to a broker that pauses would only evade the quota.
   const auto pauses_elsewhere = [&](const broker& entry) {
     return std::any_of(brokers_.begin(), brokers_.end(), [&](const auto& one) {
-      const node& address = one.second.address;
-      return pauses(one.second) && address.host == entry.address.host && address.port == entry.address.port;
+      return pauses(one.second) && is_same_address(one.second.address, entry.address);
     });
   };
   const auto rank = [&](const broker& entry) {
@@ -308,7 +306,7 @@ std::optional<std::int32_t> broker_directory::choose(lane on, steady_time now, s
     if (entry.outdated || (id >= 0 && !entry.in_metadata && std::ranges::none_of(entry.links, serves_application)))
       continue;
     const auto has_same_address = [this, &own = entry.address](std::int32_t other) {
-      return address_of(other).host == own.host && address_of(other).port == own.port;
+      return is_same_address(address_of(other), own);
     };
     if (!pending.empty() && (rank(entry) == 0 || std::ranges::any_of(pending, has_same_address))) continue;
     // A broker that failed on one connection may hang on the others too.
@@ -457,16 +455,11 @@ std::string broker_directory::slow_transfer(std::int32_t node_id, lane on, stead
 }
 
 void broker_directory::set_silent(const std::set<std::int32_t>& leaders) {
-  for (auto& [id, entry] : brokers_) entry.silent = leaders.contains(id);
-  const auto address = [](const broker& one) { return std::tie(one.address.host, one.address.port); };
   for (auto& [id, entry] : brokers_) {
     // A bootstrap server may be one of these brokers under another id.
-    entry.silent =
-        entry.silent || (id < 0 && std::any_of(
-                                       brokers_.begin(), brokers_.end(),
-                                       [&](const auto& other) {
-                                         return other.second.silent && address(other.second) == address(entry);
-                                       }));
+    entry.silent = std::ranges::any_of(leaders, [this, &own = entry.address](std::int32_t leader) {
+      return own.id < 0 ? is_same_address(address_of(leader), own) : own.id == leader;
+    });
   }
 }
 
@@ -504,7 +497,7 @@ void broker_directory::ready(connection_id connection, protocol::api_versions ve
                                     [](const auto& one) { return one.second.offers_telemetry == true; });
   }
   if (auto line = outages_.connected(entry.address, entry.name)) out.log.push_back(std::move(*line));
-  if (!entry.silent) end_overlap(*where, connection, out);
+  if (!entry.silent) end_overlap(*where, connection, stage::decided, out);
   if (rebootstraps_quickly_ && entry.failures > 0 && has_lost_cluster()) {
     for (auto& [id, other] : brokers_) {
       if (other.refused_for) continue;
@@ -569,7 +562,7 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   }
   entry.refused_for = {};  // who only cannot be reached is tried again after the usual pauses
   is_refused ? on_refusal(entry, refused, why, now) : logins_.forget(where->node_id);
-  if (is_refused && gate_.is_in_doubt()) end_overlap(*where, connection, out);
+  if (is_refused && gate_.is_in_doubt()) end_overlap(*where, connection, stage::decided, out);
   if (gives_names_up(why, now)) give_up(for_good(last_failure_), now);
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason

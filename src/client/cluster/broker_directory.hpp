@@ -18,6 +18,7 @@
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
+#include "client/cluster/attempt_budget.hpp"
 #include "client/cluster/bootstrap_timeout.hpp"
 #include "client/cluster/login_gate.hpp"
 #include "client/cluster/login_pacer.hpp"
@@ -49,6 +50,9 @@ class broker_directory {
     refused,     ///< The broker does not accept this client; see why_refused().
   };
 
+  /// How far a connection has come. A handshake is decided when the client is accepted or finally rejected.
+  enum class stage : std::uint8_t { connecting, accepted, responding, decided };
+
   struct link {
     connection_id id = 0;
     bool ready = false;
@@ -78,19 +82,17 @@ class broker_directory {
       steady_time last{};
       unsigned count = 0;
     } lookups;
-    /// Until it is ready: when it was opened, or when its peer last responded.
+    /// Until it is ready: from when on its silence counts.
     steady_time quiet_since{};
-    bool has_responded = false;
+    stage reached = stage::connecting;
     /// No request needs this particular broker.
     bool is_for_any = false;
     bool overlaps = false;
-
-    /// Whether it is one of several attempts of which only one has to succeed.
-    [[nodiscard]] bool is_redundant() const noexcept { return !ready && is_for_any && overlaps; }
   };
 
   broker_directory(const connection_config& config, std::vector<node> bootstrap, std::uint64_t seed);
   [[nodiscard]] const connection_config& config() const noexcept { return config_; }
+  [[nodiscard]] attempt_budget& attempts() noexcept { return attempts_; }
   /// Replaces the bootstrap servers. Those that stay keep their connections.
   void set_bootstrap(std::vector<node> bootstrap, network_actions& out);
 
@@ -130,10 +132,10 @@ class broker_directory {
   /// Returns the state of the connection to (node, lane). Starts to connect if there is none and its back-off is over.
   /// The connection to a bootstrap server becomes that of the broker at the same address, which saves a login.
   [[nodiscard]] state acquire(std::int32_t node_id, lane on, steady_time now, network_actions& out);
-  /// The same for the result of choose(). While that server does not respond, further ones are tried. Only the first
-  /// that responds gets a login, and the other attempts end when one is ready.
+  /// The same for the result of choose(). While that server accepts no connection, further ones are tried.
   [[nodiscard]] state acquire_for_any(std::int32_t node_id, lane on, steady_time now, network_actions& out);
-  /// Bytes have arrived. Closes a redundant attempt before it sends a certificate or credentials.
+  /// Both close the overlapping attempts that this one has overtaken, so that only one server gets a login.
+  void on_accepted(connection_id connection, net::event::accepted how, steady_time now, network_actions& out);
   void on_handshake_progress(connection_id connection, steady_time now, network_actions& out);
   /// Opens a connection that will probably be needed soon, unless the broker has failed recently. Until acquire() is
   /// called for it, a failure to reach the broker is not logged and causes no back-off.
@@ -287,8 +289,8 @@ class broker_directory {
   [[nodiscard]] std::vector<std::int32_t> connecting_nodes(lane on) const;
   /// Begins a further attempt if one is due. Returns when to call it again.
   [[nodiscard]] steady_time overlap(lane on, steady_time now, network_actions& out);
-  /// Closes the redundant attempts on the lane of a connection that was accepted or finally rejected.
-  void end_overlap(broker_lane decided, connection_id by, network_actions& out);
+  /// Closes the redundant attempts on the lane of a connection that are at an earlier stage.
+  void end_overlap(broker_lane ahead, connection_id by, stage reached, network_actions& out);
   void open_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
   void close_link(connection_id connection, const char* why, network_actions& out);
   void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);
@@ -329,6 +331,7 @@ class broker_directory {
   steady_time login_arrived_at_{};  // a wait for a token is no silence of a broker
   std::map<lane, steady_time> overlap_at_;
   bool was_accepted_ = false;
+  attempt_budget attempts_;
   login_gate gate_;
   login_pacer logins_;
   bootstrap_timeout bootstrap_timeout_;

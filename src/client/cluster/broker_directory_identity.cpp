@@ -97,7 +97,7 @@ void broker_directory::look_elsewhere(connection_id connection, steady_time now,
       if ((is_untried && open->second.ready) || ++sources == sources_max) return;
       continue;
     }
-    const bool is_same = entry.address.host == lagging.host && entry.address.port == lagging.port;
+    const bool is_same = is_same_address(entry.address, lagging);
     if (!entry.in_metadata || entry.silent || is_same || backing_off(entry, now) || throttles(id, now)) continue;
     if (!best || entry.last_tried < best->last_tried) best = &entry;
   }

@@ -2,6 +2,7 @@
 // The part of broker_directory that tries further servers while requests for any broker wait for a connection.
 #include <algorithm>
 
+#include "base/deadline.hpp"
 #include "client/cluster/broker_directory.hpp"
 
 namespace kafka::client {
@@ -40,12 +41,18 @@ steady_time broker_directory::overlap(lane on, steady_time now, network_actions&
   steady_time due{};
   for (const std::int32_t id : pending) {
     const link& open = ready_link(id, on);
-    const bool may_log_in = open.has_responded || !config_.socks5_username.empty();
-    due = std::max(due, std::max(open.quiet_since, login_arrived_at_) + (may_log_in ? login_silence_max : delay));
+    const bool may_log_in = open.reached == stage::responding || !config_.socks5_username.empty();
+    // A host that has accepted the connection may be overloaded, and so may the others.
+    const auto wait = open.reached == stage::accepted ? config_.connect_timeout
+                      : may_log_in                    ? login_silence_max
+                                                      : delay;
+    due = std::max(due, deadline_after(std::max(open.quiet_since, login_arrived_at_), wait));
   }
   if (now < due) return due;
   const auto next = choose(on, now, pending);
-  if (next && !brokers_.at(*next).links.contains(on) && acquire(*next, on, now, out) == state::connecting) {
+  const bool is_new = next && !brokers_.at(*next).links.contains(on);
+  if (is_new && !attempts_.spend(address_of(*next), now)) return now + delay;
+  if (is_new && acquire(*next, on, now, out) == state::connecting) {
     ready_link(*next, on).is_for_any = true;
     pending.push_back(*next);
     for (const std::int32_t id : pending) ready_link(id, on).overlaps = true;
@@ -58,29 +65,37 @@ steady_time broker_directory::overlap(lane on, steady_time now, network_actions&
   return due;
 }
 
+void broker_directory::on_accepted(connection_id connection, net::event::accepted how, steady_time now,
+                                   network_actions& out) {
+  const auto where = find(connection);
+  if (!where) return;
+  const bool must_fail_fast = config_.bootstrap_connect_timeout.count() > 0 && !bootstrap_timeout_.is_made();
+  const bool has_failed = brokers_.at(where->node_id).failures > 0;
+  const auto extra = must_fail_fast ? std::chrono::milliseconds() : attempts_.extra_time(how, has_failed, config_, now);
+  if (extra.count() > 0) out.postpone.push_back({connection, extra});
+  link& open = ready_link(where->node_id, where->lane);
+  open.quiet_since = how.was_delayed ? deadline_after(now, config_.connect_timeout_max - config_.connect_timeout) : now;
+  end_overlap(*where, connection, open.reached = stage::accepted, out);
+}
+
 void broker_directory::on_handshake_progress(connection_id connection, steady_time now, network_actions& out) {
   const auto where = find(connection);
   if (!where) return;
   link& open = ready_link(where->node_id, where->lane);
   open.quiet_since = now;
-  if (std::exchange(open.has_responded, true) || !open.is_redundant()) return;
-  const auto is_ahead = [&](std::int32_t id) {
-    const broker& other = brokers_.at(id);
-    const link& begun = other.links.at(where->lane);
-    // A server that responds quickly and then fails must not keep displacing one that works.
-    return id != where->node_id && begun.has_responded && now < begun.quiet_since + login_silence_max &&
-           !other.silent && other.failures <= brokers_.at(where->node_id).failures;
-  };
-  if (std::ranges::any_of(connecting_nodes(where->lane), is_ahead))
-    close_link(connection, "another server has responded first", out);
+  if (!open.ready) end_overlap(*where, connection, open.reached = stage::responding, out);
 }
 
-void broker_directory::end_overlap(broker_lane decided, connection_id by, network_actions& out) {
-  for (const std::int32_t id : connecting_nodes(decided.lane)) {
-    const link& open = ready_link(id, decided.lane);
-    if (!open.is_redundant()) continue;
-    if (open.id < by)
-      out.log.push_back({log_level::info, describe(id) + " has not responded, unlike " + describe(decided.node_id)});
+void broker_directory::end_overlap(broker_lane ahead, connection_id by, stage reached, network_actions& out) {
+  const broker& leading = brokers_.at(ahead.node_id);
+  for (const std::int32_t id : connecting_nodes(ahead.lane)) {
+    const link& open = ready_link(id, ahead.lane);
+    if (!open.is_for_any || !open.overlaps || open.reached >= reached) continue;
+    // A server that responds quickly and then fails must not keep displacing one that works.
+    const bool is_worse =
+        leading.failures > brokers_.at(id).failures && leading.last_failure != client_errc::connect_failed;
+    if (reached != stage::decided && (leading.silent || is_worse)) continue;
+    if (open.id < by) out.log.push_back({log_level::info, describe(id) + " has not responded, unlike " + leading.name});
     close_link(open.id, "another server has responded first", out);
   }
 }

@@ -42,8 +42,8 @@ struct open_connection {
   /// See net::broker_identity.
   bool verifies_cluster = false;
 };
-/// A quota keeps the broker from reading from this connection for some time. The responses to requests that were sent
-/// may come that much later (KIP-219).
+/// The responses to requests that were sent may come this much later, because a quota keeps the broker from reading
+/// (KIP-219), or because the connection waits in its accept queue.
 struct postpone_answers {
   connection_id connection = 0;
   std::chrono::milliseconds by{};

@@ -139,6 +139,7 @@ void router::keep_only_telemetry() {
 }
 
 void router::take(connection_id connection, net::connection_event& what, steady_time now) {
+  directory_.attempts().on_event(connection, what, now);
   silence_->on_event(connection, what, now);
   std::visit([&](auto& typed) { handle(connection, typed, now); }, what);
   for (const auto& [where, why] : silence_->take_abandoned()) {
@@ -210,6 +211,8 @@ void router::finish(request_id id, reply&& done) {
   if (done.failure) pacer_.failed(sent.asked, done.failure);
   broker_directory::link* const link = forget(found);
   if (link) link->let_down = static_cast<bool>(done.failure);
+  done.is_abandoned =
+      done.outcome == write_outcome::unknown && (!link || done.failure == client_errc::request_timed_out);
   done.id = id;
   done.broker = directory_.describe(sent.where.node_id);
   done.version = sent.version;
@@ -327,7 +330,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.expects_response = request.expects_response;
   ++link.in_flight;
   link.is_lent = borrows(request);
-  silence_->on_sent(link.id, request, send.request, now);
+  silence_->on_sent(link.id, {node_id, on}, request, send.request, now);
   auto* remote = get_if<remote_request>(&request.request);
   sent_[request.id] = {request.from,
                        link.id,

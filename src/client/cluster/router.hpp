@@ -83,6 +83,9 @@ class router {
     steady_time due = never;  // never: not decided yet
   };
 
+  void handle(connection_id connection, net::event::accepted& how, steady_time now) {
+    directory_.on_accepted(connection, how, now, out_);
+  }
   void handle(connection_id connection, net::event::ready& ready, steady_time now);
   void handle(connection_id connection, net::event::response& response, steady_time now);
   void handle(connection_id connection, net::event::progress& progress, steady_time now) {

@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <variant>
 
+#include "base/assertion.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -29,23 +31,42 @@ silence_rule::link* silence_rule::find(connection_id connection) noexcept {
   return found == links_.end() ? nullptr : &*found;
 }
 
-void silence_rule::await(link& on, awaited request, steady_time now) {
-  if (on.requests.empty()) on.rest = now - on.heard_at;
+void silence_rule::await(link& on, link::awaited request) {
+  KAFKA_ASSERT(on.is_ready, "requests follow the handshake");
+  if (!on.requests.empty()) request.due = std::max(request.due, on.requests.back().due);
   on.requests.push_back(request);
   check_at_ = std::min(check_at_, request.due + patience);
 }
 
-void silence_rule::on_sent(connection_id connection, const outgoing& request, const net::request& sent,
-                           steady_time now) {
+late_effect silence_rule::effect_of(const outgoing& request, const net::request& sent) const {
+  if (sent.key == api_key::produce && (has_producer_id_ || !sent.expects_response)) return late_effect::none;
+  // Since KIP-890, each transaction has its own epoch.
+  if (sent.key == api_key::end_txn && sent.version >= 5) return late_effect::none;
+  // The coordinator checks no epoch of a member that joins or leaves.
+  const auto* const heartbeat = get_if<protocol::consumer_group_heartbeat_request>(&request.request);
+  if (heartbeat && heartbeat->member_epoch <= 0) return late_effect::write;
+  // It would get a new member id, and so fence the member that its copy has created.
+  const auto* const join = get_if<protocol::join_group_request>(&request.request);
+  return join && join->group_instance_id && join->member_id.empty() ? late_effect::write : late_effect_of(sent.key);
+}
+
+void silence_rule::on_sent(connection_id connection, broker_directory::broker_lane where, const outgoing& request,
+                           const net::request& sent, steady_time now) {
   link* const on = find(connection);
-  if (!on || !sent.expects_response) return;
+  if (!on) return;
+  on->assign_to(where);
   // If the broker may hold the response, the deadline is the request timeout after that time.
-  const bool is_held = !is_of_rebalance(sent.key) && sent.deadline != never;
-  await(*on, {sent.id, sent.key, is_held ? std::max(now, sent.deadline - brokers_.config().request_timeout) : now},
-        now);
+  const bool is_held = !link::is_of_rebalance(sent.key) && sent.deadline != never;
+  const steady_time due = is_held ? std::max(now, sent.deadline - brokers_.config().request_timeout) : now;
+  await(*on, {sent.id, sent.key, due, effect_of(request, sent), sent.expects_response});
+  if (const auto* records = has_producer_id_ ? nullptr : get_if<protocol::produce_request>(&request.request)) {
+    for (const auto& topic : records->topic_data) on->requests.back().topics |= link::bit_of(topic.name);
+  }
   ++spare_requests_;
   spare_bytes_ += header_bytes + static_cast<std::int64_t>(sent.body.size);
-  if (sent.key == api_key::share_fetch) on->has_share_session = true;
+  // With acks=0, records may still be on their way. The end of a share session releases its acquired records.
+  if (!sent.expects_response) on->lasting_effect = late_effect::disruption;
+  if (sent.key == api_key::share_fetch) on->lasting_effect = late_effect::write;
   if (on->doubted_at == never && (sent.key == api_key::fetch || sent.key == api_key::share_fetch))
     on->doubted_at = now + spread(empty_fetches_max);
   const auto* const lookup = get_if<protocol::find_coordinator_request>(&request.request);
@@ -57,7 +78,7 @@ void silence_rule::on_sent(connection_id connection, const outgoing& request, co
 }
 
 void silence_rule::forget(connection_id connection, request_id id) {
-  if (link* const on = find(connection)) std::erase_if(on->requests, [id](const awaited& one) { return one.id == id; });
+  if (link* const on = find(connection)) std::erase_if(on->requests, [id](const auto& one) { return one.id == id; });
 }
 
 void silence_rule::on_heard(link& from, steady_time now) {
@@ -92,7 +113,11 @@ void silence_rule::on_event(connection_id connection, const net::connection_even
     }
     if (witness_ && witness_->connection == connection && closed->why != client_errc::request_timed_out)
       witness_.reset();
+    const link ended = std::move(*on);
     links_.erase(links_.begin() + (on - links_.data()));
+    // The broker may limit the connections of each client.
+    if (!ended.is_ready)
+      close_if(unneeded, [&](const link& one) { return one.is_own && one.node_id == ended.node_id; });
   }
 }
 
@@ -130,24 +155,21 @@ void silence_rule::flush(steady_time now) {
     if (opening.connection <= newest_ || opening.is_telemetry) continue;
     newest_ = opening.connection;
     links_.push_back({.id = opening.connection, .opened_at = now});
-    if (setup_) check_at_ = std::min(check_at_, now + patience);
+    if (const auto where = brokers_.find(opening.connection)) links_.back().assign_to(*where);
+    check_at_ = std::min(check_at_, now + patience);
   }
+  if (!out_.close.empty()) identify();
   if (std::exchange(begins_round_, false)) begin_round(now);
 }
 
 void silence_rule::identify() {
   std::erase_if(links_, [this](const link& one) { return !one.is_own && !brokers_.find(one.id); });
   for (link& one : links_) {
-    if (const auto where = brokers_.find(one.id)) {
-      one.lane = where->lane;
-      one.is_bootstrap = where->node_id < 0;
-      if (one.node_id < 0 || !one.is_bootstrap) one.node_id = where->node_id;
-    }
+    if (const auto where = brokers_.find(one.id)) one.assign_to(*where);
     const node* const server = one.node_id < 0 ? brokers_.find_address(one.node_id) : nullptr;
     if (!server) continue;
     for (const std::int32_t id : brokers_.known()) {
-      const node& broker = brokers_.address_of(id);
-      if (broker.host == server->host && broker.port == server->port) one.node_id = id;
+      if (is_same_address(brokers_.address_of(id), *server)) one.node_id = id;
     }
   }
 }
@@ -165,11 +187,10 @@ steady_time silence_rule::due(const link& one) const {
   if (!one.is_ready) {
     // The directory tries other bootstrap servers by itself.
     if (one.is_bootstrap || brokers_.awaits_login()) return never;
-    return std::max(one.opened_at, heard_at(one.node_id)) + *setup_;
+    return std::max(one.due(), heard_at(one.node_id)) + *setup_;
   }
-  if (one.requests.empty()) return never;
-  const awaited& oldest = one.requests.front();
-  const steady_time from = std::max({oldest.due, one.heard_at, one.paused_until});
+  if (one.requests.empty() || !one.requests.front().expects_response) return never;
+  const steady_time from = std::max(one.due(), one.heard_at);
   if (!one.waits_for_members()) return from;
   // While the path is in doubt, responses on new connections say nothing about this one.
   const bool may_be_forgotten = witness_ && one.opened_at <= witness_->silent_since;
@@ -178,27 +199,7 @@ steady_time silence_rule::due(const link& one) const {
 
 steady_time silence_rule::overdue_at(const link& one) const {
   const steady_time from = due(one);
-  if (from == never) return never;
-  const bool carries_records = one.is_ready && (one.lane == lane::produce || one.lane == lane::fetch);
-  return from + patience + (carries_records ? duration() : *setup_);
-}
-
-bool silence_rule::is_repeatable(const link& one) const {
-  // With acks=0, records may be on their way although no request is in flight.
-  if (one.lane == lane::produce) return has_producer_id_ || !one.is_ready;
-  if (one.has_share_session) return false;
-  static constexpr std::array harmless{api_key::fetch,
-                                       api_key::list_offsets,
-                                       api_key::offset_for_leader_epoch,
-                                       api_key::metadata,
-                                       api_key::find_coordinator,
-                                       api_key::offset_fetch,
-                                       api_key::describe_groups,
-                                       api_key::heartbeat,
-                                       api_key::consumer_group_heartbeat,
-                                       api_key::share_group_heartbeat};
-  return std::ranges::all_of(one.requests,
-                             [](const awaited& each) { return std::ranges::count(harmless, each.key) != 0; });
+  return from == never ? never : from + patience + (one.carries_records() ? duration() : *setup_);
 }
 
 silence_rule::duration silence_rule::spread(duration most) {
@@ -218,12 +219,18 @@ void silence_rule::review(steady_time now) {
       continue;
     }
     suspects_.insert(one.node_id);
-    if (one.is_ready && (one.lane == lane::produce || one.lane == lane::fetch)) leaders.insert(one.node_id);
+    if (one.carries_records()) leaders.insert(one.node_id);
     last_due = std::max(last_due, due(one));
   }
   if (std::exchange(has_silent_leaders_, !leaders.empty()) || !leaders.empty()) brokers_.set_silent(leaders);
-  if (suspects_.empty()) {
+  // Only handshakes wait, at all brokers. Probes would wait too, and then compete with them.
+  if (suspects_.size() > 1 && suspects_.size() >= brokers_.known().size() &&
+      std::ranges::none_of(links_, &link::is_ready)) {
+    close_own_connections();
+    check_at_ = now + patience;
+  } else if (suspects_.empty()) {
     overdue_since_ = silent_since_ = follow_up_at_ = never;
+    follow_ups_ = 0;
     if (witness_ && witness_->proof == 0) witness_.reset();
     review_empty_fetches(now);
   } else {
@@ -236,7 +243,7 @@ void silence_rule::review(steady_time now) {
     if (now >= follow_up_at_) follow_up(now);
     if (now >= round_at_) {
       begins_round_ = true;
-      wants_metadata_ = wants_metadata_ || has_silent_leaders_;
+      if (has_silent_leaders_) wants_metadata_ = true;
       const duration pause = std::clamp<duration>((now - overdue_since_) / 4, patience, round_pause_max);
       round_at_ = now + (has_silent_leaders_ ? patience : spread(pause));
     }

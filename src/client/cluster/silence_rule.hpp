@@ -4,6 +4,7 @@
 #include <array>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <optional>
 #include <set>
@@ -12,6 +13,7 @@
 #include <vector>
 
 #include "client/cluster/broker_directory.hpp"
+#include "client/cluster/watched_link.hpp"
 
 namespace kafka::client {
 
@@ -20,9 +22,11 @@ namespace kafka::client {
 ///
 /// A broker is a *suspect* while one of its responses is overdue, or after its fetches have long been empty. A slow
 /// broker looks the same, so that only causes *probes*: small requests to other brokers. Closing takes evidence:
-/// - Another broker does not list the suspect, lists it at another address, or names another coordinator.
+/// - Another broker does not list the suspect, lists it at another address, or names another coordinator. That rules
+///   out a late write, but no late cluster change; see late_effect.
 /// - All connections are silent, even the *witness*, whose request takes no time, but a new connection to the witness's
-///   broker works. So the path has lost the old ones.
+///   broker works. So the path has probably lost the old ones. A blocked network thread of a broker looks the same, so
+///   that rules out neither.
 ///
 /// If no open connection can take a probe, the rule opens one that the directory does not know. Its failure thus
 /// causes no back-off and no report.
@@ -37,9 +41,14 @@ class silence_rule {
   silence_rule(broker_directory& brokers, std::uint64_t seed, network_actions& out)
       : brokers_(brokers), random_(seed), out_(out) {}
 
+  [[nodiscard]] broker_directory& brokers() const noexcept { return brokers_; }
+  /// All connections except those of telemetry. One that the client closes leaves in the same step.
+  [[nodiscard]] const std::vector<watched_link>& links() const noexcept { return links_; }
+
   // --- the traffic of the machines (silence_rule.cpp)
 
-  void on_sent(connection_id connection, const outgoing& request, const net::request& sent, steady_time now);
+  void on_sent(connection_id connection, broker_directory::broker_lane where, const outgoing& request,
+               const net::request& sent, steady_time now);
   /// The request is no longer in flight.
   void forget(connection_id connection, request_id id);
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
@@ -69,6 +78,7 @@ class silence_rule {
 
  private:
   using duration = steady_time::duration;
+  using link = watched_link;
 
   /// A response is overdue this long after it was due.
   static constexpr std::chrono::seconds patience{2};
@@ -78,47 +88,8 @@ class silence_rule {
   static constexpr std::int64_t header_bytes = 24;
   /// Probes about empty fetches are at most this part of the requests and of the bytes.
   static constexpr std::int64_t traffic_per_probe = 12;
+  static constexpr const char* unneeded = "the connection is not needed";
 
-  static constexpr bool is_of_rebalance(api_key key) noexcept {
-    return key == api_key::join_group || key == api_key::sync_group;
-  }
-
-  struct awaited {
-    request_id id = 0;
-    api_key key{};
-    steady_time due{};
-  };
-  struct link {
-    connection_id id = 0;
-    /// For a bootstrap server: the broker at that address, or its own negative id if there is none.
-    std::int32_t node_id = -1;
-    client::lane lane = client::lane::control;
-    bool is_own = false;
-    bool is_bootstrap = false;
-    bool is_ready = false;
-    /// When such a connection ends, the broker releases the records that the member has acquired.
-    bool has_share_session = false;
-    std::int16_t metadata_version = -1;
-    std::int16_t lookup_version = -1;
-    steady_time opened_at{};
-    steady_time heard_at{};
-    steady_time paused_until{};
-    /// When its empty fetches make the broker a suspect.
-    steady_time doubted_at = never;
-    /// A probe about that was sent, and nothing has cleared the broker since.
-    bool is_doubted = false;
-    /// How long nothing had arrived when the oldest request was sent.
-    duration rest{};
-    std::vector<awaited> requests = {};
-
-    [[nodiscard]] bool waits_for_members() const noexcept {
-      return !requests.empty() && is_of_rebalance(requests.front().key);
-    }
-    void clear_doubt() noexcept {
-      doubted_at = never;
-      is_doubted = false;
-    }
-  };
   struct history {
     steady_time asked_at{};
     bool is_unlisted = false;
@@ -138,7 +109,7 @@ class silence_rule {
     connection_id connection = 0;
     std::int32_t node_id = -1;
     /// A load balancer may have passed it to any broker, which may merely pause. A suspect stands in for that broker,
-    /// and only repeatable requests are given up.
+    /// and only requests without a late effect are given up.
     bool is_anonymous = false;
     /// It speaks for the connections that were open at this time.
     steady_time silent_since{};
@@ -149,16 +120,15 @@ class silence_rule {
   };
 
   [[nodiscard]] link* find(connection_id connection) noexcept;
-  void await(link& on, awaited request, steady_time now);
+  [[nodiscard]] late_effect effect_of(const outgoing& request, const net::request& sent) const;
+  void await(link& on, link::awaited request);
   void on_heard(link& from, steady_time now);
   /// Updates the links from the directory.
   void identify();
   [[nodiscard]] steady_time heard_at(std::int32_t node_id) const;
-  /// When the next response, or the end of the handshake, is due; `never` if nobody waits for one.
+  /// Like link::due(), but counts from the last sign of life.
   [[nodiscard]] steady_time due(const link& one) const;
   [[nodiscard]] steady_time overdue_at(const link& one) const;
-  /// Whether losing this connection can cause no duplicate, rebalance or unknown outcome.
-  [[nodiscard]] bool is_repeatable(const link& one) const;
   void review(steady_time now);
   void review_empty_fetches(steady_time now);
   [[nodiscard]] duration spread(duration most);
@@ -178,11 +148,11 @@ class silence_rule {
   void judge(const role& held, const protocol::find_coordinator_response& response, steady_time now);
   void ask_for_coordinators(link& on, steady_time now);
   void judge_path(steady_time now);
-  /// Closes a suspect's connections, or only those that a coordinator serves. False if it is none, or must get more
-  /// time.
-  bool abandon(std::int32_t node_id, bool as_coordinator, const std::string& evidence, steady_time now);
-  template <class Condition>
-  std::size_t close_if(const std::string& why, const Condition& applies);
+  /// Closes those of a suspect's connections that `listing` shows to be useless; without it, those that a coordinator
+  /// serves. False if it is no suspect, or must get more time.
+  bool abandon(std::int32_t node_id, const protocol::metadata_response* listing, const std::string& evidence,
+               steady_time now);
+  std::size_t close_if(const std::string& why, const std::function<bool(const link&)>& applies);
 
   broker_directory& brokers_;
   random_source random_;
@@ -210,6 +180,7 @@ class silence_rule {
   bool is_answered_ = true;
   steady_time round_at_{};
   steady_time follow_up_at_ = never;
+  unsigned follow_ups_ = 0;  // since overdue_since_
   steady_time close_own_at_ = never;
   /// After a rejected login or a false alarm, the rule opens no connection before this time.
   steady_time connect_at_{};

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <tuple>
 
+#include "base/assertion.hpp"
 #include "base/deadline.hpp"
 #include "client/cluster/router.hpp"
 #include "client/cluster/silence_rule.hpp"
@@ -11,9 +12,7 @@ namespace kafka::client {
 
 namespace {
 
-/// Gateways forget connections that rest this long, while they keep the busy ones.
-constexpr std::chrono::minutes forgettable_rest{4};
-/// How long a connection with only repeatable requests may stay silent once the path works.
+/// How long a connection without a late effect may stay silent once the path works.
 constexpr std::chrono::seconds repeatable_wait_max{3};
 constexpr std::chrono::minutes own_idle_max{1};
 constexpr std::chrono::minutes verdicts_remembered{5};
@@ -25,21 +24,33 @@ int backoff_factor(auto& past, steady_time now) {
   return 1 << std::min(past.verdicts, verdict_doublings_max);
 }
 
+/// Whether other brokers lead the topics of the records in flight. A partition without a leader waits for its last
+/// replica.
+bool has_successors(const watched_link& of, const protocol::metadata_response& listing) {
+  const auto waits = [&](const auto& one) {
+    return one.leader_id < 0 && std::ranges::count(one.replica_nodes, of.node_id);
+  };
+  std::uint64_t led = 0;
+  std::uint64_t waiting = 0;
+  for (const auto& topic : listing.topics)
+    (std::ranges::any_of(topic.partitions, waits) ? waiting : led) |= watched_link::bit_of(topic.name.value_or(""));
+  return std::ranges::none_of(of.requests, [&](const auto& one) { return (one.topics & (waiting | ~led)) != 0; });
+}
+
 }  // namespace
 
-template <class Condition>
-std::size_t silence_rule::close_if(const std::string& why, const Condition& applies) {
-  std::set<connection_id> closed;
-  for (const link& one : links_) {
-    if (applies(one)) closed.insert(one.id);
-  }
-  for (const connection_id id : closed) brokers_.abandon(id, why, out_);
-  return std::erase_if(links_, [&](const link& one) { return closed.contains(one.id); });
+std::size_t silence_rule::close_if(const std::string& why, const std::function<bool(const link&)>& applies) {
+  return std::erase_if(links_, [&](const link& one) {
+    if (!applies(one)) return false;
+    KAFKA_ASSERT(one.effect() != late_effect::cluster_change, "a change of the cluster waits for its timeout");
+    brokers_.abandon(one.id, why, out_);
+    return true;
+  });
 }
 
 void silence_rule::close_own_connections(connection_id except) {
   if (except == 0) close_own_at_ = never;
-  close_if("the connection is not needed", [&](const link& one) {
+  close_if(unneeded, [&](const link& one) {
     const bool may_prove = except != 0 && witness_ && one.node_id == witness_->node_id;
     return one.is_own && one.id != except && !may_prove;
   });
@@ -49,7 +60,8 @@ void silence_rule::close_own_connections(connection_id except) {
 
 void silence_rule::begin_round(steady_time now) {
   identify();
-  is_answered_ = false;
+  // After a round without a response, the follow-ups decide where to connect.
+  const bool may_connect = std::exchange(is_answered_, false) || follow_ups_ == 0;
   if (close_own_at_ != never) close_own_at_ = now + own_idle_max;
   const bool is_overdue = overdue_since_ != never;
   if (is_overdue) {
@@ -59,17 +71,21 @@ void silence_rule::begin_round(steady_time now) {
   // For a leader, the client's Metadata request is the probe. A bootstrap server may be the suspect under another
   // name, which is not worth a login at first.
   const bool is_asked = has_silent_leaders_ || ask_elsewhere(is_overdue && now - overdue_since_ < 2 * patience, now) ||
-                        connect_to_one(brokers_.known(), now);
+                        (may_connect && connect_to_one(brokers_.known(), now));
   if (!is_asked && is_overdue) (void)ask_elsewhere(true, now);
   if (!witness_ && silent_since_ != never) choose_witness(now);
 }
 
 void silence_rule::follow_up(steady_time now) {
   follow_up_at_ = never;
-  if (witness_ && witness_->proof == 0) connect(witness_->node_id, now);
-  if (is_answered_) return;
-  if (!ask_elsewhere(false, now) || silent_since_ != never) connect_to_one(brokers_.known(), now);
-  if (silent_since_ != never) connect_to_one(brokers_.bootstrap_servers(), now);  // all brokers may have moved
+  const bool is_all_silent = !is_answered_ && silent_since_ != never;
+  const bool needs_other = !is_answered_ && (!ask_elsewhere(false, now) || is_all_silent);
+  // The budget may allow only one of these, so they take turns to be first.
+  for (unsigned first = follow_ups_++, turn = first; turn < first + 3; ++turn) {
+    if (turn % 3 == 0 && witness_ && witness_->proof == 0) connect(witness_->node_id, now);
+    if (turn % 3 == 1 && needs_other) connect_to_one(brokers_.known(), now);
+    if (turn % 3 == 2 && is_all_silent) connect_to_one(brokers_.bootstrap_servers(), now);  // all may have moved
+  }
 }
 
 bool silence_rule::can_ask(const link& one, steady_time now) const {
@@ -118,7 +134,7 @@ void silence_rule::connect(std::int32_t node_id, steady_time now) {
   histories_[node_id].asked_at = now;
   const auto is_earlier = [&](const link& one) {
     const node* const other = one.is_own ? brokers_.find_address(one.node_id) : nullptr;
-    return other && other->host == address->host && other->port == address->port;
+    return other && is_same_address(*other, *address);
   };
   const auto earlier = std::ranges::find_if(links_, is_earlier);
   const bool must_be_new = witness_ && witness_->proof == 0 && witness_->node_id == node_id;
@@ -126,25 +142,31 @@ void silence_rule::connect(std::int32_t node_id, steady_time now) {
     ask(*earlier, protocol::metadata_request(), now);
     return;
   }
+  // Such a cluster survives the loss of several brokers, which must not use up the budget.
+  const bool is_large = brokers_.known().size() > 3;
   // TCP retries an attempt ever more rarely, and does not look up the name again.
   const steady_time recently = now - patience - answer_time - 2 * *setup_;
-  if (earlier != links_.end() && earlier->opened_at > recently) return;
-  close_if("the connection is not needed", is_earlier);
+  if ((earlier != links_.end() && earlier->opened_at > recently) ||
+      !brokers_.attempts().spend(*address, now, is_large ? 4 : 2))
+    return;
+  close_if(unneeded, is_earlier);
   const connection_id id = brokers_.new_connection_id();
+  brokers_.attempts().on_open(id, *address, now);
   links_.push_back({.id = id, .node_id = node_id, .is_own = true, .opened_at = now});
   out_.open.push_back({.connection = id, .host = address->host, .port = address->port, .is_telemetry = true});
   close_own_at_ = now + own_idle_max;
 }
 
 request_id silence_rule::ask(link& on, const any_request& probe, steady_time now) {
+  KAFKA_ASSERT(on.lane != lane::produce, "no probe delays records");
   net::request sent{.id = next_probe_++, .key = key_of(probe)};
   sent.version = sent.key == api_key::metadata ? on.metadata_version : on.lookup_version;
   // A missed deadline closes the connection, so the requests that follow must be the first to miss theirs.
   const std::chrono::milliseconds timeout = brokers_.config().request_timeout;
   sent.deadline = deadline_after(deadline_after(now + patience, timeout), timeout);
-  if (sent.version < 0 || probe.codec().encode(probe.storage(), sent.version, sent.body)) return 0;
+  if (probe.codec().encode(probe.storage(), sent.version, sent.body)) return 0;
   histories_[on.node_id].asked_at = now;
-  await(on, {sent.id, sent.key, now}, now);
+  await(on, {sent.id, sent.key, now});
   out_.send.push_back({on.id, std::move(sent)});
   return on.requests.back().id;
 }
@@ -157,14 +179,13 @@ void silence_rule::choose_witness(steady_time now) {
   const auto worth = [&](const link& one) {
     if (!is_old(one) || one.paused_until > now) return 0;
     if (!one.is_ready) return ready == 0 && overdue_at(one) <= now ? 1 : 0;
-    if (is_alone || (one.requests.empty() ? now - one.heard_at : one.rest) >= forgettable_rest) return 0;
+    if (is_alone) return 0;
     if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
-    const awaited& oldest = one.requests.front();
+    const link::awaited& oldest = one.requests.front();
     if (oldest.key == api_key::metadata && oldest.due == now) return 3;
     // These may wait for a disk or for other brokers.
-    const bool may_be_slow =
-        one.lane == lane::produce || one.lane == lane::fetch || oldest.key == api_key::list_offsets;
-    return !may_be_slow && is_repeatable(one) ? 1 : 0;
+    const bool may_be_slow = one.carries_records() || oldest.key == api_key::list_offsets;
+    return !may_be_slow && one.effect() == late_effect::none ? 1 : 0;
   };
   const auto rank = [&](const link& one) { return std::pair(worth(one) != 0 && one.node_id >= 0, worth(one)); };
   const auto best = std::ranges::max_element(links_, {}, rank);
@@ -239,7 +260,7 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
   const auto is_gone = [&](std::int32_t id) {
     const node* const known = id >= 0 ? brokers_.find_address(id) : nullptr;
     const auto* const listed = entry_of(id);
-    return known && (listed ? listed->host != known->host || listed->port != known->port : id != from);
+    return known && (listed ? !is_same_address(*listed, *known) : id != from);
   };
   // A broker that is cut off still lists itself.
   for (auto& [id, past] : histories_) {
@@ -258,14 +279,14 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
     const std::string what = id < 0         ? "may be a broker that is gone from"
                              : entry_of(id) ? "has another address in"
                                             : "is no longer in";
-    if (!abandon(id, false, what + " the cluster metadata of " + brokers_.describe(from), now)) continue;
+    if (!abandon(id, &response, what + " the cluster metadata of " + brokers_.describe(from), now)) continue;
     histories_[id].is_unlisted = id >= 0 && !entry_of(id);
     is_evidence = true;
   }
   if (is_evidence) {
     // The lookups that follow must not go to the same broker under another name.
     close_if("reconnecting to refresh the metadata", [&](const link& one) {
-      return one.is_bootstrap && one.id != source && gone.contains(one.node_id) && is_repeatable(one);
+      return one.is_bootstrap && one.id != source && gone.contains(one.node_id) && one.effect() == late_effect::none;
     });
   }
   link* const on = find(source);
@@ -277,13 +298,16 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
 void silence_rule::judge(const role& held, const protocol::find_coordinator_response& response, steady_time now) {
   if (response.error_code != 0 || response.node_id < 0 || held.node_id < 0 || response.node_id == held.node_id) return;
   identify();
-  abandon(held.node_id, true, "broker " + std::to_string(response.node_id) + " now coordinates " + held.key, now);
+  abandon(held.node_id, nullptr, "broker " + std::to_string(response.node_id) + " now coordinates " + held.key, now);
 }
 
-bool silence_rule::abandon(std::int32_t node_id, bool as_coordinator, const std::string& evidence, steady_time now) {
-  const auto is_meant = [&](lane on) { return !as_coordinator || on == lane::control || on == lane::group; };
+bool silence_rule::abandon(std::int32_t node_id, const protocol::metadata_response* listing,
+                           const std::string& evidence, steady_time now) {
+  const auto is_meant = [&](lane on) { return listing || on == lane::control || on == lane::group; };
   const auto applies = [&](const link& one) {
-    return one.node_id == node_id && is_meant(one.lane) && (node_id >= 0 || is_repeatable(one));
+    if (one.node_id != node_id || !is_meant(one.lane)) return false;
+    const bool is_replaced = node_id >= 0 && (one.lane != lane::produce || has_successors(one, *listing));
+    return one.effect() <= (is_replaced ? late_effect::write : late_effect::disruption);
   };
   history& past = histories_[node_id];
   const steady_time limit = now - (backoff_factor(past, now) - 1) * patience;
@@ -308,7 +332,7 @@ bool silence_rule::abandon(std::int32_t node_id, bool as_coordinator, const std:
     if (held.node_id == node_id) held.refusal = failure;
   }
   // A silent leader has caused such a request already, and its failed requests cause the next.
-  wants_metadata_ = wants_metadata_ || !(as_coordinator || has_silent_leaders_);
+  if (listing && !has_silent_leaders_) wants_metadata_ = true;
   check_at_ = now;
   return true;
 }
@@ -316,6 +340,7 @@ bool silence_rule::abandon(std::int32_t node_id, bool as_coordinator, const std:
 void silence_rule::judge_path(steady_time now) {
   if (!witness_ || witness_->proof == 0) return;
   const witness seen = *witness_;
+  KAFKA_ASSERT(seen.proof != seen.connection && seen.proven_at <= now, "another connection has proven the path");
   history& past = histories_[any_node];
   const duration margin = (answer_time / 2 + *setup_ / 2) * backoff_factor(past, now);
   // TCP doubles its pause after each retransmission. So a connection that has merely been through an outage may stay
@@ -328,17 +353,12 @@ void silence_rule::judge_path(steady_time now) {
   const auto is_old = [&](const link& one) {
     return one.is_ready ? one.opened_at <= seen.silent_since : one.id < seen.proof;
   };
-  // Without a request, it could not show that it has survived.
-  for (link& one : links_) {
-    if (one.has_share_session && is_old(one) && one.requests.empty() && can_ask(one, now))
-      ask(one, protocol::metadata_request(), now);
-  }
   if (now < likely_at) return;
   const std::string why =
       "the open connections are silent, but a new one to " + brokers_.describe(seen.node_id) + " works";
-  const std::size_t closed = close_if(why, [&](const link& one) {
-    return is_old(one) && one.paused_until <= now && ((now >= certain_at && !seen.is_anonymous) || is_repeatable(one));
-  });
+  const late_effect allowed = now >= certain_at && !seen.is_anonymous ? late_effect::disruption : late_effect::none;
+  const std::size_t closed =
+      close_if(why, [&](const link& one) { return is_old(one) && one.paused_until <= now && one.effect() <= allowed; });
   if (closed != 0) out_.log.push_back({log_level::warning, why + "; reconnecting"});
   if (now < certain_at) return;
   witness_.reset();

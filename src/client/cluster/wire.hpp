@@ -48,6 +48,10 @@ enum class lane : std::uint8_t { control, produce, fetch, group, telemetry, call
 /// In outgoing::node: the broker that can be reached best.
 inline constexpr std::int32_t any_node = std::numeric_limits<std::int32_t>::min();
 
+[[nodiscard]] bool is_same_address(const auto& one, const auto& other) noexcept {
+  return one.host == other.host && one.port == other.port;
+}
+
 /// The requests that machines send. What only an admin call asks goes through remote().
 using request_types =
     one_of<protocol::metadata_request, protocol::produce_request, protocol::fetch_request,
@@ -147,6 +151,8 @@ struct reply {
   /// 0 if the request was given to none.
   connection_id connection = 0;
   response_timing timing = {};
+  /// The client has closed the connection itself, so the broker may be alive and execute the request later.
+  bool is_abandoned = false;
 };
 
 /// A Fetch or Produce request that was answered or failed; for metrics.

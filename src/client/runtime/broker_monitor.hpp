@@ -6,19 +6,20 @@
 #include <cstdint>
 #include <map>
 #include <mutex>
-#include <vector>
 
 #include <kafka/metrics.hpp>
+#include <kafka/types.hpp>
 
 #include "base/time.hpp"
-#include "client/cluster/broker_directory.hpp"
 #include "client/cluster/network_actions.hpp"
 
 namespace kafka::client {
 
 class metadata;
+class silence_rule;
+struct watched_link;
 
-/// Derives the state of each broker from what passes between a core and its connections. The time is an argument. Only
+/// Derives the state of each broker from the connections that silence_rule watches. The time is an argument. Only
 /// states() may be called outside the strand.
 ///
 /// A broker that hangs keeps its connections open, so on one connection it looks like a slow one. While a response is
@@ -40,58 +41,49 @@ class broker_monitor {
   /// removed after this time.
   static constexpr std::chrono::milliseconds removal_patience{60'000};
 
-  explicit broker_monitor(std::chrono::milliseconds request_timeout) : request_timeout_(request_timeout) {}
-
+  /// `source` must live until on_end(), after which only the const functions may be called.
+  void start(const silence_rule& source) noexcept { source_ = &source; }
   /// Before the core's actions are carried out.
-  void on_step(const network_actions& step, const broker_directory& brokers, steady_time now);
+  void on_step(const network_actions& step, steady_time now);
   /// In each step of the core; does nothing unless the metadata is new.
-  void on_metadata(const metadata& cluster, const broker_directory& brokers, steady_time now);
-  /// For the connections of the core and those of checks.
+  void on_metadata(const metadata& cluster, steady_time now);
+  /// For the connections of checks, and for those of the core before it gets the event.
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
-  /// The request was taken back before it was sent.
-  void forget(connection_id connection, request_id request);
   /// The client has ended, so nothing is overdue any more.
   void on_end();
 
   /// Whether the events of this connection are for the monitor alone.
   [[nodiscard]] static bool is_check(connection_id connection) noexcept { return connection >= first_check_id; }
-  /// When to call check() next.
+  /// Whether to call check(), and when to wake up for that. Without readers, the steps of the core are enough.
+  [[nodiscard]] bool is_due(steady_time now) const noexcept { return now >= deadline_; }
   [[nodiscard]] steady_time deadline() const noexcept {
     return is_read_.load(std::memory_order_relaxed) ? deadline_ : never;
   }
   /// Returns what the driver must do for the checks that are due.
-  [[nodiscard]] network_actions check(const broker_directory& brokers, steady_time now);
+  [[nodiscard]] network_actions check(steady_time now);
 
   /// By node id, for the brokers that the client has tried to use.
   [[nodiscard]] std::map<std::int32_t, broker_state> states(steady_time now) const;
 
  private:
-  struct awaited {
-    request_id id = 0;
-    steady_time overdue_at = never;
-  };
-  struct link {
-    action::open_connection opened;
-    /// Negative for a bootstrap server.
-    std::int32_t node_id = -1;
-    bool is_ready = false;
-    /// The client has asked to close it, so its end is no failure.
-    bool is_closing = false;
-    /// In the order of the responses. Until the connection is ready, this is its handshake.
-    std::vector<awaited> requests = {};
-  };
   struct broker {
     /// How the core last connected to it, which checks repeat.
     action::open_connection opened;
-    /// Any sign of life resets these three: whether a connection has failed, when a late request was given up, and
-    /// when the first unanswered check began.
+    /// The connection for checks, or 0, and whether it can take a request.
+    connection_id checks = 0;
+    bool can_check = false;
+    /// Any sign of life resets these four: whether a connection has failed, whether another broker's silence is a
+    /// reason for a check, since when a response is overdue, and when the first unanswered check began.
     bool has_failed = false;
+    bool is_suspected = false;
     steady_time missed_at = never;
     steady_time asked_at = never;
     /// It has rejected the client's last login. Checks must not add attempts, which can lock an account.
     bool refuses = false;
     /// When its silence makes the other brokers suspect, unless it has done so already.
     steady_time suspects_at = never;
+    /// It is not slow just because it has been unreachable until then.
+    steady_time returned_at{};
     steady_time check_at{};
     steady_time slow_until{};
     steady_time throttled_until{};
@@ -103,24 +95,17 @@ class broker_monitor {
 
   static constexpr connection_id first_check_id = connection_id{1} << 63U;
 
-  [[nodiscard]] link* find(connection_id connection);
-  void attribute(link& one, const broker_directory& brokers);
-  void await(link& on, request_id id, steady_time overdue_at);
-  static void postpone(link& on, steady_time overdue_at);
-  [[nodiscard]] steady_time overdue_at(const net::request& sent, steady_time now) const;
+  /// Null unless the core uses this connection for a broker of the metadata.
+  [[nodiscard]] const watched_link* find(connection_id connection) const;
   /// When the first response of this broker is overdue, or was. Checks do not count.
-  [[nodiscard]] steady_time overdue_at(std::int32_t node_id) const;
-  void on_life(std::int32_t node_id, steady_time now);
-  void on_failure(const link& on, const net::event::request_failed& failed, steady_time now);
-  void on_closed(const link& ended, const net::event::closed& how, steady_time now);
-  void suspect_all(const broker_directory& brokers, steady_time now);
+  [[nodiscard]] steady_time overdue_at(std::int32_t node_id, const broker& one) const;
+  void on_life(std::int32_t node_id, broker& alive, steady_time now);
   /// Returns when the broker needs the next look.
-  [[nodiscard]] steady_time check(std::int32_t node_id, broker& one, const broker_directory& brokers, steady_time now,
-                                  network_actions& out);
-  void ask(std::int32_t node_id, const node& address, steady_time now, network_actions& out);
-  [[nodiscard]] link* check_link(std::int32_t node_id);
+  [[nodiscard]] steady_time check(std::int32_t node_id, broker& one, steady_time now, network_actions& out);
+  /// False if the client's attempt_budget allows no connection for it.
+  [[nodiscard]] bool send_check(const node& address, broker& one, steady_time now, network_actions& out);
 
-  const std::chrono::milliseconds request_timeout_;
+  const silence_rule* source_ = nullptr;
   /// Of the connections and the requests of checks.
   connection_id next_id_ = first_check_id;
   steady_time deadline_ = never;
@@ -128,7 +113,6 @@ class broker_monitor {
   mutable std::atomic<bool> is_read_{false};
 
   mutable std::mutex mutex_;  // guards what follows
-  std::vector<link> links_;
   std::map<std::int32_t, broker> brokers_;
 };
 

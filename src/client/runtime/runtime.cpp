@@ -9,6 +9,7 @@
 
 #include "base/pool_sweeper.hpp"
 #include "base/process.hpp"
+#include "client/cluster/silence_rule.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
 #include "client/runtime/canonical_names.hpp"
@@ -39,7 +40,6 @@ class driver final : public runtime, public net::connection_observer, public std
   driver(io::executor_ptr strand, runtime_options options)
       : strand_(std::move(strand)),
         options_(with_bounded_waits(std::move(options))),
-        monitor_(options_.connection.request_timeout),
         meter_(options_.client_id, options_.connection.on_request, options_.log, monitor_) {
     connecting_ = make_connection_supply(options_, strand_);
     if (options_.observer) options_.observer->prepare(connecting_.options);
@@ -55,11 +55,11 @@ class driver final : public runtime, public net::connection_observer, public std
       if (const auto alive = running.lock()) alive->begin(event::tick{});
     });
     core_ = std::move(machine);
+    monitor_.start(core_->silence());
     if (options_.observer) options_.observer->prepare(core_->telemetry());
     core_->take_back_with([this](connection_id connection, request_id request) {
       if (!pool_ || !pool_->take_back(connection, request)) return false;
       meter_.forget(request);
-      monitor_.forget(connection, request);
       if (options_.observer) {
         options_.observer->on_event(
             connection, net::event::request_failed{request, client_errc::cancelled, write_outcome::not_written});
@@ -147,17 +147,18 @@ class driver final : public runtime, public net::connection_observer, public std
   }
 
   void on_event(net::connection_id connection, net::connection_event& what) override {
-    if (broker_monitor::is_check(connection)) {
-      monitor_.on_event(connection, what, std::chrono::steady_clock::now());
-      return alarm_->ring_by(monitor_.deadline());
-    }
-    if (options_.observer && !is_closed_) options_.observer->on_event(connection, what);
-    if (!is_closed_) meter_.on_event(connection, what);
+    const bool is_check = broker_monitor::is_check(connection);
+    if (options_.observer && !is_closed_ && !is_check) options_.observer->on_event(connection, what);
+    if (!is_closed_ && !is_check) meter_.on_event(connection, what);
     const steady_time now = std::chrono::steady_clock::now();
-    monitor_.on_event(connection, what, now);
+    if (!is_closed_) monitor_.on_event(connection, what, now);
+    if (is_check) return alarm_->ring_by(monitor_.deadline());
     const auto* const closed = std::get_if<net::event::closed>(&what);
     if (closed && is_rejection(closed->refused)) credentials_.on_rejection(now);
     step_at(now, connection, what);
+  }
+  bool allows_overlap(net::connection_id connection) override {
+    return core_->silence().brokers().attempts().spend(connection, std::chrono::steady_clock::now());
   }
 
  private:
@@ -230,8 +231,8 @@ class driver final : public runtime, public net::connection_observer, public std
     if (!core_) return;
     carry_out(core_->next(std::forward<Event>(event)..., now), now);
     if (now >= credentials_.deadline()) check_credentials(now);
-    if (now >= monitor_.deadline()) {
-      network_actions checks = monitor_.check(core_->brokers(), now);
+    if (monitor_.is_due(now)) {
+      network_actions checks = monitor_.check(now);
       pass_to_connections(checks);
     }
     sweeper_.step(now);
@@ -258,8 +259,8 @@ class driver final : public runtime, public net::connection_observer, public std
     if (!is_closed_) {
       if (options_.observer) options_.observer->on_step(wanted, *core_);
       meter_.on_step(wanted, core_->brokers());
-      monitor_.on_step(wanted, core_->brokers(), now);
-      monitor_.on_metadata(core_->topics(), core_->brokers(), now);
+      monitor_.on_step(wanted, now);
+      monitor_.on_metadata(core_->topics(), now);
     }
     for (const auto& [level, line] : wanted.log) {
       if (options_.log) options_.log(level, line);

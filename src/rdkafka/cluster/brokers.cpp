@@ -250,6 +250,7 @@ class broker_table::observer final : public client::runtime_observer {
     }
     finish(on, failed.id, 0, code_of(failed.why));
   }
+  void take(link&, const net::event::accepted&) {}
   void take(link&, const net::event::progress&) {}
   void take(link&, const net::event::login_wanted&) {}
   void take(link& on, const net::event::closed& end) {

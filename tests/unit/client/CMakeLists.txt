@@ -64,7 +64,9 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     admin/group_lists_test.cpp
     admin/group_offset_changes_test.cpp
     admin/group_offset_lists_test.cpp
+    cluster/attempt_budget_test.cpp
     cluster/fetch_size_test.cpp
+    cluster/silence_rule_test.cpp
     consume/consume_metrics_test.cpp
     consume/fetch_budget_test.cpp
     consume/fetch_session_test.cpp

@@ -235,7 +235,6 @@ TEST_CASE("the next address is tried when the first does not answer") {
 }
 
 TEST_CASE("a second address is tried while the first hangs, and each socket is closed through the callback") {
-  const bool accepts = GENERATE(false, true);
   const bool is_cancelled = GENERATE(false, true);
   auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
   options.connect_timeout = options.session.handshake_timeout = 1h;
@@ -243,9 +242,7 @@ TEST_CASE("a second address is tried while the first hangs, and each socket is c
   options.stream.close = [&](native_descriptor socket) { ++closed, system::close_socket(socket); };
   loopback with(options);
   const tcp::endpoint first(asio::ip::make_address("127.0.0.2"), static_cast<std::uint16_t>(with.port()));
-  std::optional<black_hole> vanished;
-  std::optional<tcp::acceptor> frozen;
-  accepts ? (void)frozen.emplace(with.io, first) : (void)vanished.emplace(with.io, first);
+  const black_hole vanished(with.io, first);
   if (is_cancelled) with.on_request = [&](peer&, const heard&) { with.close(1); };
   with.open(1, "broker.test");
   with.run_until_reported(1);
@@ -253,6 +250,28 @@ TEST_CASE("a second address is tried while the first hangs, and each socket is c
   with.send(1, fetch(7));
   with.run_until_reported(is_cancelled ? 1 : 2);
   CHECK(with.story() == (is_cancelled ? "closed 1; " : "ready 1; response 7; "));
+}
+
+TEST_CASE("no second address is tried while the first has accepted the connection") {
+  auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
+  options.session.handshake_timeout = net::overlap_delay + 100ms;
+  loopback with(options);
+  const tcp::acceptor busy(with.io, {asio::ip::make_address("127.0.0.2"), static_cast<std::uint16_t>(with.port())});
+  with.open(1, "broker.test");
+  with.run_until_reported(1);
+  CHECK(with.story() == "closed 1; ");
+  CHECK(with.accepts.size() == 1);
+}
+
+TEST_CASE("without the observer's consent, the second address waits for the timeout of the first") {
+  auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
+  options.connect_timeout = 1s;
+  loopback with(options);
+  with.may_overlap = false;
+  const black_hole hole(with.io, {asio::ip::make_address("127.0.0.2"), static_cast<std::uint16_t>(with.port())});
+  with.open(1, "broker.test");
+  with.run_until_reported(1);
+  CHECK(with.accepts.at(0).was_delayed);
 }
 
 TEST_CASE("overlapping attempts that all time out are reported once") {

@@ -130,7 +130,7 @@ TEST_CASE("attempts overlap while no address responds, and fail together as one"
   CHECK(memory.failures == 1);
 }
 
-TEST_CASE("the address that responds first is remembered, and is not soon tried again if it then fails") {
+TEST_CASE("the address that accepts first is remembered, and is not soon tried again if it then fails") {
   const net::resolution found{{"10.0.0.1", "10.0.0.2"}, {}};
   const bool fails = GENERATE(false, true);
   net::dial_memory memory;
@@ -138,9 +138,7 @@ TEST_CASE("the address that responds first is remembered, and is not soon tried 
   (void)first.resolved(found, start);
   dialer second = first.overlap(start + 1s).value();
   (void)second.next_address(start + 1s);
-  second.connected();
-  first.connected();
-  second.responded();
+  second.accepted();
   CHECK(second.overlap_at() == never);
   if (fails) second.disappointed();
   dialer next(options, memory);

@@ -178,6 +178,8 @@ class loopback : public net::connection_observer {
   std::map<net::request_id, shared_bytes> bodies;
   std::map<net::connection_id, error> ends;
   std::vector<net::event::progress> progresses;
+  std::vector<net::event::accepted> accepts;
+  bool may_overlap = true;
   bool inside_call = false;
   /// Whether what is pending at the end still runs, or is destroyed with the context.
   bool run_at_end = true;
@@ -211,6 +213,8 @@ class loopback : public net::connection_observer {
     tell("failed " + std::to_string(failed.id) +
          (failed.outcome == write_outcome::not_written ? " not written" : " unknown"));
   }
+  void note(net::connection_id, const net::event::accepted& how) { accepts.push_back(how); }
+  bool allows_overlap(net::connection_id) override { return may_overlap; }
   static void note(net::connection_id, const net::event::login_wanted&) { FAIL("the connection itself logs in"); }
   void note(net::connection_id connection, const net::event::closed& end) {
     ends[connection] = end.why;

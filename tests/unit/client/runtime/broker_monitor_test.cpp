@@ -4,6 +4,7 @@
 #include <utility>
 #include <vector>
 
+#include "client/cluster/silence_rule.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {
@@ -14,48 +15,61 @@ using namespace std::chrono_literals;
 /// A ready connection to broker 1, and a driver that collects what the checks want.
 struct monitored_broker {
   explicit monitored_broker(bool is_read = true) {
-    network_actions step;
+    monitor.start(rule);
     brokers.update({{.id = 1, .host = "one", .port = 9092}}, step);
     (void)brokers.acquire(1, lane::fetch, now, step);
     connection = step.open.at(0).connection;
-    monitor.on_step(step, brokers, now);
+    end_step();
     if (is_read) (void)state();
-    monitor.on_event(connection, net::event::ready{}, now);
+    tell(connection, net::event::ready{});
   }
 
   broker_state state() const { return monitor.states(now).at(1); }
   void send(request_id id, std::chrono::milliseconds wait = {}, api_key key = api_key::fetch) {
-    network_actions step;
     step.send.push_back({connection, {.id = id, .key = key, .deadline = now + wait + config.request_timeout}});
-    monitor.on_step(step, brokers, now);
+    rule.on_sent(connection, {1, lane::fetch}, {}, step.send.back().request, now);
+    end_step();
+  }
+  void end_step() {
+    rule.flush(now);
+    monitor.on_step(std::exchange(step, {}), now);
+  }
+  void tell(connection_id id, const net::connection_event& what) {
+    monitor.on_event(id, what, now);
+    if (broker_monitor::is_check(id)) return;
+    brokers.attempts().on_event(id, what, now);
+    rule.on_event(id, what, now);
+    if (const auto* response = std::get_if<net::event::response>(&what)) rule.forget(id, response->id);
   }
   void lose(request_id id, const error& why) {
-    monitor.on_event(connection, net::event::request_failed{id, why}, now);
-    monitor.on_event(connection, net::event::closed{why}, now);
+    tell(connection, net::event::request_failed{id, why});
+    tell(connection, net::event::closed{why});
   }
   void pass(std::chrono::milliseconds time) {
     for (const steady_time end = now + time; now < end;) {
       now += 100ms;
-      if (now < monitor.deadline()) continue;
-      const network_actions wanted = monitor.check(brokers, now);
+      if (!monitor.is_due(now)) continue;
+      const network_actions wanted = monitor.check(now);
       REQUIRE(monitor.deadline() > now);
       for (const auto& one : wanted.close) {
         ++closed;
-        monitor.on_event(one.connection, net::event::closed{}, now);
+        tell(one.connection, net::event::closed{});
       }
       for (const auto& one : wanted.open) {
         opened.push_back(one.connection);
-        if (responds) monitor.on_event(one.connection, net::event::ready{}, now);
+        if (responds) tell(one.connection, net::event::ready{});
       }
       for (const auto& one : wanted.send) {
-        if (responds) monitor.on_event(one.connection, net::event::response{one.request.id, {}}, now);
+        if (responds) tell(one.connection, net::event::response{one.request.id, {}});
       }
     }
   }
 
   const connection_config config;
   broker_directory brokers{config, {}, 1};
-  broker_monitor monitor{config.request_timeout};
+  network_actions step;
+  silence_rule rule{brokers, 1, step};
+  broker_monitor monitor;
   steady_time now{1h};
   connection_id connection = 0;
   bool responds = true;
@@ -74,10 +88,10 @@ TEST_CASE_METHOD(monitored_broker, "a broker is fine and gets no check while no 
   }
   SECTION("the request was taken back") {
     send(1);
-    monitor.forget(connection, 1);
+    rule.forget(connection, 1);
   }
   SECTION("it has closed an idle connection") {
-    monitor.on_event(connection, net::event::closed{client_errc::connection_lost}, now);
+    tell(connection, net::event::closed{client_errc::connection_lost});
   }
   SECTION("a call had a very short timeout") {
     send(1);
@@ -97,7 +111,7 @@ TEST_CASE_METHOD(monitored_broker,
     pass(1s);
     CHECK(state() == broker_state::slow);
   }
-  monitor.on_event(connection, net::event::response{1, {}}, now);
+  tell(connection, net::event::response{1, {}});
   pass(4900ms);
   CHECK(state() == broker_state::slow);
   pass(100ms);
@@ -109,7 +123,7 @@ TEST_CASE_METHOD(monitored_broker,
 TEST_CASE_METHOD(monitored_broker, "a broker that hangs becomes unreachable without being called slow") {
   responds = false;
   send(1);
-  for (int step = 0; step < 44; ++step) {
+  for (int turn = 0; turn < 44; ++turn) {
     pass(100ms);
     CHECK(state() == broker_state::fine);
   }
@@ -127,15 +141,14 @@ TEST_CASE_METHOD(monitored_broker, "a broker that responds again after it hung i
   send(1);
   send(2);
   pass(10s);
-  for (const request_id id : {1U, 2U}) monitor.on_event(connection, net::event::response{id, {}}, now);
+  for (const request_id id : {1U, 2U}) tell(connection, net::event::response{id, {}});
   CHECK(state() == broker_state::fine);
 }
 
 TEST_CASE_METHOD(monitored_broker, "an idle broker is checked once if another one hangs") {
-  network_actions step;
   brokers.learn({{.id = 2, .host = "two", .port = 9092}}, step);
   (void)brokers.acquire(2, lane::control, now, step);
-  monitor.on_step(step, brokers, now);  // its handshake never ends
+  end_step();  // its handshake never ends
   responds = GENERATE(true, false);
   pass(8s);
   CHECK(monitor.states(now).at(2) == broker_state::unreachable);
@@ -144,11 +157,33 @@ TEST_CASE_METHOD(monitored_broker, "an idle broker is checked once if another on
   CHECK(opened.size() == 1);
 }
 
+TEST_CASE_METHOD(
+    monitored_broker,
+    "while two handshakes hang there is no check, and a third broker is unreachable only if nothing responds") {
+  for (const std::int32_t id : {2, 3}) {
+    brokers.learn({{.id = id, .host = "other", .port = id}}, step);
+    (void)brokers.acquire(id, lane::control, now, step);
+    end_step();
+    tell(brokers.ready_link(id, lane::control).id, net::event::accepted{});
+  }
+  const bool is_idle = GENERATE(false, true);
+  if (!is_idle) send(1);
+  brokers.learn({{.id = 4, .host = "other", .port = 4}}, step);
+  (void)brokers.acquire(4, lane::control, now, step);
+  end_step();
+  for (int second = 0; second < 20; ++second, pass(1s))
+    tell(brokers.ready_link(4, lane::control).id, net::event::ready{});
+  CHECK(state() == (is_idle ? broker_state::fine : broker_state::slow));
+  pass(9s);
+  CHECK(state() == broker_state::unreachable);
+  CHECK(opened.empty());
+}
+
 TEST_CASE_METHOD(monitored_broker, "a broker whose response keeps arriving is slow and gets no check") {
   send(1);
-  for (int step = 0; step < 100; ++step) {
+  for (int turn = 0; turn < 100; ++turn) {
     pass(200ms);
-    monitor.on_event(connection, net::event::progress{}, now);
+    tell(connection, net::event::progress{});
   }
   CHECK(state() == broker_state::slow);
   CHECK(opened.empty());
@@ -156,9 +191,9 @@ TEST_CASE_METHOD(monitored_broker, "a broker whose response keeps arriving is sl
 
 TEST_CASE_METHOD(monitored_broker, "the pause of a quota makes no response overdue") {
   send(1);
-  network_actions step;
+  rule.on_pause(connection, now + 10s);
   step.postpone.push_back({connection, 10s});
-  monitor.on_step(step, brokers, now);
+  end_step();
   pass(9900ms);
   CHECK(state() == broker_state::throttled);
   pass(1s);
@@ -185,7 +220,7 @@ TEST_CASE_METHOD(monitored_broker, "checks do not repeat a login that was reject
   responds = false;
   send(1);
   pass(2s);
-  monitor.on_event(opened.at(0), net::event::closed{client_errc::authentication_failed, refusal::login}, now);
+  tell(opened.at(0), net::event::closed{client_errc::authentication_failed, refusal::login});
   pass(1min);
   CHECK(opened.size() == 1);
 }

@@ -15,7 +15,7 @@ TEST_CASE("on_request reports a response as a failure only if it cannot be decod
                                     {client_errc::malformed_response, client_errc::malformed_response}}));
   std::vector<error> failures;
   const connection_config config;
-  const broker_monitor monitor(config.request_timeout);
+  const broker_monitor monitor;
   traffic_meter meter(
       "", [&](const request_observation& one) { failures.push_back(one.failure ? *one.failure : error()); }, nullptr,
       monitor);
