@@ -29,6 +29,10 @@ if(KAFKA_TEST_SUITES)
   endif()
 endif()
 
+if("sim" IN_LIST folders)  # from here, so that it does not inherit the label slow
+  list(APPEND folders sim/outages)
+endif()
+
 foreach(folder IN LISTS folders)
   if(EXISTS "${CMAKE_CURRENT_SOURCE_DIR}/${folder}/CMakeLists.txt")
     add_subdirectory(${folder})

@@ -48,6 +48,9 @@ if(TARGET kafka-cli AND NOT KAFKA_TEST_SUITES)
         $<TARGET_FILE:kafka-cli> ${class})
     set_tests_properties(fake_bench/${class} PROPERTIES LABELS fake TIMEOUT 300)
   endforeach()
+  foreach(class IN ITEMS Consume Steady Signals Endings Run Processes JointSearch)  # they measure in real time
+    set_property(TEST fake_bench/${class} APPEND PROPERTY LABELS slow)
+  endforeach()
   add_test(NAME fake_bench/Compare
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_LIST_DIR}/compare_test.py" $<TARGET_FILE_DIR:kafka-bench>)
   set_tests_properties(fake_bench/Compare PROPERTIES LABELS "fake;slow" TIMEOUT 300)

@@ -28,7 +28,7 @@ target_link_options(copy_programs PRIVATE ${kafka_fast_linker} LINKER:--wrap=fwr
 kafka_trust_strings(copy_programs)
 
 add_test(NAME copy/random_migrations_are_exact COMMAND copy_programs --jobs 1 copy)
-set_tests_properties(copy/random_migrations_are_exact PROPERTIES LABELS copy TIMEOUT 900)
+set_tests_properties(copy/random_migrations_are_exact PROPERTIES LABELS "copy;slow" TIMEOUT 900)
 
 function(kafka_test_copy name seeds)
   add_test(NAME copy/${name} COMMAND copy_programs --jobs 1 ${ARGN})

@@ -7,6 +7,10 @@ function(add_cli_test name program selected)
   add_test(NAME fake_cli/${name}
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_FUNCTION_LIST_DIR}/${program}.py" $<TARGET_FILE:kafka-cli> ${selected})
   set_tests_properties(fake_cli/${name} PROPERTIES LABELS fake TIMEOUT 300)
+  # These wait in real time, or check texts and limits rather than records.
+  if(name MATCHES "^(Starts|TimeLimits.*|Endings|VerifiableConsumer/.*|Examples|Help|Manual|Programs|SchemaLimits|Doctor|Analysis)$")
+    set_property(TEST fake_cli/${name} APPEND PROPERTY LABELS slow)
+  endif()
 endfunction()
 foreach(test IN ITEMS
     cli_admin_test.Configs cli_admin_test.Records cli_admin_test.Completion cli_admin_test.SeveralTopics

@@ -60,7 +60,8 @@ foreach(version IN LISTS integration_versions)
     if(NOT name STREQUAL selected)
       set_tests_properties("${fixture}/${name}" PROPERTIES COST 100)
     endif()
-    if(name MATCHES "^(GroupTools|VerifiableConsumer)/")  # they start Java's tools many times
+    # They start Java's tools many times, or wait for sessions to expire.
+    if(name MATCHES "^(GroupTools|VerifiableConsumer|Administration|ReadJava|Placement|LoadRuns|SlowProcessing|StaticMembersOf)")
       mark_slow("${fixture}" "${name}")
     endif()
   endforeach()

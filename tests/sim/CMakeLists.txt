@@ -69,7 +69,6 @@ kafka_add_test(simulations
     telemetry_sim_test.cpp
     # Failures that close no connection.
     outage_sim_test.cpp
-    outage_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
 set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
 kafka_trust_strings(simulations)

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The single conditions of the rule. tests/outages has whole clients.
+// The single conditions of the rule. tests/sim/outages has whole clients.
 #include "client/cluster/silence_rule.hpp"
 
 #include "unit/client/cluster/watched_cluster.hpp"
