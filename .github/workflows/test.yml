@@ -32,7 +32,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') &&
           '["test", "lint", "slow", "races", "tsan", "asan"]' || '[
           "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
-          "--on oldest",
+          "--all", "--on oldest",
           "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 180
@@ -53,6 +53,8 @@ jobs:
         with:
           init-shell: none
       - run: ${{ startsWith(matrix.options, '--') && 'scripts/test' || '.ci/run' }} ${{ matrix.options }}
+      - run: scripts/lint
+        if: ${{ !cancelled() && matrix.options == '--all' }}
 
   native:
     name: scripts/test --on native (${{ matrix.system }})

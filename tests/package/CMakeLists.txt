@@ -55,6 +55,9 @@ beside_asio(of_boost_1_74 "${cache}/old-boost/usr/include" -include utility)  # 
 beside_asio(of_the_newest_boost "${cache}/new-boost/include")
 beside_asio(with_other_settings "" -DBOOST_ASIO_ENABLE_HANDLER_TRACKING -DBOOST_ASIO_DISABLE_EPOLL
   -DBOOST_ASIO_DISABLE_THREAD_KEYWORD_EXTENSION)
+foreach(name IN ITEMS of_boost_1_74 of_the_newest_boost)
+  set_property(TEST package/the_blocking_clients_work_beside_asio_${name} APPEND PROPERTY LABELS nightly)
+endforeach()
 
 add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(package/a_static_lz4_is_linked_with_xxhash PROPERTIES LABELS package TIMEOUT 300)

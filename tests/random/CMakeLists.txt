@@ -66,7 +66,7 @@ if(NOT KAFKA_SANITIZE)
     add_test(NAME ${name} COMMAND level_memory ${client} 400)
     add_test(NAME ${name}_for_thousands_of_restarts COMMAND level_memory ${client} 3000)
     set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900)
-    set_tests_properties(${name}_for_thousands_of_restarts PROPERTIES LABELS "random;slow" TIMEOUT 900)
+    set_tests_properties(${name}_for_thousands_of_restarts PROPERTIES LABELS "random;nightly" TIMEOUT 900)
   endforeach()
 endif()
 

@@ -3,6 +3,28 @@
 # many seeds, KAFKA_SIM_FIRST where to begin.
 kafka_add_test(simulations
   SOURCES
+    admin_sim_test.cpp
+    flow_producing_test.cpp
+    flow_reading_test.cpp
+    group_sim_test.cpp
+    gssapi_sim_test.cpp
+    login_sim_test.cpp
+    outage_sim_test.cpp
+    parallel_sim_test.cpp
+    producer_sim_test.cpp
+    progress_metadata_test.cpp
+    progress_producing_test.cpp
+    progress_reading_test.cpp
+    reader_sim_test.cpp
+    share_sim_test.cpp
+    socks_sim_test.cpp
+    telemetry_sim_test.cpp
+    transaction_sim_test.cpp
+  LIBS kafka_test_simulation ZLIB::ZLIB)
+
+# The same under scripted faults.
+kafka_add_test(scenarios
+  SOURCES
     # One client at a time, step by step.
     core_admin_cluster_test.cpp
     core_admin_config_test.cpp
@@ -36,42 +58,23 @@ kafka_add_test(simulations
     overlapping_attempts_test.cpp
     reused_address_test.cpp
     slow_cluster_test.cpp
-    # Groups, and whole clients under random faults.
-    admin_sim_test.cpp
+    # Groups.
     group_answers_test.cpp
     group_latency_test.cpp
     group_scale_test.cpp
     group_scenarios_test.cpp
-    group_sim_test.cpp
     group_stalls_test.cpp
-    parallel_sim_test.cpp
-    producer_sim_test.cpp
-    reader_sim_test.cpp
-    transaction_sim_test.cpp
-    # Logins, and the other exchanges that precede the first request of a connection.
-    gssapi_sim_test.cpp
+    # Logins and thin links.
     login_scenarios_test.cpp
-    login_sim_test.cpp
-    socks_sim_test.cpp
-    # Flow control, and whether clients keep up.
-    flow_producing_test.cpp
-    flow_reading_test.cpp
-    progress_metadata_test.cpp
-    progress_producing_test.cpp
-    progress_reading_test.cpp
     thin_link_test.cpp
-    # Share groups and telemetry.
+    # Share groups.
     share_faults_test.cpp
     share_last_delivery_test.cpp
     share_queue_test.cpp
     share_records_test.cpp
-    share_sim_test.cpp
-    telemetry_sim_test.cpp
-    # Failures that close no connection.
-    outage_sim_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
-set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 16)
-kafka_trust_strings(simulations)
+set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 9)
+kafka_trust_strings(scenarios simulations)
 
 # What scripts/seeds runs.
 if(KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING AND Catch2_VERSION VERSION_LESS 3)

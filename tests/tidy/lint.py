@@ -3,6 +3,7 @@
 """Runs the linters on files that were added to the project since they came: clang-tidy, ruff and mypy, shellcheck.
 
 A file that has passed is checked again only if it, a file that it includes, its options or the linter have changed.
+clang-tidy also skips the files that are as in the commit $KAFKA_LINT_BASE, unless its configuration has changed.
 With FILEs exactly these are checked. Ends with 77, which ctest reports as
 skipped, where git cannot say what is new: in a shallow clone, or in sources without their history. All other tests can
 run there.
@@ -76,6 +77,16 @@ def files_added(root: Path, since: str) -> list[str] | None:
             exempt.add(after)
     added = listed("diff", "-M", "-l0", "--diff-filter=A", "--name-only", since) + listed("ls-files", "--others", "--exclude-standard")
     return [name for name in added if name not in exempt and (root / name).is_file()]
+
+
+def without_unchanged(root: Path, names: list[str], base: str) -> list[str]:
+    """All of them if git does not know that commit."""
+    commands = (["diff", "-z", "--name-only", base, "--"], ["ls-files", "-z", "--others", "--exclude-standard"])
+    done = [subprocess.run(["git", "-C", str(root), *words], capture_output=True, text=True) for words in commands]
+    changed = {name for each in done for name in each.stdout.split("\0")}
+    if any(each.returncode != 0 for each in done) or ".clang-tidy" in changed:
+        return names
+    return [name for name in names if name in changed]
 
 
 def has_interpreter(path: Path, pattern: str) -> bool:
@@ -239,6 +250,8 @@ def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
     wanted = [name for name in names if name.endswith(CPP) and not WINDOWS_ONLY.search(name)]
     # opentelemetry-cpp is optional.
     wanted = [name for name in wanted if "/opentelemetry" not in name or name in build.commands]
+    if base := os.environ.get("KAFKA_LINT_BASE"):
+        wanted = without_unchanged(root, wanted, base)
     if not wanted:
         return True
     tidy = program("clang-tidy")

@@ -31,7 +31,7 @@ class Lint(unittest.TestCase):
         self.addCleanup(folder.cleanup)
         self.root = Path(folder.name)
         self.cache = self.root / "build/cache"
-        self.enterContext(mock.patch.dict(os.environ, KAFKA_LINT_CACHE=str(self.cache)))
+        self.enterContext(mock.patch.dict(os.environ, KAFKA_LINT_CACHE=str(self.cache), KAFKA_LINT_BASE=""))
         for name in (".clang-tidy", "ruff.toml"):
             self.write(name, (ROOT / name).read_text())
         self.write("src/old.cpp", USED_AFTER_MOVE)
@@ -127,6 +127,23 @@ class Lint(unittest.TestCase):
         self.assertEqual(code, 1)
         self.assertIn("scripts/new", text)
         self.assertNotIn("moved", text)
+
+    def test_with_a_base_only_changed_sources_are_checked_unless_the_rules_have_changed(self):
+        self.write("src/kept.cpp", USED_AFTER_MOVE.replace("twice", "kept"))
+        self.write("src/edited.cpp", "")
+        self.commit()
+        self.write("src/edited.cpp", USED_AFTER_MOVE.replace("twice", "edited"))
+        self.write("src/added.cpp", USED_AFTER_MOVE.replace("twice", "added"))
+        self.compiled("src/kept.cpp", "src/edited.cpp", "src/added.cpp")
+
+        def reported(base):
+            os.environ["KAFKA_LINT_BASE"] = base
+            return set(re.findall(r"src/(\w+)\.cpp:\d+:\d+: error", self.lint()[1]))
+
+        self.assertEqual(reported("HEAD"), {"edited", "added"})
+        self.assertIn("kept", reported("unknown"))
+        self.write(".clang-tidy", (ROOT / ".clang-tidy").read_text() + "# changed\n")
+        self.assertIn("kept", reported("HEAD"))
 
     def test_an_old_file_stays_exempt_after_it_is_renamed_and_rewritten(self):
         self.git("mv", "scripts/old", "scripts/moved")
