@@ -108,6 +108,7 @@ TEMPLATE_TEST_CASE("a stopped broker is unreachable only until it has lost its r
   cluster.set_service_time(TestType::api, 1min, 1);
   REQUIRE(reaches(one, broker_state::slow));
   const bool is_removed = GENERATE(false, true);
+  cluster.set_service_time(api_key::metadata, 200ms, 2);  // so that the client sees both changes at once
   cluster.stop_node(1);
   if (is_removed) cluster.set_replicas("t", 0, {2});
   REQUIRE(reaches(one, broker_state::unreachable));

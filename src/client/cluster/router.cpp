@@ -326,6 +326,12 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.key = key;
   send.request.version = *version;
   send.request.deadline = request.deadline;
+  if (request.from == owner::metadata) {
+    // Its short timeout must not close the connection while an earlier write waits.
+    const auto used = std::ranges::find(silence_->links(), link.id, &watched_link::id);
+    if (used != silence_->links().end() && used->effect() >= late_effect::write)
+      send.request.deadline = std::max(request.deadline, deadline_after(now, directory_.config().request_timeout));
+  }
   send.request.deadline_max = request.useless_after;
   send.request.expects_response = request.expects_response;
   ++link.in_flight;

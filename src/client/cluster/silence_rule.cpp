@@ -157,6 +157,10 @@ void silence_rule::flush(steady_time now) {
     links_.push_back({.id = opening.connection, .opened_at = now});
     if (const auto where = brokers_.find(opening.connection)) links_.back().assign_to(*where);
     check_at_ = std::min(check_at_, now + patience);
+    // When the network returns, an attempt for a probe would compete with this one.
+    close_if(unneeded, [id = links_.back().node_id](const link& one) {
+      return one.is_own && !one.is_ready && one.node_id == id;
+    });
   }
   if (!out_.close.empty()) identify();
   if (std::exchange(begins_round_, false)) begin_round(now);
@@ -223,12 +227,7 @@ void silence_rule::review(steady_time now) {
     last_due = std::max(last_due, due(one));
   }
   if (std::exchange(has_silent_leaders_, !leaders.empty()) || !leaders.empty()) brokers_.set_silent(leaders);
-  // Only handshakes wait, at all brokers. Probes would wait too, and then compete with them.
-  if (suspects_.size() > 1 && suspects_.size() >= brokers_.known().size() &&
-      std::ranges::none_of(links_, &link::is_ready)) {
-    close_own_connections();
-    check_at_ = now + patience;
-  } else if (suspects_.empty()) {
+  if (suspects_.empty()) {
     overdue_since_ = silent_since_ = follow_up_at_ = never;
     follow_ups_ = 0;
     if (witness_ && witness_->proof == 0) witness_.reset();

@@ -132,16 +132,19 @@ void silence_rule::connect(std::int32_t node_id, steady_time now) {
   // Open connections outlast a change of the password, and repeating the old one may lock the account.
   if (was_last_login_rejected_ && overdue_since_ == never) return;
   histories_[node_id].asked_at = now;
-  const auto is_earlier = [&](const link& one) {
-    const node* const other = one.is_own ? brokers_.find_address(one.node_id) : nullptr;
+  const auto leads_there = [&](const link& one) {
+    const node* const other = brokers_.find_address(one.node_id);
     return other && is_same_address(*other, *address);
   };
+  const auto is_earlier = [&](const link& one) { return one.is_own && leads_there(one); };
   const auto earlier = std::ranges::find_if(links_, is_earlier);
   const bool must_be_new = witness_ && witness_->proof == 0 && witness_->node_id == node_id;
   if (earlier != links_.end() && !must_be_new && can_ask(*earlier, now)) {
     ask(*earlier, protocol::metadata_request(), now);
     return;
   }
+  const auto is_opening = [&](const link& one) { return !one.is_own && !one.is_ready && leads_there(one); };
+  if (!must_be_new && std::ranges::any_of(links_, is_opening)) return;  // net::dialer repeats that attempt
   // Such a cluster survives the loss of several brokers, which must not use up the budget.
   const bool is_large = brokers_.known().size() > 3;
   // TCP retries an attempt ever more rarely, and does not look up the name again.
@@ -173,13 +176,9 @@ request_id silence_rule::ask(link& on, const any_request& probe, steady_time now
 
 void silence_rule::choose_witness(steady_time now) {
   const auto is_old = [this](const link& one) { return one.opened_at <= silent_since_; };
-  const auto ready = std::ranges::count_if(links_, [&](const link& one) { return is_old(one) && one.is_ready; });
-  // Only a second silent connection points to the path.
-  const bool is_alone = std::ranges::count_if(links_, is_old) < 2;
+  if (std::ranges::count_if(links_, is_old) < 2) return;  // only a second silent connection points to the path
   const auto worth = [&](const link& one) {
-    if (!is_old(one) || one.paused_until > now) return 0;
-    if (!one.is_ready) return ready == 0 && overdue_at(one) <= now ? 1 : 0;
-    if (is_alone) return 0;
+    if (!is_old(one) || !one.is_ready || one.paused_until > now) return 0;
     if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
     const link::awaited& oldest = one.requests.front();
     if (oldest.key == api_key::metadata && oldest.due == now) return 3;
@@ -189,11 +188,11 @@ void silence_rule::choose_witness(steady_time now) {
   };
   const auto rank = [&](const link& one) { return std::pair(worth(one) != 0 && one.node_id >= 0, worth(one)); };
   const auto best = std::ranges::max_element(links_, {}, rank);
-  if (best == links_.end() || worth(*best) == 0) return;
-  if (best->is_ready && best->requests.empty()) ask(*best, protocol::metadata_request(), now);
+  if (worth(*best) == 0) return;
+  if (best->requests.empty()) ask(*best, protocol::metadata_request(), now);
   const bool is_anonymous = best->node_id < 0;
   witness_ = witness{best->id, is_anonymous ? *suspects_.rbegin() : best->node_id, is_anonymous, silent_since_,
-                     best->is_ready ? best->requests.front().due : best->opened_at};
+                     best->requests.front().due};
 }
 
 void silence_rule::ask_for_coordinators(link& on, steady_time now) {

@@ -177,7 +177,7 @@ TEST_CASE("outage: three unresponsive nodes get few connections in forty seconds
   const std::size_t opened = self.process().opened();
   accepts ? delay_requests(self, 1min, [](fake::call&) { return true; }) : self.set_network(false);
   self.work(40s);
-  CHECK(self.process().opened() - opened <= (accepts ? 5U : 18U));
+  CHECK(self.process().opened() - opened <= (accepts ? 5U : 20U));
 }
 
 TEST_CASE("outage: a short loss of the network causes no duplicate, failure or rebalance") {

@@ -369,6 +369,8 @@ TEST_CASE_METHOD(silent_cluster, "no connection is opened for probes while that 
   }
   SECTION("only handshakes wait, at all brokers") {
     tell(id, net::event::closed{});
+    pass(1s);
+    routes.directory().set_bootstrap({}, out);
     vanished = {1, 2, 3};
     for (const std::int32_t node_id : vanished) open(node_id, lane::fetch);
   }
@@ -591,12 +593,24 @@ TEST_CASE_METHOD(silent_cluster, "the path's proof is one new connection to the 
   CHECK(std::ranges::count(probed(), '1') == 1);
 }
 
-TEST_CASE_METHOD(silent_cluster, "a hanging handshake is a witness if no connection is ready") {
-  tell(open(2, lane::control), net::event::closed{});
-  handshake = 2min;
-  const connection_id id = open(1, lane::group);
-  handshake = 0s;
-  CHECK(life_of(id) <= 7000);
+TEST_CASE_METHOD(silent_cluster, "a refresh that follows a commit does not time out before it") {
+  const bool commits = GENERATE(false, true);
+  const connection_id id = commits ? commit() : open(1, lane::control);
+  stall_all();
+  routes.submit({owner::metadata, ++last_request, 1, lane::control, {}, version_max, now + 5s}, now);
+  settle();
+  CHECK(sockets[id].requests.back().deadline == now + (commits ? 30s : 5s));
+}
+
+TEST_CASE_METHOD(silent_cluster, "an attempt for a probe gives way to one that a request needs") {
+  heartbeat();
+  handshake = 9s;
+  pass(2s);
+  const std::int32_t used = std::stoi(probed());
+  for (const std::int32_t node_id : {5 - used, used}) {
+    open(node_id, lane::fetch);
+    CHECK(probed(true).empty() == (node_id == used));
+  }
 }
 
 TEST_CASE_METHOD(silent_cluster, "a join on a lost path stays overdue while new connections work") {
