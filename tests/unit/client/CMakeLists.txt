@@ -66,6 +66,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     admin/group_offset_lists_test.cpp
     cluster/attempt_budget_test.cpp
     cluster/fetch_size_test.cpp
+    cluster/silence_rule_evidence_test.cpp
     cluster/silence_rule_test.cpp
     consume/consume_metrics_test.cpp
     consume/fetch_budget_test.cpp

@@ -142,6 +142,16 @@ TEST_CASE_METHOD(overlapping_servers,
   CHECK_FALSE(brokers.find(first));
 }
 
+TEST_CASE_METHOD(overlapping_servers, "the address of a silent leader ends no other attempt by accepting") {
+  begin();
+  node leader = brokers.address_of(-2);
+  leader.id = 1;
+  brokers.learn({leader}, out);
+  brokers.set_silent({1});
+  brokers.on_accepted(second, {}, now, out);
+  CHECK(brokers.find(first));
+}
+
 TEST_CASE("a full accept queue lengthens a handshake, except before the first connection of a client that fails fast") {
   connection_config config;
   const bool fails_fast = GENERATE(false, true);

@@ -14,6 +14,8 @@
 
 namespace kafka::client {
 
+using namespace std::chrono_literals;
+
 /// A router with three brokers, whose connections the test controls. Broker N has the port N, and the bootstrap server
 /// is another name or broker 1. Only Metadata and FindCoordinator get responses by themselves, and nothing times out.
 struct watched_cluster {
@@ -148,6 +150,54 @@ struct watched_cluster {
           {key, 0, static_cast<api_key>(key) == api_key::metadata ? metadata_version_max : std::int16_t{99}});
     return protocol::api_versions(all);
   }
+};
+
+/// With the requests that the tests of silence_rule need.
+struct silent_cluster : watched_cluster {
+  using watched_cluster::watched_cluster;
+
+  connection_id heartbeat(std::int32_t node_id = 1) {
+    return send(node_id, lane::group, protocol::heartbeat_request());
+  }
+  connection_id commit(std::int32_t node_id = 1) {
+    return send(node_id, lane::control, protocol::offset_commit_request());
+  }
+  connection_id join() { return send(1, lane::group, protocol::join_group_request(), 5min); }
+  connection_id fetch(std::int32_t node_id, std::chrono::milliseconds wait = 500ms) {
+    version_max = 12;
+    const connection_id id = send(node_id, lane::fetch, protocol::fetch_request(), wait);
+    version_max = 3;
+    return id;
+  }
+  connection_id produce(bool expects_response = true) {
+    return send(1, lane::produce, protocol::produce_request{.topic_data = {{.name = "t"}}}, {}, expects_response);
+  }
+  connection_id refresh(std::int32_t node_id = 2) { return send(node_id, lane::control, protocol::metadata_request()); }
+  connection_id look_up(const char* key = "g") {
+    return send(2, lane::control, protocol::find_coordinator_request{.key = key});
+  }
+  /// Broker 1 responds to fetches, until that connection is closed. Returns whether it is still open.
+  bool read(std::chrono::seconds time, std::size_t record_bytes = 0, std::chrono::milliseconds wait = 500ms) {
+    protocol::fetch_response response;
+    response.responses.emplace_back().partitions.emplace_back().records.reset();
+    const std::vector<std::byte> bytes(record_bytes);
+    response.responses.emplace_back().partitions.emplace_back().records = shared_bytes::copy_of(bytes);
+    for (const steady_time end = now + time; now < end;) {
+      const connection_id id = fetch(1, wait);
+      pass(wait);
+      if (!is_open(id)) return false;
+      respond(id, response);
+    }
+    return true;
+  }
+  /// The milliseconds until the rule closes a connection; a minute at most.
+  int life_of(connection_id id) {
+    int time = 0;
+    for (; is_open(id) && time < kept; time += 100) pass(100ms);
+    return time;
+  }
+
+  static constexpr int kept = 60'000;
 };
 
 }  // namespace kafka::client
