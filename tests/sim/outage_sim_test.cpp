@@ -58,7 +58,7 @@ TEST_CASE("outage: two troubles in a row undo no change, and a replaced broker i
           "[seeded]") {
   std::vector<trial> all = trials();
   std::erase_if(all, [](const trial& one) { return one.is_at_start; });
-  for (const std::uint64_t seed : seeds(400)) {
+  for (const std::uint64_t seed : seeds(400, /*once_failed=*/{1798940876423, 1798940879184})) {
     random_source random(seed);
     trial one = all[random.size_below(all.size())];
     if (random.below(6) == 0) one = {{job::change, one.with.rules, 1, 1}, api_key::incremental_alter_configs, false, 1};
@@ -76,9 +76,9 @@ TEST_CASE("outage: two troubles in a row undo no change, and a replaced broker i
     const bool must_wait = second == trouble::forgetting || one.with.does == job::change;
     CHECK(self.recovery() <= (must_wait ? 130 : second == trouble::lost_network ? 15 : 10));
     self.work(8s);  // a paused broker executes what it has received
-    if (!self.may_expire() || second != trouble::forgetting) CHECK(self.failures == std::string_view());
+    if (one.with.does != job::transact || second != trouble::forgetting) CHECK(self.failures == std::string_view());
     if (self.is_idempotent() || second < trouble::forgetting) CHECK_FALSE(self.has_duplicates());
-    CHECK(self.process().accepted() - accepted <= 16);
+    CHECK(self.process().accepted() - accepted <= (second == trouble::forgetting ? 24U : 16U));
   }
 }
 

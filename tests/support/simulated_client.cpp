@@ -128,6 +128,9 @@ void simulated_client::open(const client::action::open_connection& what) {
   net::session_options options;
   options.peer = made.address = what.host + ":" + std::to_string(what.port);
   options.broker = {what.cluster_id, what.node_id, what.verifies_cluster};
+  // The defaults of a real client, whose core lengthens the first.
+  options.handshake_timeout = connection_config().connect_timeout;
+  options.login_timeout = connection_config().request_timeout;
   made.session = std::make_unique<net::session>(options, memories_[{what.host, what.port}]);
   made.peer = *peer;
   made.node = node;

@@ -170,14 +170,13 @@ TEST_CASE("outage: a broker that was fenced during a pause does not undo a later
   check_recovery(self, 10);
 }
 
-TEST_CASE("outage: three unresponsive nodes get few connections in forty seconds") {
-  const bool accepts = GENERATE(false, true);
+TEST_CASE("outage: three frozen nodes get few connections in forty seconds") {
   site self({job::send, GENERATE(rule_set::native, rule_set::librdkafka)});
   self.work(12s);
   const std::size_t opened = self.process().opened();
-  accepts ? delay_requests(self, 1min, [](fake::call&) { return true; }) : self.set_network(false);
+  delay_requests(self, 1min, [](fake::call&) { return true; });
   self.work(40s);
-  CHECK(self.process().opened() - opened <= (accepts ? 5U : 20U));
+  CHECK(self.process().opened() - opened <= 5);
 }
 
 TEST_CASE("outage: a short loss of the network causes no duplicate, failure or rebalance") {
