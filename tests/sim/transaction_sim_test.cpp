@@ -93,9 +93,10 @@ class transaction_world : public two_clusters, public producer_fixture {
     for (int round = 0; round < rounds; ++round) {
       if (round == rounds - 3) heal();
       INFO("round " << round);
+      const bool may_be_fenced = may_fence_itself();  // by the cluster that may now stop
       may_fail_over(4);
       outcome = transact(call::begin{});
-      if (outcome && may_fence_itself()) {
+      if (outcome && (may_be_fenced || may_fence_itself())) {
         REQUIRE((outcome == broker_errc::producer_fenced || outcome == broker_errc::invalid_producer_epoch));
         fenced = true;
         return;
@@ -306,7 +307,8 @@ class transaction_world : public two_clusters, public producer_fixture {
 };
 
 TEST_CASE("transactions are seen whole or not at all, whatever happens to their producer", "[seeded]") {
-  const seeds tried(500, /*once_failed=*/{1473, 4416, 6086, 40078622, 1231501648, 1231506039, 1798581649988});
+  const seeds tried(500,
+                    /*once_failed=*/{1473, 4416, 6086, 40078622, 1231501648, 1231506039, 1798581649988, 1798940878404});
   int committed = 0;
   int aborted = 0;
   std::uint64_t fenced = 0;
