@@ -157,9 +157,9 @@ void silence_rule::flush(steady_time now) {
     links_.push_back({.id = opening.connection, .opened_at = now});
     if (const auto where = brokers_.find(opening.connection)) links_.back().assign_to(*where);
     check_at_ = std::min(check_at_, now + patience);
-    // When the network returns, an attempt for a probe would compete with this one.
-    close_if(unneeded, [id = links_.back().node_id](const link& one) {
-      return one.is_own && !one.is_ready && one.node_id == id;
+    // When the network returns, an attempt for a probe would compete with this one. A step closes before it opens.
+    close_if(unneeded, [now, id = links_.back().node_id](const link& one) {
+      return one.is_own && !one.is_ready && one.node_id == id && one.opened_at < now;
     });
   }
   if (!out_.close.empty()) identify();
@@ -262,7 +262,7 @@ void silence_rule::review_empty_fetches(steady_time now) {
   if (!first) return;
   if (close_own_at_ != never) close_own_at_ = now + 2 * empty_fetches_max;
   const std::int64_t price = traffic_per_probe * probe_bytes_;
-  if (now < round_at_ || spare_requests_ < traffic_per_probe || spare_bytes_ < price) return;
+  if (spare_requests_ < traffic_per_probe || spare_bytes_ < price) return;
   // One more probe can be saved up, because the broker that is asked cannot confirm itself.
   spare_requests_ = std::min(spare_requests_ - traffic_per_probe, traffic_per_probe);
   spare_bytes_ = std::min(spare_bytes_ - price, price);

@@ -178,7 +178,7 @@ void silence_rule::choose_witness(steady_time now) {
   const auto is_old = [this](const link& one) { return one.opened_at <= silent_since_; };
   if (std::ranges::count_if(links_, is_old) < 2) return;  // only a second silent connection points to the path
   const auto worth = [&](const link& one) {
-    if (!is_old(one) || !one.is_ready || one.paused_until > now) return 0;
+    if (!is_old(one) || one.paused_until > now) return 0;
     if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
     const link::awaited& oldest = one.requests.front();
     if (oldest.key == api_key::metadata && oldest.due == now) return 3;
@@ -228,7 +228,7 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
   probe_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
   // If the new connection was slow too, the witness may be merely slower. A broker of another cluster is proof too.
   const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
-  if (on->is_own && witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
+  if (witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
     witness_->proof = connection;
     check_at_ = witness_->proven_at = now;
   }

@@ -246,6 +246,50 @@ TEST_CASE("evidence against one broker spares the bootstrap server at another, a
   CHECK((self.is_open(bootstrap) && self.is_open(idle)));
 }
 
+TEST_CASE_METHOD(silent_cluster, "a broker that has only moved can still be probed") {
+  listing.brokers[0].port = 4;
+  const connection_id other = open(2, lane::control);
+  REQUIRE(life_of(heartbeat()) == 2000);
+  tell(other, net::event::closed{});
+  const connection_id moved = open(1, lane::control);
+  heartbeat(3);
+  pass(2s);
+  CHECK(sockets[moved].probes == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a broker that was dropped does not confirm a leader") {
+  const connection_id other = open(2, lane::control);
+  list({1, 2});
+  REQUIRE(life_of(heartbeat(3)) == 2000);
+  for (int round = 0; round < 4; ++round, refresh(3)) read(10s);
+  CHECK(sockets[other].probes > 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a leader that stays unlisted is left later each time") {
+  open(2, lane::control);
+  list({2, 3});
+  for (int time = 0; time < 6; ++time) REQUIRE_FALSE(read(100s));
+  CHECK(read(100s));
+}
+
+TEST_CASE_METHOD(silent_cluster, "the suspect's own response does not end a round of probes") {
+  sockets[open(2, lane::control)].is_stalled = true;
+  heartbeat();
+  pass(2500ms);
+  refresh(1);
+  pass(500ms);
+  CHECK(probed().find('3') != std::string::npos);
+}
+
+TEST_CASE_METHOD(silent_cluster, "an unknown coordinator is not taken for the bootstrap server") {
+  const connection_id other = open(2, lane::control);
+  const connection_id id = heartbeat(-1);
+  pass(3s);
+  CHECK(sockets[other].lookups == 0);
+  look_up();
+  CHECK(is_open(id));
+}
+
 // --- evidence about the path
 
 TEST_CASE_METHOD(silent_cluster, "an earlier connection for probes is replaced to prove the path") {
@@ -293,7 +337,7 @@ TEST_CASE_METHOD(silent_cluster, "a refresh that follows a commit does not time 
 TEST_CASE_METHOD(silent_cluster, "an attempt for a probe gives way to one that a request needs") {
   heartbeat();
   handshake = 9s;
-  pass(2s);
+  pass(2100ms);
   const std::int32_t used = std::stoi(probed());
   for (const std::int32_t node_id : {5 - used, used}) {
     open(node_id, lane::fetch);

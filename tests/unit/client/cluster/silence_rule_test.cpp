@@ -144,6 +144,40 @@ TEST_CASE("a bootstrap server at the suspect's address gets no probe") {
   CHECK(self.probed().size() == 1);
 }
 
+TEST_CASE_METHOD(silent_cluster, "a request without a deadline becomes overdue too") {
+  open(1, lane::group);
+  routes.submit({sender, ++last_request, 1, lane::group, protocol::heartbeat_request()}, now);
+  pass(2s);
+  CHECK(probed().size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "responses to probes do not keep a join from becoming overdue") {
+  routes.directory().update({{1, "host", 1, {}}, {2, "host", 2, {}}}, out);
+  heartbeat(2);
+  pass(4s);
+  const connection_id other = open(2, lane::control);
+  join();
+  pass(12s);
+  CHECK(sockets[other].probes != 0);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a leader that is cut off gets its turn among rare probes, however it is read") {
+  open(3, lane::control);
+  const std::int32_t gone = GENERATE(1, 2);
+  const std::chrono::seconds wait(GENERATE(0, 8));
+  list({3 - gone, 3});
+  const std::array ids{open(1, lane::fetch), open(2, lane::fetch)};
+  for (int turn = 0; turn < 40 && is_open(ids[0]) && is_open(ids[1]); ++turn) {
+    for (const std::int32_t node_id : {1, 2}) fetch(node_id, wait);
+    pass(wait);
+    for (const connection_id id : ids) {
+      if (is_open(id)) respond(id, protocol::fetch_response());
+    }
+    if (wait == 0s) pass(1500ms);
+  }
+  CHECK_FALSE(is_open(ids[gone == 1 ? 0 : 1]));
+}
+
 // --- probes
 
 TEST_CASE_METHOD(silent_cluster, "a probe without a response is repeated elsewhere, on a new connection if necessary") {
@@ -374,9 +408,84 @@ TEST_CASE_METHOD(silent_cluster, "a new suspicion is probed at once, although th
 
 TEST_CASE_METHOD(silent_cluster, "a response that is not to a probe leaves the awaited ones alone") {
   const connection_id id = heartbeat();
+  protocol::encoded_message body;
+  REQUIRE_FALSE(protocol::encode(protocol::metadata_response{.throttle_time_ms = 5}, metadata_version_max, body));
   for (const connection_id on : {id, open(2, lane::control), connection_id{99}})
-    CHECK(routes.silence().on_answer(on, 77, {}, now) == 0ms);
+    CHECK(routes.silence().on_answer(on, 77, body.flatten(), now) == 0ms);
   CHECK(routes.silence().links().front().requests.size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "no step closes a connection that it opens, because that would stay open") {
+  heartbeat();
+  open(2, lane::control);
+  stall_all();
+  pass(2900ms);
+  (void)routes.silence().check(now += 100ms);
+  REQUIRE_FALSE(out.open.empty());
+  (void)routes.directory().acquire(out.open.front().port, lane::fetch, now, out);
+  routes.flush(now);
+  CHECK(out.close.empty());
+}
+
+TEST_CASE_METHOD(silent_cluster, "the last attempt of a rejected client gets no company") {
+  tell(open(1, lane::control), net::event::closed{});
+  rejects_logins = true;
+  open(1, lane::control);
+  pass(1min);
+  routes.directory().user_called(now);
+  vanished = {1};
+  open(1, lane::control);
+  pass(10s);
+  CHECK(probed().empty());
+}
+
+TEST_CASE_METHOD(silent_cluster, "the connection for probes outlasts a response on another connection") {
+  heartbeat();
+  pass(2s);
+  const connection_id other = open(5 - std::stoi(probed()), lane::control);
+  pass(2s);
+  CHECK(sockets[other].probes == 1);
+  CHECK(probed(true).size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a response from another broker ends all attempts for probes but that for the path") {
+  heartbeat();
+  open(1, lane::control);
+  stall_all();
+  vanished = {1, 2, 3, balancer};
+  pass(3s);
+  REQUIRE(probed(true).size() == 3);
+  const std::int32_t first = GENERATE(1, 2);
+  vanished.erase(first);
+  pass(100ms);
+  CHECK(probed(true).size() == (first == 1 ? 3 : 2));
+  routes.silence().close_own_connections();
+  settle();
+  CHECK(probed(true).empty());
+}
+
+TEST_CASE_METHOD(silent_cluster, "paced probes also reach the bootstrap server") {
+  const connection_id id = heartbeat();
+  open(2, lane::control);
+  vanished = {1, 2, 3, balancer};
+  pass(40s);
+  stall_all();
+  vanished.erase(balancer);
+  for (auto& one : listing.brokers) one.port += 3;
+  CHECK(life_of(id) <= 15'000);
+}
+
+TEST_CASE_METHOD(silent_cluster, "probes survive the removal of the bootstrap server that they use") {
+  heartbeat(-1);
+  open(-1, lane::control);
+  vanished = {1, 2, 3, balancer};
+  pass(std::chrono::milliseconds(GENERATE(2500, 20'000)));
+  const connection_id id = heartbeat();
+  routes.directory().set_bootstrap({}, out);
+  pass(10s);
+  vanished = {1};
+  list({2, 3});
+  CHECK(life_of(id) <= 10'000);
 }
 
 }  // namespace
