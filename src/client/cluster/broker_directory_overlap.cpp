@@ -22,7 +22,7 @@ broker_directory::state broker_directory::acquire_for_any(std::int32_t node_id, 
   overlap_at_.erase(on);
   if (result != state::connecting) return result;
   links.at(on).is_for_any = is_for_any;
-  if (!gate_.is_in_doubt() && !awaited_login_) overlap_at_[on] = overlap(on, now, out);
+  if (!awaited_login_) overlap_at_[on] = overlap(on, now, out);
   return result;
 }
 

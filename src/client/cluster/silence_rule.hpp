@@ -140,7 +140,7 @@ class silence_rule {
   [[nodiscard]] bool ask_elsewhere(bool trusts_bootstrap, steady_time now);
   /// To the best of these nodes. False if none can be probed.
   bool connect_to_one(const std::vector<std::int32_t>& nodes, steady_time now);
-  void connect(std::int32_t node_id, steady_time now);
+  void connect(std::int32_t node_id, steady_time now, bool must_be_new = false);
   request_id ask(link& on, const any_request& probe, steady_time now);
   void choose_witness(steady_time now);
   /// Returns whether the response was evidence.

@@ -82,7 +82,7 @@ void silence_rule::follow_up(steady_time now) {
   const bool needs_other = !is_answered_ && (!ask_elsewhere(false, now) || is_all_silent);
   // The budget may allow only one of these, so they take turns to be first.
   for (unsigned first = follow_ups_++, turn = first; turn < first + 3; ++turn) {
-    if (turn % 3 == 0 && witness_ && witness_->proof == 0) connect(witness_->node_id, now);
+    if (turn % 3 == 0 && witness_ && witness_->proof == 0) connect(witness_->node_id, now, true);
     if (turn % 3 == 1 && needs_other) connect_to_one(brokers_.known(), now);
     if (turn % 3 == 2 && is_all_silent) connect_to_one(brokers_.bootstrap_servers(), now);  // all may have moved
   }
@@ -126,7 +126,7 @@ bool silence_rule::connect_to_one(const std::vector<std::int32_t>& nodes, steady
   return best.has_value();
 }
 
-void silence_rule::connect(std::int32_t node_id, steady_time now) {
+void silence_rule::connect(std::int32_t node_id, steady_time now, bool must_be_new) {
   const node* const address = brokers_.find_address(node_id);
   if (!address || now < connect_at_ || brokers_.is_login_in_doubt() || brokers_.awaits_login()) return;
   // Open connections outlast a change of the password, and repeating the old one may lock the account.
@@ -138,13 +138,12 @@ void silence_rule::connect(std::int32_t node_id, steady_time now) {
   };
   const auto is_earlier = [&](const link& one) { return one.is_own && leads_there(one); };
   const auto earlier = std::ranges::find_if(links_, is_earlier);
-  const bool must_be_new = witness_ && witness_->proof == 0 && witness_->node_id == node_id;
   if (earlier != links_.end() && !must_be_new && can_ask(*earlier, now)) {
     ask(*earlier, protocol::metadata_request(), now);
     return;
   }
   const auto is_opening = [&](const link& one) { return !one.is_own && !one.is_ready && leads_there(one); };
-  if (!must_be_new && std::ranges::any_of(links_, is_opening)) return;  // net::dialer repeats that attempt
+  if (std::ranges::any_of(links_, is_opening)) return;  // net::dialer repeats that attempt
   // Such a cluster survives the loss of several brokers, which must not use up the budget.
   const bool is_large = brokers_.known().size() > 3;
   // TCP retries an attempt ever more rarely, and does not look up the name again.

@@ -58,6 +58,7 @@ TEST_CASE_METHOD(attempting, "a connection may try a further address until hands
   now += 1s;
   queue(1);
   queue(2);
+  CHECK_FALSE(budget.spend(7, now));
   CHECK(budget.spend(3, now));
   CHECK_FALSE(budget.spend(3, now + 2s));
 }
@@ -164,6 +165,37 @@ TEST_CASE("a full accept queue lengthens a handshake, except before the first co
   (void)self.brokers.acquire(-1, lane::fetch, self.now, self.out);
   self.brokers.on_accepted(self.out.open.back().connection, {.was_delayed = true}, self.now, self.out);
   CHECK(self.out.postpone.size() == 1);
+}
+
+TEST_CASE_METHOD(overlapping_servers, "a server that is ready gets no overlapping attempt") {
+  (void)brokers.acquire_for_any(-1, lane::control, now, out);
+  brokers.ready(out.open.back().connection, {}, out);
+  (void)brokers.acquire_for_any(-1, lane::control, now += 2s, out);
+  CHECK(out.open.size() == 1);
+}
+
+TEST_CASE_METHOD(overlapping_servers, "a server that has failed overlaps again when its back-off ends") {
+  begin();
+  brokers.closed(second, client_errc::connect_failed, now += 1s, out);
+  (void)brokers.acquire_for_any(-1, lane::control, now, out);
+  REQUIRE(brokers.next_retry(lane::control) < now + 1s);
+  (void)brokers.acquire_for_any(-1, lane::control, brokers.next_retry(lane::control), out);
+  CHECK(out.open.size() == 3);
+}
+
+TEST_CASE_METHOD(overlapping_servers, "a server that a request needs does not end an attempt that is not yet late") {
+  (void)brokers.acquire_for_any(-1, lane::control, now, out);
+  (void)brokers.acquire(-2, lane::control, now, out);
+  brokers.on_accepted(out.open.back().connection, {}, now, out);
+  CHECK(out.close.empty());
+}
+
+TEST_CASE_METHOD(overlapping_servers, "a server that a quota pauses is no candidate for an overlapping attempt") {
+  (void)brokers.acquire(-2, lane::control, now, out);
+  brokers.ready(out.open.back().connection, {}, out);
+  brokers.throttled({-2, lane::control}, now, now + 1min, out);
+  for (int turn = 0; turn < 5; ++turn) (void)brokers.acquire_for_any(-1, lane::control, now += 2s, out);
+  CHECK(brokers.attempts().spend(attempting::at(3), now));
 }
 
 }  // namespace

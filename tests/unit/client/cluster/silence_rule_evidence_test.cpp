@@ -255,6 +255,39 @@ TEST_CASE_METHOD(silent_cluster, "a broker that has only moved can still be prob
   heartbeat(3);
   pass(2s);
   CHECK(sockets[moved].probes == 1);
+  CHECK(probed().empty());
+}
+
+TEST_CASE_METHOD(silent_cluster, "a bootstrap server that was given up can still be probed") {
+  const connection_id other = open(2, lane::control);
+  list({2, 3});
+  REQUIRE(life_of(heartbeat(-1)) == 2000);
+  tell(other, net::event::closed{});
+  pass(5s);
+  const connection_id bootstrap = open(-1, lane::control);
+  heartbeat(3);
+  pass(2s);
+  CHECK(sockets[bootstrap].probes == 1);
+  CHECK(probed().empty());
+}
+
+TEST_CASE_METHOD(silent_cluster, "a request that waits for a connection to a broker that is gone fails") {
+  open(2, lane::control);
+  vanished = {1};
+  list({2, 3});
+  REQUIRE(life_of(commit()) == 2000);
+  router::replies replies;
+  routes.take_replies(replies);
+  CHECK(replies.size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a broker of another cluster ends no other attempt for a probe") {
+  tell(refresh(), net::event::closed{});
+  listing.cluster_id = "other";
+  heartbeat();
+  handshake = 2s;
+  pass(4s);
+  CHECK(probed(true).size() == 2);
 }
 
 TEST_CASE_METHOD(silent_cluster, "a broker that was dropped does not confirm a leader") {
@@ -323,6 +356,7 @@ TEST_CASE_METHOD(silent_cluster, "the path's proof is one new connection to the 
   CHECK(std::ranges::count(probed(true), '1') == 1);
   CHECK(life_of(id) <= 4000);
   CHECK(std::ranges::count(probed(), '1') == 1);
+  CHECK(log.ends_with("works; reconnecting"));
 }
 
 TEST_CASE_METHOD(silent_cluster, "a refresh that follows a commit does not time out before it") {
@@ -397,7 +431,9 @@ TEST_CASE_METHOD(silent_cluster, "after an outage, TCP gets as long again to del
   stall_all();
   vanished = {};
   CHECK(life_of(witness) <= 15'000);
+  const auto proofs = std::ranges::count(probed(), '2');
   const int later = life_of(id);
+  CHECK(std::ranges::count(probed(), '2') == proofs);
   CHECK(later >= 15'000);
   CHECK(later < kept);
 }
@@ -412,6 +448,16 @@ TEST_CASE_METHOD(silent_cluster, "the path does not count as lost without a seco
     send(2, lane::calls, protocol::list_offsets_request());
     commit(3);
     open(3, lane::produce);
+  }
+  SECTION("the other one has a fetch that is just due") {
+    id = fetch(1, 0s);
+    fetch(2, 2s);
+  }
+  SECTION("a commit follows the other one's Metadata request") {
+    id = fetch(1);
+    sockets[open(2, lane::control)].is_stalled = true;
+    refresh();
+    commit(2);
   }
   SECTION("a quota pauses the other one") {
     id = fetch(1);

@@ -313,6 +313,7 @@ TEST_CASE_METHOD(silent_cluster, "one connection serves all probes, and is close
   CHECK(probed(true).size() == 1);
   pass(6s);
   CHECK(probed(true).empty());
+  CHECK(routes.silence().deadline() == never);
 }
 
 TEST_CASE_METHOD(silent_cluster, "the connection for probes makes room if its broker rejects another one") {
@@ -486,6 +487,41 @@ TEST_CASE_METHOD(silent_cluster, "probes survive the removal of the bootstrap se
   vanished = {1};
   list({2, 3});
   CHECK(life_of(id) <= 10'000);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a response that is late because the client was suspended stops no probes") {
+  const connection_id id = heartbeat();
+  now += 3s;
+  respond(id, protocol::heartbeat_response());
+  heartbeat();
+  pass(2s);
+  CHECK(probed().size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a needed attempt ends neither another one nor a working connection for probes") {
+  heartbeat();
+  pass(2100ms);
+  const std::int32_t used = std::stoi(probed());
+  handshake = 1s;
+  const connection_id first = open(used, lane::fetch);
+  pass(100ms);
+  open(used, lane::control);
+  CHECK(is_open(first));
+  CHECK(probed(true).size() == 1);
+}
+
+TEST_CASE_METHOD(silent_cluster, "a join that is newer than a doubt about the path does not prolong the probes") {
+  const std::array silent{heartbeat(3), open(2, lane::control)};
+  vanished = {2, 3};
+  pass(2500ms);
+  const connection_id other = open(-1, lane::control);
+  join();
+  read(10s, 1);
+  for (const connection_id id : silent) tell(id, net::event::closed{client_errc::request_timed_out});
+  read(5s, 1);
+  const std::pair before(probed(), sockets[other].probes);
+  read(15s, 1);
+  CHECK(std::pair(probed(), sockets[other].probes) == before);
 }
 
 }  // namespace

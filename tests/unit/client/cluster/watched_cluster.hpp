@@ -112,10 +112,12 @@ struct watched_cluster {
   request_id last_request = 0;
   /// How often the rule has wanted the metadata of the topics.
   int refreshes = 0;
+  std::string log;
 
  private:
   bool carry_out() {
     network_actions step = std::exchange(out, {});
+    for (const auto& [level, line] : step.log) log += line;
     for (const auto& one : step.open) sockets[one.connection] = {one.port, one.is_telemetry, now + handshake};
     for (auto& [id, request] : step.send) {
       socket& on = sockets.at(id);
