@@ -98,7 +98,7 @@ std::map<std::int32_t, std::vector<milliseconds>> waits_under(const steady_load&
 
 TEST_CASE("records wait for a few service times and round trips of their own broker, whatever the partitions",
           "[seeded]") {
-  for (const std::uint64_t seed : seeds(40, {92, 589})) {
+  for (const std::uint64_t seed : seeds(40, {92, 589, 1798940877084})) {
     random_source random(seed);
     const steady_load load = draw_load(random);
     INFO(again(seed) << '\n' << text_of(load));

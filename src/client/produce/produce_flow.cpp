@@ -76,7 +76,9 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   // Otherwise each response would make room for one more request of its own size, however small that is.
   if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
   if (in_flight_.requests + planned.requests >= requests_in_time()) return never;
-  std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, usual_requests);
+  // Few bytes do not fill the link. More requests for them would only keep closed batches from sharing one.
+  const std::size_t least = in_flight_.bytes + planned.bytes < large_flight / 2 ? 2 : usual_requests;
+  std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, least);
   if (is_overdue(is_small, now)) limit = std::min(limit, usual_requests);
   // A slow broker needs as long for the next request, which may not be full, as for a full one.
   const auto counted = requests_limit_ < usual_requests ? &amount::requests : &amount::unfilled;
