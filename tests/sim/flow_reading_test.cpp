@@ -251,7 +251,7 @@ bool is_late(load_result& own, load_result& referee, fine_time lost) {
 TEST_CASE("a consumer on a random link is at most 20 percent worse than with the largest fetches", "[seeded]") {
   referee_record record;
   for (const auto& [seed, is_tuned] :
-       with_tuning(seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053}))) {
+       with_tuning(seeds(100, {1231301268, 1231401639, 1231407184, 1231902047, 1231904053, 1798940876548}))) {
     dice draw{random_source(seed)};
     random_link link(draw);
     read_load load(draw, link, 120e6);
