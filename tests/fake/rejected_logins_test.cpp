@@ -206,7 +206,7 @@ TEST_CASE_METHOD(guarded_broker, "a transactional processor continues if the log
       api_key::end_txn,
       [&](fake_request& one) {
         cluster.reject_logins(1h);
-        return one.fail(broker_errc::invalid_txn_state);
+        return one.fail(broker_errc::unsupported_for_message_format);
       },
       1);
   transactional_processor processor(
@@ -357,7 +357,7 @@ TEST_CASE_METHOD(limited_broker, "a transactional processor ends after the limit
         [&](fake_request& one) {
           revoked_at = std::chrono::steady_clock::now();
           cluster.reject_logins(1h);
-          return one.fail(broker_errc::invalid_txn_state);
+          return one.fail(broker_errc::unsupported_for_message_format);
         },
         1);
   }

@@ -662,9 +662,9 @@ TEST_CASE_METHOD(processing_fixture, "a producer at its end is replaced, whateve
   cluster.control(api_key::end_txn, [&](auto& request) {
     switch (++ended) {
       case 2:
-        return request.apply_then_fail(broker_errc::invalid_txn_state);  // it was committed
+        return request.apply_then_fail(broker_errc::unsupported_for_message_format);  // it was committed
       case 4:
-        return request.fail(broker_errc::invalid_txn_state);  // it was not
+        return request.fail(broker_errc::unsupported_for_message_format);  // it was not
       default:
         return request.pass();
     }
@@ -714,12 +714,33 @@ TEST_CASE("a processor copies each record once in the cluster that takes over du
   REQUIRE(seen == "abc");
 }
 
+TEST_CASE_METHOD(processing_fixture,
+                 "a processor whose transaction was aborted takes its id back only after a timeout") {
+  const bool times_out = GENERATE(false, true);
+  write(0, 10);
+  std::atomic<int> starts = 0;
+  cluster.control(api_key::init_producer_id, [&](auto& request) { return ++starts, request.pass(); });
+  const auto rejected_from = std::chrono::steady_clock::now() + (times_out ? 5s : 0s);
+  cluster.control(api_key::end_txn, [&](auto& request) {
+    if (starts > 1) return request.pass();
+    const bool waits = std::chrono::steady_clock::now() < rejected_from;
+    return request.fail(waits ? broker_errc::concurrent_transactions : broker_errc::invalid_txn_state);
+  });
+  transactional_processor_config config = settings();
+  if (times_out) config.producer.transaction_timeout = 2s;
+  running one(config);
+  REQUIRE(until([&] { return one.has_thrown() || stored() == written; }));
+  CHECK(one.stop().code() == (times_out ? std::error_code() : broker_errc::producer_fenced));
+  CHECK((starts > 1) == times_out);
+}
+
 TEST_CASE_METHOD(processing_fixture, "a fatal error of the producer is thrown") {
   write(0, 10);
-  cluster.control(api_key::end_txn, [&](auto& request) { return request.fail(broker_errc::invalid_txn_state); });
+  cluster.control(api_key::end_txn,
+                  [&](auto& request) { return request.fail(broker_errc::unsupported_for_message_format); });
   running one(settings());
   REQUIRE(until([&] { return one.has_thrown(); }));
-  REQUIRE(one.stop() == broker_errc::invalid_txn_state);
+  REQUIRE(one.stop() == broker_errc::unsupported_for_message_format);
   REQUIRE(stored() == 0);
 }
 
@@ -837,7 +858,7 @@ TEST_CASE_METHOD(processing_fixture, "a processor whose lookup of the restart of
   const auto hide_outcome = [this, code, is_hidden](auto& request) {
     *is_hidden = true;
     cluster.control(api_key::offset_fetch, [code](auto& lookup) { return lookup.fail(code); });
-    return request.apply_then_fail(broker_errc::invalid_txn_state);
+    return request.apply_then_fail(broker_errc::unsupported_for_message_format);
   };
   cluster.control(api_key::end_txn, hide_outcome, 1);
   transactional_processor one(settings());

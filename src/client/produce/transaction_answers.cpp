@@ -106,6 +106,13 @@ bool transaction::retried(asked what, broker_errc code, const error& why, steady
 
 void transaction::refused(asked what, broker_errc code, error why, steady_time now) {
   const bool overdue = identity_->ready() && now - opened_at_ >= config_.transaction_timeout;
+  // Since KIP-890, this is the response to a commit between the two steps of a takeover. An application that does not
+  // see the fence creates another producer, which takes the id back.
+  const bool was_aborted = code == broker_errc::invalid_txn_state && what == asked::end && commit_ && has_content_;
+  if (was_aborted && second_version_ && !overdue && !librdkafka_retries_) {
+    code = broker_errc::producer_fenced;
+    why = {code, why.message()};
+  }
   // Coordinators return the same code for a transaction that has timed out.
   if (code == broker_errc::producer_fenced && !overdue)
     why = why.with_context("a newer producer with the same transactional id has taken over");
