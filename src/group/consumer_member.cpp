@@ -199,7 +199,8 @@ protocol::consumer_group_heartbeat_request consumer_member::make_heartbeat() {
   }
   if (all || send_subscription_) {
     out.subscribed_topic_names.emplace(topics_->begin(), topics_->end());
-    if (!pattern_.empty() || sent_pattern_) out.subscribed_topic_regex = pattern_;
+    // Null means "unchanged", and a static member inherits its predecessor's pattern.
+    if (!pattern_.empty() || sent_pattern_ || settings_.instance_id) out.subscribed_topic_regex = pattern_;
     sent_pattern_ = sent_pattern_ || !pattern_.empty();
   }
   if (all || send_owned_) {

@@ -41,6 +41,8 @@ bool fit_to_version(any_request& request, std::int16_t version) {
     topics->include_cluster_authorized_operations = topics->include_topic_authorized_operations = false;
   if (auto* const groups = get_if<protocol::describe_groups_request>(&request); groups && version < 3)
     groups->include_authorized_operations = false;
+  auto* const heartbeat = get_if<protocol::consumer_group_heartbeat_request>(&request);
+  if (heartbeat && version < 1 && heartbeat->subscribed_topic_regex == "") heartbeat->subscribed_topic_regex.reset();
   return false;
 }
 
