@@ -106,7 +106,7 @@ class consumer {
   [[nodiscard]] uuid topic_id_of(const topic_partition& partition) const;
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const;
   [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition) const;
-  [[nodiscard]] bool is_at_end(const topic_partition& partition) const { return lag_of(partition) == 0; }
+  [[nodiscard]] bool is_at_end(const topic_partition& partition) const;
   /// Any thread may call this.
   [[nodiscard]] consumer_metrics metrics() const;
   /// As kafka::consumer::instance_id.

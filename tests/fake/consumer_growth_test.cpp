@@ -727,5 +727,31 @@ TEST_CASE_METHOD(growth_fixture, "a consumer keeps its position and its commit w
   REQUIRE(seen == values{"before", "after"});
 }
 
+TEST_CASE_METHOD(growth_fixture, "a member that commits manually learns that its first position was rejected") {
+  cluster.control(api_key::offset_commit, [](auto& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  consumer_config config = latest();
+  config.auto_commit = false;
+  consumer one = subscriber(config);
+  error failure;
+  REQUIRE(until([&] { return one.poll(10ms, failure).empty() && failure; }));
+  CHECK(failure == broker_errc::topic_authorization_failed);
+  CHECK(one.close() == broker_errc::topic_authorization_failed);
+}
+
+TEST_CASE_METHOD(growth_fixture,
+                 "a partition that is added between two polls gets its offset once no listener can seek") {
+  protocol = group_protocol::consumer;
+  consumer_config config = latest();
+  const bool has_listener = GENERATE(false, true);
+  config.commit_first_position = GENERATE(false, true);
+  if (has_listener) config.on_rebalance.on_assigned = [](const auto&) {};
+  consumer one = subscriber(config);
+  REQUIRE(poll_until({&one}, [&] { return one.position_of({"t", 0}).has_value(); }));
+  grow();
+  CHECK(until([&] { return stored(1) == 0; }, 5s) == (config.commit_first_position && !has_listener));
+  REQUIRE_FALSE(one.close());
+  CHECK(stored(1) == (config.commit_first_position ? 0 : -1));
+}
+
 }  // namespace
 }  // namespace kafka

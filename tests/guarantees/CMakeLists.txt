@@ -4,6 +4,7 @@ set(frame cell.cpp combinations.cpp main.cpp consuming/journal.cpp consuming/mem
 set(events
   consuming/misleading_events.cpp
   consuming/moving_events.cpp
+  consuming/periodic_jobs.cpp
   consuming/reading_events.cpp
   consuming/scenarios.cpp
   consuming/stalling_events.cpp
@@ -36,7 +37,7 @@ kafka_trust_strings(guarantees)
 set(parts 4)
 foreach(part RANGE 1 ${parts})
   set(name guarantees/hold_on_every_way_in_one_mode_part_${part})
-  add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} kip848,two_threads)
+  add_test(NAME ${name} COMMAND guarantees --part ${part} ${parts} kip848,two_threads,periodic)
   set_tests_properties(${name} PROPERTIES LABELS guarantees PROCESSORS 2 TIMEOUT 900)
   if(NOT KAFKA_SANITIZE)  # sanitizers take many times as long
     set(name guarantees/hold_on_every_way_part_${part})

@@ -43,6 +43,7 @@ struct cell {
 
 /// Each way, mode and event, with the usual variants.
 [[nodiscard]] std::vector<cell> consuming_cells();
+[[nodiscard]] std::vector<cell> periodic_cells();
 [[nodiscard]] std::vector<cell> sending_cells();
 
 /// Begins a line of a cell's output. The name of a guarantee, a colon and the reason follow.

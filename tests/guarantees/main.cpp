@@ -75,7 +75,7 @@ bool matches(const cell& one, std::string_view word) {
 
 std::vector<cell> chosen_cells(const options& given) {
   std::vector<cell> all;
-  for (const std::vector<cell>& usual : {consuming_cells(), sending_cells()}) {
+  for (const std::vector<cell>& usual : {consuming_cells(), periodic_cells(), sending_cells()}) {
     all.insert(all.end(), usual.begin(), usual.end());
     if (!given.varies_cells()) std::ranges::move(pairwise_cells(usual), std::back_inserter(all));
   }

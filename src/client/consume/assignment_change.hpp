@@ -33,6 +33,8 @@ struct assignment_change {
   ownership_ids since;
   /// For lost and failed.
   error why;
+  /// For assigned: offset 0 for those of `causes` that are newer than this member, which its successor may not see.
+  group::offsets::positions appeared = {};
 };
 
 }  // namespace kafka::client

@@ -154,6 +154,8 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
     }
     stored.topic = topic && !topic->is_of_former_cluster ? first.id : uuid{};
     stored.cluster = view.cluster_number;
+    if (stored.offset < 0 && is_new_to_member(where))
+      assigned.appeared[where] = {.offset = 0, .topic = stored.topic, .cluster = stored.cluster};
   }
 }
 

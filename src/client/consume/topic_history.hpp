@@ -69,7 +69,7 @@ class topic_history {
   void on_new_cluster() {
     for (auto& [name, first] : topics_) first.partitions = 0;
   }
-  /// Fills in `causes`, and the topic ids and cluster numbers in `stored`.
+  /// Fills in `causes`, `appeared`, and the topic ids and cluster numbers in `stored`.
   void classify(assignment_change& assigned, const cluster_view& view);
 
  private:

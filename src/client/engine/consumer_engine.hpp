@@ -146,6 +146,7 @@ class consumer_engine final : public consumer_reader {
   /// record, so there it is the next one that the loop reads.
   [[nodiscard]] std::optional<std::int64_t> next_offset_of(const topic_partition& partition);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition);
+  [[nodiscard]] bool is_at_end(const topic_partition& partition);
 
   // --- commits of that progress (consumer_engine_commits.cpp)
 
@@ -264,6 +265,9 @@ class consumer_engine final : public consumer_reader {
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
   void post_automatic_commit(group::offsets::positions what);
   bool commit_first_positions() override;
+  /// Commits the beginning of assignment_change::appeared without waiting for a poll. Call it when no listener can
+  /// choose another position.
+  void commit_appeared(assignment_change& news);
   /// For a poll that makes no automatic commit.
   void schedule_overdue_commit(steady_time now);
   void post_loop_commit(group::offsets::positions what);

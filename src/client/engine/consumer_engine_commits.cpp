@@ -44,10 +44,17 @@ bool consumer_engine::commit_first_positions() {
   if (auto first = partitions_.take_first_positions(is_automatic); !first.empty()) {
     ownership_ids heard;
     for (const auto& [where, offset] : first) heard[where] = partitions_.find(where)->ownership_id;
-    runtime_->post(commit_of(std::move(first), std::move(heard), after(config_.session_timeout),
-                             is_automatic ? unattended() : nullptr));
+    runtime_->post(commit_of(std::move(first), std::move(heard), after(config_.session_timeout), unattended()));
   }
   return partitions_.may_have_first_positions();
+}
+
+void consumer_engine::commit_appeared(assignment_change& news) {
+  const bool has_polled = poll_notified_at_ != steady_time();
+  const bool is_wanted =
+      config_.commit_first_position && config_.new_partitions_from_start && skips_records(config_.offset_reset);
+  if (news.appeared.empty() || !has_polled || !is_wanted || is_closed()) return;
+  runtime_->post(commit_of(std::exchange(news.appeared, {}), news.since, after(config_.session_timeout), unattended()));
 }
 
 void consumer_engine::post_loop_commit(group::offsets::positions what) {

@@ -20,6 +20,7 @@ void consumer_engine::queue_group_change(action::change_group& changed) {
   {
     const auto guard = lock();
     if (changed.is_loss()) partitions_.mark_lost(changed.news.partitions);
+    if (!config_.on_rebalance.on_assigned) commit_appeared(changed.news);
     if (!inbox_.add(std::move(changed))) return;
   }
   wake_waiter();
@@ -232,6 +233,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
       return;
     }
     changes = inbox_.take_changes();
+    for (action::change_group& one : changes) commit_appeared(one.news);
   }
   leaving_ = true;
   // The listener hears of the losses that no poll has reported yet.

@@ -95,4 +95,13 @@ std::optional<std::int64_t> consumer_engine::lag_of(const topic_partition& parti
   return read(partition, [this](const assigned_partition& one) { return partitions_.lag_at(one, next_offset(one)); });
 }
 
+bool consumer_engine::is_at_end(const topic_partition& partition) {
+  if (lag_of(partition) != 0) return false;
+  const auto guard = lock();
+  // A job that reads to the end has nothing to poll for. Without an offset, its next run would start at the new end.
+  assigned_partition* const one = partitions_.find(partition);
+  if (one && one->log.first == log_state::first_commit::automatic) one->at.last = position_state::event::moved;
+  return true;
+}
+
 }  // namespace kafka::client

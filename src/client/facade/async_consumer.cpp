@@ -200,6 +200,10 @@ std::optional<std::int64_t> consumer::end_offset_of(const topic_partition& parti
 std::optional<std::int64_t> consumer::lag_of(const topic_partition& partition) const {
   return engine_->lag_of(partition);
 }
+
+bool consumer::is_at_end(const topic_partition& partition) const {
+  return engine_->is_at_end(partition);
+}
 consumer_metrics consumer::metrics() const {
   return engine_->metrics();
 }

@@ -89,6 +89,10 @@ std::optional<std::int64_t> consumer::end_offset_of(const topic_partition& parti
 std::optional<std::int64_t> consumer::lag_of(const topic_partition& partition) const {
   return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.lag_of(partition); });
 }
+
+bool consumer::is_at_end(const topic_partition& partition) const {
+  return facade_->with_own_engine([&](client::consumer_engine& engine) { return engine.is_at_end(partition); });
+}
 std::map<topic_partition, std::int64_t> consumer::beginning_offsets(const std::vector<topic_partition>& partitions,
                                                                     std::chrono::milliseconds timeout,
                                                                     std::stop_token stop) {

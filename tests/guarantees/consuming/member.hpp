@@ -62,6 +62,7 @@ class member : public application {
   /// Replaces the assignment or the subscription.
   void read(const std::vector<std::string>& topics);
   void close();
+  void stop_after_record() { is_stopping_ = true; }
   /// Throws from the record that is being processed. The application then closes.
   [[noreturn]] void fail_and_exit() {
     is_stopping_ = true;

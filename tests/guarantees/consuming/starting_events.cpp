@@ -136,6 +136,22 @@ void create_after_start(stage& on, const std::vector<std::string>& topics) {
   on.catch_up();
 }
 
+/// The group assigns a new topic during the last record before a restart.
+void create_before_close(stage& on) {
+  // A classic group assigns nothing until its members poll.
+  if (on.config.group_protocol == group_protocol::classic) return create_after_start(on, {"refunds"});
+  on.records.delete_topic("refunds");
+  start_and_settle(on);
+  on.while_processing([&] {
+    on.records.grow("refunds", 1);
+    on.records.append({"refunds", 0}, 3);
+    pass(2s + 2 * on.times.heartbeat_interval);
+    on.app().stop_after_record();
+  });
+  on.stop(on.app());
+  start_and_settle(on);
+}
+
 void recreate_while_running(stage& on) {
   start_and_settle(on);
   on.records.append_to_all(3);
@@ -246,6 +262,7 @@ constexpr event starting_table[] = {
     {"grow_before_deployment", grow_before_deployment, subscribes, 0, {.metadata_max_age = 20s}},
     {"late_topic", [](stage& on) { create_after_start(on, {"orders"}); }, follows_topics},
     {"only_late_topics", [](stage& on) { create_after_start(on, {"orders", "refunds"}); }, follows_topics},
+    {"topic_before_close", create_before_close, subscribes, 0, {}, 0, three_members | by_pattern},
     {"recreate_while_running", recreate_while_running},
     {"assign_in_steps", assign_in_steps, assigns_partitions | keeps_positions},
     {"throw_at_first_record", throw_at_first_record, has_handler, 0, {}, 0, three_members},
