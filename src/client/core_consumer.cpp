@@ -29,6 +29,7 @@ class core::consumer_machines final : public consumer_part {
         fetcher_(config, std::move(budget), whole.config_.wall_clock, whole.config_.seed + 4, rules),
         group_queries_(config.connection, whole.config_.seed + 8) {
     fetcher_.use_connections(core_.router_.directory(), core_.out_);
+    core_.metadata_.forget_unless([this](const std::string& topic) { return needs(topic); });
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
     fetcher_.restrict_to([this](const topic_partition& where) { return group_->membership().assigned_topic(where); });
@@ -303,6 +304,15 @@ class core::consumer_machines final : public consumer_part {
     }
     if (early_connections_.step(*group_, core_.metadata_, core_.router_.directory(), now, core_.out_))
       fetcher_.look_ahead(group_->membership().assigned(), core_.metadata_, core_.next_request_, now, out);
+  }
+
+  [[nodiscard]] bool needs(const std::string& topic) const {
+    if (fetcher_.reads(topic) || whole_topics_.contains(topic)) return true;
+    if (!group_) return false;
+    const group::membership& member = group_->membership();
+    const auto assigned = member.assigned().lower_bound({topic, 0});
+    return group_->topics().contains(topic) || member.wanted_topics()->contains(topic) ||
+           (assigned != member.assigned().end() && assigned->topic == topic);
   }
 
   [[nodiscard]] outage_reporter::findings missing_topics() const {

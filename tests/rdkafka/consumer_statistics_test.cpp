@@ -203,5 +203,17 @@ TEST_CASE("a long pause frees the waiting records, and reading goes on after the
   for (int offset = 1; offset < 10; ++offset) REQUIRE(next_message(consumer.client.get())->offset == offset);
 }
 
+TEST_CASE("a deleted partition leaves the statistics once it is no longer assigned") {
+  const cluster brokers;
+  brokers.fill(1);
+  const watched_consumer consumer(brokers, {{"enable.auto.commit", "false"}, {"log_level", "0"}});
+  REQUIRE(rd_kafka_assign(consumer.client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(next_message(consumer.client.get())->offset == 0);
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  CHECK_FALSE(wait_until([&] { return consumer.value({"0", "fetch_state"}).empty(); }, std::chrono::seconds(2)));
+  REQUIRE(rd_kafka_assign(consumer.client.get(), nullptr) == 0);
+  CHECK(consumer.comes_to({"0", "fetch_state"}, ""));
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -21,11 +21,11 @@ struct table_scan {
   /// Too short for a second round trip.
   static constexpr int read_ms = 2 * round_trip_ms - 10;
 
-  explicit table_scan(properties more = {}, bool is_secure = false)
+  explicit table_scan(properties more = {}, bool is_secure = false, int delay_ms = round_trip_ms)
       : brokers({.nodes = 2,
                  .security = {.protocol = is_secure ? security_protocol::sasl_ssl : security_protocol::plaintext,
                               .users = {{"ann", "secret"}}},
-                 .delay = std::chrono::milliseconds(round_trip_ms)}) {
+                 .delay = std::chrono::milliseconds(delay_ms)}) {
     fill();
     more.emplace_back("fetch.wait.max.ms", "5000");
     if (is_secure) {
@@ -108,6 +108,19 @@ TEST_CASE("after a watermark query, each fetch of a scan takes one round trip") 
   }
   // For each leader, one for queries and one for fetches. With a group, metadata has its own.
   CHECK(scan.sockets == (has_group ? 5 : 4));
+}
+
+TEST_CASE("a scan of a broker that fetches by name waits for no back-off, and repeats no fetch") {
+  table_scan scan({{"api.max.versions", "Fetch=12"}, {"retry.backoff.ms", "5000"}, {"retry.backoff.max.ms", "5000"}},
+                  false, 10);
+  for (std::int32_t partition = 0; partition < table_scan::partitions; ++partition) {
+    CAPTURE(partition);
+    REQUIRE(scan.query(partition) == no_error);
+    scan.start(partition);
+    CHECK(scan.read(partition, partition == 0 ? 19 : 50) == 0);
+    CHECK(scan.read(partition) == -1);
+    scan.stop(partition);
+  }
 }
 
 TEST_CASE("neither reads nor queries wait for the fetch of a stopped partition, and no connection is replaced") {

@@ -267,7 +267,10 @@ class by_name : public recreating {
 };
 
 TEST_CASE_METHOD(by_name, "by name, a topic that was made again within a long poll is not read where the old one was") {
-  recreate_unseen();
+  cluster.state().delete_topic("t");
+  client.run_for(1ms);
+  create_topic("t", 1, 2);
+  write("t", {"v", "w", "x", "y", "z"});
   REQUIRE(run_until_received(8, 5s));
   REQUIRE(received == strings{"a", "b", "c", "v", "w", "x", "y", "z"});
   REQUIRE(failures.size() == 1);
@@ -291,6 +294,9 @@ TEST_CASE_METHOD(by_name, "by name, what waits for metadata is not given to a po
     return fake_verdict{
         is_held ? fake_verdict::kind::fail : fake_verdict::kind::pass, broker_errc::leader_not_available, {}};
   });
+  client.post(event::partitions_paused{{{"t", 0}}, true});
+  client.run_for(1s);
+  client.post(event::partitions_paused{{{"t", 0}}, false});
   write("t", {"d"});
   client.run_for(1s);
   REQUIRE(values_received() == strings{"a", "b", "c"});
@@ -314,7 +320,14 @@ TEST_CASE_METHOD(by_name, "by name, reading asks for metadata now and then, not 
   REQUIRE(run_until_received(203, 5s));
   REQUIRE(received == written);
   REQUIRE(failures.empty());
-  REQUIRE(requests(api_key::metadata) - before <= 22);
+  REQUIRE(requests(api_key::metadata) - before <= 1);
+}
+
+TEST_CASE_METHOD(by_name,
+                 "by name, a recreation that no fetch shows is found within seconds, and no record is skipped") {
+  recreate_unseen();
+  REQUIRE(run_until_received(10, 6s));
+  REQUIRE(strings(received.end() - 5, received.end()) == strings{"v", "w", "x", "y", "z"});
 }
 
 TEST_CASE("where topics have no ids, reading by name asks for no metadata") {

@@ -98,11 +98,30 @@ void metadata::forget_idle(steady_time now) {
       forget_at_ = std::min(forget_at_, until);
       return false;
     }
-    view_.topics.erase(name);
-    disputes_.end(name);
-    add_change(name);
+    drop_from_view(name);
     return true;
   });
+}
+
+void metadata::forget_unneeded(steady_time now) {
+  if (!is_needed_) return;
+  for (auto next = interests_.begin(); next != interests_.end();) {
+    auto& [name, asked] = *next;
+    if (is_needed_(name) || (matching_ && matching_->contains(name))) asked.used_at = now;
+    const auto is_unused_for = [this, unused = now - asked.used_at](int refreshes) {
+      return unused / refreshes >= config_.metadata_max_age;
+    };
+    // Until then, release_missing() finds a matching topic that returns sooner than the periodic refresh would.
+    const bool goes = is_unused_for(2) && (!matches_ || is_unused_for(absence_per_pause) || !matches_(name));
+    if (goes) drop_from_view(name);
+    next = goes ? interests_.erase(next) : std::next(next);
+  }
+}
+
+void metadata::drop_from_view(const std::string& topic) {
+  view_.topics.erase(topic);
+  disputes_.end(topic);
+  add_change(topic);
 }
 
 steady_time metadata::next_attempt(const interest& asked, steady_time from) {
@@ -327,6 +346,7 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   if (asked_ == question::ids) {
     ids_.erase(topic.topic_id);
     asked = interests_.try_emplace(*topic.name).first;
+    asked->second.used_at = now;
   } else if (asked_ == question::everything && matches_ && is_there(topic, matches_internal_) &&
              matches_(*topic.name)) {
     matching_->insert(*topic.name);
@@ -482,6 +502,7 @@ std::vector<node> metadata::on_reply(reply& answer, steady_time now) {
   begin_merge(*response, answer);
   const bool complete = merge(*response, now);
   forget_idle(now);
+  forget_unneeded(now);
   ++view_.version;
   if (leaderless_) {
     const backoff pause{config_.retry_backoff,

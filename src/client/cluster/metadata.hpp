@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -42,10 +43,15 @@ class metadata {
   /// Ends the unlimited waits for missing topics, except those that are needed. A topic that matches the pattern is
   /// still requested, after growing pauses. Call this whenever the view or the needs have changed.
   void release_missing(const std::function<bool(const std::string& topic)>& is_needed, steady_time now);
-  /// Forgets topics that nobody has wanted or used for this long; without this call, topics are never forgotten. A
+  /// Forgets topics that nobody has wanted or used for this long. A
   /// producer forgets only this metadata, never the sequence numbers of a partition: the broker would take a record
   /// with a reused number for a duplicate, and the record would be lost.
   void forget_after(std::chrono::milliseconds idle) noexcept { idle_max_ = idle; }
+  /// For consumers, which want topics without a limit: forgets those that were not needed during two periodic
+  /// refreshes.
+  void forget_unless(std::function<bool(const std::string& topic)> is_needed) { is_needed_ = std::move(is_needed); }
+  /// Whether the topic is kept fresh.
+  [[nodiscard]] bool follows(std::string_view topic) const { return interests_.contains(topic); }
   /// Marks the topic as used, so that it is not forgotten.
   void use(std::string_view topic, steady_time now);
   /// Sets the topic ids whose names are needed; replaces those of the previous call. Their topics are kept fresh once
@@ -60,7 +66,13 @@ class metadata {
     stale_ = is_invalidated_ = true;
     only_new_ = false;
   }
-  /// The same, because a request to the leader of this partition failed.
+  /// The same without the pause after a successful request. The caller limits the rate.
+  void refresh_now(steady_time now) {
+    invalidate();
+    ask_soon(now);
+  }
+  void refresh_by(steady_time when) noexcept { look_again_at_ = std::min(look_again_at_, when); }
+  /// Invalidates, because a request to the leader of this partition failed.
   void on_leader_failed(const topic_partition& where) {
     invalidate();
     disputes_.on_failure(where);
@@ -150,6 +162,8 @@ class metadata {
   void ask_for_names(protocol::metadata_request& request, steady_time now);
   void learn_racks(const std::vector<protocol::metadata_response::broker>& response);
   void forget_idle(steady_time now);
+  void forget_unneeded(steady_time now);
+  void drop_from_view(const std::string& topic);
   bool merge(protocol::metadata_response& response, steady_time now);
   bool merge_topic(protocol::metadata_response::topic& topic, steady_time now);
   void merge_partitions(protocol::metadata_response::topic& topic, topic_view& known, interest& asked, steady_time now);
@@ -173,6 +187,7 @@ class metadata {
   /// When forget_idle() may find a topic to forget.
   steady_time forget_at_ = never;
   std::optional<std::chrono::milliseconds> idle_max_;
+  std::function<bool(const std::string&)> is_needed_;
   random_source random_;
   cluster_view view_;
   std::map<std::string, interest, std::less<>> interests_;

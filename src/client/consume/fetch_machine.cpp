@@ -310,6 +310,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
     if (state.asked_by != 0 && std::any_of(answered_fetches_.begin(), answered_fetches_.end(),
                                            [&](const auto& one) { return one.asker == state.asked_by; })) {
       state.asked_by = 0;
+      if (state.failures == 0) state.watched_until = now;
     }
     if (!plan(partition, cluster, now, lookups, checks, fetches))
       due_ = std::min(due_, due_of(partition.second, cluster));
@@ -493,6 +494,7 @@ void fetch_machine::send_fetch(std::int32_t node_id, std::vector<entry*>& partit
       from.chosen_until = now;
     }
     if (state.preferred >= 0) from.chosen_until = std::min(from.chosen_until, state.preferred_until);
+    if (now - name_trust > state.watched_until) state.watched_since = now;
     state.asked_by = id;
   }
   from.awaits_ends = std::any_of(partitions.begin(), partitions.end(),

@@ -108,6 +108,10 @@ class fetch_machine {
   /// Whether the topic is being fetched by its id, so that its deletion would be noticed at once.
   [[nodiscard]] bool is_watching(const std::string& topic, steady_time now) const;
   [[nodiscard]] bool is_reading() const noexcept { return !states_.empty(); }
+  [[nodiscard]] bool reads(const std::string& topic) const {
+    const auto first = states_.lower_bound({topic, INT32_MIN});
+    return first != states_.end() && first->first.topic == topic;
+  }
   /// Checks all partitions; `step` is the time since the last check. Appends those that make no progress.
   void check_stalls(const metadata& cluster, const broker_directory& brokers, steady_time now,
                     steady_time::duration step, std::vector<found_stall>& out);
@@ -136,6 +140,13 @@ class fetch_machine {
     return own == own_resets_.end() ? config_.offset_reset : own->second;
   }
 
+  /// No topic is deleted, recreated and filled within this time; see doubts().
+  static constexpr std::chrono::milliseconds name_trust{100};
+
+  struct queried_topic {
+    topic_view view;
+    steady_time at{};
+  };
   /// What all partitions of a response have in common.
   struct answer_origin {
     std::string broker;
@@ -200,6 +211,9 @@ class fetch_machine {
     std::uint64_t served = 0;
     /// A response whose records may belong to another topic of the same name.
     std::optional<deferred_response> deferred;
+    /// Since when fetches have followed each other without a gap or an error, and when the last one ended.
+    steady_time watched_since{};
+    steady_time watched_until = steady_time::min();
     /// The end of the partition was reported since the position was set.
     bool reported_end = false;
     /// It counts in source::backlogs.
@@ -222,7 +236,7 @@ class fetch_machine {
     const topic_view* topic = nullptr;
     const partition_view* leader = nullptr;
     /// Owns `topic` and `leader` if they come from a query, because the view lacks the topic.
-    std::shared_ptr<const topic_view> queried = {};
+    std::shared_ptr<const queried_topic> queried = {};
   };
   /// `seen` and `state` are only ever reset as a whole.
   struct read_partition {
@@ -269,6 +283,8 @@ class fetch_machine {
     steady_time spare_until{};
     /// A quota has paused a fetch. The next pause must not block queries.
     bool was_throttled = false;
+    /// The end of the last time in which the broker may have had no fetch, because of a quota or a late response.
+    steady_time watched_since{};
     /// The request in flight has partitions whose end was not reported yet.
     bool awaits_ends = false;
     /// For how many partitions the broker had more records after its last response.
@@ -415,11 +431,11 @@ class fetch_machine {
   void diverged(entry& partition, std::int32_t epoch, std::int64_t end_offset, steady_time now);
   /// Whether a response must be held, because it names the topic without its id and the topic may have been recreated.
   ///
-  /// A fetch by name does not say which topic it read. Its records are held until the client has metadata that was
-  /// requested afterwards (or up to 100 ms before) and has the topic id that the position belongs to. Brokers 2.8 to
-  /// 3.0 know ids but fetch by name. Older brokers have no ids. If a topic is recreated there between two fetches, with
-  /// leader epochs that are no lower and as many records, the consumer continues at the old offset, and no response
-  /// shows it.
+  /// A fetch by name does not say which topic it read, but a waiting one fails when its topic is deleted. So records
+  /// are held only until the client has metadata from after the last gap between fetches, with the topic id that the
+  /// position belongs to. Brokers 2.8 to 3.0 know ids but fetch by name. Older brokers have no ids. If a topic is
+  /// recreated there between two fetches, with leader epochs that are no lower and as many records, the consumer
+  /// continues at the old offset, and no response shows it.
   [[nodiscard]] bool doubts(entry& partition, protocol::fetch_response::partition_data& response,
                             const answer_origin& from, metadata& cluster, steady_time now);
   /// Handles a held response once the metadata has come; false if it must still wait.
@@ -454,8 +470,8 @@ class fetch_machine {
   std::function<uuid(const topic_partition&)> assigned_topic_;
   broker_directory* brokers_ = nullptr;
   network_actions* network_ = nullptr;
-  /// What queries have found of topics. It stays out of the view, whose topics are refreshed for the client's lifetime.
-  std::map<std::string, std::shared_ptr<const topic_view>> queried_;
+  /// What queries have found of topics. It stays out of the view, whose topics are refreshed.
+  std::map<std::string, std::shared_ptr<const queried_topic>> queried_;
   backoff pause_;
   random_source random_;
   state_map states_;

@@ -12,9 +12,8 @@ namespace {
 /// A leader may recommend a follower that is gone or behind until it notices that itself. For this time it is not asked
 /// for a nearer replica again.
 constexpr auto follower_pause = std::chrono::seconds(10);
-/// Metadata of this age still counts for a response without topic ids. No topic is deleted, recreated and filled that
-/// fast, and requesting metadata for each response would double the number of requests.
-constexpr auto name_trust = std::chrono::milliseconds(100);
+/// After records without a topic id, metadata follows within this time, because the last may be from a lagging broker.
+constexpr auto name_check_delay = std::chrono::seconds(5);
 /// A probe only avoids repeated records, so a broker that keeps rejecting it must not stop the partition.
 constexpr unsigned probe_failures_max = 3;
 
@@ -208,6 +207,8 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   }
   from.refused_sessions = 0;
   from.version = answer.version;
+  if (response.throttle_time_ms > 0 || now - sent.at > config_.fetch_wait_max + name_trust)
+    from.watched_since = now + std::chrono::milliseconds(response.throttle_time_ms);
   ++from.responses;
   ++turn_;
   const std::size_t bytes = bytes_of(response);
@@ -224,11 +225,12 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
       entry* partition = asked(sent.asker, name, reported.partition_index);
       if (!partition) continue;
       partition->second.state.asked_by = 0;
+      partition->second.state.watched_until = reported.error_code == 0 ? now : steady_time::min();
       from.named.push_back(partition);
       if (partition->second.state.now != phase::fetching) continue;
       const bool by_name = answer.version <= last_fetch_version_with_names;
       if (partition->second.seen.queried && !confirms_queried(*partition, reported.error_code, by_name)) continue;
-      if (by_name && doubts(*partition, reported, origin, cluster, now)) continue;
+      if (by_name && !partition->second.seen.queried && doubts(*partition, reported, origin, cluster, now)) continue;
       on_partition(*partition, reported, origin, cluster, now);
     }
   }
@@ -366,9 +368,14 @@ bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition
   const topic_view* topic = cluster.view().find(partition.first.topic);
   const uuid& id = partition.second.seen.id;
   const bool is_sure = topic && !topic->failure && topic->id == id;
-  if (id.is_zero() || (is_sure && cluster.as_of() + name_trust >= now)) return false;
+  if (id.is_zero()) return false;
+  const steady_time since = std::min(now, std::max(state.watched_since, sources_[state.source].watched_since));
+  if (is_sure && cluster.as_of() + name_trust >= since) {
+    cluster.refresh_by(now + name_check_delay);
+    return false;
+  }
   state.deferred = deferred_response{std::move(response), from, cluster.asked() + 1};
-  cluster.invalidate();
+  is_sure ? cluster.refresh_now(now) : cluster.invalidate();
   return true;
 }
 

@@ -24,12 +24,13 @@ void fetch_machine::on_query_reply(const reply& answer, steady_time now) {
   if (const auto* response = get_if<protocol::metadata_response>(&answer.response)) {
     if (queried_.size() >= queried_topics_max) queried_.clear();
     for (const auto& topic : response->topics) {
-      const auto made = std::make_shared<topic_view>();
-      made->id = topic.topic_id;
-      made->partitions.resize(topic.error_code == 0 ? topic.partitions.size() : 0);
+      const auto made = std::make_shared<queried_topic>();
+      made->at = now;
+      made->view.id = topic.topic_id;
+      made->view.partitions.resize(topic.error_code == 0 ? topic.partitions.size() : 0);
       for (const auto& one : topic.partitions) {
-        if (const auto index = static_cast<std::size_t>(one.partition_index); index < made->partitions.size())
-          made->partitions[index] = {one.leader_id, answer.version < reliable_epochs_from ? -1 : one.leader_epoch};
+        if (const auto index = static_cast<std::size_t>(one.partition_index); index < made->view.partitions.size())
+          made->view.partitions[index] = {one.leader_id, answer.version < reliable_epochs_from ? -1 : one.leader_epoch};
       }
       queried_[topic.name.value_or("")] = made;
     }
@@ -47,8 +48,8 @@ void fetch_machine::on_query_reply(const reply& answer, steady_time now) {
 void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, steady_time now) {
   const auto found = queried_.find(partition.first.topic);
   const auto index = static_cast<std::size_t>(partition.first.partition);
-  if (found == queried_.end() || index >= found->second->partitions.size() || partition.second.paused) return;
-  const partition_view& leader = found->second->partitions[index];
+  if (found == queried_.end() || index >= found->second->view.partitions.size() || partition.second.paused) return;
+  const partition_view& leader = found->second->view.partitions[index];
   if (leader.leader < 0) return;
   brokers_->connect_early(leader.leader, lane::fetch, now, *network_);
   // The query's metadata may be old. Only a fetch shows that, because other requests have no topic id.
@@ -58,15 +59,16 @@ void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, stea
   if (state.now != phase::fetching || needs_check || !seen.id.is_zero()) return;
   if (!spare_lane(leader.leader, cluster, now)) return;
   seen.queried = found->second;
-  seen.topic = seen.queried.get();
+  seen.topic = &seen.queried->view;
   seen.leader = &leader;
   cluster.invalidate();  // as for any partition whose topic the view lacks
 }
 
 bool fetch_machine::confirms_queried(entry& partition, std::int16_t error_code, bool by_name) {
   topic_state& seen = partition.second.seen;
-  if (error_code == 0 && (!by_name || seen.queried->id.is_zero())) {
-    seen.id = seen.queried->id;
+  const bool is_recent = seen.queried->at + name_trust >= partition.second.state.watched_since;
+  if (error_code == 0 && (!by_name || is_recent || seen.queried->view.id.is_zero())) {
+    seen.id = seen.queried->view.id;
     return true;
   }
   queried_.erase(partition.first.topic);

@@ -75,6 +75,7 @@ void group_subscription::pass_metadata(group::membership& member, metadata& clus
   const group::topic_names wanted = member.wanted_topics();
   const bool same_view = passed_version_ == cluster.view().version;
   if (!same_view) {
+    std::erase_if(ids_, [&](const auto& one) { return !cluster.follows(one.first); });
     for (const auto& [name, topic] : cluster.view().topics) {
       if (!topic.id.is_zero() && group::differ(std::exchange(ids_[name], topic.id), topic.id))
         member.on_topic_recreated(now);

@@ -48,7 +48,7 @@ class group_subscription {
   }
   /// The same, or the topics of that one lookup. Null while the topics of a pattern are not known.
   [[nodiscard]] const std::set<std::string>* listed_topics(const metadata& cluster) const noexcept;
-  /// The latest id of each topic that the client has known.
+  /// The latest id of each topic that the metadata follows.
   [[nodiscard]] const group::topic_ids& ids() const noexcept { return ids_; }
 
  private:

@@ -24,6 +24,7 @@ class whole_topics {
   /// Replaces the topics; none ends this.
   void follow(const std::vector<std::string>& names, metadata& cluster, steady_time now);
   [[nodiscard]] bool is_empty() const noexcept { return topics_.empty(); }
+  [[nodiscard]] bool contains(const std::string& topic) const { return topics_.contains(topic); }
   /// The partitions that no earlier call returned.
   [[nodiscard]] std::vector<found> take_found(const cluster_view& view);
   /// Adds why topics cannot be read yet.

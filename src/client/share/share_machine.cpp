@@ -63,6 +63,7 @@ void share_machine::follow_user(const turn& core) {
     subscription_.reset();
     context_.active_at = core.now;
     for (const std::string& topic : topics_) core.topics.want(topic, never, core.now);
+    core.topics.forget_unless([this](const std::string& topic) { return topics_.contains(topic); });
   }
   // An inactive member leaves the group, because it may be the only member for its partitions.
   const bool rests = !topics_.empty() && context_.has_reached(context_.active_at + context_.config.max_poll_interval);

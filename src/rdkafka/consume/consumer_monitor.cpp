@@ -58,7 +58,10 @@ void consumer_monitor::on_step(const client::core& machine) {
   for (const auto& [where, one] : partitions_.all()) {
     fetch_status& status = fetches_[&one];
     status.state = fetch_state_of(machine.fetcher()->phase_of(where).value_or(client::fetch_machine::phase::stopped));
-    if (const client::partition_view* const known = machine.view().find(where.topic, where.partition)) {
+    const client::partition_view* const known = machine.view().find(where.topic, where.partition);
+    status.is_gone = known ? machine.view().find(where.topic)->missing_since != never : status.was_listed;
+    if (known) {
+      status.was_listed = true;
       status.leader = known->leader;
       status.leader_epoch = known->leader_epoch;
     }
@@ -130,6 +133,7 @@ role_statistics consumer_monitor::describe() const {
   role_statistics out;
   std::size_t assigned = 0;
   for (const auto& [where, one] : partitions_.all()) {
+    if (!one.is_read() && fetches_.contains(&one) && fetches_.at(&one).is_gone) continue;
     topic_statistics& topic = out.topics[where.topic];
     if (metadata_at_ != steady_time::min()) topic.refreshed_at = metadata_at_;
     topic.partitions.push_back(describe(one));

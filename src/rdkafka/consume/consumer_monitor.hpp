@@ -24,6 +24,9 @@ class consumer_monitor {
   struct fetch_status {
     const char* state = "none";
     std::int32_t leader = -1, leader_epoch = -1;
+    bool was_listed = false;
+    /// It was deleted, or has not been read for so long that the client no longer follows its topic.
+    bool is_gone = false;
   };
 
   [[nodiscard]] const char* join_state() const;

@@ -141,7 +141,7 @@ class measurement {
 
 void check_costs(const std::string& load, const std::string& role) {
   const std::string library = GENERATE("c++", "rdkafka");
-  const workload row{load, role, library, GENERATE("3.9", "4.4")};
+  const workload row{load, role, library, GENERATE("2.8", "3.9", "4.4")};
   const figures measured = role == "producer" ? measurement(row).of_producer() : measurement(row).of_consumer();
   std::ostringstream line;
   line << load << ' ' << role << ' ' << row.library << ' ' << row.version;
