@@ -26,7 +26,7 @@ namespace kafka::system {
 
 #ifdef _WIN32
 
-void thread::start(std::unique_ptr<task> work) {
+void thread::start(std::unique_ptr<task> work, signals /*mask*/) {
   keep_module_loaded();
   struct entry {
     static unsigned __stdcall run(void* argument) {
@@ -76,7 +76,7 @@ struct thread::life {
   std::atomic<bool> is_detached_or_over{false};
 };
 
-void thread::start(std::unique_ptr<task> work) {
+void thread::start(std::unique_ptr<task> work, signals mask) {
   auto shared = std::make_unique<life>();
   work->shared = shared.get();
   // Not noexcept: a callback may call pthread_exit, which unwinds the stack.
@@ -99,10 +99,12 @@ void thread::start(std::unique_ptr<task> work) {
   if (is_small) ::pthread_attr_setstacksize(&attributes, stack_bytes_min);
 
   // The new thread inherits the signal mask.
-  sigset_t all;
+  sigset_t asynchronous;
   sigset_t before;
-  sigfillset(&all);
-  ::pthread_sigmask(SIG_BLOCK, &all, &before);
+  sigfillset(&asynchronous);
+  // A fault whose signal is blocked ends the process without the application's crash handler. abort() unblocks its own.
+  for (const int fault : {SIGSEGV, SIGBUS, SIGFPE, SIGILL, SIGTRAP, SIGSYS}) sigdelset(&asynchronous, fault);
+  ::pthread_sigmask(SIG_BLOCK, mask == signals::blocked ? &asynchronous : nullptr, &before);
   pthread_t started{};
   const int failure = ::pthread_create(&started, is_small ? &attributes : nullptr, run, work.get());
   ::pthread_sigmask(SIG_SETMASK, &before, nullptr);

@@ -11,7 +11,8 @@
 namespace kafka::system {
 
 /// A thread of the library. It differs from std::thread in four ways:
-/// - It never receives signals. They belong to the application, which may have blocked them on all threads it knows.
+/// - By default, it receives only the signals of its own crashes. The others belong to the application, which may have
+///   blocked them on all threads it knows.
 /// - Its stack has at least `stack_bytes_min`, because it runs the application's callbacks. musl's default is 128 KiB.
 /// - Destroying it, or assigning to it, joins it.
 /// - A plugin that contains the library stays loaded until the thread has ended.
@@ -19,11 +20,14 @@ class thread {
  public:
   static constexpr std::size_t stack_bytes_min = std::size_t{1} << 20U;
 
+  /// A thread that runs record handlers inherits its starter's mask, because it passes it on to child processes.
+  enum class signals : std::uint8_t { blocked, inherited };
+
   thread() noexcept = default;
   /// Throws std::system_error if the system cannot start a thread. `function` is destroyed on the new thread.
   template <std::invocable Function>
-  explicit thread(Function function) {
-    start(std::make_unique<task_of<Function>>(std::move(function)));
+  explicit thread(Function function, signals mask = signals::blocked) {
+    start(std::make_unique<task_of<Function>>(std::move(function)), mask);
   }
   thread(thread&& other) noexcept
       : handle_(std::exchange(other.handle_, 0)), life_(std::exchange(other.life_, nullptr)) {}
@@ -59,7 +63,7 @@ class thread {
     Function function;
   };
 
-  void start(std::unique_ptr<task> work);
+  void start(std::unique_ptr<task> work, signals mask);
 
   std::uintptr_t handle_ = 0;
   life* life_ = nullptr;

@@ -64,6 +64,7 @@ kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     producer_waiting_test.cpp
     send_hook_test.cpp
     transaction_timeouts_test.cpp
+    signal_mask_test.cpp
     workers_test.cpp)
 # Replaces zlib's deflate, which works only with the shared library.
 if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")

@@ -44,10 +44,11 @@ void consumer_workers::run() {
   errors_.begin();
   choices_ = engine_.choices();
   for (worker& each : workers_) {
-    each.thread = system::thread([this, &each] {
+    const auto body = [this, &each] {
       begin_thread(engine_.config().connection, "worker");
       work(each);
-    });
+    };
+    each.thread = system::thread(body, system::thread::signals::inherited);
   }
   while (goes_on()) {
     heed_choices(true);

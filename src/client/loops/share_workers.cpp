@@ -40,13 +40,12 @@ void share_workers::run(std::size_t threads) {
 
 void share_workers::on_threads(std::size_t threads, const std::function<void()>& each) noexcept {
   std::vector<system::thread> others;
+  const auto body = [&] {
+    begin_thread(engine_.config().connection, "worker");
+    each();
+  };
   try {
-    while (others.size() + 1 < threads) {
-      others.emplace_back([&] {
-        begin_thread(engine_.config().connection, "worker");
-        each();
-      });
-    }
+    while (others.size() + 1 < threads) others.emplace_back(body, system::thread::signals::inherited);
   } catch (...) {
     fail(std::current_exception());
   }
