@@ -199,7 +199,7 @@ TEST_CASE_METHOD(workers_fixture, "many producers share their workers, which end
   for (int count = 0; count < 10; ++count) send_large(senders.emplace_back(config), 4);
   for (producer& one : senders) REQUIRE_FALSE(one.flush());
   const int first = census.started;
-  CHECK((first == 1 || first == 2));
+  CHECK((first >= 1 && first <= 4));
   CHECK_FALSE(wait_until([&] { return census.started > first; }, 7s));
   send_large(senders.front(), 1);
   REQUIRE_FALSE(senders.front().flush());
@@ -256,8 +256,8 @@ TEST_CASE_METHOD(workers_fixture, "io_thread_cpu_us grows while the IO thread co
   }));
 }
 
-std::shared_ptr<client::worker_pool::task_queue> queue_with_busy_io_thread() {
-  return std::make_shared<client::worker_pool::task_queue>(1, [] {}, [](const std::function<void()>&) {});
+std::shared_ptr<client::worker_pool::task_queue> new_task_queue() {
+  return std::make_shared<client::worker_pool::task_queue>(1, [] {}, nullptr);
 }
 
 /// Keeps the only worker of the process's pool busy until its end.
@@ -273,7 +273,7 @@ struct busy_worker {
 
   std::atomic<bool> has_begun = false;
   std::shared_ptr<client::worker_pool> pool = client::worker_pool::shared({});
-  std::shared_ptr<client::worker_pool::task_queue> queue = queue_with_busy_io_thread();
+  std::shared_ptr<client::worker_pool::task_queue> queue = new_task_queue();
   std::promise<void> released;
 };
 
@@ -290,19 +290,19 @@ TEST_CASE("the partitions of a client take turns on the workers, each in its own
   CHECK(order == "AaBbCD");
 }
 
-TEST_CASE_METHOD(workers_fixture, "a producer compresses on its IO thread while another client has all workers") {
+TEST_CASE_METHOD(workers_fixture, "a producer gets a spare worker while another client has all workers") {
   const busy_worker other;
   config.compression_threads = 1;
   fill_topic(5);
   check_log(5);
-  CHECK(census.started == 0);
+  CHECK(census.started == 1);
 }
 
 TEST_CASE("a client without an IO thread gets a spare worker while another client has all workers") {
   std::atomic<bool> has_run = false;
   const busy_worker other;
   std::function<void()> task = [&] { has_run = true; };
-  REQUIRE(other.pool->post(std::make_shared<client::worker_pool::task_queue>(1, [] {}, nullptr), task));
+  REQUIRE(other.pool->post(new_task_queue(), task));
   CHECK(wait_until([&] { return has_run.load(); }));
 }
 
@@ -321,6 +321,8 @@ TEST_CASE_METHOD(workers_fixture, "a quiet partition does not wait for workers t
 
 #ifdef __linux__
 TEST_CASE_METHOD(workers_fixture, "a worker does not inherit the low priority of the thread that sends") {
+  std::optional<busy_worker> other;
+  if (GENERATE(false, true)) other.emplace();  // then it is a spare one
   std::atomic<int> of_worker = 100;
   config.compression_threads = 1;
   config.connection.on_thread_start = [&](std::string_view purpose) {
@@ -337,21 +339,21 @@ TEST_CASE_METHOD(workers_fixture, "a worker does not inherit the low priority of
 #endif
 
 TEST_CASE("a client with short tasks is not limited to one for each long task of another") {
-  using client::worker_pool;
   std::string order;
-  {
-    worker_pool pool{worker_pool::scheduling()};
-    for (const char name : {'L', 's'}) {
-      const auto queue = queue_with_busy_io_thread();
-      for (int count = 0; count < 3; ++count) {
-        std::function<void()> task = [&order, name] {
-          order += name;
-          if (name == 'L') wait_until([] { return false; }, 300ms);
-        };
-        REQUIRE(pool.post(queue, task));
-      }
+  std::atomic<int> finished = 0;
+  const busy_worker other;  // both clients share the spare worker
+  for (const char name : {'L', 's'}) {
+    const auto queue = new_task_queue();
+    for (int count = 0; count < 3; ++count) {
+      std::function<void()> task = [&, name] {
+        order += name;
+        if (name == 'L') wait_until([] { return false; }, 300ms);
+        ++finished;
+      };
+      REQUIRE(other.pool->post(queue, task));
     }
   }
+  REQUIRE(wait_until([&] { return finished == 6; }));
   CHECK(order == "LsssLL");
 }
 

@@ -45,13 +45,15 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task, const void* partition) {
     std::unique_lock lock(mutex_);
     regular_max_ = std::max(regular_max_, to->running_max_);
+    const bool needs_thread = idle_.empty() && alive_ < threads_max_for(*to);
     // A thread inherits its starter's priority, and few processes may raise one. So the IO thread starts it instead.
-    const bool may_start =
-        !(to->io_thread_ && idle_.empty() && alive_ < regular_max_ && system::thread_priority().is_below(how.priority));
-    if (alive_ == 0 && may_start && !start_thread(to)) return false;
+    const bool delegates = needs_thread && to->io_thread_ && system::thread_priority().is_below(how.priority);
+    if (alive_ == 0 && !delegates && !start_thread(to)) return false;
     to->push(task, partition);
     line_up(to);
-    call_next(lock, may_start);
+    const bool calls_io_thread = delegates && !std::exchange(to->is_io_thread_called_, true);
+    call_next(lock, needs_thread && !delegates);
+    if (calls_io_thread) to->io_thread_([all = shared_from_this(), to] { all->start_on_io_thread(to); });
     return true;
   }
 
@@ -83,14 +85,13 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   [[nodiscard]] std::shared_ptr<task_queue> next_queue() const {
     const std::shared_ptr<task_queue>* next = nullptr;
     for (const auto& one : ready_) {
-      const bool gets_spare = one->running_ == 0 && !one->io_thread_;
-      if (busy_ < regular_max_ * (gets_spare ? 2 : 1) && (!next || one->served_ < (*next)->served_)) next = &one;
+      if (busy_ < threads_max_for(*one) && (!next || one->served_ < (*next)->served_)) next = &one;
     }
     return next ? *next : nullptr;
   }
 
-  [[nodiscard]] bool is_held_up(const task_queue& tasks) const noexcept {
-    return tasks.is_ready_ && tasks.running_ == 0 && busy_ >= std::min(alive_, regular_max_);
+  [[nodiscard]] std::size_t threads_max_for(const task_queue& tasks) const noexcept {
+    return regular_max_ * (tasks.running_ == 0 ? 2 : 1);
   }
 
   /// Only one thread is on its way at a time, and it calls the next. So a burst of tasks costs its sender one system
@@ -104,35 +105,16 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     } else if (first && may_start && alive_ == busy_) {
       start_thread(first);
     }
-    call_io_threads(lock);
     lock.unlock();
     if (called) called->call.notify_one();
   }
 
-  void call_io_threads(std::unique_lock<std::mutex>& lock) {
-    const auto needs_call = [this](const auto& one) {
-      return one->io_thread_ && !one->is_io_thread_called_ && is_held_up(*one);
-    };
-    for (;;) {
-      const auto found = std::ranges::find_if(ready_, needs_call);
-      if (found == ready_.end()) return;
-      // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): ready_ changes once the lock is released
-      const std::shared_ptr<task_queue> tasks = *found;
-      tasks->is_io_thread_called_ = true;
-      lock.unlock();
-      tasks->io_thread_([all = shared_from_this(), tasks] { all->stand_in(tasks); });
-      lock.lock();
-    }
-  }
-
-  /// On a client's IO thread. It runs only one task, so that it serves its connections before the next.
-  void stand_in(const std::shared_ptr<task_queue>& tasks) {
+  void start_on_io_thread(const std::shared_ptr<task_queue>& tasks) {
     std::unique_lock lock(mutex_);
-    call_next(lock);
-    lock.lock();
-    if (is_held_up(*tasks)) run_next(tasks, lock);
     tasks->is_io_thread_called_ = false;
     call_next(lock);
+    lock.lock();
+    while (alive_ == 0 && tasks->is_ready_) run_next(tasks, lock);  // no thread can be started
   }
 
   bool start_thread(const std::shared_ptr<task_queue>& first) noexcept {
@@ -163,7 +145,6 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
         last_served_ = next->served_;
         run_next(next, lock);
         --busy_;
-        call_io_threads(lock);  // spare threads may have taken the place of this one
       }
       idle_.push_back(&self);
       self.call.wait_for(lock, idle_max, [&] { return self.is_called || is_ending_; });

@@ -16,8 +16,8 @@ namespace kafka::client {
 /// Threads that start when tasks wait, and end when they are idle. Busy clients get equal shares of their time.
 /// Thread-safe.
 ///
-/// A client is *held up* if it has tasks, while all threads run those of others. Its IO thread then runs the next one.
-/// Clients without an IO thread get a spare thread instead, of which there are at most as many as regular ones.
+/// A client that has tasks while all threads run those of others gets a spare thread. There are at most as many spare
+/// threads as regular ones.
 class worker_pool {
  public:
   static constexpr std::chrono::seconds idle_max{5};
@@ -28,7 +28,7 @@ class worker_pool {
     using executor = std::function<void(std::function<void()>)>;
 
     /// `running_max`: at least 1. `on_thread_start` is the first call of a thread that starts for these tasks.
-    /// `io_thread` may be null. It must neither throw nor run its argument at once.
+    /// `io_thread` starts threads for callers with a low priority. It may be null, and must not throw.
     task_queue(std::size_t running_max, std::function<void()> on_thread_start, executor io_thread)
         : running_max_(running_max), on_thread_start_(std::move(on_thread_start)), io_thread_(std::move(io_thread)) {}
 
