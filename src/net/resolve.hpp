@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <functional>
 #include <string>
@@ -28,11 +29,21 @@ using resolve_function = std::function<resolution(const std::string& host)>;
 /// that it starts.
 [[nodiscard]] resolution resolve_family(const std::string& host, int family, const std::function<void()>& begin = {});
 
+/// What lookups know about the name servers.
+struct lookup_state {
+  /// Well-behaved name servers respond within milliseconds.
+  std::chrono::milliseconds timeout{1000};
+  /// Replaces `timeout` for a while after a lookup has missed that. It is the resolution delay of RFC 8305.
+  std::chrono::milliseconds short_timeout{50};
+  std::atomic<std::chrono::steady_clock::time_point> short_until{std::chrono::steady_clock::time_point::min()};
+  std::atomic<int> running{0};
+};
+
 /// The result of `whole`, which looks for all addresses. Some name servers never answer the question for IPv6
-/// addresses, and then `whole` takes ten seconds or more. So if it takes longer than `patience`, this returns the
-/// result of `ipv4` instead, unless that has no address. `whole` runs on a thread of its own, possibly for longer than
-/// this call.
+/// addresses, and then `whole` takes ten seconds or more. So if it misses the timeout, this returns the
+/// result of `ipv4` instead, unless that has no address. `whole` runs on a thread of its own, which may use `state` for
+/// longer than this call.
 [[nodiscard]] resolution resolve_in_time(std::function<resolution()> whole, const std::function<resolution()>& ipv4,
-                                         std::chrono::milliseconds patience);
+                                         lookup_state& state);
 
 }  // namespace kafka::net

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/resolver.hpp"
 
-#include <atomic>
+#include <algorithm>
 #include <chrono>
 #include <future>
 #include <mutex>
@@ -18,10 +18,13 @@ namespace kafka::net {
 
 namespace {
 
-/// Well-behaved name servers answer within milliseconds.
-constexpr std::chrono::seconds ipv6_patience{1};
-/// How long only IPv4 addresses are looked for after a question for all was not answered in time.
-constexpr std::chrono::minutes ipv6_silence{5};
+constexpr std::chrono::minutes short_timeout_period{5};
+/// Limits the threads that wait for a name server which ignores IPv6.
+constexpr int slow_lookups_max = 16;
+
+bool has_ipv6(const resolution& found) {
+  return std::ranges::any_of(found.addresses, [](const auto& one) { return one.find(':') != std::string::npos; });
+}
 
 resolution ask_system(const std::string& host, int family) {
   system::host_addresses found = system::look_up_host(host, family);
@@ -33,13 +36,29 @@ resolution ask_system(const std::string& host, int family) {
 }  // namespace
 
 resolution resolve_in_time(std::function<resolution()> whole, const std::function<resolution()>& ipv4,
-                           std::chrono::milliseconds patience) {
-  std::packaged_task<resolution()> work(std::move(whole));
+                           lookup_state& state) {
+  const steady_time start = std::chrono::steady_clock::now();
+  const bool was_slow = start < state.short_until.load();
+  if (was_slow && state.running >= slow_lookups_max) {
+    if (resolution quick = ipv4(); !quick.addresses.empty()) return quick;
+  }
+  std::packaged_task<resolution()> work([whole = std::move(whole), &state, start] {
+    ++state.running;
+    resolution all = whole();
+    --state.running;
+    if (has_ipv6(all) && std::chrono::steady_clock::now() - start < state.timeout)
+      state.short_until = steady_time::min();
+    return all;
+  });
   std::future<resolution> found = work.get_future();
   system::thread asking(std::move(work));
-  if (found.wait_for(patience) == std::future_status::ready) return found.get();
+  if (found.wait_for(was_slow ? state.short_timeout : state.timeout) == std::future_status::ready) return found.get();
   resolution quick = ipv4();
   if (quick.addresses.empty() || system::is_module_unloading()) return found.get();
+  if (found.wait_for(std::chrono::seconds(0)) == std::future_status::ready) {  // IPv4 was no faster
+    if (resolution all = found.get(); !all.addresses.empty()) return all;
+  }
+  if (!was_slow) state.short_until = start + short_timeout_period;
   asking.detach();
   return quick;
 }
@@ -51,22 +70,14 @@ resolution resolve_by_system(const std::string& host) {
 resolution resolve_family(const std::string& host, int family, const std::function<void()>& begin) {
   if (family != system::any_family) return ask_system(host, family);
   // Shared by all clients, because the name servers are.
-  static std::atomic<steady_time> ipv4_until{steady_time::min()};
+  static constinit lookup_state state;
   const auto ipv4 = [&host] { return ask_system(host, system::ipv4_family); };
-  if (std::chrono::steady_clock::now() < ipv4_until.load()) {
-    if (resolution found = ipv4(); !found.addresses.empty()) return found;
-  }
   const auto whole = [host, begin] {
     if (begin) begin();
     return ask_system(host, system::any_family);
   };
-  const auto quick = [&] {
-    resolution found = ipv4();
-    if (!found.addresses.empty()) ipv4_until = std::chrono::steady_clock::now() + ipv6_silence;
-    return found;
-  };
   try {
-    return resolve_in_time(whole, quick, ipv6_patience);
+    return resolve_in_time(whole, ipv4, state);
   } catch (const std::system_error&) {  // there is no room for another thread
     return ask_system(host, system::any_family);
   }

@@ -14,6 +14,7 @@
 
 #include "io/application_strand.hpp"
 #include "support/catch.hpp"
+#include "support/wait_until.hpp"
 
 using namespace kafka;
 using namespace std::chrono_literals;
@@ -28,6 +29,31 @@ void run_until(asio::io_context& io, Predicate done) {
   const auto guard = asio::make_work_guard(io);
   while (!done()) REQUIRE(io.run_one_for(30s) == 1);
 }
+
+/// Responds at once for IPv4, but for both families only after `go`.
+struct slow_name_server {
+  ~slow_name_server() {
+    go = {};
+    test::wait_until([this] { return in_use.use_count() == 1; });
+  }
+
+  [[nodiscard]] std::function<net::resolution()> late() const {
+    return [this, held = in_use] {
+      gone.wait();
+      return both;
+    };
+  }
+  std::vector<std::string> resolve(std::function<net::resolution()> whole) {
+    return net::resolve_in_time(std::move(whole), [this] { return four; }, state).addresses;
+  }
+
+  const net::resolution four{{"10.0.0.1"}, {}};
+  const net::resolution both{{"::1", "10.0.0.1"}, {}};
+  net::lookup_state state{.timeout = 1ms, .short_timeout = 1ms};
+  std::promise<void> go;
+  const std::shared_future<void> gone = go.get_future();
+  const std::shared_ptr<int> in_use = std::make_shared<int>();
+};
 
 }  // namespace
 
@@ -48,21 +74,28 @@ TEST_CASE("only addresses of the wanted family are found") {
   CHECK(none.problem.find("for IPv6 only") != std::string::npos);
 }
 
-TEST_CASE("a name server that never answers for IPv6 holds up no address of IPv4") {
-  const net::resolution four{{"10.0.0.1"}, {}};
-  const net::resolution both{{"::1", "10.0.0.1"}, {}};
-  std::promise<void> go;
-  const auto late = [gone = go.get_future().share(), both] {
-    gone.wait();
-    return both;
-  };
-  CHECK(net::resolve_in_time(late, [&] { return four; }, 1ms).addresses == four.addresses);
+TEST_CASE_METHOD(slow_name_server, "a name server that never answers for IPv6 holds up no address of IPv4") {
+  CHECK(resolve(late()) == four.addresses);
+  state.timeout = 1h;  // only the first lookup waits for it
+  for (int count = 1; count < 30; ++count) {
+    REQUIRE(test::wait_until([&] { return state.running == std::min(count, 16); }));
+    CHECK(resolve(late()) == four.addresses);
+  }
+}
+
+TEST_CASE_METHOD(slow_name_server, "a slow lookup is awaited if the name has no address of IPv4") {
   const auto none = [&] {
     go.set_value();
     return net::resolution{{}, "no address of this family"};
   };
-  CHECK(net::resolve_in_time(late, none, 1ms).addresses == both.addresses);
-  CHECK(net::resolve_in_time(late, [&] { return four; }, 10s).addresses == both.addresses);
+  CHECK(net::resolve_in_time(late(), none, state).addresses == both.addresses);
+}
+
+TEST_CASE_METHOD(slow_name_server, "after a slow lookup, a quick one finds IPv6 addresses and restores the timeout") {
+  REQUIRE(resolve(late()) == four.addresses);
+  state.timeout = state.short_timeout = 1h;
+  CHECK(resolve([this] { return both; }) == both.addresses);
+  CHECK(state.short_until.load() < std::chrono::steady_clock::now());
 }
 
 TEST_CASE("a result comes on the executor, later, to all who asked for the name") {
