@@ -63,7 +63,7 @@ class tls_source {
   explicit tls_source(std::shared_ptr<const tls_context> context);
   ~tls_source();
 
-  /// Sets `warning`, once per change, when changed files cannot be used.
+  /// Sets `warning`, once per change, when changed files cannot be used. Later calls try them again.
   [[nodiscard]] std::shared_ptr<const tls_context> current(steady_time now, error& warning);
   /// Whether the files have changed since current() last looked at them. If so, its next call does that again.
   [[nodiscard]] bool has_changed();
@@ -77,6 +77,7 @@ class tls_source {
   std::shared_ptr<const tls_context> context_;
   std::vector<file_state> seen_;
   steady_time looked_at_{};
+  bool has_failed_ = false;
 };
 
 }  // namespace kafka::net

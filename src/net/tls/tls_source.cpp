@@ -48,12 +48,16 @@ std::shared_ptr<const tls_context> tls_source::current(steady_time now, error& w
   looked_at_ = now;
   // Checked before the files are read, so that a change during the read counts as another one.
   std::vector<file_state> found = look();
-  if (found == seen_) return context_;
+  const bool is_change = found != seen_;
+  // A failure may end without a change: a file's mode is corrected, or the process has free descriptors again.
+  if (!is_change && !has_failed_) return context_;
   seen_ = std::move(found);
+  has_failed_ = true;
   error failure;
   if (auto renewed = tls_context::make(config_, failure, peer_)) {
     context_ = std::move(renewed);
-  } else {
+    has_failed_ = false;
+  } else if (is_change) {
     warning =
         failure.with_context("the changed certificates or keys cannot be used, so the previous ones remain in use");
   }

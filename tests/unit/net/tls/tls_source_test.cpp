@@ -103,6 +103,26 @@ TEST_CASE("while the new files do not match each other, the old ones stay in use
   CHECK_THAT(warning.cause(), Contains("ssl.key.location: " + files.at("user.key") + ": No such file"));
 }
 
+TEST_CASE("files that could not be used are read again, although their size and time are unchanged") {
+  const folder files;
+  const std::string& pem = authority().chain_pem;
+  security_config config;
+  config.ca_location = files.write("ca.crt", pem + '\n');
+  error warning;
+  net::tls_source source(config, warning);
+  const steady_time start(1h);
+  const auto first = source.current(start, warning);
+  const auto written = fs::last_write_time(config.ca_location);
+  fs::last_write_time(files.write("ca.crt", std::string(pem.size(), '?')), written);
+  REQUIRE(source.current(start + 1s, warning) == first);
+  REQUIRE(warning);
+  fs::last_write_time(files.write("ca.crt", pem), written);
+  REQUIRE_FALSE(source.has_changed());
+  const auto second = source.current(start + 2s, warning);
+  CHECK(second != first);
+  CHECK(source.current(start + 3s, warning) == second);
+}
+
 TEST_CASE("a CA directory is read file by file, and other content is ignored") {
   folder files;
   const auto other = make({.name = "Other CA", .is_authority = true});
