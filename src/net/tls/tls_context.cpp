@@ -4,6 +4,9 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L
+#include <openssl/provider.h>
+#endif
 
 #include <algorithm>
 #include <new>
@@ -22,11 +25,33 @@ namespace kafka::net {
 
 namespace {
 
-owned_context make_context(const SSL_METHOD* method) {
+/// Why SSL_CTX_new has failed.
+error explain_missing_context() {
+  std::string details;
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L
+  // The first error is the cause. Its data name the module that could not be loaded.
+  if (const char* data = nullptr; ERR_peek_error_data(&data, nullptr) != 0 && *data) details.append(": ").append(data);
+  if (EVP_default_properties_is_fips_enabled(nullptr) == 1 && OSSL_PROVIDER_available(nullptr, "fips") != 1)
+    details += "; FIPS mode is on, but the provider \"fips\" is not loaded";
+#endif
+  const bool lacks_memory = ERR_GET_REASON(ERR_peek_error()) == ERR_R_MALLOC_FAILURE;
+  const std::string reason = take_openssl_reason();
+  if (lacks_memory && details.empty()) throw std::bad_alloc();
+  return {client_errc::invalid_config,
+          "OpenSSL cannot set up TLS: " + reason + details + "; check the providers in openssl.cnf (OPENSSL_CONF)"};
+}
+
+owned_context make_context(const SSL_METHOD* method, error& failure) {
   keep_openssl_at_exit();
+  ERR_clear_error();
   owned_context context(SSL_CTX_new(method));
-  if (!context) throw std::bad_alloc();
-  SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
+  if (!context) {
+    failure = explain_missing_context();
+    return nullptr;
+  }
+  // openssl.cnf may demand more.
+  if (SSL_CTX_get_min_proto_version(context.get()) < TLS1_2_VERSION)
+    SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   // Kafka does not resume sessions.
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
@@ -36,6 +61,7 @@ owned_context make_context(const SSL_METHOD* method) {
 }
 
 error allow_versions(SSL_CTX& context, const std::string& versions) {
+  if (versions == security_config().tls_versions) return {};
   const std::string upper = to_upper(versions);
   const bool has_12 = upper.find("TLSV1.2") != std::string::npos;
   const bool has_13 = upper.find("TLSV1.3") != std::string::npos;
@@ -126,7 +152,8 @@ error allow_curves(SSL_CTX& context, std::string names) {
 
 std::shared_ptr<const tls_context> tls_context::make(const security_config& config, error& failure, tls_peer peer,
                                                      bool allows_empty_folder) {
-  owned_context context = make_context(TLS_client_method());
+  owned_context context = make_context(TLS_client_method(), failure);
+  if (!context) return nullptr;
   failure = allow_versions(*context, config.tls_versions);
   prefer_quick_suites(*context);
   if (!failure && !config.cipher_suites.empty()) {
@@ -146,7 +173,8 @@ std::shared_ptr<const tls_context> tls_context::make(const security_config& conf
 std::shared_ptr<const tls_context> tls_context::make_server(const std::string& chain_pem, const secret& key_pem,
                                                             const std::string& client_ca_pem,
                                                             bool needs_client_certificate, error& failure) {
-  owned_context context = make_context(TLS_server_method());
+  owned_context context = make_context(TLS_server_method(), failure);
+  if (!context) return nullptr;
   identity own;
   failure = read_identity({"the server's key", key_pem}, {"the server's certificate", chain_pem}, own);
   if (!failure) failure = present(*context, own);

@@ -40,6 +40,7 @@ if(KAFKA_HAVE_TLS)
     tls/system_bundle_test.cpp
     tls/tls_channel_test.cpp
     tls/tls_connection_test.cpp
+    tls/tls_context_test.cpp
     tls/tls_source_test.cpp)
   target_link_libraries(unit_net_access PRIVATE OpenSSL::SSL)
 else()
