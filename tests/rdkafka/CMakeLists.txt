@@ -56,8 +56,8 @@ kafka_add_test(rdkafka_functions VIRTUAL_TIME SOURCES
 if(NOT KAFKA_SANITIZE)
   target_sources(rdkafka_functions PRIVATE cancellation_test.cpp fork_test.cpp)
 endif()
-if(TARGET kafka_test_virtual_time)  # it counts round trips by the clock
-  target_sources(rdkafka_functions PRIVATE scanning_test.cpp)
+if(TARGET kafka_test_virtual_time)  # they count round trips by the clock, or set it
+  target_sources(rdkafka_functions PRIVATE scanning_test.cpp suspend_test.cpp)
 endif()
 
 kafka_add_test(rdkafka_cpp VIRTUAL_TIME SOURCES

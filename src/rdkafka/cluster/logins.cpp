@@ -112,7 +112,12 @@ void logins::want_token(token_answer answer) {
   std::unique_lock lock(mutex_);
   if (token_.expires <= std::chrono::system_clock::now()) {
     if (waiting_.size() == waiting_max) waiting_.erase(waiting_.begin());
-    return waiting_.push_back(std::move(answer));
+    waiting_.push_back(std::move(answer));
+    if (ask_at_ == never || !failure_.empty()) return;
+    // The refresh is overdue, because the steady clock stands still while the machine is suspended.
+    ask_at_ = {};
+    lock.unlock();
+    return client_.tick_soon();
   }
   const bearer_token valid = for_one_login(token_);
   lock.unlock();

@@ -20,6 +20,7 @@
 
 #include "random/world/process.hpp"
 #include "random/world/scheduler.hpp"
+#include "random/world/wall_clock.hpp"
 
 using namespace kafka::test::world;
 
@@ -29,7 +30,7 @@ constexpr std::int64_t second = 1'000'000'000;
 constexpr std::int64_t millisecond = 1'000'000;
 // Where the clocks start. They are so far apart that a deadline shows which one it is of.
 constexpr std::int64_t steady_start = 100'000;
-constexpr std::int64_t wall_start = 1'800'000'000;
+constinit std::int64_t wall_start = 1'800'000'000;
 
 std::int64_t deadline_at(const timespec* time) {
   if (!time || time->tv_sec > 2 * wall_start) return never;
@@ -79,6 +80,10 @@ long futex(const int* word, int operation, int value, const timespec* time) {
 }
 
 }  // namespace
+
+void kafka::test::world::skip_wall_seconds(std::int64_t count) {
+  wall_start += count;
+}
 
 extern "C" {
 
