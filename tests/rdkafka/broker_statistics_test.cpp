@@ -16,8 +16,9 @@ std::int64_t number_in(const std::string& json, const std::string& name, std::st
 }
 
 struct observed_producer {
-  explicit observed_producer(const cluster& brokers) {
+  explicit observed_producer(const cluster& brokers, const char* idle_ms = "0") {
     rd_kafka_conf_t* const conf = brokers.conf({{"statistics.interval.ms", "5"},
+                                                {"connections.max.idle.ms", idle_ms},
                                                 {"linger.ms", "0"},
                                                 {"log_level", "0"},
                                                 {"socket.send.buffer.bytes", "1024"}});
@@ -82,6 +83,18 @@ TEST_CASE("an idle producer connects again after its broker has restarted") {
   REQUIRE(comes_to("DOWN"));
   REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 1) == 0);
   CHECK(comes_to("UP"));
+}
+
+TEST_CASE("a producer replaces its last idle connection, but at most once a second") {
+  const cluster brokers;
+  const auto start = std::chrono::steady_clock::now();
+  observed_producer producer(brokers, GENERATE("1", "1500"));
+  REQUIRE(producer.reports("disconnects", 4));
+  CHECK(std::chrono::steady_clock::now() - start >= std::chrono::seconds(3));
+  CHECK(wait_until([&] {
+    return rd_kafka_poll(producer.client.get(), 100) > 0 &&
+           producer.latest.find(R"("state":"UP")") != std::string::npos;
+  }));
 }
 
 }  // namespace

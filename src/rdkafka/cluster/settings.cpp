@@ -158,7 +158,9 @@ void set_common(rd_kafka_t& client, Config& config) {
   to.reconnect_backoff_max = time_of(texts, "reconnect.backoff.max.ms");
   to.retry_backoff_max = time_of(texts, "retry.backoff.max.ms");
   to.retry_backoff = std::min(time_of(texts, "retry.backoff.ms"), to.retry_backoff_max);
-  if (texts.number("connections.max.idle.ms") > 0) to.connections_max_idle = time_of(texts, "connections.max.idle.ms");
+  // The last connection is replaced at once, so a lower limit would flood the brokers with connections.
+  if (texts.number("connections.max.idle.ms") > 0)
+    to.connections_max_idle = std::max(time_of(texts, "connections.max.idle.ms"), std::chrono::milliseconds(1000));
   to.metadata_max_age =
       time_of(texts, texts.number("topic.metadata.refresh.interval.ms") > 0 ? "topic.metadata.refresh.interval.ms"
                                                                             : "metadata.max.age.ms");
