@@ -278,6 +278,28 @@ TEST_CASE("a seek by topic handle in a partition that nothing has named fails as
   CHECK(rd_kafka_seek(topic.get(), 0, 0, 30'000) == RD_KAFKA_RESP_ERR__STATE);
 }
 
+TEST_CASE("a seek to the invalid offset applies the reset policy, although there is a committed offset") {
+  const auto [policy, code, offset] = GENERATE(table<const char*, rd_kafka_resp_err_t, std::int64_t>(
+      {{"earliest", RD_KAFKA_RESP_ERR_NO_ERROR, 0},
+       {"latest", RD_KAFKA_RESP_ERR__PARTITION_EOF, 9},
+       {"error", RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET, RD_KAFKA_OFFSET_INVALID}}));
+  const cluster brokers;
+  brokers.fill(9);
+  const auto client = quiet_consumer(brokers, {{"auto.offset.reset", policy}, {"enable.partition.eof", "true"}});
+  const auto invalid = list_of({{0, RD_KAFKA_OFFSET_INVALID}});
+  REQUIRE(rd_kafka_commit(client.get(), list_of({{0, 3}}).get(), 0) == 0);
+  REQUIRE(rd_kafka_assign(client.get(), invalid.get()) == 0);
+  REQUIRE(next_message(client.get())->offset == 3);
+  REQUIRE(rd_kafka_seek_partitions(client.get(), invalid.get(), 30'000) == nullptr);
+  const owned<rd_kafka_message_t> first(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE(first);
+  CHECK(first->err == code);
+  CHECK(first->offset == offset);
+  if (first->err) CHECK_FALSE(owned<rd_kafka_message_t>(rd_kafka_consumer_poll(client.get(), 500)));
+  REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 5}}).get(), 30'000) == nullptr);
+  CHECK(next_message(client.get())->offset == 5);
+}
+
 constexpr std::int16_t list_offsets_api = 2, metadata_api = 3;
 
 TEST_CASE("a failed look-up of a partition's tail is reported and repeated") {

@@ -124,14 +124,26 @@ void consumer_role::seek(rd_kafka_topic_partition_list_t& which) {
   std::vector<rd_kafka_topic_partition_t> valid;
   for (rd_kafka_topic_partition_t& one : entries_of(&which)) {
     const topic_partition where = partition_of(one);
-    const consumed_partition* const of = partitions_.find_read(where);
+    consumed_partition* const of = partitions_.find_read(where);
     // librdkafka refuses until it has the committed offset. Here, only while no broker can be asked for it.
     const bool has_begun = of && (of->begin != RD_KAFKA_OFFSET_STORED || of->fetched.broker >= 0 || has_connection);
     one.err = !partitions_.accepts(where)            ? RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION
               : !has_begun                           ? RD_KAFKA_RESP_ERR__STATE
               : one.offset == RD_KAFKA_OFFSET_STORED ? RD_KAFKA_RESP_ERR__INVALID_ARG
                                                      : RD_KAFKA_RESP_ERR_NO_ERROR;
-    if (one.err == RD_KAFKA_RESP_ERR_NO_ERROR) valid.push_back(one);
+    if (one.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
+    // Only in an assignment does RD_KAFKA_OFFSET_INVALID mean the committed offset.
+    if (one.offset != RD_KAFKA_OFFSET_INVALID) {
+      valid.push_back(one);
+    } else if (const offset_reset reset = reset_of(of->topic->conf); reset != offset_reset::none) {
+      valid.emplace_back(one).offset =
+          reset == offset_reset::earliest ? RD_KAFKA_OFFSET_BEGINNING : RD_KAFKA_OFFSET_END;
+    } else {
+      partitions_.stop({of});
+      of->sought = -1;
+      partitions_.report(*of, RD_KAFKA_RESP_ERR__AUTO_OFFSET_RESET,
+                         "the seek in " + to_string(where) + " has no offset, and auto.offset.reset is error");
+    }
   }
   partitions_.seek(valid);
 }
