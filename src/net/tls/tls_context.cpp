@@ -27,15 +27,19 @@ namespace {
 
 /// Why SSL_CTX_new has failed.
 error explain_missing_context() {
-  std::string details;
-#if OPENSSL_VERSION_NUMBER >= 0x30000000L
-  // The first error is the cause. Its data name the module that could not be loaded.
-  if (const char* data = nullptr; ERR_peek_error_data(&data, nullptr) != 0 && *data) details.append(": ").append(data);
-  if (EVP_default_properties_is_fips_enabled(nullptr) == 1 && OSSL_PROVIDER_available(nullptr, "fips") != 1)
-    details += "; FIPS mode is on, but the provider \"fips\" is not loaded";
-#endif
   const bool lacks_memory = ERR_GET_REASON(ERR_peek_error()) == ERR_R_MALLOC_FAILURE;
   const std::string reason = take_openssl_reason();
+  std::string details;
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L
+  // The error queue does not name a provider that has failed to load.
+  if (OSSL_PROVIDER_available(nullptr, "fips") != 1) {
+    if (EVP_default_properties_is_fips_enabled(nullptr) == 1) {
+      details = R"(; FIPS mode is on, but the provider "fips" is not loaded)";
+    } else if (OSSL_PROVIDER_available(nullptr, "default") != 1) {
+      details = R"(; neither the provider "default" nor "fips" is loaded)";
+    }
+  }
+#endif
   if (lacks_memory && details.empty()) throw std::bad_alloc();
   return {client_errc::invalid_config,
           "OpenSSL cannot set up TLS: " + reason + details + "; check the providers in openssl.cnf (OPENSSL_CONF)"};
