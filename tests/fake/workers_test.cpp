@@ -196,8 +196,10 @@ TEST_CASE_METHOD(workers_fixture, "many producers share their workers, which end
   config.compression_threads = 2;
   std::vector<producer> senders;
   senders.reserve(10);
-  for (int count = 0; count < 10; ++count) send_large(senders.emplace_back(config), 4);
-  for (producer& one : senders) REQUIRE_FALSE(one.flush());
+  for (int count = 0; count < 10; ++count) {
+    send_large(senders.emplace_back(config), 4);
+    REQUIRE_FALSE(senders.back().flush());
+  }
   const int first = census.started;
   CHECK((first >= 1 && first <= 4));
   CHECK_FALSE(wait_until([&] { return census.started > first; }, 7s));
@@ -260,7 +262,7 @@ std::shared_ptr<client::worker_pool::task_queue> new_task_queue() {
   return std::make_shared<client::worker_pool::task_queue>(1, [] {}, nullptr);
 }
 
-/// Keeps the only worker of the process's pool busy until its end.
+/// Keeps one worker of the process's pool busy until its end.
 struct busy_worker {
   busy_worker() {
     std::function<void()> task = [begun = &has_begun, end = released.get_future().share()] {
@@ -290,8 +292,8 @@ TEST_CASE("the partitions of a client take turns on the workers, each in its own
   CHECK(order == "AaBbCD");
 }
 
-TEST_CASE_METHOD(workers_fixture, "a producer gets a spare worker while another client has all workers") {
-  const busy_worker other;
+TEST_CASE_METHOD(workers_fixture, "a producer gets a spare worker although other clients have one too") {
+  const std::array<busy_worker, 2> others;
   config.compression_threads = 1;
   fill_topic(5);
   check_log(5);

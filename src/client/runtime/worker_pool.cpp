@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <condition_variable>
+#include <cstdint>
 #include <exception>
 #include <list>
 #include <mutex>
@@ -91,7 +92,8 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   }
 
   [[nodiscard]] std::size_t threads_max_for(const task_queue& tasks) const noexcept {
-    return regular_max_ * (tasks.running_ == 0 ? 2 : 1);
+    if (tasks.running_ > 0) return regular_max_;
+    return tasks.io_thread_ ? SIZE_MAX : 2 * regular_max_;
   }
 
   /// Only one thread is on its way at a time, and it calls the next. So a burst of tasks costs its sender one system

@@ -16,8 +16,8 @@ namespace kafka::client {
 /// Threads that start when tasks wait, and end when they are idle. Busy clients get equal shares of their time.
 /// Thread-safe.
 ///
-/// A client that has tasks while all threads run those of others gets a spare thread. There are at most as many spare
-/// threads as regular ones.
+/// A client that has tasks while all threads run those of others gets one spare thread. Clients without an IO thread,
+/// of which a process may have thousands, get it only up to twice the number of regular threads.
 class worker_pool {
  public:
   static constexpr std::chrono::seconds idle_max{5};
