@@ -97,8 +97,8 @@ struct security_config {
   /// The password of an encrypted private key, also of one in keystore_location.
   secret key_password = {};
 
-  /// TLSv1.2 and TLSv1.3 are supported; other versions are ignored.
-  std::string tls_versions = "TLSv1.2,TLSv1.3";
+  /// TLSv1.2 and TLSv1.3 are supported; other versions are ignored. Empty: both, as far as openssl.cnf allows them.
+  std::string tls_versions = {};
   /// Names from OpenSSL or Java, separated by commas or colons. Empty: OpenSSL's default.
   std::string cipher_suites = {};
 

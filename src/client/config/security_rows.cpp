@@ -103,7 +103,8 @@ constexpr std::array security_rows{
     security_row{"ssl.key.password", "key_password", &security_config::key_password,
                  "The password of an encrypted private key."},
     security_row{"ssl.enabled.protocols", "tls_versions", &security_config::tls_versions,
-                 "The TLS versions to use: TLSv1.2 and TLSv1.3. Older versions are ignored."},
+                 "The TLS versions to use: TLSv1.2 and TLSv1.3. Older versions are ignored. Empty: both, as far as "
+                 "`openssl.cnf` allows them."},
     security_row{
         "ssl.cipher.suites", "cipher_suites", &security_config::cipher_suites,
         "OpenSSL's or Java's names of cipher suites, separated by commas or colons. Empty: OpenSSL's default."},

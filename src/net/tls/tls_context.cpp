@@ -65,7 +65,7 @@ owned_context make_context(const SSL_METHOD* method, error& failure) {
 }
 
 error allow_versions(SSL_CTX& context, const std::string& versions) {
-  if (versions == security_config().tls_versions) return {};
+  if (versions.empty()) return {};
   const std::string upper = to_upper(versions);
   const bool has_12 = upper.find("TLSV1.2") != std::string::npos;
   const bool has_13 = upper.find("TLSV1.3") != std::string::npos;

@@ -42,7 +42,7 @@ TEST_CASE("the system's policy limits the TLS versions, unless they are set") {
   CHECK(connects_under("MaxProtocol=TLSv1.2", config, TLS1_2_VERSION));
   CHECK_FALSE(connects_under("MaxProtocol=TLSv1.2", config, TLS1_3_VERSION));
   CHECK(SSL_CTX_get_min_proto_version(client_with(config)->native()) == TLS1_2_VERSION);
-  config.tls_versions = "TLSv1.3,TLSv1.2";
+  config.tls_versions = "TLSv1.2,TLSv1.3";
   CHECK(connects_under("MinProtocol=TLSv1.3", config, TLS1_2_VERSION));
   CHECK(connects_under("MaxProtocol=TLSv1.2", config, TLS1_3_VERSION));
 }
