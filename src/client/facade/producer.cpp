@@ -5,6 +5,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/facade/gapless_producer.hpp"
 #include "client/produce/batch_division.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -12,12 +13,28 @@ namespace kafka {
 
 namespace client {
 
+namespace {
+
+/// An argument for the facade under construction, for which the public constructor has no parameter.
+thread_local bool is_making_gapless = false;
+
+}  // namespace
+
+producer make_gapless_producer(producer_config config) {
+  struct scope {
+    ~scope() { is_making_gapless = false; }
+  } const making;
+  is_making_gapless = true;
+  return producer(std::move(config));
+}
+
 class producer_facade {
  public:
   explicit producer_facade(producer_config config) {
     warn_of_changed_settings(config);
     runtime_options options = runtime_options_of(config);
-    engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)));
+    engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)),
+                                    {{.stops_partition_at_gap = is_making_gapless}, {}});
   }
   producer_facade(const producer_facade&) = delete;
   producer_facade& operator=(const producer_facade&) = delete;

@@ -88,6 +88,8 @@ void produce_machine::on_new_cluster(metadata& cluster, steady_time now) {
 void produce_machine::on_batch_failed(const error& why) {
   if (transaction_) transaction_->on_batch_failed(why);
   if (records_.rules().stops_at_gap && leaves_gap(why)) stopped_ = {client_errc::cancelled, "an earlier record failed"};
+  if (records_.rules().stops_partition_at_gap && (leaves_gap(why) || why == client_errc::timed_out))
+    stopped_partitions_.try_emplace(*why.partition(), client_errc::cancelled, "an earlier record failed");
 }
 
 void produce_machine::give_up(produce_state& state, const batch_ptr& batch, error why, steady_time now) {
@@ -284,6 +286,7 @@ bool produce_machine::may_send(produce_state& state, const producer_batch& batch
 
 const error* produce_machine::hopeless(const producer_batch& batch) {
   if (stopped_) return &stopped_;
+  if (const auto gap = stopped_partitions_.find(batch.partition); gap != stopped_partitions_.end()) return &gap->second;
   if (transaction_) return transaction_->fatal() ? &transaction_->fatal() : nullptr;
   if (!identity_.refusal()) return nullptr;
   if (batch.id < refused_before_) return &identity_.refusal();

@@ -285,6 +285,7 @@ class produce_machine {
   std::uint64_t refused_before_ = 0;
   /// Why nothing is sent any more; see produce_rules::stops_at_gap.
   error stopped_;
+  std::map<topic_partition, error> stopped_partitions_;
   error given_up_;
   const error* connection_failure_ = nullptr;
   std::function<bool(request_id)> take_back_;

@@ -53,6 +53,8 @@ struct produce_rules {
   bool omits_unsupported_fields = false;
   /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
   bool stops_at_gap = false;
+  /// The same for the failed record's partition alone, and also after a timeout. Other partitions continue.
+  bool stops_partition_at_gap = false;
   /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at
   /// least five.
   std::optional<std::size_t> small_requests_max = {};
