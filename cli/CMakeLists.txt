@@ -151,6 +151,7 @@ kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/topic_claims.cpp
   commands/copy/topic_copy.cpp
   commands/copy/unlisted_records.cpp
+  commands/copy/way_back.cpp
   commands/copy/writer_set.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.

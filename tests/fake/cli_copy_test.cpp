@@ -377,7 +377,34 @@ TEST_CASE_METHOD(unlisted_records, "copy without transactions says why it cannot
     copy({"--no-transactions"});
     CHECK_THAT(said, Contains("twice") && Contains("has deleted"));
     CHECK(read(target) == "dcde");
+    copy({"--status"});
+    CHECK_THAT(printed, Contains("repeated"));
   }
+}
+
+TEST_CASE_METHOD(unlisted_records,
+                 "records that a run has written after a gap show in the status and stop a cut-over") {
+  fail_after_records({"--no-transactions"});
+  append("f");
+  target.append("t", 0, {source.records("t", 0).back()});
+  copy({"--no-transactions"});
+  REQUIRE(read(target) == "abcdfef");
+  copy({"--status"});
+  CHECK_THAT(printed, Contains("repeated"));
+  CHECK_THAT(try_copy({"--cut-over"}), Contains("nothing was changed"));
+  copy({"--cut-over", "--force"});
+  CHECK_THAT(said, Contains("twice"));
+}
+
+TEST_CASE_METHOD(two_clusters, "copy warns about a stricter timestamp limit, and refuses only a record beyond it") {
+  run(source, {"configs", "set", "t", "message.timestamp.after.max.ms=86400000"});
+  target.create_topic("t");
+  append("ab");
+  append("c", source.records("t", 0).back().timestamp + 7'200'000);
+  CHECK_THAT(try_copy(), Contains("would reject the timestamp at offset 2 of t-0"));
+  CHECK(target.end_offset("t", 0) == 0);
+  copy({"-o", ":2"});
+  CHECK_THAT(said, Contains("rejects timestamps that the source accepts"));
 }
 
 TEST_CASE_METHOD(unlisted_records, "copy knows unlisted records by their producer after the source has lost them") {
@@ -669,6 +696,26 @@ TEST_CASE("copy gives up a topic whose records are rejected, and copies the othe
   CHECK(both.committed("t") + both.committed("z") == "abcz");
   CHECK(both.copy_all({"--status", "--json"}).empty());
   CHECK_THAT(both.printed, Contains(R"("state":"failed","lag":1,"total":0,"error":"MESSAGE_TOO_LARGE)"));
+}
+
+TEST_CASE_METHOD(many_topics,
+                 "copy without transactions writes nothing after a rejected record, and continues exactly") {
+  const bool is_large = GENERATE(false, true);
+  const words lift{"configs", "set", "t", "message.timestamp.after.max.ms=86400000", "max.message.bytes=100000"};
+  run(source, lift);
+  target.create_topic("t", 1, {.configs = {{"max.message.bytes", "5000"}}});
+  target.set_service_time(api_key::produce, std::chrono::milliseconds(20));
+  fill("t", compression::none, 10);
+  source.append("t", 0,
+                {{.timestamp = source.records("t", 0).back().timestamp + (is_large ? 0 : 7'200'000),
+                  .value = std::string(is_large ? 6000 : 1, 'X')}});
+  for (const char* name : {"t", "z"}) fill(name, compression::none, 40);
+  CHECK(copy_all({"--no-transactions", "--force", "--to-property", "batch.size=4000"}) == "gave up 1 of 2 topics: t");
+  CHECK(target.end_offset("t", 0) <= 10);
+  CHECK(target.records("z", 0) == source.records("z", 0));
+  run(target, lift);
+  copy({"--no-transactions"});
+  CHECK(target.records("t", 0) == source.records("t", 0));
 }
 
 TEST_CASE("copy gives up only the topic that it may not write to") {

@@ -22,6 +22,10 @@ struct migration : two_clusters {
     line.insert(line.end(), {"--cut-over", "-g", "g"});
     return try_copy(line);
   }
+  std::string copy_back(const std::string& from = "newest") {
+    run(target, {"copy", "t", "--to-brokers", source.bootstrap_servers(), "--append", "-o", from});
+    return failure;
+  }
   /// A run that writes no claim leaves a follower running.
   void check_refused(const std::string& cause, const words& line = {}) {
     const auto state = [this] {
@@ -283,6 +287,84 @@ TEST_CASE_METHOD(migration, "the way back from a cut-over copies only the record
   run(target, back);
   CHECK(failure.empty());
   CHECK(read(source) == "abc");
+}
+
+TEST_CASE_METHOD(migration, "the way back skips the records that were copied forward after its first run") {
+  REQUIRE(copy_back().empty());
+  for (const char* letters : {"cd", "e"}) {
+    append(letters);
+    copy({"--append"});
+    target.append("t", 0, {{.value = "X"}});
+  }
+  if (GENERATE(false, true)) target.compact("_kafka-cli-copy", 0);
+  CHECK(copy_back().empty());
+  CHECK_THAT(said, Contains("skipping"));
+  CHECK(read(source) == "abcdeXX");
+}
+
+TEST_CASE_METHOD(migration, "the way back copies records that have replaced truncated copies") {
+  REQUIRE(copy_back().empty());
+  append("cde");
+  copy({"--no-transactions"});
+  target.elect_uncleanly("t", 0, 1, 2);
+  const std::string written = GENERATE("X", "WXYZ");
+  for (const char each : written) target.append("t", 0, {{.value = std::string(1, each)}});
+  CHECK(copy_back().empty());
+  CHECK(read(source) == "abcde" + written);
+}
+
+TEST_CASE_METHOD(migration, "the way back from a time is refused only if the old topic would get its records twice") {
+  const timestamp_ms last = source.records("t", 0).back().timestamp;
+  target.append("t", 0, {{.timestamp = last + 1, .value = "c"}});
+  CHECK_THAT(copy_back("@1500000000000"), Contains("start later"));
+  const bool restores = GENERATE(false, true);
+  if (restores) source.delete_records_before("t", 0, 2);
+  CHECK(copy_back(restores ? "@1500000000000" : '@' + std::to_string(last + 1)).empty());
+  CHECK(read(source) == "abc");
+}
+
+TEST_CASE_METHOD(migration, "a cut-over names the other groups of its topics, or says that it cannot") {
+  commit(source, "audit", 1);
+  source.create_topic("u");
+  admin_of(source).alter_group_offsets("unrelated", {{{"u", 0}, 0}});
+  admin_of(source).alter_share_group_offsets("queue", {{{"t", 0}, 0}});
+  consumer member({.bootstrap_servers = source.bootstrap_servers(), .group_id = "live", .auto_commit = false});
+  member.subscribe({"t"});
+  while (member.assigned().empty()) member.poll(std::chrono::milliseconds(10));
+  CHECK(cut_over().empty());
+  CHECK_THAT(said, Contains("group audit also") && Contains("group queue also") && Contains("group live also") &&
+                       !Contains("group g also") && !Contains("unrelated") && !Contains("cannot tell"));
+  source.control(api_key::list_groups,
+                 [](fake_request& one) { return one.fail(broker_errc::cluster_authorization_failed); });
+  CHECK(cut_over().empty());
+  CHECK_THAT(said, Contains("cannot tell whether more groups"));
+}
+
+TEST_CASE_METHOD(migration, "a cut-over is refused while a group without members commits, even with force") {
+  const std::jthread reader = after(4, [this] { admin_of(source).alter_group_offsets("g", {{{"t", 0}, 2}}); });
+  check_refused("still commits", {"--force"});
+}
+
+TEST_CASE_METHOD(migration, "a run that moves a group for some partitions names its other ones") {
+  source.add_partitions("t", 3);
+  admin_of(source).alter_group_offsets("g", {{{"t", 1}, 0}});
+  copy({"-p", "0", "-g", "g"});
+  CHECK_THAT(said, Contains("group g also reads t-1, for which"));
+  run(source, {"copy", "t", "--to-topic", "renamed", "-p", "0", "-g", "g"});
+  CHECK_THAT(said, Contains("group g also reads t-1, for which"));
+}
+
+TEST_CASE_METHOD(migration, "a cut-over needs no force for omitted records once both logs begin after them") {
+  append("cde");
+  commit(source, "g", 4);
+  copy({"--force", "-o", "3"});
+  const bool is_source_first = GENERATE(false, true);
+  for (const bool is_source : {is_source_first, !is_source_first}) {
+    check_refused("lacks records", {"-o", "3"});
+    (is_source ? source : target).delete_records_before("t", 0, is_source ? 3 : 2);
+  }
+  CHECK(cut_over({"-o", "3"}).empty());
+  CHECK(unread("g") == "e");
 }
 
 TEST_CASE_METHOD(two_clusters, "copy compares a new target although its brokers learn of it late") {

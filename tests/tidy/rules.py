@@ -47,6 +47,7 @@ _LAW = (
     (r"bench/program/system/cores", dict(ours=("system",), boost=(), system=())),
     (r"cli/text/unpacking_source", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
+    (r"cli/commands/copy/copy_writer", dict(ours=("client",), boost=(), system=())),
     (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
     (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),

@@ -56,6 +56,12 @@ bool has_policy(const topic_settings& settings, const char* policy) {
   return setting_of(settings, "cleanup.policy").find(policy) != std::string::npos;
 }
 
+std::int64_t timestamp_limit(const topic_settings& settings, const std::string& key) {
+  if (setting_of(settings, "message.timestamp.type") == "LogAppendTime") return INT64_MAX;
+  const std::int64_t limit = limit_of(settings, key);
+  return limit < INT64_MAX ? limit : limit_of(settings, "message.timestamp.difference.max.ms");
+}
+
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
                     std::int64_t age, findings& found) {
   const auto add = [&](const char* effect, const char* key, finding::needs remedy = finding::needs::force) {
@@ -103,6 +109,11 @@ std::vector<std::string> weaker_settings(const topic_settings& source, const top
   add_if(less_durable, "flush.messages", is_higher);
   add_if(less_durable, "flush.ms", is_higher);
   add_if("may take more space", "compression.type", [&](const char* key) { return target.at(key) != "producer"; });
+  for (const std::string key : {"message.timestamp.before.max.ms", future_limit_key}) {
+    if (const std::int64_t limit = timestamp_limit(target, key);
+        !source.empty() && limit < timestamp_limit(source, key))
+      texts.push_back("rejects timestamps that the source accepts: " + key + " is " + std::to_string(limit));
+  }
   return texts;
 }
 

@@ -28,6 +28,9 @@ using topic_settings = std::map<std::string, std::string>;
 /// The largest number if the setting is missing or negative.
 [[nodiscard]] std::int64_t limit_of(const topic_settings& settings, const std::string& key);
 [[nodiscard]] bool has_policy(const topic_settings& settings, const char* policy);
+inline constexpr const char* future_limit_key = "message.timestamp.after.max.ms";
+/// Like limit_of, for that setting or its counterpart for the past. Before Kafka 3.6, one setting has both limits.
+[[nodiscard]] std::int64_t timestamp_limit(const topic_settings& settings, const std::string& key);
 /// How long compaction spares overwritten records and tombstones.
 inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.retention.ms"};
 
@@ -35,8 +38,8 @@ inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.r
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
                     std::int64_t age, findings& found);
 
-/// The settings with which the target is more likely to lose records than the source, or takes more space. Each text
-/// continues "the target NAME".
+/// The settings with which the target is more likely to lose or reject records than the source, or takes more space.
+/// Each text continues "the target NAME".
 [[nodiscard]] std::vector<std::string> weaker_settings(const topic_settings& source, const topic_settings& target);
 
 /// Why the target will one day delete records that the source keeps, in the same form. Empty if it will not.

@@ -25,10 +25,12 @@ class planner {
     look_up_logs();
     const bool is_current = job_.progress.is_current();
     for (topic_copy* topic : topics()) take_progress(*topic);
+    if (stage_ == plan_stage::fenced) skip_forwarded();
     if (stage_ == plan_stage::fenced) add_unlisted();
     look_up_ends();
     look_up_starts();
     for (topic_copy* topic : topics()) plan_topic(*topic);
+    refuse_forwarded();
     if (!job_.options.appends && is_current) check_other_records();
     for (topic_copy* topic : topics()) {
       if (is_current || topic->target.partitions.empty()) {
@@ -103,6 +105,31 @@ class planner {
       // A range such as -48h:-24h keeps the meaning that it had in the first run.
       if (plan.range.from.what == start_kind::timestamp) plan.range.from.value = page.time_from;
       plan.range.until.value = page.time_to;
+    }
+  }
+
+  /// Other ranges may restore or replay those records on purpose.
+  void skip_forwarded() {
+    if (!job_.options.appends || job_.options.range.from.what != start_kind::newest) return;
+    topic_list continued = topics();
+    std::erase_if(continued, [this](const topic_copy* topic) { return plans_.at(topic).stored.empty(); });
+    find_forwarded(job_, continued);
+  }
+
+  /// With -o @TIME, the way back looks like a replay from a backup, so the user decides.
+  void refuse_forwarded() {
+    const copy_options& options = job_.options;
+    if (!options.appends || options.target_topic || !options.range_text.starts_with('@') || ends_by_time()) return;
+    find_forwarded(job_, topics());
+    for (topic_copy* topic : topics()) {
+      const auto is_returned = [&](const auto& each) {
+        const auto [number, end] = each.first;
+        return topic->partitions.contains(number) && topic->partitions.at(number).page.next < end &&
+               target_logs_[{topic->target.name, number}].from < each.second.source + each.second.count;
+      };
+      if (std::ranges::none_of(std::exchange(topic->forwarded, {}).runs, is_returned)) continue;
+      plans_.at(topic).found.push_back(
+          {finding::needs::force, "the range has copies of records that the target still has; start later with -o"});
     }
   }
 
@@ -274,7 +301,8 @@ class planner {
     part.end = ends_by_time() ? stable.bounds.newest : part.likely_end;
     // The epoch lets the consumer detect a truncation, but is valid only directly after its record.
     const std::int64_t after_last = part.page.source_end();
-    const bool has_epoch = after_last > std::max(part.page.complete_from, logs.source_oldest);
+    const bool has_epoch =
+        part.page.leader_epoch >= 0 && after_last > std::max(part.page.complete_from, logs.source_oldest);
     part.start = has_epoch ? position::at(after_last, part.page.leader_epoch) : position::at(part.page.next);
 
     const bool is_new_range = !earlier || !has_same_range(*earlier);

@@ -8,6 +8,7 @@
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/text/notice.hpp"
+#include "client/facade/gapless_producer.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -95,7 +96,8 @@ producer_config writer_config(const copy_job& job, std::optional<compression> co
 void copy_writer::start(const std::string& id) {
   producer_config config = writer_config(job_, codec_, id);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
-  producer_.emplace(std::move(config));
+  // Without a transaction to abort, records that follow a failed one would stay in the target.
+  producer_ = codec_ && id.empty() ? client::make_gapless_producer(std::move(config)) : producer(std::move(config));
 }
 
 bool copy_writer::init_transactions() {
@@ -286,9 +288,12 @@ void copy_writer::check(const error& failure) {
 }
 
 bool copy_writer::end_rejected_topic(const error& failure) {
+  if (!failure.partition() || failure.partition()->topic == job_.options.progress_topic) return false;
+  topic_copy& topic = job_.with_target(failure.partition()->topic);
   const auto advice = advice_for_topic(failure);
-  if (!advice || !failure.partition() || failure.partition()->topic == job_.options.progress_topic) return false;
-  job_.end(job_.with_target(failure.partition()->topic), failure.with_context(job_.target.role).message() + *advice);
+  // The producer cancels the records after a rejected one.
+  if (!advice) return failure == client_errc::cancelled && topic.has_ended();
+  job_.end(topic, failure.with_context(job_.target.role).message() + *advice);
   return true;
 }
 

@@ -6,6 +6,7 @@
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/group_mover.hpp"
+#include "cli/session/group_names.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 
@@ -51,6 +52,32 @@ void check_deleted(copy_job& job, findings& found) {
   }
 }
 
+/// Records that runs have left out get only a warning once both logs begin after them.
+void check_omitted(copy_job& job, findings& found) {
+  partition_offsets gap_ends;
+  for (const topic_copy* topic : job.active()) {
+    for (const auto& [number, part] : topic->partitions) {
+      if (part.stored && part.stored->lacks_records())
+        gap_ends[{topic->source.name, number}] = part.stored->complete_from;
+    }
+  }
+  if (gap_ends.empty()) return;
+  partition_spans sources = active_logs(job, job.source), targets = active_logs(job, job.target), before;
+  for (const auto& [where, offset] : translated(job, gap_ends)) {
+    const topic_partition target{job.topics.at(where.topic).target.name, where.partition};
+    if (offset >= 0 && sources[where].from >= gap_ends.at(where)) before[target] = {targets[target].from, offset};
+  }
+  topic_failures unreadable;
+  const partition_offsets older = job.target.first_records(before, &unreadable);
+  for (const auto& [where, offset] : gap_ends) {
+    const topic_copy& topic = job.topics.at(where.topic);
+    const topic_partition target{topic.target.name, where.partition};
+    check_complete(*topic.partitions.at(where.partition).stored, to_string(where), found);
+    if (before.contains(target) && !older.contains(target) && !unreadable.contains(target.topic))
+      found.back().remedy = finding::needs::nothing;
+  }
+}
+
 }  // namespace
 
 void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
@@ -93,6 +120,38 @@ partition_spans observe_source(copy_job& job) {
   return logs;
 }
 
+void name_other_groups(copy_job& job, output& out) {
+  const auto note = [&job](const std::string& group, const topic_partition& where) {
+    if (job.topics.contains(where.topic) && std::ranges::count(job.options.groups, group) == 0)
+      job.warn("group " + group + " also reads " + where.topic + ", but is not moved; --groups does not name it");
+  };
+  failures wrong;
+  try {
+    admin_session& admin = job.source.admin;
+    std::vector<std::string> sharing;
+    std::vector<group_query> queries;
+    for (const group_description& group : admin->describe_groups(names_or_all(admin, {}, wrong))) {
+      if (group.failure == broker_errc::group_id_not_found || !wrong.passes(group.failure)) continue;
+      group.type == group_type::share ? sharing.push_back(group.group_id) : queries.push_back({group.group_id});
+      for (const described_member& member : group.members) {
+        for (const topic_partition& where : member.assignment) note(group.group_id, where);
+      }
+    }
+    for (const group_offsets& group : admin->list_group_offsets(queries)) {
+      wrong.add(group.failure);
+      for (const group_offset_result& each : group.offsets) note(group.group_id, each.stored.partition);
+    }
+    for (const share_group_offsets& group : admin->list_share_group_offsets(sharing)) {
+      wrong.add(group.failure);
+      for (const share_offset& each : group.offsets) note(group.group_id, each.partition);
+    }
+    wrong.end(out);
+  } catch (const error& failure) {
+    if (failure == client_errc::closed) throw;
+    job.warn("cannot tell whether more groups read these topics: " + failure.message());
+  }
+}
+
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {
   for (const topic_copy* topic : job.active()) {
     const auto doubt = [&](const char* text) {
@@ -101,10 +160,9 @@ void check_cut_over(copy_job& job, const partition_spans& observed, findings& fo
     if (topic->target.partitions.size() > topic->source.partitions.size())
       doubt(" has additional partitions, in which no group gets an offset");
     if (topic->state() == std::string_view("mixed")) doubt(" has records of another writer between the copied ones");
-    for (const auto& [number, part] : topic->partitions) {
-      if (part.stored) check_complete(*part.stored, to_string(topic_partition{topic->source.name, number}), found);
-    }
+    if (topic->state() == std::string_view("repeated")) doubt(" has some records twice or out of order");
   }
+  check_omitted(job, found);
   check_deleted(job, found);
   std::vector<std::string> changed;
   for (const auto& [where, log] : active_logs(job, job.source)) {

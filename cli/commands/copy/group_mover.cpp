@@ -116,6 +116,19 @@ std::vector<group_mover::group_view> group_mover::look_up() {
   return groups;
 }
 
+bool group_mover::has_committed(const group_view& group) {
+  if (!group.in_source.members.empty() || group.offsets.failure) return false;
+  partition_offsets offsets;
+  for (const group_offset_result& each : group.offsets.offsets) {
+    if (job_.topics.contains(each.stored.partition.topic)) offsets[each.stored.partition] = each.stored.offset;
+  }
+  return observed_.try_emplace(group.name, offsets).first->second != offsets;
+}
+
+void group_mover::observe() {
+  for (const group_view& group : look_up()) has_committed(group);
+}
+
 void group_mover::preview(findings& found) {
   for (const group_view& group : look_up()) {
     const std::string obstacle = obstacle_of([&] {
@@ -177,8 +190,13 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
   for (const group_offset_result& each : group.offsets.offsets) {
     const topic_partition& where = each.stored.partition;
     const auto found = job_.topics.find(where.topic);
-    if (found == job_.topics.end() && (each.stored.offset >= 0 || each.failure)) others.insert(where.topic);
-    if (found == job_.topics.end() || !job_.is_selected(where.partition)) continue;
+    const bool is_copied = found != job_.topics.end();
+    if (!is_copied || !job_.is_selected(where.partition)) {
+      // Within a cluster, the group keeps reading its other topics where they are.
+      if ((each.stored.offset >= 0 || each.failure) && (is_copied || job_.options.has_own_target))
+        others.insert(is_copied ? to_string(where) : where.topic);
+      continue;
+    }
     job_.source.check(each.failure);
     if (each.stored.offset < 0) continue;
     const topic_copy& topic = found->second;
@@ -193,7 +211,9 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
     check_no_members(job_.target, group.in_target);
     throw std::runtime_error("it has no committed offsets for the source");
   }
-  if (others.empty() || !job_.options.has_own_target) return positions;
+  if (job_.options.cuts_over && has_committed(group))
+    throw std::runtime_error("it still commits offsets in the source; stop its consumers");
+  if (others.empty()) return positions;
   const std::string text = " also reads " + list_names({others.begin(), others.end()});
   if (job_.options.cuts_over)
     throw std::runtime_error("it" + text +

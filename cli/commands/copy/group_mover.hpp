@@ -24,6 +24,9 @@ class group_mover {
   /// `job` must outlive this.
   explicit group_mover(copy_job& job) : job_(job) {}
 
+  /// For a cut-over: a group whose offsets change from now on is not moved. Consumers that assign partitions themselves
+  /// commit without being members.
+  void observe();
   /// Says before the copy which groups could not be moved as they are now. For a cut-over, these are findings.
   void preview(findings& found);
   /// Moves the groups whose offsets have changed since the last call. All pages must be committed. Returns a finding
@@ -52,6 +55,9 @@ class group_mover {
   /// Asks for all groups at once.
   [[nodiscard]] std::vector<group_view> look_up();
 
+  /// Whether the group's offsets for the copied topics differ from those of the first call.
+  bool has_committed(const group_view& group);
+
   // These throw std::runtime_error or kafka::error with the reason why the group stays as it is.
   [[nodiscard]] group_positions positions_of(const group_view& group);
   void check_copied(const group_positions& positions, bool is_preview);
@@ -66,6 +72,7 @@ class group_mover {
   void move(const group_view& group);
 
   copy_job& job_;
+  std::map<std::string, partition_offsets> observed_;
   /// The source offsets with which each group was last moved.
   std::map<std::string, partition_offsets> moved_;
   /// The index of the group with which the next call begins.

@@ -31,10 +31,11 @@ void search_for_others(copy_job& job, const partition_spans& spans, const acknow
     target_watch& watch = part_at(job, where).watch;
     watch.first_other = record.offset();
     watch.is_late_run = job.progress.is_from_run(job.with_target(where.topic).name, record);
-    if (watch.is_late_run)
-      job.warn("the target " + to_string(where) + " has some records twice from offset " +
-               std::to_string(record.offset()) +
-               " on, because it appended those of an earlier run late; no group is moved past them");
+    if (!watch.is_late_run) return false;
+    part_at(job, where).page.has_repeats = true;
+    job.warn("the target " + to_string(where) + " has some records twice from offset " +
+             std::to_string(record.offset()) +
+             " on, because it appended those of an earlier run late; no group is moved past them");
     return false;
   };
   topic_failures failed;

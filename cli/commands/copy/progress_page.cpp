@@ -161,6 +161,7 @@ std::string encode_page(const progress_page& page) {
                {"others_from", page.others_from},
                {"runs", encode_runs(page)}});
   text.pop_back();
+  if (page.has_repeats) text.insert(text.size() - 1, R"(,"repeats":true)");
   return text;
 }
 
@@ -186,6 +187,7 @@ progress_page decode_page(std::string_view text) {
                      .is_appended = flag_in(json, "appended"),
                      .may_repeat = flag_in(json, "may_repeat"),
                      .others_from = version == 1 ? -1 : number_in<std::int64_t>(json, "others_from", -1),
+                     .has_repeats = json.find("repeats") && flag_in(json, "repeats"),
                      .version = version};
   if (page.from < page.begin || page.next < page.from) reject_member("from");
   decode_runs(json.text_of("runs"), page);

@@ -44,6 +44,7 @@ class progress_topic {
   [[nodiscard]] bool is_from_run(const std::string& copy, const record_view& record) const {
     return stored(copy).producers.contains(record.batch().producer_id);
   }
+  [[nodiscard]] std::set<std::int64_t> producers_of(const std::string& copy) const { return stored(copy).producers; }
   /// Reads the pages of these copies again, including versions that compaction has not removed yet.
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 

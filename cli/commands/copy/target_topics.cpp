@@ -187,6 +187,24 @@ void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& so
         "may keep keys that were deleted since the last copy, which is older than the source's delete.retention.ms");
 }
 
+/// `queries` ask for the first record of each partition whose timestamp is too far ahead for the target.
+void check_future_records(copy_job& job, const std::vector<assignment>& queries) {
+  if (queries.empty()) return;
+  partition_spans spans;
+  for (const offset_result& each : job.source.admin->list_offsets(queries, true)) {
+    const partition_copy& part = job.topics.at(each.topic).partitions.at(each.partition);
+    if (!each.failure && each.offset >= part.page.next && each.offset < part.likely_end)
+      spans[{each.topic, each.partition}] = {each.offset, each.offset + 1};
+  }
+  // The lookup also finds aborted records.
+  for (const auto& [where, offset] : job.source.first_records(spans)) {
+    topic_copy& topic = job.topics.at(where.topic);
+    topic.found.push_back({finding::needs::force,
+                           "the target " + topic.target.name + " would reject the timestamp at offset " +
+                               std::to_string(offset) + " of " + to_string(where) + "; raise its " + future_limit_key});
+  }
+}
+
 std::size_t fewest_replicas(const topic_description& topic) {
   std::size_t fewest = SIZE_MAX;
   for (const partition_description& each : topic.partitions) fewest = std::min(fewest, each.replicas.size());
@@ -232,6 +250,7 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
   validate_creation(job, missing_targets(topics));
   std::map<std::string, std::int64_t> ages = sample_records(job, job.in_stage(topic_stage::selected), schemas);
 
+  std::vector<assignment> ahead;
   for (topic_copy* topic : job.in_stage(topic_stage::selected)) {
     const topic_settings source = settings_in(sources.at(topic));
     const topic_settings target =
@@ -250,7 +269,13 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
     check_settings(topic->target.name, source, target, age, topic->found);
     check_tombstones(job, *topic, source);
     if (!job.options.without_transactions) job.warn_about_markers(age);
+    const std::int64_t limit = timestamp_limit(target, future_limit_key), now = wall_clock_now();
+    if (limit >= std::min(timestamp_limit(source, future_limit_key), INT64_MAX - now)) continue;
+    for (const auto& [number, part] : topic->partitions) {
+      if (lag_of(part) > 0) ahead.push_back({topic->source.name, number, position::since(now + limit + 1)});
+    }
   }
+  check_future_records(job, ahead);
 }
 
 void create_targets(copy_job& job, const topic_list& topics) {

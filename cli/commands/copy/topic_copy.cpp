@@ -5,6 +5,12 @@
 
 namespace kafka::cli::copying {
 
+bool forwarded_records::contains(const record_view& record) const {
+  const auto run = runs.upper_bound({record.partition(), record.offset()});
+  if (run != runs.end() && run->first.first == record.partition() && run->second.target <= record.offset()) return true;
+  return !producers.empty() && producers.contains(record.batch().producer_id);
+}
+
 bool topic_copy::has_open_records() const noexcept {
   return std::ranges::any_of(partitions, [](const auto& each) { return each.second.open_read > 0; });
 }
@@ -24,6 +30,7 @@ const char* topic_copy::state() const noexcept {
   };
   if (!any([](const partition_copy& part) { return part.stored.has_value(); })) return "new";
   if (any([](const partition_copy& part) { return part.page.others_from >= 0; })) return "mixed";
+  if (any([](const partition_copy& part) { return part.page.has_repeats; })) return "repeated";
   if (lag() > 0) return "behind";
   if (any([](const partition_copy& part) { return part.page.lacks_records(); })) return "incomplete";
   return any([](const partition_copy& part) { return part.watch.first_other >= 0; }) ? "cut-over" : "current";

@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -40,6 +41,7 @@ struct partition_copy {
   bool is_held = false;
   /// Whether unlisted records of an earlier run may follow the listed ones.
   bool has_unlisted = false;
+  bool has_skipped_forwarded = false;
   target_watch watch = {};
 
   /// Where this command began, and the records of its committed transactions.
@@ -49,6 +51,16 @@ struct partition_copy {
   /// The same since the last commit.
   std::int64_t open_read = 0;
   std::int64_t open_written = 0;
+};
+
+/// The records that a copy in the other direction has written to a source.
+struct forwarded_records {
+  /// By partition and end offset in that source, which is their `target`.
+  std::map<std::pair<std::int32_t, std::int64_t>, offset_run> runs;
+  /// These also identify unlisted records, but compaction of the progress topic removes the older ones.
+  std::set<std::int64_t> producers;
+
+  [[nodiscard]] bool contains(const record_view& record) const;
 };
 
 /// README.md has a diagram.
@@ -73,6 +85,8 @@ struct topic_copy {
   topic_description target = {};
   std::optional<new_topic> to_create = {};
   std::map<std::int32_t, partition_copy> partitions = {};
+  /// Skipped on the way back.
+  forwarded_records forwarded = {};
 
   /// Not reported yet.
   findings found = {};

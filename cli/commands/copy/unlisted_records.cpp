@@ -20,7 +20,7 @@ class tail_comparison {
   void add(unlisted_tail& tail) {
     const progress_page& page = tail.match.page;
     tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
-    if (tail.target_log.from > page.target_end()) return doubt(tail, "the target has deleted records of that run");
+    if (tail.target_log.from > page.target_end()) return give_up(tail, "the target has deleted records of that run");
     entries_[{tail.topic->source.name, page.partition}].tail = &tail;
   }
 
@@ -60,6 +60,15 @@ class tail_comparison {
         *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
   }
 
+  /// For a tail that cannot be compared, whose records are therefore all copied again.
+  void give_up(unlisted_tail& tail, const std::string& cause) {
+    progress_page& page = tail.match.page;
+    // Its first offset may be a marker.
+    if (!page.is_appended && tail.target_log.to > std::max(tail.target_log.from, page.target_end() + 1))
+      page.has_repeats = true;
+    doubt(tail, cause);
+  }
+
   /// `tail` still has the stored page.
   void warn_about_others(const unlisted_tail& tail, const tail_match& match) {
     if (match.page.others_from != tail.match.page.others_from)
@@ -97,7 +106,7 @@ class tail_comparison {
     job_.target.scan(spans, note, &failed);
     std::erase_if(entries_, [&](const auto& each) {
       const auto failure = failed.find(each.second.tail->topic->target.name);
-      if (failure != failed.end()) doubt(*each.second.tail, "the target cannot be read: " + failure->second.name());
+      if (failure != failed.end()) give_up(*each.second.tail, "the target cannot be read: " + failure->second.name());
       return failure != failed.end() || each.second.target.empty();
     });
   }
@@ -112,6 +121,7 @@ class tail_comparison {
     const auto note = [&](const topic_partition& where, const record_view& record) {
       entry& each = entries_.at(where);
       const progress_page& page = each.tail->match.page;
+      if (each.tail->topic->forwarded.contains(record)) return true;
       if (page.time_to >= 0 && (record.timestamp() < page.time_from || record.timestamp() >= page.time_to)) {
         each.has_omitted = true;
         return true;

@@ -52,6 +52,14 @@ TEST_CASE("the optional members of a claim and a heartbeat keep their meaning") 
   for (const bool is_stalled : {false, true}) CHECK(decode_heartbeat(encode_heartbeat(is_stalled)) == is_stalled);
 }
 
+TEST_CASE("a page has the member for repeats only if there are some") {
+  std::string text = encode_page({});
+  CHECK_FALSE(decode_page(text).has_repeats);
+  text.insert(text.size() - 1, R"(,"repeats":true)");
+  CHECK(decode_page(text).has_repeats);
+  CHECK(encode_page({.has_repeats = true}) == text);
+}
+
 TEST_CASE("of two claims for a copy the later one or else exactly one has the higher rank") {
   const run_claim first{.run = "b", .turn = 1}, later{.run = "a", .turn = 2}, rival{.run = "c", .turn = 1};
   CHECK((later.outranks(first) && !first.outranks(later)));

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// Finds the records that were copied forward, which the way back must not return; see README.md.
+#include "cli/commands/copy/copy_plan.hpp"
+#include "cli/commands/copy/tail_match.hpp"
+
+namespace kafka::cli::copying {
+namespace {
+
+/// By partition of this run's source, the last page of the copy that has written to it.
+using forward_pages = std::map<topic_partition, progress_page>;
+
+/// After a truncation, the listed offsets may belong to the application's records. The last listed one shows that.
+void drop_truncated(copy_job& job, const topic_list& topics, forward_pages& pages) {
+  if (pages.empty()) return;
+  topic_failures unreadable;
+  const auto end = copy_cluster::up_to::high_watermark;
+  partition_spans logs = job.source.logs_of(source_partitions(job, topics), end, &unreadable), copies, originals;
+  std::erase_if(pages, [&logs](const auto& each) { return logs[each.first].to < each.second.target_end(); });
+  for (const auto& [where, page] : pages) {
+    copies[where] = {page.target_end() - 1, page.target_end()};
+    originals[{job.topics.at(where.topic).target.name, where.partition}] = {page.source_end() - 1, page.source_end()};
+  }
+  std::map<topic_partition, std::uint64_t> hashes;
+  const auto note = [&](const topic_partition& where, const record_view& record) {
+    hashes[{job.with_target(where.topic).source.name, where.partition}] = hash_of(record);
+    return false;
+  };
+  const auto compare = [&](const topic_partition& where, const record_view& record) {
+    if (hashes.contains(where) && hashes.at(where) != hash_of(record)) pages.erase(where);
+    return false;
+  };
+  job.target.scan(originals, note, &unreadable);
+  job.source.scan(copies, compare, &unreadable, end);
+}
+
+void read_forwarded(copy_job& job, const topic_list& topics, progress_topic& progress) {
+  progress.read_all();
+  std::map<std::string, topic_copy*, std::less<>> by_name;
+  std::set<std::string_view> names;
+  forward_pages last;
+  for (topic_copy* topic : topics) {
+    const std::string name = copy_name(job.target.description.cluster_id, topic->target.name, topic->source.name);
+    for (const auto& [number, page] : progress.pages_of(name)) {
+      if (number >= std::ssize(topic->target.partitions) || ids_differ(page.source_id, topic->target.id) ||
+          ids_differ(page.target_id, topic->source.id) || (page.is_appended && !job.options.has_own_target))
+        continue;
+      names.insert(by_name.try_emplace(name, topic).first->first);
+      topic->forwarded.producers.merge(progress.producers_of(name));
+      if (page.records > 0) last[{topic->source.name, number}] = page;
+    }
+  }
+  drop_truncated(job, topics, last);
+  if (last.empty()) return;
+  progress.for_each_page(names, [&](std::string_view name, const progress_page& page) {
+    topic_copy& topic = *by_name.find(name)->second;
+    const auto valid = last.find({topic.source.name, page.partition});
+    if (valid == last.end() || valid->second.started != page.started) return;
+    for (const offset_run& run : page.runs) topic.forwarded.runs[{page.partition, run.target + run.count}] = run;
+  });
+}
+
+}  // namespace
+
+void find_forwarded(copy_job& job, const topic_list& topics) {
+  if (topics.empty()) return;
+  for (const std::string& name : std::set<std::string>{job.options.progress_topic, default_progress_topic}) {
+    progress_topic progress(job.source, name);
+    try {
+      read_forwarded(job, topics, progress);
+    } catch (const error& failure) {
+      if (failure != broker_errc::topic_authorization_failed) throw;
+      job.warn("cannot tell which records came from the target without the Read permission on the source's " + name);
+    }
+  }
+}
+
+}  // namespace kafka::cli::copying
