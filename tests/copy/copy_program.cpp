@@ -64,6 +64,7 @@ class copy_program {
     allow(&copy_program::disturb_requests, 50, 3);
     allow(&copy_program::disturb_node, 30, 1);
     allow(&copy_program::slow_down, 30, 1);
+    allow(&copy_program::reject, 35, 2);
   }
 
   /// The group `all` reads every topic, and each topic has a group of its own name.
@@ -160,6 +161,16 @@ class copy_program {
     both_.write(any_partition(), between(1, one_of({3, 40})), codec_, one_of({10U, 10U, 2000U}));
   }
 
+  void reject() {
+    const topic_partition where = any_partition();
+    if (!both_.target_has(where)) return;
+    const bool is_strict = chance(70);
+    both_.limit_timestamps(where.topic, is_strict);
+    if (!is_strict) return;
+    both_.write_ahead(where);
+    both_.write(where, between(1, 40), codec_, one_of({10U, 2000U}));
+  }
+
   void consume() {
     const topic_partition where = any_partition();
     const std::string group = chance(50) ? "all" : where.topic;
@@ -183,6 +194,7 @@ class copy_program {
     if (!both_.topics.at(where.topic).is_compacted) return;
     const bool is_target = chance(30) && both_.target_has(where);
     note({is_target ? "the target " : "the source ", to_string(where), " is compacted"});
+    both_.topics.at(where.topic).was_target_cleaned |= is_target;
     (is_target ? both_.target : both_.source).compact(where.topic, where.partition);
   }
 
@@ -254,7 +266,8 @@ class copy_program {
         stop_followers();
         judge_.start_afresh(name);
       }
-      needs_force |= judge_.may_have_lost(name);
+      if (topic.has_rejected && both_.target_has({name, 0})) both_.limit_timestamps(name, false);
+      needs_force |= judge_.may_have_lost(name) || judge_.may_repeat(name);
       complete_groups(name);
     }
     if (!needs_force && chance(15)) cut_over_too_early();
@@ -265,10 +278,58 @@ class copy_program {
     }
     words groups = names_;
     groups.emplace_back("all");
-    cli_process& last = judge_.start(names_, groups, options).process;
-    if (last.wait() != 0) broken("last-run-fails", {last.name, ": ", last.failure});
+    cli_process* last = &judge_.start(names_, groups, options).process;
+    // It may be the first to find repeats. The judge decides whether they have a cause.
+    if (last->wait() != 0 && last->said("twice or out of order")) {
+      options.emplace_back("--force");
+      last = &judge_.start(names_, groups, options).process;
+    }
+    if (last->wait() != 0) broken("last-run-fails", {last->name, ": ", last->failure});
     stop_followers();
-    if (last.exit_code == 0) judge_.judge_status(any_in(names_));
+    if (last->exit_code != 0) return;
+    judge_.judge_status(any_in(names_));
+    if (chance(40)) take_way_back(any_partition());
+  }
+
+  /// Returns when the run has ended, which may be by a kill soon after it has written to the partition.
+  static void wait_or_kill(cli_process& run, const fake_cluster& cluster, const topic_partition& where) {
+    const auto end = [&] { return cluster.end_offset(where.topic, where.partition); };
+    const std::int64_t before = end();
+    if (chance(40) && pass_until([&] { return end() > before; }, 8s, 20ms)) return run.end();
+    if (run.wait() != 0) broken("needless-failure", {run.name, ": ", run.failure});
+  }
+
+  /// The application may first continue in the source, and move later.
+  void take_way_back(const topic_partition& where) {
+    const auto back = [&]() -> cli_process& {
+      return both_.copy_back(in_any_mode({where.topic, "--append", "-o", "newest"}));
+    };
+    const auto complete_back = [&] {
+      if (cli_process& run = back(); run.wait() != 0) broken("needless-failure", {run.name, ": ", run.failure});
+    };
+    const auto source_numbers = [&] {
+      std::vector<int> numbers;
+      for (const record& each : committed_records(both_.source, where)) numbers.push_back(number_of(each.value));
+      return numbers;
+    };
+    complete_back();
+    for (int left = between(0, 2); left > 0; --left) {
+      both_.write(where, between(1, 40), codec_);
+      wait_or_kill(both_.copy(in_any_mode({where.topic})), both_.target, where);
+    }
+    pass(80s);  // a killed run's transaction times out
+    if (chance(30)) both_.target.compact(progress_topic, 0);
+    std::vector<int> expected = source_numbers();
+    if (chance(50)) complete_back();
+    for (int left = between(0, 20); left > 0; --left) {
+      const std::string number = std::to_string(expected.emplace_back(both_.next_number++));
+      both_.target.append(where.topic, where.partition, {{.key = number, .value = number}});
+    }
+    wait_or_kill(back(), both_.source, where);
+    complete_back();
+    if (const std::vector<int> found = source_numbers(); found != expected)
+      broken("wrong-way-back", {"the source ", to_string(where), " has ", found.size(),
+                                " records, which are not the expected ", expected.size()});
   }
 
   const fake_cluster_options source_options_ = any_side("source");

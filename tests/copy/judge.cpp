@@ -90,7 +90,12 @@ bool copy_judge::has_cause_in(const judged_run& run, const std::string& topic) {
   const source_topic& known = both_.topics.at(topic);
   const bool cuts_over = process.has("--cut-over");
   if (known.recreated || (process.said("taken over") && has_rival(run, topic))) return true;
+  if (known.has_rejected && (process.said("INVALID_TIMESTAMP") || process.said("would reject the timestamp")))
+    return true;
+  const auto has_committed = [this](const auto& each) { return both_.at(each.first).groups != each.second; };
+  if (cuts_over && process.said("still commits") && std::ranges::any_of(run.group_offsets, has_committed)) return true;
   if (!process.has("--force")) {
+    if (cuts_over && process.said("twice or out of order") && may_repeat(topic)) return true;
     const auto lacks_offset = [&run](const auto& each) {
       return std::ranges::any_of(run.groups, [&each](const std::string& group) {
         return (group == "all" || group == each.first.topic) && !each.second.contains(group);
@@ -161,7 +166,8 @@ void copy_judge::judge_cut_over(const judged_run& run) {
   if (run.process.has("--force")) return;
   for (const std::string& topic : run.topics) {
     if (both_.topics.at(topic).target_expires) unsafe({"the target ", topic, " keeps less than its source"});
-    if (lacks_records(topic, run.next_number)) unsafe({"the target ", topic, " lacks records"});
+    if (has_repeats(topic)) unsafe({"the target ", topic, " has records twice"});
+    if (has_gap(topic, run.next_number)) unsafe({"the target ", topic, " lacks records"});
   }
 }
 
@@ -169,7 +175,8 @@ void copy_judge::judge_status(const std::string& topic) {
   cli_process& status = both_.copy({topic, "--status"});
   if (status.wait() != 0) return broken("needless-failure", {status.name, ": ", status.failure});
   const bool is_current = status.printed.find("\tcurrent\t") != std::string::npos;
-  if (is_current ? lacks_records(topic, both_.next_number) : !may_have_lost(topic) && !may_repeat(topic))
+  if (is_current ? lacks_records(topic, both_.next_number) || has_repeats(topic)
+                 : !may_have_lost(topic) && !may_repeat(topic))
     broken("wrong-status", {status.printed});
 }
 
@@ -278,12 +285,32 @@ bool copy_judge::lacks_records(const std::string& topic, int due) {
   });
 }
 
-/// Only a run without transactions that could not finish its requests leaves doubt.
+bool copy_judge::has_gap(const std::string& topic, int due) {
+  return std::ranges::any_of(both_.partitions_of(topic), [&](const topic_partition& where) {
+    const std::vector<record> copied = both_.copied(where);
+    return std::ranges::any_of(missing(where, copied, due), [&](int number) {
+      return both_.at(where).records.at(number).deleted == never ||
+             (!copied.empty() && number_of(copied.front().value) < number);
+    });
+  });
+}
+
+bool copy_judge::has_repeats(const std::string& topic) {
+  return std::ranges::any_of(both_.partitions_of(topic), [this](const topic_partition& where) {
+    const std::vector<record> copied = both_.copied(where);
+    return std::ranges::adjacent_find(copied, std::greater_equal(),
+                                      [](const record& each) { return number_of(each.value); }) != copied.end();
+  });
+}
+
+/// Only a run without transactions leaves doubt: if it could not finish its requests, or if the target was compacted
+/// after it had failed.
 bool copy_judge::may_repeat(const std::string& topic) const {
   bool has_cause = false, is_said = false;
   for (const judged_run& run : runs_) {
     if (!copies(run, topic)) continue;
-    has_cause |= run.process.has("--no-transactions") && run.process.exit_code > 128;
+    const bool is_unmatched = run.process.said("INVALID_TIMESTAMP") && both_.topics.at(topic).was_target_cleaned;
+    has_cause |= run.process.has("--no-transactions") && (run.process.exit_code > 128 || is_unmatched);
     is_said |= run.process.said("twice");
   }
   return has_cause && is_said;

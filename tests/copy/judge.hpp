@@ -44,6 +44,7 @@ class copy_judge {
 
   /// Whether retention has deleted offsets that no successful run had covered.
   [[nodiscard]] bool may_have_lost(const std::string& topic);
+  [[nodiscard]] bool may_repeat(const std::string& topic) const;
 
  private:
   /// What the successful runs have covered of a partition.
@@ -68,8 +69,10 @@ class copy_judge {
   /// The committed records before `due`, or before a copied one, that the target should have and does not.
   [[nodiscard]] std::vector<int> missing(const topic_partition& where, const std::vector<record>& copied, int due);
   [[nodiscard]] bool lacks_records(const std::string& topic, int due);
+  /// The same, except for records before the starts of both logs.
+  [[nodiscard]] bool has_gap(const std::string& topic, int due);
+  [[nodiscard]] bool has_repeats(const std::string& topic);
   [[nodiscard]] bool has_last_records(const std::string& topic);
-  [[nodiscard]] bool may_repeat(const std::string& topic) const;
   [[nodiscard]] bool is_loss_accepted(const topic_partition& where) const;
   /// The number of the first record at or after this offset of the source, or of the next to be written.
   [[nodiscard]] int number_at(const topic_partition& where, std::int64_t offset);

@@ -11,6 +11,7 @@ namespace {
 
 fake_cluster_options completed(fake_cluster_options options, std::uint64_t seed) {
   options.seed = seed;
+  options.broker_configs["log.message.timestamp.after.max.ms"] = "86400000";
   options.auto_create_topics = false;
   options.default_replication_factor = static_cast<std::int16_t>(options.nodes);
   options.recorded_requests_max = 1;
@@ -20,6 +21,14 @@ fake_cluster_options completed(fake_cluster_options options, std::uint64_t seed)
 fake_topic_options settings_for(bool is_compacted, bool expires) {
   if (expires) return {.configs = {{"retention.ms", "604800000"}}};
   return {.configs = {{"retention.ms", "-1"}, {"cleanup.policy", is_compacted ? "compact" : "delete"}}};
+}
+
+cli_process& start_copy(const fake_cluster& from, const fake_cluster& to, words arguments) {
+  arguments.insert(arguments.begin(), "copy");
+  arguments.insert(arguments.end(), {"-b", from.bootstrap_servers(), "--to-brokers", to.bootstrap_servers()});
+  // All runs would share the library's workers, which die with the run that has started them.
+  arguments.insert(arguments.end(), {"-X", "compression.threads=0", "--to-property", "compression.threads=0"});
+  return cli_process::start(std::move(arguments));
 }
 
 }  // namespace
@@ -51,11 +60,11 @@ migration::~migration() {
 }
 
 cli_process& migration::copy(words arguments) {
-  arguments.insert(arguments.begin(), "copy");
-  arguments.insert(arguments.end(), {"-b", source.bootstrap_servers(), "--to-brokers", target.bootstrap_servers()});
-  // All runs would share the library's workers, which die with the run that has started them.
-  arguments.insert(arguments.end(), {"-X", "compression.threads=0", "--to-property", "compression.threads=0"});
-  return cli_process::start(std::move(arguments));
+  return start_copy(source, target, std::move(arguments));
+}
+
+cli_process& migration::copy_back(words arguments) {
+  return start_copy(target, source, std::move(arguments));
 }
 
 void migration::count_request() {
@@ -111,7 +120,7 @@ void migration::add_partition(const std::string& topic) {
 }
 
 void migration::send(producer& writer, const topic_partition& where, int count, std::size_t size,
-                     source_record::status state) {
+                     source_record::status state, timestamp_ms time) {
   const std::int64_t first = source.end_offset(where.topic, where.partition);
   note({to_string(where), " gets the records ", next_number, " to ", next_number + count - 1, " at offset ", first});
   for (int left = count; left > 0; --left) {
@@ -119,7 +128,12 @@ void migration::send(producer& writer, const topic_partition& where, int count, 
     const std::string key = std::to_string(chance(50) ? next_number : -between(1, 4));
     const std::string value = joined({next_number++, std::string(size, '.')});
     const header headers[] = {{"key", key}};
-    writer.send({.topic = where.topic, .key = key, .value = value, .headers = headers, .partition = where.partition},
+    writer.send({.topic = where.topic,
+                 .key = key,
+                 .value = value,
+                 .headers = headers,
+                 .timestamp = time,
+                 .partition = where.partition},
                 detached);
   }
   raise(writer.flush());
@@ -132,6 +146,21 @@ void migration::write(const topic_partition& where, int count, compression codec
   if (codec != compression::none) note({"the next records are compressed with ", to_string(codec)});
   producer writer({.bootstrap_servers = source.bootstrap_servers(), .compression = codec});
   send(writer, where, count, size, source_record::status::committed);
+}
+
+void migration::write_ahead(const topic_partition& where) {
+  note({"the next record is two hours ahead"});
+  producer writer({.bootstrap_servers = source.bootstrap_servers()});
+  send(writer, where, 1, 10, source_record::status::committed,
+       (std::chrono::system_clock::now().time_since_epoch() + 2h) / 1ms);
+}
+
+void migration::limit_timestamps(const std::string& topic, bool is_strict) {
+  note({"the target ", topic, is_strict ? " rejects" : " accepts", " records that are ahead"});
+  admin client({.bootstrap_servers = target.bootstrap_servers()});
+  const config_change limit{"message.timestamp.after.max.ms", is_strict ? "3600000" : "86400000"};
+  raise(client.alter_configs({{{config_resource::kind::topic, topic}, {limit}}}).at(0).failure);
+  topics.at(topic).has_rejected |= is_strict;
 }
 
 void migration::open_transaction(const topic_partition& where, int count) {
@@ -199,10 +228,14 @@ bool migration::target_has(const topic_partition& where) const {
 
 std::vector<record> migration::copied(const topic_partition& where) const {
   if (!target_has(where) || target.end_offset(where.topic, where.partition) == 0) return {};
-  admin client({.bootstrap_servers = target.bootstrap_servers()});
+  return committed_records(target, where);
+}
+
+std::vector<record> committed_records(const fake_cluster& cluster, const topic_partition& where) {
+  admin client({.bootstrap_servers = cluster.bootstrap_servers()});
   const offset_result end = client.list_offsets({{where.topic, where.partition, position::newest()}}, true).at(0);
   raise(end.failure);
-  consumer reader({.bootstrap_servers = target.bootstrap_servers(), .read_committed = true});
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .read_committed = true});
   reader.assign(std::vector<assignment>{{where.topic, where.partition, position::oldest()}});
   std::vector<record> all;
   while (reader.position_of(where).value_or(0) < end.offset) {

@@ -43,10 +43,14 @@ struct source_topic {
   std::optional<millis> recreated;
   /// Whether the target deletes records sooner than the source.
   bool target_expires = false;
+  /// Whether the target has ever had a timestamp limit that a record exceeds, and has ever been compacted.
+  bool has_rejected = false;
+  bool was_target_cleaned = false;
 };
 
 [[nodiscard]] int number_of(const std::optional<std::string>& value);
 [[nodiscard]] bool is_from_copy(const fake_request& request);
+[[nodiscard]] std::vector<record> committed_records(const fake_cluster& cluster, const topic_partition& where);
 
 class migration {
  public:
@@ -55,6 +59,7 @@ class migration {
 
   /// Starts `kafka-cli copy` with these arguments and the two clusters.
   cli_process& copy(words arguments);
+  cli_process& copy_back(words arguments);
   /// Returns when the runs have sent this many more requests, or false after `limit`. `at_once` is called before the
   /// last of them is handled.
   bool await_requests(int count, millis limit, std::function<void()> at_once = {});
@@ -66,6 +71,10 @@ class migration {
   void add_partition(const std::string& topic);
 
   void write(const topic_partition& where, int count, compression codec = compression::none, std::size_t size = 10);
+  /// Writes a record whose timestamp is two hours ahead.
+  void write_ahead(const topic_partition& where);
+  /// Sets whether the target rejects such records.
+  void limit_timestamps(const std::string& topic, bool is_strict);
   /// At most one is open at a time.
   void open_transaction(const topic_partition& where, int count);
   void end_transaction(bool commits);
@@ -86,7 +95,8 @@ class migration {
   std::optional<topic_partition> open_partition;
 
  private:
-  void send(producer& writer, const topic_partition& where, int count, std::size_t size, source_record::status state);
+  void send(producer& writer, const topic_partition& where, int count, std::size_t size, source_record::status state,
+            timestamp_ms time = -1);
   void count_request();
 
   std::optional<producer> transaction_;
