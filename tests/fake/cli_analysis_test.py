@@ -122,13 +122,27 @@ class Analysis(CliTest):
 
     def test_the_text_has_bars_and_shows_binary_and_long_keys_safely(self):
         name = self.topic(2)
-        keys = [("\x1b[2J", 0)] * 80 + [("x" + "\u00fc" * 100, 0)] * 120 + [(None, 1)] * 100
+        keys = [("\x1b[2J", 0)] * 140 + [("x" + "\u00fc" * 100, 0)] * 60 + [(None, 1)] * 100
         self.fill(name, ({"key": key, "partition": partition, "value": ""} for key, partition in keys))
         text = self.out("topics", "analyze", name).decode()
-        self.assertRegex(text, r"\n0 +200 +24440 +66.6% +#{30}\n1 +100 +0 +33.3% +#{15}\n")
-        self.assertIn("The key 0x1b5b324a has 40.0% of the records of partition 0.", text)
+        self.assertRegex(text, r"\n0 +200 +12620 +66.6% +#{30}\n1 +100 +0 +33.3% +#{15}\n")
+        self.assertIn("The key 0x1b5b324a has 70.0% of the records of partition 0. Its last record is at offset 139.", text)
         self.assertIn('"x' + "\u00fc" * 47 + '"...', text)
         self.assertNotIn("\x1b", text)
+
+    def test_keys_that_look_alike_come_with_the_offsets_of_their_last_records(self):
+        name = self.topic()
+        self.fill(name, ({"key": "k" * 100 + end, "value": ""} for end in "abaacb"))
+        for ranking in ("keys_by_records", "keys_by_bytes"):
+            self.assertEqual([each["last_offset"] for each in self.report(name)[ranking]["top"]], [3, 5, 4])
+
+    def test_a_key_is_hot_only_if_it_stands_out_in_its_partition_or_topic(self):
+        for number, (partitions, hot) in enumerate(((["abcd" * 50 + "a"], 0), (["a" * 100, "b" * 110], 0), (["a" * 100], 1),
+                                                    (["ab" * 100, "cdefgh"], 2), (["a" * 2000, "b" * 100 + "cd"], 2))):
+            name = f"standing-out-{number}"
+            self.run_cli("topics", "create", name, "--partitions", "2")
+            self.fill(name, ({"key": key, "value": "", "partition": at} for at, keys in enumerate(partitions) for key in keys))
+            self.assertEqual(kinds_of(self.report(name)).count("hot_key"), hot, number)
 
     def test_an_empty_topic_has_a_report_a_missing_one_fails_and_no_group_is_used(self):
         name = self.topic()

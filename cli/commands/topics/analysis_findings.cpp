@@ -19,8 +19,8 @@ class topic_judge {
     if (!of_.is_complete) add("incomplete", "Reading ended early, so the figures cover only a part of the range.");
     if (tally_.records == 0) return std::move(found_);
     if (of_.is_complete && scope_.partitions.size() > 1 && can_compare_partitions()) judge_partitions();
-    judge_keys(of_.by_records, &counts::records, "records");
-    judge_keys(of_.by_bytes, &counts::bytes, "bytes");
+    judge_keys(of_.by_records, &counts::records, &counts::keyed_records, "records");
+    judge_keys(of_.by_bytes, &counts::bytes, &counts::keyed_bytes, "bytes");
     judge_partitioner();
     judge_batches();
     if (scope_.is_compacted == true) {
@@ -75,16 +75,31 @@ class topic_judge {
     return true;
   }
 
-  void judge_keys(const hot_keys::ranking& ranking, measure by, const char* unit) {
+  /// Among few keys, each has a large share. So a hot key must also have twice the mean weight of the other keys, in
+  /// its partition or in the topic.
+  [[nodiscard]] bool stands_out(const hot_keys::entry& key, measure keyed) const {
+    const auto is_above = [&](const counts& in) {
+      return in.keys > 1 && key.at_least >= 2 * (in.*keyed - key.at_least) / (in.keys - 1);
+    };
+    counts topic;
+    for (const counts& each : tally_.partitions) {
+      topic.keys += each.keys;
+      topic.*keyed += each.*keyed;
+    }
+    return topic.keys == 1 || is_above(topic) || is_above(of_.counts_of(key.partition));
+  }
+
+  void judge_keys(const hot_keys::ranking& ranking, measure by, measure keyed, const char* unit) {
     constexpr std::size_t named_max = 3;
     for (const hot_keys::entry& key : ranking.keys) {
       const counts& in = of_.counts_of(key.partition);
-      if (in.records < judged_min || 5 * key.at_least < in.*by) continue;
+      if (in.records < judged_min || 5 * key.at_least < in.*by || !stands_out(key, keyed)) continue;
       if (named_.size() == named_max || std::count(named_.begin(), named_.end(), key.hash) > 0) continue;
       named_.push_back(key.hash);
       add("hot_key", "The key " + hot_key_text(key) + (key.at_least == key.at_most ? " has " : " has at least ") +
                          percentage_text(key.at_least, in.*by) + " of the " + unit + " of partition " +
-                         std::to_string(key.partition) + '.');
+                         std::to_string(key.partition) + ". Its last record is at offset " +
+                         std::to_string(key.offset) + '.');
     }
   }
 

@@ -10,7 +10,8 @@ std::size_t hot_keys::hash_of(std::int32_t partition, std::string_view key) noex
   return std::hash<std::string_view>()(key) + static_cast<std::size_t>(partition) * 0x9E3779B1U;
 }
 
-bool hot_keys::add(std::size_t hash, std::int32_t partition, std::string_view key, std::uint64_t weight) {
+bool hot_keys::add(std::size_t hash, std::int32_t partition, std::int64_t offset, std::string_view key,
+                   std::uint64_t weight) {
   for (std::size_t slot = hash % slot_count; slots_[slot] != 0; slot = (slot + 1) % slot_count) {
     entry& known = entries_[slots_[slot] - 1U];
     if (known.hash != hash || known.partition != partition || known.size != key.size() ||
@@ -18,10 +19,11 @@ bool hot_keys::add(std::size_t hash, std::int32_t partition, std::string_view ke
       continue;
     known.at_least += weight;
     known.at_most += weight;
+    known.offset = offset;
     return false;
   }
   if (used_ == capacity) evict();
-  append({weight, evicted_ + weight, hash, partition, static_cast<std::uint32_t>(key.size()), key.data()});
+  append({weight, evicted_ + weight, hash, offset, partition, static_cast<std::uint32_t>(key.size()), key.data()});
   return true;
 }
 
@@ -30,7 +32,7 @@ void hot_keys::append(const entry& added) {
   char* const kept = prefixes_.data() + prefixes_used_;
   if (!prefix.empty()) std::memmove(kept, prefix.data(), prefix.size());
   prefixes_used_ += prefix.size();
-  entries_[used_] = {added.at_least, added.at_most, added.hash, added.partition, added.size, kept};
+  entries_[used_] = {added.at_least, added.at_most, added.hash, added.offset, added.partition, added.size, kept};
   std::size_t slot = added.hash % slot_count;
   while (slots_[slot] != 0) slot = (slot + 1) % slot_count;
   slots_[slot] = static_cast<std::uint16_t>(++used_);

@@ -23,6 +23,8 @@ class hot_keys {
     std::uint64_t at_least;
     std::uint64_t at_most;
     std::size_t hash;
+    /// Of the key's last record, which compaction and retention remove last.
+    std::int64_t offset;
     std::int32_t partition;
     std::uint32_t size;
     /// Valid until the next add().
@@ -44,7 +46,7 @@ class hot_keys {
 
   [[nodiscard]] static std::size_t hash_of(std::int32_t partition, std::string_view key) noexcept;
   /// Returns whether the key is new, or was evicted since its last record. Does not allocate.
-  bool add(std::size_t hash, std::int32_t partition, std::string_view key, std::uint64_t weight);
+  bool add(std::size_t hash, std::int32_t partition, std::int64_t offset, std::string_view key, std::uint64_t weight);
   [[nodiscard]] ranking top(std::size_t count) const;
 
  private:

@@ -60,13 +60,17 @@ void topic_tally::add_batch(const batch_description& batch, partition_counts& in
 
 void topic_tally::add_key(const record_view& record, std::uint64_t size, partition_counts& in) {
   const std::string_view key = record.key().view();
+  ++in.keyed_records;
+  in.keyed_bytes += size;
   key_sizes.add(std::ssize(key));
   const std::size_t hash = hot_keys::hash_of(record.partition(), key);
-  by_bytes.add(hash, record.partition(), key, size);
+  by_bytes.add(hash, record.partition(), record.offset(), key, size);
+  if (!by_records.add(hash, record.partition(), record.offset(), key, 1)) return;
+  ++in.keys;
   // Only new keys are checked, because a hot one may fit by chance. librdkafka sends empty keys anywhere.
-  if (!by_records.add(hash, record.partition(), key, 1) || key.empty()) return;
+  if (key.empty()) return;
   // Three more hashes of every key would cost as much as reading. The prime avoids the periods of generated keys.
-  if (++in.new_keys > 1000 && in.new_keys % 31 != 0) return;
+  if (in.keys > 1000 && in.keys % 31 != 0) return;
   ++checked_keys;
   for (std::size_t at = 0; at < known_partitioners.size(); ++at) {
     if (known_partitioners[at].partition_of(record.key(), static_cast<std::int32_t>(partitions.size())) ==

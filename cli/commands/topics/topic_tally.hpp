@@ -26,7 +26,11 @@ class topic_tally final : public record_sink {
     std::uint64_t records = 0;
     /// Of keys and values.
     std::uint64_t bytes = 0;
-    std::uint64_t new_keys = 0;
+    /// The same without the records that have a null key.
+    std::uint64_t keyed_records = 0;
+    std::uint64_t keyed_bytes = 0;
+    /// A key that hot_keys has evicted counts again.
+    std::uint64_t keys = 0;
     std::int64_t batch_end = -1;
   };
   /// A batch counts as a whole, even if the range has only a part of it.

@@ -20,7 +20,7 @@ TEST_CASE("the bounds of hot keys contain their exact weights, also for keys tha
     const std::size_t number = at % 10 == 0 ? at / 5000 : random() % key_count;
     const std::uint64_t weight = 1 + random() % weight_max;
     const std::string key = std::to_string(number);
-    sketch.add(hot_keys::hash_of(0, key), 0, key, weight);
+    sketch.add(hot_keys::hash_of(0, key), 0, 0, key, weight);
     exact[number] += weight;
     total += weight;
   }
@@ -44,7 +44,7 @@ TEST_CASE("hot keys are exact up to the capacity, and none is named among more k
   const auto add = [&sketch](std::size_t number) {
     const std::string key = std::string(hot_keys::prefix_max, 'k') + std::to_string(number / 2);
     const auto partition = static_cast<std::int32_t>(number % 2);
-    sketch.add(hot_keys::hash_of(partition, key), partition, key, 1);
+    sketch.add(hot_keys::hash_of(partition, key), partition, 0, key, 1);
   };
   for (std::size_t number = 0; number < hot_keys::capacity; ++number) add(number);
   CHECK(sketch.top(SIZE_MAX).keys.size() == hot_keys::capacity);
