@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
+#include <exception>
 #include <functional>
 #include <limits>
 #include <memory>
@@ -169,7 +170,14 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
   std::map<topic_partition, std::int64_t> too_short;
   made.failed = without_leader(admin, {chosen.begin(), chosen.end()});
-  std::erase_if(chosen, [&](const topic_partition& where) { return made.failed.contains(where); });
+  const auto has_failed = [&](const topic_partition& where) { return made.failed.contains(where); };
+  std::erase_if(chosen, has_failed);
+  // Before the last stable offsets, so that records that arrive in between do not look like a transaction.
+  std::map<topic_partition, offset_bounds> uncommitted;
+  if (config.read_committed) uncommitted = look_up_bounds(admin, {chosen.begin(), chosen.end()});
+  for (const auto& [where, bounds] : uncommitted)
+    if (bounds.failure) made.failed.emplace(where, bounds.failure);
+  std::erase_if(chosen, has_failed);
   auto logs = look_up_bounds(admin, chosen, begin, end, config.read_committed);
   check_times(admin, options.cluster, interrupted, begin, end, logs);
   std::erase_if(logs, [&](const auto& one) {
@@ -183,6 +191,8 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
     position from = found != counted.end() ? position::at(found->second) : begin_of(options.range.from, known);
     std::int64_t first = from.what() == position::kind::absolute ? from.value() : known.bounds.oldest;
     const auto last = end_of(options.range.until, known, options.stop_at_end);
+    if (last && *last < end_of(options.range.until, {uncommitted[where], -1, known.since_end}, options.stop_at_end))
+      made.blocked.emplace(where, *last);
     if (by_offset && last && *last <= first && first > known.bounds.newest) {
       if (config.offset_reset == offset_reset::none) {
         too_short.emplace(where, known.bounds.newest);
@@ -287,6 +297,7 @@ class reading {
           outage::clock::time_point starts_by)
       : options_(options),
         limits_(planned.limits),
+        blocked_(planned.blocked),
         timer_(timer),
         order_(order),
         work_(work),
@@ -327,6 +338,7 @@ class reading {
     }
     limits_.report_cut_short(options_.command);
     gaps_.finish(from_);
+    if (!finished()) blocked_.merge(blocked_among(from_, unfinished()));
     if (const error verdict = watch_.verdict()) throw error(verdict);
     if (!finished() && !work_.interrupted)
       report_unread(from_, unfinished(),
@@ -447,17 +459,27 @@ class reading {
   void write(const records& batch, progress_meter& meter) {
     if (!batch.empty()) last_read_ = std::chrono::steady_clock::now();
     bool has_ended = false;
+    std::exception_ptr unfiltered;
     for (const record_view& record : batch) {
       // Decoding a batch, or printing it for a slow reader, may take longer than the duration.
       has_ended = has_ended || (options_.count && shown_ >= *options_.count) ||
                   (options_.duration && timer_.is_over(std::chrono::steady_clock::now()));
-      const bool is_handled = !has_ended && limits_.take(record) && write(record, meter);
+      bool is_handled = false;
+      try {
+        is_handled = !has_ended && limits_.take(record) && write(record, meter);
+      } catch (const unfiltered_record&) {
+        unfiltered = std::current_exception();
+        has_ended = true;
+      }
       if (!is_handled && commits_)
         left_out_.try_emplace({std::string(record.topic()), record.partition()}, record.offset());
     }
     if (!commits_) return;
     work_.out.flush();
     for (const auto& [where, offset] : std::exchange(left_out_, {})) from_.seek(where, position::at(offset));
+    if (!unfiltered) return;
+    from_.close(5000ms);  // commits the records before it
+    std::rethrow_exception(unfiltered);
   }
 
   /// Returns false if a signal kept the record from being printed or filtered out.
@@ -483,6 +505,7 @@ class reading {
 
   const consume_options& options_;
   topics_limits& limits_;
+  blocked_offsets& blocked_;
   reading_timer& timer_;
   time_order* const order_;
   std::string held_;
@@ -533,6 +556,7 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
   apply_last(options.cluster, config);
   // The command commits what it has printed. Automatic commits would add the records that were only polled.
   config.auto_commit = false;
+  writer.commit_for(config.group_id, options);
   std::optional<reading_plan> chosen;
   if (by_hand) {
     chosen = make_plan(options, config, work.interrupted);
@@ -596,6 +620,7 @@ void consume_without_group(const consume_options& options, consumer_config confi
       source.reset();
       if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
     }
+    report_blocked(planned.blocked, options, work.interrupted);
     // A partition may get a leader soon. The others are read by now.
     if (planned.failed.empty() || work.interrupted.waiting_ended()) return;
     const bool may_pass = std::all_of(planned.failed.begin(), planned.failed.end(),
@@ -666,7 +691,9 @@ void consume(const consume_options& options, context& work) {
   } else if (options.sort_by_time) {
     consume_in_time_order(options, writer, work);
   } else {
-    consume_without_group(options, make_groupless_config(options.cluster), nullptr, writer, work);
+    consumer_config config = make_groupless_config(options.cluster);
+    if (config.auto_commit && !config.group_id.empty()) writer.commit_for(config.group_id, options);
+    consume_without_group(options, std::move(config), nullptr, writer, work);
   }
   writer.finish();
 }

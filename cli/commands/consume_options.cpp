@@ -159,9 +159,10 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
       .split_at(',')
       .whole_from(0);
   consume.add("-g,--group", options.group,
-              "Join this consumer group and commit the offsets of the printed records. If the group has no committed "
-              "offset, start at --from (oldest or newest). If unread records were deleted, print a warning and "
-              "continue with the oldest record. With --partition, commit offsets without joining the group.");
+              "Join this consumer group and commit the offsets of the printed records, and of those that a filter "
+              "rejects. If the group has no committed offset, start at --from (oldest or newest). If unread records "
+              "were deleted, print a warning and continue with the oldest record. With --partition, commit offsets "
+              "without joining the group.");
   consume.add("--share-group", options.share_group,
               "Join this share group and accept each record after printing it. With -e, exit when the group has no "
               "records left to process.");
@@ -206,7 +207,7 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
                      "'/items/0/price>9.99'. If the option is repeated, all conditions must hold.\n"
                      "The field is a JSON Pointer. Operators: =, !=, <, > and ~ (contains a match, like --grep).\n"
                      "Numbers are compared exactly. Text in double quotes is compared only with strings. A record "
-                     "without the field never matches.");
+                     "without the field never matches. Protobuf's default values count as values.");
 }
 
 }  // namespace

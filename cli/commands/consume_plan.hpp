@@ -146,12 +146,17 @@ class topics_limits {
   std::optional<time_range> times_;
 };
 
+/// The offsets at which open transactions keep partitions from being read.
+using blocked_offsets = std::map<topic_partition, std::int64_t>;
+
 /// Which partitions are read, from where on, and how far.
 struct reading_plan {
   std::vector<assignment> partitions;
   topics_limits limits;
   /// The partitions whose bounds cannot be looked up now, because they have no leader, for example. They are not read.
   std::map<topic_partition, error> failed = {};
+  /// The ends that would be later without an open transaction.
+  blocked_offsets blocked = {};
 };
 
 /// The error for partitions that were not read. Names the first few.

@@ -11,7 +11,9 @@
 
 #include <kafka/consumer.hpp>
 
+#include "cli/commands/consume_options.hpp"
 #include "cli/commands/consume_plan.hpp"
+#include "cli/commands/groups/blocking_transactions.hpp"
 #include "cli/commands/reading_timer.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/text/notice.hpp"
@@ -36,24 +38,45 @@ inline std::vector<stall> stalls_of_brokers(const consumer& reader) {
 }
 
 /// Says which of these partitions were not read to their end when a time limit ended the command, other than for lack
-/// of time. `duration` is set if that was the limit.
+/// of time or for an open transaction. `duration` is set if that was the limit.
 inline void report_unread(const consumer& reader, const std::vector<topic_partition>& partitions,
                           std::optional<std::chrono::milliseconds> duration) {
   std::map<topic_partition, error> stalled, failed;
   for (const stall& one : stalls_of_brokers(reader)) stalled.emplace(one.partition, one.last_error);
-  std::vector<topic_partition> blocked;
   for (const topic_partition& where : partitions) {
     // A stall is noticed only after a second or two. A broker may hold the first fetch of an idle partition.
     if (stalled.contains(where)) {
       failed.insert(stalled.extract(where));
     } else if (!reader.end_offset_of(where) && (!reader.position_of(where) || duration >= answer_patience)) {
       failed.emplace(where, error(client_errc::timed_out, "no leader has responded within --duration"));
-    } else if (waits_for_transaction(reader, where)) {
-      blocked.push_back(where);
     }
   }
   if (duration && !failed.empty()) print_warning("consume", describe_failed(failed).message());
-  if (!blocked.empty()) notice("kafka-cli: consume: stopped before an open transaction in " + text_of(blocked));
+}
+
+inline blocked_offsets blocked_among(const consumer& reader, const std::vector<topic_partition>& partitions) {
+  blocked_offsets blocked;
+  for (const topic_partition& where : partitions) {
+    if (waits_for_transaction(reader, where)) blocked.emplace(where, reader.position_of(where).value_or(0));
+  }
+  return blocked;
+}
+
+/// Warns that reading has ended at these offsets, and names the transactions that are still open there.
+inline void report_blocked(const blocked_offsets& blocked, const consume_options& options, interrupts& interrupted) {
+  if (blocked.empty() || interrupted) return;
+  std::vector<topic_partition> partitions;
+  std::map<topic_partition, unread_range> starts;
+  for (const auto& [where, offset] : blocked) {
+    partitions.push_back(where);
+    starts[where] = {offset, offset + 1};
+  }
+  print_warning(options.command, "stopped before an open transaction in " + text_of(partitions) +
+                                     "; later records were not read, even if they are committed");
+  if (notices_are_silent()) return;
+  admin_session admin = admin_session(options.cluster, interrupted).for_details();
+  std::set<std::string> noticed;
+  report_blocking_transactions(find_blocking_transactions(admin, starts), noticed, "see kafka-cli transactions list");
 }
 
 /// Asks the leaders whether `reader` is at the end of these partitions, before --idle-timeout ends a command.

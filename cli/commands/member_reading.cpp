@@ -74,6 +74,7 @@ member_reading::member_reading(const consume_options& options, consumer_config c
       timer_(options.duration, options.idle_timeout, clock::now()),
       resumes_at_oldest_(!by_hand_ && !names_reset_policy(options.cluster)),
       lacks_reset_(by_hand_ && config.offset_reset == offset_reset::none),
+      reads_committed_(config.read_committed),
       fetch_wait_max_(config.fetch_wait_max),
       from_(listening(std::move(config))),
       watch_(options.cluster, warnings_, watched()) {
@@ -134,6 +135,26 @@ void member_reading::report_time_limit() const {
   if (!by_hand_ && assignments_ == 0)
     print_warning("consume", "group " + *options_.group + " assigned no partitions within --duration");
   report_unread(from_, unfinished(), options_.duration);
+}
+
+blocked_offsets member_reading::blocked() const {
+  if (!reads_committed_ || work_.interrupted || (options_.count && shown_ >= *options_.count)) return {};
+  blocked_offsets out = blocked_among(from_, unfinished());
+  if (by_hand_) out.insert(by_hand_->blocked.begin(), by_hand_->blocked.end());
+  // A member that starts at the end may leave before a fetch has reported the high watermark.
+  std::vector<assignment> queries;
+  for (const topic_partition& where : from_.assigned())
+    if (drained_ && !from_.end_offset_of(where)) queries.push_back({where.topic, where.partition, position::newest()});
+  if (queries.empty()) return out;
+  admin_session admin = admin_session(options_.cluster, work_.interrupted).for_details();
+  std::map<topic_partition, unread_range> unread;
+  error unknown;
+  for (const offset_result& end : admin->list_offsets(queries, false, unknown)) {
+    const topic_partition where{end.topic, end.partition};
+    if (const auto at = from_.position_of(where); at && *at < end.offset) unread[where] = {*at, *at + 1};
+  }
+  for (const auto& [where, open] : find_blocking_transactions(admin, unread)) out.emplace(where, unread[where].begin);
+  return out;
 }
 
 bool member_reading::is_idle() {
@@ -403,6 +424,7 @@ void member_reading::read() {
   if (const error failure = try_to_store()) throw error(failure);
   store_positions();
   gaps_.finish(from_);
+  report_blocked(blocked(), options_, work_.interrupted);
   if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
     throw error(failure);
 }

@@ -96,6 +96,8 @@ class member_reading {
   /// Throws if a deleted topic is overdue.
   void check_deleted();
   [[nodiscard]] std::vector<topic_partition> wanted_partitions(admin_session& admin) const;
+  /// Where open transactions have ended reading.
+  [[nodiscard]] blocked_offsets blocked() const;
   /// Whether the group has no partition for this member.
   bool gets_nothing();
   /// Waits for records. Before that, writes the buffered lines, because their reader may be waiting for them, and
@@ -151,6 +153,7 @@ class member_reading {
   /// without an offset starts, so only a reset policy overrides this.
   const bool resumes_at_oldest_;
   const bool lacks_reset_;
+  const bool reads_committed_;
   clock::time_point positions_due_{};
   /// When this member lost partitions of each topic, until misses_topic has seen that the topic exists.
   std::map<std::string, clock::time_point> lost_topics_;

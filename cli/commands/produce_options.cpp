@@ -20,12 +20,13 @@ constexpr const char* produce_examples =
     "  kafka-cli produce orders -K '\\t' -z zstd < orders.tsv\n"
     "  kafka-cli produce orders -k customer-7 -v '' -Z  send a tombstone\n"
     "  kafka-cli produce orders --rate 500 monday.log.gz tuesday.log.zst\n"
-    "  kafka-cli consume orders -e --json | kafka-cli produce copy --json --keep-partition\n"
+    "  kafka-cli consume orders -e --json > all.json && kafka-cli produce copy --json --keep-partition -z zstd "
+    "all.json\n"
     "  kafka-cli produce orders --csv orders.csv  import a spreadsheet\n"
     "  kafka-cli produce orders --transactional-id load-7 orders.txt  send all records or none\n"
     "  kafka-cli produce photos --whole-files a.jpg b.jpg  send each file as one record\n"
     "  kafka-cli produce orders --registry http://localhost:8081 orders.jsonl  encode JSON with a schema\n"
-    "The exit code is 1 if any record was not delivered.\n";
+    "The exit code is 1 if any record was not delivered. For pipes in scripts, use set -o pipefail.\n";
 
 /// Options whose text is converted after the command line was parsed.
 struct produce_words {

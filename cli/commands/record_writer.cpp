@@ -5,6 +5,7 @@
 #include <string>
 
 #include "cli/text/escapes.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/records/csv_record.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -64,6 +65,23 @@ record_writer::record_writer(const consume_options& options, context& work)
   };
   decoder_ = start(options.decoder, "--decode-with");
   key_decoder_ = start(options.key_decoder, "--decode-keys-with");
+}
+
+void record_writer::commit_for(const std::string& group, const consume_options& options) {
+  if (!finder_) return;
+  notice("kafka-cli: consume: records that do not match are committed too, so group " + group + " will skip them");
+  const bool reads_both = options.filter.has(record_filter::part::content);
+  guards_keys_ = reads_both || options.key || options.filter.has(record_filter::part::key);
+  guards_values_ = reads_both || !options.fields.empty();
+}
+
+bool record_writer::passes(const shown_record& record) {
+  if (finder_->passes(record, schemas_.value_codec(record))) return true;
+  const std::string_view cause = schemas_.registry_failure(record, guards_keys_, guards_values_);
+  if (cause.empty()) return false;
+  throw unfiltered_record("stopped at " + to_string(topic_partition{std::string(record.topic), record.partition}) +
+                          " offset " + std::to_string(record.offset) +
+                          " without committing it, because the filter needs its schema: " + std::string(cause));
 }
 
 void record_writer::finish() {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <memory>
+#include <stdexcept>
 
 #include <kafka/record.hpp>
 
@@ -15,6 +16,11 @@
 #include "cli/text/value_program.hpp"
 
 namespace kafka::cli {
+
+/// A filter cannot be applied to a record, which therefore must not be committed.
+struct unfiltered_record : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
 
 /// Appends records that pass the filter to the output, in the chosen format. On a terminal, control characters of
 /// records are escaped, unless --raw is given.
@@ -36,7 +42,7 @@ class record_writer final : public record_sink {
     }
     if (decoder_ && !decode(*decoder_, shown, shown.value)) return false;
     if (key_decoder_ && !decode(*key_decoder_, shown, shown.key)) return false;
-    if (finder_ && !finder_->passes(shown)) return false;
+    if (finder_ && !passes(shown)) return false;
     if (json_) {
       const std::size_t begin = out_.text.size();
       append_json_line(out_.text, shown);
@@ -49,12 +55,16 @@ class record_writer final : public record_sink {
     return true;
   }
 
+  /// Call it before reading if a group commits what is read. With a filter, it prints a notice, and write() then throws
+  /// unfiltered_record if the filter needs a schema and the registry fails.
+  void commit_for(const std::string& group, const consume_options& options);
   /// Prints the summary of a search, after the buffered records.
   void finish();
 
  private:
   /// Replaces the value or the key of the record by what the program makes of it. Returns false after a signal.
   bool decode(value_program& program, const shown_record& record, bytes_view& part);
+  bool passes(const shown_record& record);
   void write_row(const shown_record& record);
 
   bool json_;
@@ -69,6 +79,9 @@ class record_writer final : public record_sink {
   std::unique_ptr<value_program> decoder_;
   std::unique_ptr<value_program> key_decoder_;
   bool stopped_ = false;
+  /// Whether rejected records are committed, and the filter reads this part.
+  bool guards_keys_ = false;
+  bool guards_values_ = false;
 };
 
 }  // namespace kafka::cli

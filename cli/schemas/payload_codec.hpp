@@ -15,7 +15,7 @@
 
 namespace kafka::cli {
 
-/// For one type. Both functions throw schema_error; `out` may then have gained any bytes.
+/// For one type. The functions throw schema_error; `out` may then have gained any bytes.
 class payload_codec {
  public:
   payload_codec() = default;
@@ -27,6 +27,8 @@ class payload_codec {
   /// keeps even those differences between Avro values that only their bytes show.
   virtual bool decode(std::string_view payload, bool is_key, std::string& out) = 0;
   virtual void encode(const json_value& value, std::string& out) = 0;
+  /// If decode() omits default values: appends its last result with them, but only fields with these names.
+  virtual void append_with_defaults(std::span<const std::string> /*names*/, std::string& /*out*/) const {}
 
   /// Only for Protobuf: the full name of the message, and its path for frames.
   std::string message;

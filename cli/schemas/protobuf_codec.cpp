@@ -29,6 +29,10 @@ class message_codec final : public payload_codec {
     return is_complete;
   }
 
+  void append_with_defaults(std::span<const std::string> names, std::string& out) const override {
+    json_.append(out, *parsed_, names);
+  }
+
   void encode(const json_value& value, std::string& out) override {
     json_.parse(value, *parsed_);
     if (!parsed_->IsInitialized())

@@ -202,13 +202,17 @@ void protobuf_json::put(pb::Message& message, const pb::FieldDescriptor& field, 
                       : access.SetString(&message, &field, std::move(text));
 }
 
-void protobuf_json::append(std::string& out, const pb::Message& message) {
+void protobuf_json::append(std::string& out, const pb::Message& message, std::span<const std::string> only) {
+  only_ = only;
   if (has_own_json(*message.GetDescriptor())) return append_well_known(out, message);
   std::vector<const pb::FieldDescriptor*> fields;
-  message.GetReflection()->ListFields(message, &fields);
+  if (only.empty()) message.GetReflection()->ListFields(message, &fields);
   out += '{';
-  for (const pb::FieldDescriptor* const field : fields) {
-    if (field->is_extension()) continue;
+  for (std::size_t at = 0; at < std::max(fields.size(), only.size()); ++at) {
+    const pb::FieldDescriptor* const field =
+        only.empty() ? fields[at] : fields_.find(*message.GetDescriptor(), only[at]);
+    if (!field || field->is_extension()) continue;
+    if (!only.empty() && field->has_presence() && !message.GetReflection()->HasField(message, field)) continue;
     if (out.back() != '{') out += ',';
     append_json(out, bytes_view(field->json_name()));
     out += ':';
@@ -280,7 +284,8 @@ void protobuf_json::append_value(std::string& out, const pb::Message& message, c
                                get(&reflection::GetEnumValue, &reflection::GetRepeatedEnumValue));
     case pb::FieldDescriptor::CPPTYPE_MESSAGE:
       return append(out,
-                    index < 0 ? access.GetMessage(message, &field) : access.GetRepeatedMessage(message, &field, index));
+                    index < 0 ? access.GetMessage(message, &field) : access.GetRepeatedMessage(message, &field, index),
+                    only_);
     case pb::FieldDescriptor::CPPTYPE_STRING:
       break;
   }

@@ -6,6 +6,7 @@
 #include <google/protobuf/util/type_resolver.h>
 
 #include <memory>
+#include <span>
 #include <string>
 
 #include "cli/schemas/json_value.hpp"
@@ -22,7 +23,8 @@ class protobuf_json {
   explicit protobuf_json(const google::protobuf::DescriptorPool& pool);
 
   /// The message must have passed has_omitted_fields, which limits its depth.
-  void append(std::string& out, const google::protobuf::Message& message);
+  /// With `only`, it appends just the fields with these names, at any depth, and includes default values.
+  void append(std::string& out, const google::protobuf::Message& message, std::span<const std::string> only = {});
   /// Replaces the content of `out`, which may then lack required fields.
   void parse(const json_value& value, google::protobuf::Message& out);
 
@@ -39,6 +41,8 @@ class protobuf_json {
 
   std::unique_ptr<google::protobuf::util::TypeResolver> types_;
   protobuf_fields fields_;
+  /// The argument of the running append().
+  std::span<const std::string> only_;
 };
 
 }  // namespace kafka::cli

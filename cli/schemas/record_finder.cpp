@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/schemas/record_finder.hpp"
 
+#include <algorithm>
 #include <utility>
 
 #include "cli/schemas/schema_error.hpp"
@@ -23,17 +24,18 @@ bool is_json_string_of(std::string_view json, std::string_view text) {
 
 record_finder::record_finder(std::optional<std::string> key, const record_filter& filter,
                              std::span<const field_condition> conditions)
-    : key_(std::move(key)),
-      filter_(filter),
-      conditions_(conditions),
-      scanner_(conditions),
-      fields_(conditions.size()) {}
+    : key_(std::move(key)), filter_(filter), conditions_(conditions), scanner_(conditions), fields_(conditions.size()) {
+  for (const field_condition& each : conditions) {
+    for (const field_condition::step& step : each.path())
+      if (std::ranges::count(names_, step.name) == 0) names_.push_back(step.name);
+  }
+}
 
-bool record_finder::passes(const shown_record& record) {
+bool record_finder::passes(const shown_record& record, const payload_codec* codec) {
   ++read_;
   if (key_ && !has_key(record)) return false;
   if (!filter_.empty() && !filter_.passes(record)) return false;
-  if (!conditions_.empty() && !has_fields(record.value)) return false;
+  if (!conditions_.empty() && !has_fields(record.value, codec)) return false;
   ++matched_;
   return true;
 }
@@ -51,8 +53,17 @@ bool record_finder::has_key(const shown_record& record) {
   return !record.key_schema.empty() && is_json_string_of(record.key.view(), *key_);
 }
 
-bool record_finder::has_fields(bytes_view value) {
-  if (!value.is_null() && !scanner_.scan(value.view())) {
+bool record_finder::scan(std::string_view json, const payload_codec* codec) {
+  if (!scanner_.scan(json)) return false;
+  with_defaults_.clear();
+  for (std::size_t at = 0; codec && at < fields_.size() && with_defaults_.empty(); ++at) {
+    if (scanner_.result(at) == field_result::missing) codec->append_with_defaults(names_, with_defaults_);
+  }
+  return with_defaults_.empty() || scanner_.scan(with_defaults_);
+}
+
+bool record_finder::has_fields(bytes_view value, const payload_codec* codec) {
+  if (!value.is_null() && !scan(value.view(), codec)) {
     ++undecodable_values_;
     return false;
   }

@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "cli/schemas/field_scanner.hpp"
+#include "cli/schemas/payload_codec.hpp"
 #include "cli/text/records/record_filter.hpp"
 
 namespace kafka::cli {
@@ -19,7 +20,8 @@ class record_finder {
   record_finder(std::optional<std::string> key, const record_filter& filter,
                 std::span<const field_condition> conditions);
 
-  [[nodiscard]] bool passes(const shown_record& record);
+  /// `codec`: the one that has just decoded the value, or null.
+  [[nodiscard]] bool passes(const shown_record& record, const payload_codec* codec);
   /// Prints the counts, and a warning for each condition that applied to no record. Prints nothing for --grep alone.
   void report() const;
 
@@ -30,12 +32,16 @@ class record_finder {
     std::uint64_t compared = 0;
   };
   bool has_key(const shown_record& record);
-  bool has_fields(bytes_view value);
+  bool has_fields(bytes_view value, const payload_codec* codec);
+  bool scan(std::string_view json, const payload_codec* codec);
 
   std::optional<std::string> key_;
   const record_filter& filter_;
   std::span<const field_condition> conditions_;
   field_scanner scanner_;
+  /// The steps of all pointers, each once.
+  std::vector<std::string> names_;
+  std::string with_defaults_;
   std::uint64_t read_ = 0;
   std::uint64_t matched_ = 0;
   std::uint64_t null_keys_ = 0;

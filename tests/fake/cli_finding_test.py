@@ -45,6 +45,30 @@ class Finding(SchemaTest):
             self.assertEqual(self.consume("-g", f"member-{number}")[0], [])
             self.assertIn("would be consumed too", self.run_cli("consume", self.name, "--share-group", "s", *search, code=2)[1])
 
+    def test_a_filter_says_first_that_a_group_skips_the_other_records(self):
+        self.send(b"a", b"b")
+        for way in (("-g", "told"), ("-g", "told", "-p", "0"), ("-X", "group.id=told")):
+            self.assertIn("committed too, so group told", "".join(self.consume("--grep", "a", *way)[1][:1]))
+            self.assertEqual(self.consume(*way)[1], [])
+
+    def test_a_group_does_not_skip_a_record_that_a_failing_registry_keeps_from_being_filtered(self):
+        self.send(b'{"note":"hi"}', frame(self.registry.add("v", PAY), PAY_BYTES), b"{}")
+        search = (*self.url, "--where", "/note=hi")
+        for group, status, way in (("a", 401, ("-g", "a")), ("b", 503, ("-g", "b", "-p", "0", "--timeout", "2")), ("c", 404, ("-X", "group.id=c"))):
+            self.registry.intercept = lambda _, status=status: (status, {})
+            out, told = self.run_cli("consume", self.name, "-e", *search, *way, code=1)
+            self.assertEqual(out, b'{"note":"hi"}\n')
+            self.assertRegex(told, f"offset 1 without committing it.*HTTP {status}")
+            self.registry.intercept = lambda _: None
+            self.assertEqual(self.consume(*search, "-g", group)[0], [PAY_JSON])
+
+    def test_a_group_continues_if_the_schema_does_not_exist_or_the_filter_does_not_need_it(self):
+        self.send(frame(99, b"x"), key=b"k")
+        self.consume(*self.url, "-g", "missing", "--where", "/a=1")
+        self.registry.intercept = lambda _: (401, {})
+        self.consume(*self.url, "-g", "by-key", "--key", "other")
+        self.assertEqual([self.consume("-g", group)[0] for group in ("missing", "by-key")], [[], []])
+
     def test_avro_keys_and_values_are_compared_after_decoding(self):
         value, text = frame(self.registry.add("v", PAY), PAY_BYTES), self.registry.add("k", '"string"')
         for key in (b"\x02k", b'\x04k"', b"\x7e"):
@@ -55,7 +79,7 @@ class Finding(SchemaTest):
             self.assertIn("6 records read, 1 matched, 3 undecodable", told[-1])
 
     def test_the_replay_in_the_manual_keeps_bytes_and_headers_and_places_records_by_key(self):
-        (command,) = re.findall(r"^kafka-cli consume orders-dead .*\|\n.*$", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
+        (command,) = re.findall(r"^set -o pipefail\nkafka-cli consume orders-dead .*\|\n.*$", PAGE.read_text(encoding="utf-8"), re.MULTILINE)
         self.name = "orders-dead"
         self.run_cli("topics", "create", self.name, "--partitions", "1")
         self.run_cli("topics", "create", "orders", "direct", "--partitions", "5")
@@ -73,6 +97,7 @@ class Finding(SchemaTest):
                              for each in self.records(topic, "--no-registry")} for topic in ("orders", "direct"))
         self.assertEqual(replayed, direct)
         self.assertGreater(len({partition for partition, _ in replayed}), 1)
+        self.assertIn("exit code 1", terminal.run(command.replace("orders-dead", "absent") + "; echo exit code $?"))
 
 
 class FindingProtobuf(SchemaTest):
@@ -81,7 +106,21 @@ class FindingProtobuf(SchemaTest):
         self.send(b"\x08\x09", b"\x08\x0a", b"")
         for condition in ("/orderId=10", "/orderId>9"):
             self.assertEqual(self.consume(*schema, "--where", condition),
-                             (['{"orderId":"10"}'], ["3 records read, 1 matched, 0 undecodable, 1 without /orderId"]))
+                             (['{"orderId":"10"}'], ["3 records read, 1 matched, 0 undecodable, 0 without /orderId"]))
+
+    def test_default_values_are_compared_at_any_depth_and_unset_fields_with_presence_are_missing(self):
+        schema = ("--schema-file", self.file("order.proto", """syntax = "proto3";
+            message Order {
+              enum State { NEW = 0; }
+              bool is_paid = 1; State state = 2; string note = 3; int64 sum = 4; optional int32 rank = 5; oneof by { int32 card = 6; }
+              Order next = 7; repeated Order parts = 8; map<int32, Order> shops = 9;
+            }"""))
+        order = '{"next":{},"parts":[{"sum":"1"},{}],"shops":{"7":{}}}'
+        self.produce(*schema, lines=[order])
+        for condition in ("/isPaid=false", "/isPaid!=true", "/state=NEW", "/note=", "/sum<1", "/next/sum=0", "/parts/1/sum=0", "/shops/7/sum=0"):
+            self.assertEqual(self.consume(*schema, "--where", "/parts/0/sum=1", "--where", condition)[0], [order], condition)
+        for field in ("/rank", "/card", "/next/next/sum", "/parts/2/sum", "/shops/8/sum", "/is_paid", "/other"):
+            self.assertIn(f"0 matched, 0 undecodable, 1 without {field}", self.consume(*schema, "--where", f"{field}!=1")[1][-1])
 
 
 if __name__ == "__main__":

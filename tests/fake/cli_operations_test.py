@@ -166,6 +166,14 @@ class UnreadPartitions(CliTest):
         for out, told in self.outcomes(idle, ((), ("-g", "member"), ("-g", "by-hand", "-p", "0"))):
             self.assertEqual(out, b"committed\n")
             self.assertIn(f"stopped before an open transaction in {topic}:0", told)
+        committed = ("consume", topic, "--read-committed")
+        ends = (("-e",), ("-o", ":end"), ("-e", "-o", "end"), ("-e", "-o", ":3"), ("--last", "1"), ("-e", "-g", "new"), ("-e", "-g", "member"),
+                ("-e", "-g", "by-hand", "-p", "0"))
+        for way, (_, told) in zip(ends, self.outcomes(committed, ends), strict=True):
+            self.assertRegex(told, f"stopped before an open transaction in {topic}:0.*\n.*offset 2 for transaction open", way)
+        self.assertIn("open transaction", self.run_cli(*committed, "-e", "-q")[1])
+        for _, told in self.outcomes(committed, (("-o", ":2"), ("-e", "-n", "1"), ("-e", "-n", "1", "-g", "one"))):
+            self.assertNotIn("stopped before", told)
         self.out("configs", "set", "group:shared", "share.auto.offset.reset=earliest", "share.isolation.level=read_committed")
         self.assertEqual(self.out("consume", topic, "--share-group", "shared", "-e"), b"committed\n")
 

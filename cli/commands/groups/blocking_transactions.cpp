@@ -67,7 +67,8 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
   return out;
 }
 
-void report_blocking_transactions(const blocking_transactions& found, std::set<std::string>& noticed) {
+void report_blocking_transactions(const blocking_transactions& found, std::set<std::string>& noticed,
+                                  const char* advice) {
   constexpr std::size_t notices_max = 5;
   std::map<std::pair<timestamp_ms, std::int64_t>, std::vector<const open_transaction*>> by_age;
   for (const auto& [where, each] : found) by_age[{each.started, each.producer.producer_id}].push_back(&each);
@@ -78,8 +79,7 @@ void report_blocking_transactions(const blocking_transactions& found, std::set<s
       notice(text_of_blocking(*parts.front(), parts.size()));
   }
   if (count > notices_max && noticed.insert("more producers").second)
-    notice(std::to_string(by_age.size() - notices_max) +
-           " more transaction(s) are open; --json names them in each partition");
+    notice(std::to_string(by_age.size() - notices_max) + " more transaction(s) are open; " + advice);
 }
 
 void append_json_transaction(std::string& out, const open_transaction& transaction) {

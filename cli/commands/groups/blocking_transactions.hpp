@@ -24,8 +24,10 @@ struct unread_range {
 [[nodiscard]] blocking_transactions find_blocking_transactions(admin_session& admin,
                                                                const std::map<topic_partition, unread_range>& ranges);
 
-/// Prints a notice for each of the oldest transactions, unless its producer is already in `noticed`.
-void report_blocking_transactions(const blocking_transactions& found, std::set<std::string>& noticed);
+/// Prints a notice for each of the oldest transactions, unless its producer is already in `noticed`. `advice` says how
+/// to find the others.
+void report_blocking_transactions(const blocking_transactions& found, std::set<std::string>& noticed,
+                                  const char* advice = "--json names them in each partition");
 
 /// Appends the member "open_transaction".
 void append_json_transaction(std::string& out, const open_transaction& transaction);

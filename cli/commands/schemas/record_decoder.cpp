@@ -75,6 +75,7 @@ record_decoder::record_decoder(const cluster_options& cluster, const schema_opti
 }
 
 bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, std::string_view& description) {
+  of.registry_failure = {};
   const auto id_header = record.headers.empty() ? std::nullopt : record.headers.find(of.header);
   const auto frame = registry::read_frame(data, id_header);
   try {
@@ -152,6 +153,7 @@ bool record_decoder::decode_with_registry(part& of, const shown_record& record, 
   const known_schema* const known = find_schema(of, record.topic, frame.id);
   if (known && !known->compiled && of.stops)
     stop_at_record(record, "schema " + frame.id.str() + " of the " + of.name + " cannot be used: " + known->failure);
+  if (known && known->is_unavailable) of.registry_failure = known->failure;
   if (!known || !known->compiled) return false;
   of.has_found_id = true;
   decode_frame(of, *known->compiled, known->is_protobuf, frame);
@@ -254,7 +256,7 @@ std::optional<record_decoder::known_schema> record_decoder::look_up(part& of, st
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
     if (failure == client_errc::timed_out) {
-      unavailable_ = {.failure = failure.cause(), .retry_at = clock::now() + registry_pause};
+      unavailable_ = {.failure = failure.cause(), .retry_at = clock::now() + registry_pause, .is_unavailable = true};
       if (!of.stops)
         report("unavailable",
                "records with unknown schemas are shown unchanged until the registry responds: " + failure.cause());
@@ -263,6 +265,10 @@ std::optional<record_decoder::known_schema> record_decoder::look_up(part& of, st
     const bool concerns_all = failure == client_errc::authentication_failed;
     if (concerns_all) cause = "rejected";
     known.failure = failure.cause();
+    known.is_unavailable =
+        failure.code().category() == registry::category()
+            ? failure.code() == registry::errc::rejected || failure.code() == registry::errc::unexpected_response
+            : failure != client_errc::limit_exceeded && failure != client_errc::invalid_argument;
     known.backoff = concerns_all ? registry_pause : std::clamp(2 * backoff, first_id_backoff, registry_pause);
     if (failure != client_errc::limit_exceeded) known.retry_at = clock::now() + known.backoff;
   }

@@ -51,6 +51,16 @@ class record_decoder {
             decode(value_, record, record.value, record.value_schema));
   }
 
+  /// For the last record: the codec that decoded its value, or null.
+  [[nodiscard]] const payload_codec* value_codec(const shown_record& record) const noexcept {
+    return record.value_schema.starts_with('{') ? value_.described_codec : nullptr;
+  }
+  /// For the last record: the failure of the registry that left one of these parts undecoded, or else empty.
+  [[nodiscard]] std::string_view registry_failure(const shown_record& record, bool of_key, bool of_value) const {
+    if (of_key && record.key_schema == undecoded_schema && !key_.registry_failure.empty()) return key_.registry_failure;
+    return of_value && record.value_schema == undecoded_schema ? value_.registry_failure : std::string_view();
+  }
+
  private:
   using clock = std::chrono::steady_clock;
 
@@ -62,6 +72,8 @@ class record_decoder {
     std::string failure = {};
     clock::time_point retry_at = clock::time_point::max();
     std::chrono::seconds backoff = {};
+    /// Whether the registry has failed to say if it has the schema.
+    bool is_unavailable = false;
   };
   /// The state for keys, or for values.
   struct part {
@@ -90,6 +102,7 @@ class record_decoder {
     bool has_found_id = false;
     bool has_reported_plain = false;
     std::size_t missing_ids = 0;
+    std::string_view registry_failure = {};
     std::string json = {};
     /// For shown_record, and what it was made for.
     std::string description = {};

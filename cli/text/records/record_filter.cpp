@@ -74,6 +74,10 @@ bool record_filter::passes(const shown_record& record) const {
   return std::all_of(conditions_.begin(), conditions_.end(), [&](const auto& one) { return matches(one, record); });
 }
 
+bool record_filter::has(part of) const noexcept {
+  return std::ranges::count(conditions_, of, &condition::of) > 0;
+}
+
 bool record_filter::matches(const condition& one, const shown_record& record) {
   const auto finds = [&](bytes_view in) { return !in.is_null() && one.expression.finds(in.view()); };
   switch (one.of) {

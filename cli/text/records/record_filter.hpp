@@ -30,6 +30,7 @@ class record_filter {
   /// The results of notice_for_expression that are not empty.
   [[nodiscard]] const std::vector<std::string>& notices() const noexcept { return notices_; }
   [[nodiscard]] bool passes(const shown_record& record) const;
+  [[nodiscard]] bool has(part of) const noexcept;
   [[nodiscard]] bool empty() const noexcept { return conditions_.empty(); }
 
  private:
