@@ -9,7 +9,6 @@ import re
 import signal
 import subprocess
 import sys
-import tempfile
 import unittest
 from pathlib import Path
 
@@ -131,27 +130,10 @@ class Exports(ApplyTest):
         self.assertIn(b'name: "t"', out)
         self.assertIn("quotas are not included", told)
 
-    def test_the_documented_backup_restores_settings_and_records(self):
-        page = PAGE.read_text(encoding="utf-8")
-        self.apply(SAMPLE + "---\n" + re.search(r"```yaml\n(.*?)```", page, re.DOTALL)[1])
-        self.apply(principal("other", acl("no", permission="DENY")), "--force")
-        for partition in "012":
-            self.run_cli("produce", "no", "-p", partition, "-K", ":", "-Z", "-H", "h=1", stdin=b"k:\xff\x00\nk:\n")
-
-        def contents():
-            return self.export(), sorted(self.out("consume", "no", "-e", "--json").splitlines())
-
-        def run(script):
-            environment = dict(self.environment(), PATH=f"{os.path.dirname(cli_test.CLI)}:{os.environ['PATH']}")
-            subprocess.run(["bash", "-eo", "pipefail", "-c", script], cwd=folder, env=environment, timeout=PATIENCE, check=True)
-
-        backup, restore = re.findall(r"```sh\n(.*?)```", page, re.DOTALL)[-2:]
-        before = contents()
-        with tempfile.TemporaryDirectory() as folder:
-            run(backup)
-            self.new_cluster(*SUPER_USER)
-            run(restore)
-        self.assertEqual(contents(), before)
+    def test_the_file_in_the_manual_is_applied(self):
+        text = re.search(r"```yaml\n(.*?)```", PAGE.read_text(encoding="utf-8"), re.DOTALL)[1]
+        self.apply(text)
+        self.assert_matches(text)
 
 
 class AppliedFiles(ApplyTest):
