@@ -300,6 +300,19 @@ class AppliedChanges(ApplyTest):
         self.assertEqual([after - before for before, after in zip([0, *totals], totals)], [333, 177, 510, 999, 531, 1000, 21])
         self.assert_matches(text)
 
+    def test_among_many_acls_removals_take_small_requests_and_the_administrators_go_together(self):
+        self.new_cluster(*OPEN)
+        administrators = ["ANONYMOUS", *(f"admin{n}" for n in range(300))]
+        self.apply("".join(principal(name, acl("kafka-cluster", "ALL", "cluster")) for name in administrators) +
+                   principal("a", *(acl(n) for n in range(450))) + principal("b", *(acl(n) for n in range(4000))), "--force")
+        _, told = self.apply("".join(principal(name) for name in ("a", *administrators)), "--prune", "--force")
+        self.assertEqual(re.findall(r"applied (\d+)", told), ["200", "400", "450", "751"])
+
+    def test_a_deny_is_removed_after_the_allow_that_it_restricts(self):
+        self.new_cluster(*OPEN)
+        self.apply(principal("a", acl("*", permission="DENY"), acl("t")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")
+        self.assertEqual(re.findall(r"failed: remove ACL (\w+)", self.apply(principal("a"), "--prune", "--force", code=1)[1]), ["allow", "deny"])
+
     def test_a_partial_failure_lists_what_was_done_and_removes_no_acl(self):
         self.new_cluster(*OPEN)
         self.apply(principal("a", acl("old")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")

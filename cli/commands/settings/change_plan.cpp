@@ -24,12 +24,16 @@ std::string as_default(const std::optional<std::string>& value) {
   return value ? *value + " (default)" : "the default";
 }
 
+bool controls_cluster(const acl_binding& acl) {
+  using enum acl_operation;
+  return acl.type == acl_resource::cluster &&
+         (acl.operation == all || acl.operation == alter || acl.operation == cluster_action);
+}
+
 /// Whether administrators or brokers depend on it. If a cluster's ACLs need several requests, these are added first
 /// and removed last.
 bool is_vital(const acl_binding& acl) {
-  using enum acl_operation;
-  return acl.type == acl_resource::cluster && acl.permission == acl_permission::allow &&
-         (acl.operation == all || acl.operation == alter || acl.operation == cluster_action);
+  return controls_cluster(acl) && acl.permission == acl_permission::allow;
 }
 
 class planner {
@@ -205,20 +209,34 @@ class planner {
         show("+ ACL " + to_string(acl), risk_of_adding(acl, before, after, cluster_.may_allow_everyone()));
       }
     }
+    plan_removals(before, after);
+  }
+
+  void plan_removals(const acl_map& before, const acl_map& after) {
+    const std::size_t searched =
+        before.size() + changes_of(stage::add_acls).size() + changes_of(stage::add_cluster_acls).size();
     for (const bool vital : {false, true}) {
       for (const auto& [acl, where] : before) {
         if (is_vital(acl) != vital || after.contains(acl)) continue;
-        add(acl.type == acl_resource::cluster ? stage::remove_cluster_acls : stage::remove_acls,
-            "remove ACL " + to_string(acl), where)
-            .acl = acl;
+        change& removal = add(controls_cluster(acl) ? stage::remove_vital_acls : stage::remove_acls,
+                              "remove ACL " + to_string(acl), where);
+        removal.acl = acl;
+        // The controller compares each removal with every ACL, on its only thread. The vital ones stay in one request,
+        // because this user may lose the right to send another.
+        if (removal.step == stage::remove_acls) removal.weight += searched / 1000;
         show("- ACL " + to_string(acl), risk_of_removing(acl, after, cluster_.may_allow_everyone()));
       }
     }
+    // Between two requests, an ALLOW must not outlast the DENY that restricted it.
+    std::ranges::stable_partition(changes_of(stage::remove_acls),
+                                  [](const change& each) { return each.acl.permission == acl_permission::allow; });
   }
+
+  std::vector<change>& changes_of(stage step) { return plan_.stages[static_cast<std::size_t>(step)]; }
 
   change& add(stage step, std::string title, const origin& where) {
     ++plan_.changes;
-    return plan_.stages[static_cast<std::size_t>(step)].emplace_back(change{step, std::move(title), where});
+    return changes_of(step).emplace_back(change{step, std::move(title), where});
   }
 
   void show(std::string_view line, std::string_view risk = {}) {

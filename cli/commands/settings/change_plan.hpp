@@ -20,9 +20,9 @@ enum class stage : std::uint8_t {
   add_acls,
   add_cluster_acls,
   remove_acls,
-  remove_cluster_acls,
+  remove_vital_acls,
 };
-inline constexpr std::size_t stage_count = static_cast<std::size_t>(stage::remove_cluster_acls) + 1;
+inline constexpr std::size_t stage_count = static_cast<std::size_t>(stage::remove_vital_acls) + 1;
 
 /// One item of a request, which succeeds or fails as a whole. Its stage decides which members it uses.
 struct change {
@@ -30,7 +30,7 @@ struct change {
   /// `create topic orders`
   std::string title = {};
   origin where = {};
-  /// How many records the controller writes for it.
+  /// The controller's work for it: the records that it writes, or the thousands of ACLs that it searches.
   std::size_t weight = 1;
 
   std::string topic = {};
