@@ -313,6 +313,12 @@ class AppliedChanges(ApplyTest):
         self.apply(principal("a", acl("*", permission="DENY"), acl("t")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")
         self.assertEqual(re.findall(r"failed: remove ACL (\w+)", self.apply(principal("a"), "--prune", "--force", code=1)[1]), ["allow", "deny"])
 
+    def test_a_star_that_is_no_wildcard_is_marked(self):
+        self.apply(principal("a", acl("old*")))
+        text = principal("a", acl("*"), acl("*", pattern="PREFIXED"), acl("new", pattern="PREFIXED"), acl("new*"))
+        for options in ((), ("--prune",)):
+            self.assertCountEqual(re.findall(r'"(.*)" is literal', self.apply(text, "--dry-run", *options, code=3)[0]), ["*", "new*", "old*"])
+
     def test_a_partial_failure_lists_what_was_done_and_removes_no_acl(self):
         self.new_cluster(*OPEN)
         self.apply(principal("a", acl("old")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")

@@ -24,6 +24,13 @@ std::string as_default(const std::optional<std::string>& value) {
   return value ? *value + " (default)" : "the default";
 }
 
+/// A prefix is shown with a star, but in a name, Kafka takes only a lone literal star as a wildcard.
+std::string acl_text(const acl_binding& acl) {
+  const bool is_wildcard = acl.name == "*" && acl.pattern == acl_pattern::literal;
+  if (is_wildcard || acl.name.find('*') == std::string::npos) return to_string(acl);
+  return to_string(acl) + " (the * in \"" + acl.name + "\" is literal, not a wildcard)";
+}
+
 bool controls_cluster(const acl_binding& acl) {
   using enum acl_operation;
   return acl.type == acl_resource::cluster &&
@@ -198,15 +205,15 @@ class planner {
       after[acl] = where;
       if (!is_unlisted) continue;
       ++plan_.unlisted;
-      show("? ACL " + to_string(acl));
+      show("? ACL " + acl_text(acl));
     }
     for (const bool vital : {true, false}) {
       for (const auto& [acl, where] : wanted_.acls) {
         if (is_vital(acl) != vital || before.contains(acl)) continue;
-        add(acl.type == acl_resource::cluster ? stage::add_cluster_acls : stage::add_acls, "add ACL " + to_string(acl),
+        add(acl.type == acl_resource::cluster ? stage::add_cluster_acls : stage::add_acls, "add ACL " + acl_text(acl),
             where)
             .acl = acl;
-        show("+ ACL " + to_string(acl), risk_of_adding(acl, before, after, cluster_.may_allow_everyone()));
+        show("+ ACL " + acl_text(acl), risk_of_adding(acl, before, after, cluster_.may_allow_everyone()));
       }
     }
     plan_removals(before, after);
@@ -219,12 +226,12 @@ class planner {
       for (const auto& [acl, where] : before) {
         if (is_vital(acl) != vital || after.contains(acl)) continue;
         change& removal = add(controls_cluster(acl) ? stage::remove_vital_acls : stage::remove_acls,
-                              "remove ACL " + to_string(acl), where);
+                              "remove ACL " + acl_text(acl), where);
         removal.acl = acl;
         // The controller compares each removal with every ACL, on its only thread. The vital ones stay in one request,
         // because this user may lose the right to send another.
         if (removal.step == stage::remove_acls) removal.weight += searched / 1000;
-        show("- ACL " + to_string(acl), risk_of_removing(acl, after, cluster_.may_allow_everyone()));
+        show("- ACL " + acl_text(acl), risk_of_removing(acl, after, cluster_.may_allow_everyone()));
       }
     }
     // Between two requests, an ALLOW must not outlast the DENY that restricted it.
