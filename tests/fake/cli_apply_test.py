@@ -319,6 +319,18 @@ class AppliedChanges(ApplyTest):
         for options in ((), ("--prune",)):
             self.assertCountEqual(re.findall(r'"(.*)" is literal', self.apply(text, "--dry-run", *options, code=3)[0]), ["*", "new*", "old*"])
 
+    def test_one_partition_with_other_replicas_is_drift_unless_a_hidden_reassignment_explains_it(self):
+        text = topic("t", partitions=3, replicas=2)
+        for replicas, code_without_permission in (([1], 3), ([1, 2, 3], 0)):
+            self.new_cluster(*OPEN, "--nodes", "3")
+            self.apply(text)
+            plan = f'{{"version": 1, "partitions": [{{"topic": "t", "partition": 1, "replicas": {replicas}}}]}}'
+            self.run_cli("reassign", "start", "-", "--yes", stdin=plan.encode())
+            self.run_cli("reassign", "status", "--watch")
+            self.assertRegex(self.rejected(text, "--dry-run", code=3), f"line 7: topic t has {len(replicas)} replicas? in 1 of 3 partitions")
+            self.run_cli("acls", "add", "other", "all", "cluster")
+            self.assertIn("different numbers of replicas", self.apply(text, "--dry-run", code=code_without_permission)[1])
+
     def test_a_partial_failure_lists_what_was_done_and_removes_no_acl(self):
         self.new_cluster(*OPEN)
         self.apply(principal("a", acl("old")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")

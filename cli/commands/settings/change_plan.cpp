@@ -116,10 +116,13 @@ class planner {
     } else if (topic.partitions > 0 && topic.partitions < now.partitions) {
       conflict(topic.partitions_at, "partition", now.partitions, topic.partitions, ", and Kafka cannot remove any");
     }
-    if (topic.replicas > 0 && topic.replicas != now.replicas) {
-      conflict(topic.replicas_at, "replica", now.replicas, topic.replicas,
-               "; change that with: kafka-cli topics alter " + name + " --replication-factor " +
-                   std::to_string(topic.replicas));
+    for (const auto& [replicas, partitions] : now.replica_counts) {
+      if (topic.replicas <= 0 || topic.replicas == replicas) continue;
+      const std::string part =
+          " in " + std::to_string(partitions) + " of " + std::to_string(now.partitions) + " partitions";
+      conflict(topic.replicas_at, "replica", replicas, topic.replicas,
+               (partitions < now.partitions ? part : "") + "; change that with: kafka-cli topics alter " + name +
+                   " --replication-factor " + std::to_string(topic.replicas));
     }
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/settings/cluster_reader.hpp"
 
+#include <algorithm>
+
 #include "cli/commands/settings/setting_values.hpp"
 #include "cli/commands/topics/topics_create.hpp"
 
@@ -36,32 +38,39 @@ std::vector<std::string> cluster_reader::try_topics(const std::vector<std::strin
   }
   if (existing.empty()) return {};
 
-  error ignored;  // not every user may ask
-  const std::vector<reassignment> moves = admin_->list_reassignments({}, ignored);
+  error moves_unknown;  // not every user may ask
+  const std::vector<reassignment> moves = admin_->list_reassignments({}, moves_unknown);
   const std::vector<config_description> described = admin_->describe_configs(existing);
-  std::vector<std::string> too_new;
+  std::vector<std::string> unsettled;
   std::size_t next = 0;
   for (const topic_description& topic : topics) {
     if (topic.failure) continue;
     const config_description& configs = described.at(next++);
-    if (configs.failure == broker_errc::unknown_topic_or_partition && !is_last_attempt) {
-      too_new.push_back(topic.name);
+    // Replicas also look uneven if a reassignment has ended between the requests.
+    const bool is_doubtful = replica_counts(topic, moves).size() > 1 && read_again_.insert(topic.name).second;
+    if ((is_doubtful || configs.failure == broker_errc::unknown_topic_or_partition) && !is_last_attempt) {
+      unsettled.push_back(topic.name);
     } else if (configs.failure) {
       fail(topic.name, configs.failure);
     } else {
-      add_topic(topic, configs, moves);
+      add_topic(topic, configs, moves, !moves_unknown);
     }
   }
-  return too_new;
+  return unsettled;
 }
 
 void cluster_reader::add_topic(const topic_description& topic, const config_description& configs,
-                               const std::vector<reassignment>& moves) {
+                               const std::vector<reassignment>& moves, bool knows_moves) {
   new_topic counts;
   complete_like(counts, topic, {}, moves);
   topic_resource& added = state.topics[topic.name];
   added.partitions = counts.partitions;
   added.replicas = counts.replication_factor;
+  for (const auto& [replicas, partitions] : replica_counts(topic, moves)) {
+    // Additional replicas may belong to a reassignment that this user cannot see.
+    const auto count = static_cast<int>(replicas);
+    added.replica_counts[knows_moves ? count : std::min<int>(count, added.replicas)] += partitions;
+  }
   for (const config_entry& each : configs.entries) {
     config_entry& inherited = inherited_[each.name];
     inherited.type = each.type;

@@ -37,11 +37,11 @@ class cluster_reader {
   [[nodiscard]] bool may_allow_everyone();
 
  private:
-  /// Returns the topics that exist, but that the broker cannot describe yet, unless this `is_last_attempt`.
+  /// Returns the topics that exist, but have to be read again, unless this `is_last_attempt`.
   std::vector<std::string> try_topics(const std::vector<std::string>& names, bool is_last_attempt,
                                       const topic_failure& failed);
   void add_topic(const topic_description& topic, const config_description& configs,
-                 const std::vector<reassignment>& moves);
+                 const std::vector<reassignment>& moves, bool knows_moves);
   /// Empty if it cannot be read.
   const std::vector<config_entry>& broker_configuration();
 
@@ -51,6 +51,7 @@ class cluster_reader {
   /// The type of each setting, and its value if some topic inherits it.
   std::map<std::string, config_entry> inherited_;
   std::optional<std::vector<config_entry>> broker_;
+  std::set<std::string> read_again_;
 };
 
 }  // namespace kafka::cli::settings

@@ -37,6 +37,8 @@ struct topic_resource {
   origin where = {};
   origin partitions_at = {};
   origin replicas_at = {};
+  /// In a cluster: how many partitions have each number of replicas. `replicas` is the most common one.
+  std::map<int, int> replica_counts = {};
 };
 
 struct quota_resource {

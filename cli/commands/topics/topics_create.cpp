@@ -29,15 +29,7 @@ struct topics_create_options {
 
 /// The most common number of replicas; of equally common ones, the largest.
 std::int16_t replication_factor_of(const topic_description& topic, const std::vector<reassignment>& moves) {
-  std::map<std::int32_t, std::size_t> replicas;
-  for (const partition_description& each : topic.partitions) replicas[each.partition] = each.replicas.size();
-  // During a reassignment, metadata lists both the old and the new replicas.
-  for (const reassignment& each : moves) {
-    if (each.partition.topic == topic.name)
-      replicas[each.partition.partition] = each.replicas.size() - each.removing.size();
-  }
-  std::map<std::size_t, int, std::greater<>> counts;
-  for (const auto& [partition, count] : replicas) ++counts[count];
+  const auto counts = replica_counts(topic, moves);
   const auto common = std::ranges::max_element(counts, {}, [](const auto& each) { return each.second; });
   if (common == counts.end())
     throw error(broker_errc::leader_not_available, "--like: " + topic.name + " has no partitions yet");
@@ -83,6 +75,20 @@ void create_topics(const topics_create_options& options, context& work) {
 }
 
 }  // namespace
+
+std::map<std::size_t, int, std::greater<>> replica_counts(const topic_description& topic,
+                                                          const std::vector<reassignment>& moves) {
+  std::map<std::int32_t, std::size_t> replicas;
+  for (const partition_description& each : topic.partitions) replicas[each.partition] = each.replicas.size();
+  // During a reassignment, metadata lists both the old and the new replicas.
+  for (const reassignment& each : moves) {
+    if (each.partition.topic == topic.name)
+      replicas[each.partition.partition] = each.replicas.size() - each.removing.size();
+  }
+  std::map<std::size_t, int, std::greater<>> counts;
+  for (const auto& [partition, count] : replicas) ++counts[count];
+  return counts;
+}
 
 void complete_like(new_topic& wanted, const topic_description& topic, const config_description& configs,
                    const std::vector<reassignment>& moves) {
