@@ -331,6 +331,20 @@ class AppliedChanges(ApplyTest):
             self.run_cli("acls", "add", "other", "all", "cluster")
             self.assertIn("different numbers of replicas", self.apply(text, "--dry-run", code=code_without_permission)[1])
 
+    def test_unlisted_principals_with_access_to_a_declared_topic_are_named_but_no_drift(self):
+        ours = topic("orders") + principal("ours", acl("orders"))
+        self.apply(ours + principal("exact", acl("orders", "READ, WRITE")) + principal("prefix", acl("or", pattern="PREFIXED")) + principal("all", acl("*")) +
+                   principal("none", acl("or"), acl("orders2", pattern="PREFIXED"), acl("orders", kind="group"), acl("orders", permission="DENY")), "--force")
+        for text, more in ((ours, []), (topic("orders"), ["ours"])):
+            out, told = self.apply(text, "--dry-run", "--prune")
+            self.assertEqual(out, "")
+            self.assertCountEqual(re.findall(r"User:(\w+) is not in the files", told), ["all", "exact", "prefix", *more])
+        self.new_cluster(*OPEN)
+        self.run_cli("acls", "add", "other", "all", "cluster")
+        self.assertIn("cannot check who else", self.apply(topic("orders"))[1])
+        self.new_cluster()
+        self.assertNotIn("cannot check", self.apply(topic("orders"))[1])
+
     def test_a_partial_failure_lists_what_was_done_and_removes_no_acl(self):
         self.new_cluster(*OPEN)
         self.apply(principal("a", acl("old")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")
