@@ -168,6 +168,19 @@ items:
         hour = "retention.ms: 3600000"
         self.assert_matches(topic("a", hour, partitions=2) + topic("b", hour, partitions=3) + topic("D_1", "cleanup.policy: compact,delete"))
 
+    def test_a_directory_stands_for_the_visible_yaml_files_below_it(self):
+        folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
+        self.assertIn("contains no .yaml", self.run_cli("apply", str(folder), "-", "--yes", stdin=topic("t").encode(), code=2)[1])
+        for name in ("a.yaml", "team/b.YML", "..data/c.yaml", "d.yaml.orig"):
+            (folder / name).parent.mkdir(exist_ok=True)
+            (folder / name).write_text(topic(Path(name).stem))
+        (folder / "c.yaml").symlink_to("..data/c.yaml")
+        self.assertRegex(self.run_cli("apply", str(folder), "--yes")[1], "skipping .*d.yaml.orig")
+        self.assertEqual(self.out("topics", "list"), b"a\nb\nc\n")
+        for link, target in (("broken.yaml", "absent"), ("loop", ".")):
+            (folder / link).symlink_to(target)
+            self.assertRegex(self.run_cli("apply", str(folder), "--dry-run", code=2)[1], f"cannot .*{link}")
+
     def test_a_mistake_gets_its_line_and_cause_and_changes_nothing(self):
         for text, line, cause in (
                 (document("KafkaTopic", "t", "partition: 3"), 6, 'unknown key "partition"'),

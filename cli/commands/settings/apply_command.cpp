@@ -76,7 +76,8 @@ void await_changes(const std::function<change_plan()>& compare, std::chrono::mil
 }
 
 void apply_files(const apply_options& options, context& work) {
-  const resources wanted = read_files(options.files, work.interrupted);
+  const std::vector<std::string> files = expand_directories(options.files);
+  const resources wanted = read_files(files, work.interrupted);
   admin_session admin(options.cluster, work.interrupted);
   notice(describe_target(admin));
   const auto compare = [&] {
@@ -117,7 +118,8 @@ void declare_apply(command_set& program) {
       "quotas that the files name, and never deletes a topic.\n");
   apply
       .add("FILE", options->files,
-           "Files as written by export or for Jikkou, or with Strimzi's KafkaTopic; - for standard input")
+           "Files as written by export or for Jikkou, or with Strimzi's KafkaTopic; directories of them; - for "
+           "standard input")
       .required();
   apply.flag("--dry-run", options->dry_run,
              "Only show the difference. The exit code is 3 if there is something to change.");

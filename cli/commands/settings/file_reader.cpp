@@ -7,6 +7,7 @@
 #include "base/text.hpp"
 #include "cli/commands/settings/report.hpp"
 #include "cli/commands/settings/resource_reader.hpp"
+#include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
@@ -136,7 +137,35 @@ void read_document(const yaml_field& document, resources& to, problem_log& mista
   }
 }
 
+/// Hidden entries belong to other tools: `.github`, or the second copy of each file in a mounted ConfigMap.
+void add_yaml_files(const std::filesystem::path& directory, std::vector<std::string>& files) {
+  for (const auto& path : std::set<std::filesystem::path>(std::filesystem::directory_iterator(directory), {})) {
+    const std::string name = to_lower(text_of_path(path.filename()));
+    if (!name.starts_with('.') && std::filesystem::is_directory(path)) {
+      add_yaml_files(path, files);
+    } else if (!name.starts_with('.') && (name.ends_with(".yaml") || name.ends_with(".yml"))) {
+      files.push_back(text_of_path(path));
+    } else {
+      notice("skipping " + text_of_path(path));
+    }
+  }
+}
+
 }  // namespace
+
+std::vector<std::string> expand_directories(const std::vector<std::string>& paths) try {
+  std::vector<std::string> files;
+  for (const std::string& path : paths) {
+    std::error_code ignored;  // reading the file reports it
+    const bool is_directory = path != standard_input && std::filesystem::is_directory(path_of_text(path), ignored);
+    const std::size_t before = files.size();
+    is_directory ? add_yaml_files(path_of_text(path), files) : files.push_back(path);
+    if (files.size() == before) throw usage_error(path + " contains no .yaml or .yml file; nothing was changed");
+  }
+  return files;
+} catch (const std::filesystem::filesystem_error& failure) {
+  throw usage_error("cannot read " + text_of_path(failure.path1()) + ": " + failure.code().message());
+}
 
 resources read_files(const std::vector<std::string>& files, const interrupts& interrupted) {
   resources out;
