@@ -358,6 +358,22 @@ class AppliedChanges(ApplyTest):
         self.new_cluster()
         self.assertNotIn("cannot check", self.apply(topic("orders"))[1])
 
+    def test_a_change_is_made_only_if_each_kind_of_its_risks_is_accepted(self):
+        self.new_cluster(*OPEN)
+        self.apply(topic("t") + topic("u", "min.insync.replicas: 3"))
+        kinds = {"data-loss", "moved-keys", "lockout", "first-acl", "last-acl"}
+        for text, *needed in ((topic("t", partitions=2), "moved-keys"),
+                              (topic("t", "retention.ms: 1000", partitions=2) + principal("a", acl("x")), "data-loss", "first-acl"),
+                              (topic("u", "min.insync.replicas: 2"), "data-loss", "lockout"),
+                              (principal("b", acl("y", permission="DENY")), "first-acl", "lockout"),
+                              (principal("a"), "last-acl", "lockout"),
+                              (principal("ANONYMOUS", acl("kafka-cluster", "ALL", "cluster")), "first-acl", "lockout")):
+            for kind in needed:
+                self.assertIn(f"add --accept {kind};", self.rejected(text, "--prune", "--accept", ",".join(kinds - {kind})))
+            self.run_cli("apply", "--yes", "--prune", "--accept", ",".join(needed), "-", stdin=text.encode())
+            self.assert_matches(text)
+        self.assertIn("data-loss", self.rejected(topic("new"), "--accept", "everything"))
+
     def test_a_partial_failure_lists_what_was_done_and_removes_no_acl(self):
         self.new_cluster(*OPEN)
         self.apply(principal("a", acl("old")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")

@@ -49,18 +49,26 @@ bool is_allowed(const acl_map& acls, const acl_binding& access) {
 
 }  // namespace
 
-std::string_view risk_of_adding(const acl_binding& acl, const acl_map& before, const acl_map& after,
-                                bool may_allow_everyone) {
+risk_list risk_of_adding(const acl_binding& acl, const acl_map& before, const acl_map& after, bool may_allow_everyone) {
+  risk_list out;
   if (may_allow_everyone && covering_patterns(before, acl).empty() &&
-      !is_allowed(after, {acl.type, acl.name, acl.pattern, "User:*", "*", acl_operation::all}))
-    return "with allow.everyone.if.no.acl.found, the first ACL of a resource locks everyone else out";
-  return acl.permission == acl_permission::deny ? "a DENY can lock the principal out" : "";
+      !is_allowed(after, {acl.type, acl.name, acl.pattern, "User:*", "*", acl_operation::all})) {
+    out.push_back({risk_kind::first_acl,
+                   "with allow.everyone.if.no.acl.found, the first ACL of a resource locks everyone else out"});
+    if (acl.type == acl_resource::cluster) out.push_back({risk_kind::lockout, "administrators can be locked out"});
+  }
+  if (acl.permission == acl_permission::deny) out.push_back({risk_kind::lockout, "a DENY can lock the principal out"});
+  return out;
 }
 
-std::string_view risk_of_removing(const acl_binding& acl, const acl_map& after, bool may_allow_everyone) {
+risk_list risk_of_removing(const acl_binding& acl, const acl_map& after, bool may_allow_everyone) {
+  risk_list out;
   if (may_allow_everyone && covering_patterns(after, acl).empty())
-    return "with allow.everyone.if.no.acl.found, a resource without ACLs is open to everyone";
-  return acl.permission == acl_permission::allow && !is_allowed(after, acl) ? "the principal loses this access" : "";
+    out.push_back(
+        {risk_kind::last_acl, "with allow.everyone.if.no.acl.found, a resource without ACLs is open to everyone"});
+  if (acl.permission == acl_permission::allow && !is_allowed(after, acl))
+    out.push_back({risk_kind::lockout, "the principal loses this access"});
+  return out;
 }
 
 }  // namespace kafka::cli::settings

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
 #include <stdexcept>
 
 #include "cli/commands/commands.hpp"
@@ -24,6 +25,7 @@ struct apply_options {
   bool yes = false;
   bool prune = false;
   bool force = false;
+  std::vector<std::string> accepted = {};
 };
 
 void show_plan(const change_plan& plan, output& out) {
@@ -92,13 +94,20 @@ void apply_files(const apply_options& options, context& work) {
   for (const std::string& each : plan.conflicts) conflicts.add(each);
   if (plan.changes == 0 && !conflicts) return notice("nothing to change");
   const std::string changes = counted(plan.changes, "change");
+  std::string unaccepted;
+  for (const auto& [kind, text] : plan.risk_kinds) {
+    if (options.force || std::ranges::find(options.accepted, kind) != options.accepted.end()) continue;
+    unaccepted.append(unaccepted.empty() ? "" : ",").append(kind);
+    notice(std::string("a change needs --accept ").append(kind).append(": ").append(text));
+  }
   if (options.dry_run) {
     notice("dry run: " + (conflicts ? "apply would stop at " + conflicts.summary() : changes + " would be made"));
     throw exit_status{drift_exit_code};
   }
   if (conflicts) throw std::runtime_error(conflicts.summary() + "; nothing was changed");
-  if (plan.risks > 0 && !options.force)
-    throw usage_error("pass --force to accept the " + counted(plan.risks, "marked risk") + "; nothing was changed");
+  if (!unaccepted.empty())
+    throw usage_error("pass --force to accept the " + counted(plan.risks, "marked risk") + ", or add --accept " +
+                      unaccepted + "; nothing was changed");
   if (!options.yes) confirm("Apply " + changes + "?", changes + " would be made", work.interrupted);
   execute_changes(*admin, plan, work.interrupted);
   await_changes(compare, options.cluster.timeout, work.interrupted);
@@ -127,6 +136,10 @@ void declare_apply(command_set& program) {
   apply.flag("--prune", options->prune,
              "Also remove the settings, ACLs and quota values that the files do not list for what they name");
   apply.flag("--force", options->force, "Allow changes that can lose records, move keys or lock someone out");
+  using namespace settings::risk_kind;
+  apply.repeatable("--accept", options->accepted, "Like --force, but only for these kinds of risk, separated by commas")
+      .split_at(',')
+      .one_of({data_loss, moved_keys, lockout, first_acl, last_acl});
   apply.runs(settings::apply_files, options);
 }
 

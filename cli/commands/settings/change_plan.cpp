@@ -112,7 +112,7 @@ class planner {
       growth.declared = &topic;
       growth.weight = static_cast<std::size_t>(topic.partitions - now.partitions);
       show_value('~', "partitions", std::to_string(now.partitions) + " -> " + std::to_string(topic.partitions),
-                 "keys move to other partitions");
+                 {{risk_kind::moved_keys, "keys move to other partitions"}});
     } else if (topic.partitions > 0 && topic.partitions < now.partitions) {
       conflict(topic.partitions_at, "partition", now.partitions, topic.partitions, ", and Kafka cannot remove any");
     }
@@ -161,10 +161,14 @@ class planner {
     alteration.configs = std::move(configs);
   }
 
-  [[nodiscard]] std::string_view risk_of(const std::string& key, const std::optional<std::string>& before,
-                                         const std::optional<std::string>& after, const topic_resource& topic) const {
+  [[nodiscard]] risk_list risk_of(const std::string& key, const std::optional<std::string>& before,
+                                  const std::optional<std::string>& after, const topic_resource& topic) const {
     if (before && after && is_same_value(cluster_.type_of(key), *before, *after)) return {};
-    return needs_more_replicas(key, after, topic.replicas) ? too_few_replicas : risk_of_change(key, before, after);
+    risk_list out;
+    if (needs_more_replicas(key, after, topic.replicas)) out.push_back({risk_kind::lockout, too_few_replicas});
+    if (const auto loss = risk_of_change(key, before, after); !loss.empty())
+      out.push_back({risk_kind::data_loss, loss});
+    return out;
   }
 
   void plan_quotas() {
@@ -249,19 +253,20 @@ class planner {
     return changes_of(step).emplace_back(change{step, std::move(title), where});
   }
 
-  void show(std::string_view line, std::string_view risk = {}) {
+  void show(std::string_view line, const risk_list& risks = {}) {
     append_visible(plan_.difference, line);
-    if (!risk.empty()) {
+    for (const risk& each : risks) plan_.risk_kinds.emplace(each.kind, each.text);
+    if (!risks.empty()) {
       ++plan_.risks;
-      plan_.difference.append("  [--force: ").append(risk) += ']';
+      plan_.difference.append("  [--force: ").append(risks[0].text) += ']';
     }
     plan_.difference += '\n';
     heading_.clear();
   }
 
-  void show_value(char sign, std::string_view key, std::string_view value, std::string_view risk = {}) {
+  void show_value(char sign, std::string_view key, std::string_view value, const risk_list& risks = {}) {
     if (!heading_.empty()) show(heading_);
-    show(std::string("    ").append(1, sign).append(" ").append(key).append(": ").append(value), risk);
+    show(std::string("    ").append(1, sign).append(" ").append(key).append(": ").append(value), risks);
   }
 
   void show_unlisted(std::string_view key, std::string_view value) {

@@ -50,6 +50,8 @@ struct change_plan {
   std::size_t changes = 0;
   /// How many lines of the difference need --force.
   std::size_t risks = 0;
+  /// The text of one risk of each kind.
+  std::map<std::string_view, std::string_view> risk_kinds = {};
   /// How many settings, quotas and ACLs only --prune would remove.
   std::size_t unlisted = 0;
 };

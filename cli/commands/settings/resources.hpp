@@ -7,6 +7,7 @@
 #include <set>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include <kafka/access_admin.hpp>
 #include <kafka/quota_admin.hpp>
@@ -57,6 +58,22 @@ struct resources {
   std::set<std::string> principals;
   std::map<quota_entity, quota_resource> quotas;
 };
+
+/// The values of --accept.
+namespace risk_kind {
+inline constexpr const char* data_loss = "data-loss";
+inline constexpr const char* moved_keys = "moved-keys";
+inline constexpr const char* lockout = "lockout";
+inline constexpr const char* first_acl = "first-acl";
+inline constexpr const char* last_acl = "last-acl";
+}  // namespace risk_kind
+
+struct risk {
+  std::string_view kind;
+  std::string_view text;
+};
+/// All risks of one change, so that accepting one kind does not waive another.
+using risk_list = std::vector<risk>;
 
 /// These settings belong to a running reassignment, so they are neither exported nor changed.
 [[nodiscard]] inline bool is_throttle(std::string_view key) {
