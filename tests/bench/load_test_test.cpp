@@ -274,22 +274,35 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
     CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
 }
 
-TEST_CASE("a run on racks places no replicas if the brokers have a topic policy") {
+TEST_CASE("a run on racks names no replicas in CreateTopics, and warns if it may not add partitions") {
   load_fixture test;
-  const bool has_policy = GENERATE(false, true);
+  const bool may_alter = GENERATE(false, true);
   test.cluster = fake_cluster({.nodes = 4, .racks = {"a", "a", "b", "b"}});
-  const config_alteration policy{{config_resource::kind::broker, ""}, {{"create.topic.policy.class.name", "Policy"}}};
-  admin asking({.bootstrap_servers = test.cluster.bootstrap_servers()});
-  if (has_policy) REQUIRE_FALSE(asking.alter_configs({policy}).at(0).failure);
-  test.load = {
-      .replication = 2, .groups = 0, .pace = pace::flat_out, .warm_up_seconds = 0, .size = 100, .disk_bytes = 200'000};
+  test.load = {.topics = 2,
+               .replication = 2,
+               .keep_topics = true,
+               .groups = 0,
+               .pace = pace::flat_out,
+               .warm_up_seconds = 0,
+               .size = 100,
+               .disk_bytes = 200'000};
   std::atomic<bool> has_placed = false;
   test.cluster.control(api_key::create_topics, [&has_placed](fake_request& request) {
     if (request.body_json().find("rokerIds") != std::string::npos) has_placed = true;
     return request.pass();
   });
+  test.cluster.control(api_key::create_partitions, [may_alter](fake_request& request) {
+    return may_alter ? request.pass() : request.fail(broker_errc::topic_authorization_failed);
+  });
+  std::string warnings;
+  test.listener.on_warning = [&warnings](const std::string& line) { warnings += line; };
   (void)test.run();
-  CHECK(has_placed == !has_policy);
+  CHECK_FALSE(has_placed);
+  CHECK(warnings.empty() == may_alter);
+  admin asking({.bootstrap_servers = test.cluster.bootstrap_servers()});
+  const auto topics = asking.describe_topics(asking.list_topics());
+  CHECK(topics.size() == 2);
+  for (const topic_description& each : topics) CHECK(each.partitions.size() == 12);
 }
 
 TEST_CASE("records that are read before a process has heard of their trial count for that trial") {

@@ -34,13 +34,16 @@ TEST_CASE("on three racks, all brokers lead and follow equally, and each partiti
   for (std::int32_t id = 0; node & each : brokers) each.rack = std::to_string((each.id = id++) / 3);
   std::map<std::int32_t, int> led;
   std::map<std::int32_t, int> stored;
-  for (const auto& replicas : place_replicas(brokers, 18, 3)) {
+  const std::vector<std::int32_t> first{GENERATE(3, 5), GENERATE(6, 7), GENERATE(0, 2)};
+  auto placed = place_replicas(brokers, 18, first);
+  placed.push_back(first);
+  for (const auto& replicas : placed) {
     CHECK(std::set{replicas.at(0) / 3, replicas.at(1) / 3, replicas.at(2) / 3}.size() == 3);
     ++led[replicas[0]];
     for (const std::int32_t each : replicas) ++stored[each];
   }
   for (const node& each : brokers) CHECK((led[each.id] == 2 && stored[each.id] == 6));
-  CHECK(place_replicas({{1}, {2}, {3}}, 12, 3).empty());
+  CHECK((controller_places_evenly({{1}, {2}, {3}}) && !controller_places_evenly(brokers)));
 }
 
 TEST_CASE("the most clients of a search follow its cores and processes, unless they are given") {

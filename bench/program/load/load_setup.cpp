@@ -94,7 +94,7 @@ void load_test::prepare() {
   if (load_.index == 0) {
     if (!team_) listener_.on_names(result_.id);
     listener_.on_notice("preparing " + result_.id);
-    topics_.create(plan_.topics);
+    if (const std::string warning = topics_.create(plan_.topics); !warning.empty()) listener_.on_warning(warning);
     set_up([&] { return topics_.unusable_topic(plan_.topics); });
     if (team_) team_->announce(team::step::created, plan_.tag);
   }

@@ -178,9 +178,6 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
   error denied;  // without the permission, the run itself shows what does not fit
   auto described = cluster.describe_configs({{config_resource::kind::broker, std::to_string(broker)}}, denied);
   described.resize(1);
-  has_topic_policy_ = std::ranges::any_of(described[0].entries, [](const config_entry& each) {
-    return each.name == "create.topic.policy.class.name" && !each.value.value_or("").empty();
-  });
   const double replication = load_.replication != 0
                                  ? static_cast<double>(load_.replication)
                                  : topic_setting(load_, described[0], "", "default.replication.factor").value_or(0);
@@ -228,8 +225,7 @@ new_topic run_topics::definition(const std::string& name) const {
       .name = name,
       .partitions = static_cast<std::int32_t>(load_.partitions),
       .replication_factor = load_.replication == 0 ? std::int16_t{-1} : static_cast<std::int16_t>(load_.replication),
-      .configs = load_.topic_configs,
-      .replicas = replicas_};
+      .configs = load_.topic_configs};
 }
 
 void run_topics::create_meeting_topic(const std::string& name) {
@@ -254,36 +250,57 @@ bool run_topics::exists(const std::string& topic) {
   return !failure;
 }
 
-/// A broker's setting would not do: it takes a permission on the cluster, and the controller may have another.
-std::size_t run_topics::default_replication(const std::string& probe) {
-  created_topics_.push_back(probe);
-  if (changing_.create_topics({{.name = probe, .partitions = 1, .configs = load_.topic_configs}}).at(0).failure)
-    return 0;
+std::vector<std::vector<std::int32_t>> run_topics::create_first_partitions(std::vector<new_topic> topics) {
+  std::vector<std::string> created;
+  for (new_topic& each : topics) {
+    each.partitions = 1;
+    created.push_back(each.name);
+  }
+  cli::throw_failure(changing_.create_topics(topics));
   // Brokers learn of a new topic one after the other.
-  for (int attempt = 0; attempt < 100; ++attempt) {
-    const topic_description made = asking_.describe_topics({probe}).at(0);
-    if (!made.partitions.empty()) return made.partitions.front().replicas.size();
+  for (int attempt = 0; attempt < 600; ++attempt) {
+    std::vector<std::vector<std::int32_t>> replicas;
+    for (const topic_description& each : asking_.describe_topics(created)) {
+      if (each.failure && !each.failure.retriable()) throw error(each.failure);
+      if (!each.partitions.empty()) replicas.push_back(each.partitions.front().replicas);
+    }
+    if (replicas.size() == topics.size()) return replicas;
     std::this_thread::sleep_for(std::chrono::milliseconds(100));
   }
-  return 0;
+  throw error(client_errc::timed_out, "the brokers do not list the new topic " + created.back());
 }
 
-void run_topics::choose_replicas(const std::string& first_topic) {
-  // A policy gets null counts for placed replicas, and an exception from it makes a KRaft controller resign.
-  if (has_topic_policy_ || !load_.follows_cluster() || load_.partitions % brokers_ != 0) return;
-  const std::vector<node> nodes = asking_.describe_cluster().brokers;
-  const auto partitions = static_cast<std::size_t>(load_.partitions);
-  if (place_replicas(nodes, partitions, 1).empty()) return;
-  // kafka-bench clean recognizes the probe by the number at the end of its name.
-  const std::size_t replication =
-      load_.replication != 0 ? static_cast<std::size_t>(load_.replication) : default_replication(first_topic + "0");
-  replicas_ = place_replicas(nodes, partitions, replication);
-  // A policy that only the controller has may forbid it. The verdict then names the brokers that the controller has
-  // left out.
-  if (asking_.create_topics({definition(first_topic)}, true).at(0).failure) replicas_.clear();
+std::string run_topics::try_placement(const std::string& probe) try {
+  if (!load_.follows_cluster() || load_.partitions % brokers_ != 0) return {};
+  std::vector<node> nodes = asking_.describe_cluster().brokers;
+  if (controller_places_evenly(nodes)) return {};
+  created_topics_.push_back(probe);
+  cli::throw_failure(asking_.create_partitions({{probe, 2, create_first_partitions({definition(probe)})}}, true));
+  placed_on_ = std::move(nodes);
+  probe_ = probe;
+  return {};
+} catch (const error& failure) {
+  if (failure == client_errc::closed) throw;
+  return "the brokers may be loaded unevenly, because the replicas cannot be placed: " + failure.message();
 }
 
-void run_topics::create(const std::vector<run_topic>& topics) {
+/// If CreateTopics names replicas, a topic policy gets null counts, and an exception from it makes a controller of
+/// Kafka 3.9 or 4.1 resign. CreatePartitions calls no policy, so the full size is validated first.
+void run_topics::create_placed(const std::vector<new_topic>& topics, bool is_last) {
+  cli::throw_failure(asking_.create_topics(topics, true));
+  const auto firsts = create_first_partitions(topics);
+  std::vector<new_partitions> rest(topics.size());
+  for (std::size_t index = 0; index < topics.size(); ++index) {
+    rest[index] = {topics[index].name, topics[index].partitions,
+                   place_replicas(placed_on_, static_cast<std::size_t>(load_.partitions), firsts[index])};
+  }
+  // No broker may tell a client that a topic has one partition. Each shows that it knows better by leading an added
+  // one.
+  if (is_last) rest.push_back({probe_, 2, {firsts.back()}});
+  cli::throw_failure(changing_.create_partitions(rest));
+}
+
+std::string run_topics::create(const std::vector<run_topic>& topics) {
   for (const run_topic& topic : topics)
     created_groups_.insert(created_groups_.end(), topic.groups.begin(), topic.groups.end());
   if (!load_.existing_topics.empty()) {
@@ -295,9 +312,10 @@ void run_topics::create(const std::vector<run_topic>& topics) {
       for (const std::string& group : topics[index].groups)
         cli::throw_failure(changing_.alter_group_offsets(group, offsets));
     }
-    return;
+    return {};
   }
-  choose_replicas(topics.front().name);
+  // kafka-bench clean recognizes the probe by the number at the end of its name.
+  std::string warning = try_placement(topics.front().name + "0");
   for (auto next = topics.begin(); next != topics.end() && !stop_.stop_requested();) {
     std::vector<new_topic> some;
     do {
@@ -305,13 +323,15 @@ void run_topics::create(const std::vector<run_topic>& topics) {
       if (!load_.keep_topics) created_topics_.push_back(next->name);
     } while (++next != topics.end() &&
              (some.size() + 1) * (1 + load_.partitions + load_.topic_configs.size()) <= changes_per_request);
-    cli::throw_failure(changing_.create_topics(some));
+    probe_.empty() ? cli::throw_failure(changing_.create_topics(some)) : create_placed(some, next == topics.end());
   }
+  return warning;
 }
 
 std::string run_topics::unusable_topic(const std::vector<run_topic>& topics) {
   try {
     (void)ends(topics);
+    if (!probe_.empty()) (void)ends({{probe_, 2, {}}});
     return {};
   } catch (const error& failure) {
     if (failure == broker_errc::unknown_topic_or_partition || failure == client_errc::timed_out) return failure.what();

@@ -34,8 +34,8 @@ class run_topics {
   /// Creates the topic through which several processes meet. Fails if it exists.
   void create_meeting_topic(const std::string& name);
   [[nodiscard]] bool exists(const std::string& topic);
-  /// Creates the topics, and makes the groups start at their ends.
-  void create(const std::vector<run_topic>& topics);
+  /// Creates the topics, and makes the groups start at their ends. Returns a warning, or nothing.
+  [[nodiscard]] std::string create(const std::vector<run_topic>& topics);
 
   /// Thread-safe. Throws if any partition has no leader in time.
   [[nodiscard]] end_offsets ends(const std::vector<run_topic>& topics);
@@ -58,17 +58,19 @@ class run_topics {
   void check_cluster(admin& cluster, const client_settings& clients);
   void check_existing_topics(admin& cluster);
   void check_new_topics(admin& cluster, const client_settings& clients, std::int32_t broker);
-  /// Creates a topic of this name to see it. 0 if no broker describes that topic.
-  [[nodiscard]] std::size_t default_replication(const std::string& probe);
-  void choose_replicas(const std::string& first_topic);
+  /// Creates the topics with one partition each. Returns the replicas of those.
+  std::vector<std::vector<std::int32_t>> create_first_partitions(std::vector<new_topic> topics);
+  /// Tries the placement on a topic of this name. Returns why it failed, if it is needed.
+  std::string try_placement(const std::string& probe);
+  void create_placed(const std::vector<new_topic>& topics, bool is_last);
 
   workload& load_;
   std::stop_token stop_;
   std::size_t brokers_ = 0;
-  bool has_topic_policy_ = false;
   std::vector<std::uint32_t> existing_partitions_;
-  /// Of new topics. Empty if the controller places them.
-  std::vector<std::vector<std::int32_t>> replicas_;
+  /// Both are empty if the controller places the replicas.
+  std::vector<node> placed_on_;
+  std::string probe_;
   std::vector<std::string> warnings_;
   std::vector<std::string> created_topics_;
   std::vector<std::string> created_groups_;

@@ -35,19 +35,24 @@ void fit_to_processes(workload& load) {
   if (!load.members_given && load.groups != 0) load.members = clients_for(load.topic_count() * load.groups);
 }
 
-std::vector<std::vector<std::int32_t>> place_replicas(const std::vector<node>& brokers, std::size_t partitions,
-                                                      std::size_t replication) {
+bool controller_places_evenly(const std::vector<node>& brokers) {
   std::set<std::optional<std::string>> racks;
   for (const node& each : brokers) racks.insert(each.rack);
-  if (racks.size() < 2 || racks.size() == brokers.size() || replication == 0 || replication > brokers.size()) return {};
+  return racks.size() < 2 || racks.size() == brokers.size();
+}
 
-  std::vector<std::vector<std::int32_t>> placed(partitions);
+std::vector<std::vector<std::int32_t>> place_replicas(const std::vector<node>& brokers, std::size_t partitions,
+                                                      const std::vector<std::int32_t>& first) {
+  if (first.empty() || first.size() > brokers.size()) return {};
+  const auto start = static_cast<std::size_t>(std::ranges::find(brokers, first[0], &node::id) - brokers.begin());
+  std::vector<std::vector<std::int32_t>> placed(partitions - 1);
   std::map<std::int32_t, std::size_t> followed;
-  for (std::size_t partition = 0; partition < partitions; ++partition) {
-    const node& leader = brokers[partition % brokers.size()];
-    std::vector<std::int32_t>& replicas = placed[partition] = {leader.id};
+  for (std::size_t index = 1; index < first.size(); ++index) ++followed[first[index]];
+  for (std::size_t partition = 1; partition < partitions; ++partition) {
+    const node& leader = brokers[(start + partition) % brokers.size()];
+    std::vector<std::int32_t>& replicas = placed[partition - 1] = {leader.id};
     std::map<std::optional<std::string>, std::size_t> in_rack{{leader.rack, 1}};
-    while (replicas.size() < replication) {
+    while (replicas.size() < first.size()) {
       const node& follower = *std::ranges::min_element(brokers, {}, [&](const node& each) {
         return std::tuple(std::ranges::count(replicas, each.id), in_rack[each.rack], followed[each.id]);
       });

@@ -19,11 +19,14 @@ void fit_to_brokers(workload& load, std::size_t brokers);
 /// Gives each process of a search its first producers and members.
 void fit_to_processes(workload& load);
 
-/// For each partition, its leader and followers. The brokers lead in turn, and the replicas are in as many racks as
-/// possible. Empty if the controller's own placement is as even, which it is not with several racks of several brokers:
-/// it advances through the racks and within them at once, so nine partitions on three racks of three get three leaders.
+/// Whether the controller loads these brokers evenly. It does not with several racks of several brokers: it advances
+/// through the racks and within them at once, so nine partitions on three racks of three get three leaders.
+[[nodiscard]] bool controller_places_evenly(const std::vector<node>& brokers);
+/// The leader and followers of each partition after partition 0, which has the replicas `first`. The brokers lead in
+/// turn, and the replicas are in as many racks as possible. Empty if there are too few brokers.
 [[nodiscard]] std::vector<std::vector<std::int32_t>> place_replicas(const std::vector<node>& brokers,
-                                                                    std::size_t partitions, std::size_t replication);
+                                                                    std::size_t partitions,
+                                                                    const std::vector<std::int32_t>& first);
 
 /// How many clients a search may use in all processes, if they are like this one and `fits` accepts them.
 [[nodiscard]] client_counts most_clients(const workload& load, std::uint32_t partitions,
