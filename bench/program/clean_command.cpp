@@ -11,6 +11,7 @@
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
 #include "bench/program/load/left_runs.hpp"
+#include "bench/program/load/team.hpp"
 #include "bench/program/result_outputs.hpp"
 #include "cli/cluster_flags.hpp"
 #include "cli/session/failures.hpp"
@@ -24,9 +25,19 @@ struct left_run {
   std::vector<std::string> groups;
 };
 
-std::map<std::string, left_run> find_left_runs(admin& cluster) {
+std::map<std::string, left_run> find_left_runs(admin& cluster, const admin_config& config) {
   std::map<std::string, left_run> runs;
-  for (auto& [id, topics] : topics_by_run(cluster.list_topics())) runs[id].topics = std::move(topics);
+  for (const std::string& topic : cluster.list_topics()) {
+    try {
+      std::string id(run_of_topic(topic));
+      // Where processes meet, the name has no random tag, so only the records prove whose topic it is.
+      if (id.empty() && topic.starts_with("kafka-bench-")) id = team::run_of(config, topic);
+      if (!id.empty()) runs[id].topics.push_back(topic);
+    } catch (const error& failure) {
+      cli::print_warning("kafka-bench: warning: cannot tell whether a run has left " + topic + ": " +
+                         failure.message());
+    }
+  }
   const group_list listed = cluster.list_groups();
   cli::throw_failure(listed.failures);
   for (const group_listing& each : listed.groups) {
@@ -36,9 +47,9 @@ std::map<std::string, left_run> find_left_runs(admin& cluster) {
   return runs;
 }
 
-/// The runs whose topics get a record within a few seconds. A run without consumers shows no other sign of life.
+/// The topics that get a record within a few seconds. A run without consumers shows no other sign of life.
 /// Partitions that cannot be asked do not count, so that a broker that is down does not prevent the cleaning.
-std::set<std::string> find_writing_runs(admin& cluster, const std::vector<std::string>& topics) {
+std::set<std::string> find_written_topics(admin& cluster, const std::vector<std::string>& topics) {
   constexpr int quiet_seconds = 5;
   std::set<std::string> writing;
   if (topics.empty()) return writing;
@@ -58,12 +69,10 @@ std::set<std::string> find_writing_runs(admin& cluster, const std::vector<std::s
       if (ends[index].failure) continue;
       const assignment& asked = answered.emplace_back(queries[index]);
       const std::int64_t end = ends[index].offset;
-      if (end > first_ends.try_emplace({asked.topic, asked.partition}, end).first->second)
-        writing.emplace(run_of_topic(asked.topic));
+      if (end > first_ends.try_emplace({asked.topic, asked.partition}, end).first->second) writing.insert(asked.topic);
     }
     queries = std::move(answered);
-    std::erase_if(queries,
-                  [&](const assignment& each) { return writing.contains(std::string(run_of_topic(each.topic))); });
+    std::erase_if(queries, [&](const assignment& each) { return writing.contains(each.topic); });
   }
   return writing;
 }
@@ -98,16 +107,17 @@ int clean(int argc, char** argv) {
   cli::give_up_soon(options, config.connection);
 
   admin cluster(config);
-  const std::map<std::string, left_run> runs = find_left_runs(cluster);
+  const std::map<std::string, left_run> runs = find_left_runs(cluster, config);
   std::vector<std::string> topics;
   for (const std::string& id : std::set(ids.begin(), ids.end())) {
     if (!runs.contains(id)) throw std::runtime_error("the cluster has no topic or group of a run " + id);
     topics.insert(topics.end(), runs.at(id).topics.begin(), runs.at(id).topics.end());
   }
-  const std::set<std::string> writing = find_writing_runs(cluster, topics);
+  const std::set<std::string> writing = find_written_topics(cluster, topics);
   for (const auto& [id, left] : runs) {
     if (ids.empty()) print_text(cli::visible(id) + '\n');
-    if (writing.contains(id)) throw std::runtime_error(id + " is in progress: its topics still get records");
+    if (std::ranges::any_of(left.topics, [&](const std::string& each) { return writing.contains(each); }))
+      throw std::runtime_error(id + " is in progress: its topics still get records");
     if (std::ranges::find(ids, id) != ids.end()) delete_left_run(cluster, id, left);
   }
   if (ids.empty())

@@ -334,6 +334,19 @@ class Processes(RunTest):
         self.assertIn("exists", self.bench(*self.SHARED, *SHORT, "--index", "0", code=2)[1])
         self.assertEqual(self.in_topic("kafka-bench-shared"), 1)
 
+    def test_the_topic_of_a_waiting_process_is_cleaned_only_after_its_death(self):
+        self.cli("produce", "kafka-bench-theirs", "-v", "c 0 1")
+        self.cli("topics", "create", "kafka-bench-empty")
+        waiting = self.start(BENCH, *self.SHARED, *SHORT, "--index", "0")
+        next(line for line in waiting.stderr if "has not joined" in line)
+        out, told = self.bench("clean", code=0)
+        self.assertEqual(out, "kafka-bench-shared\n")
+        self.assertNotIn("warning", told)
+        self.assertIn("in progress", self.bench("clean", "kafka-bench-shared", code=1)[1])
+        waiting.kill()
+        self.bench("clean", "kafka-bench-shared", code=0)
+        self.assertEqual(self.names("topics"), ["kafka-bench-empty", "kafka-bench-theirs"])
+
     def test_a_missing_process_is_named(self):
         _, err = self.bench(*self.SHARED, *SHORT, "--index", "0", "--setup-timeout", "10", code=1)
         self.assertIn("process 1 and 1 more has not joined", err)
@@ -373,6 +386,16 @@ class JointSearch(RunTest):
             self.assertIn("enough to search up to about", told)
             self.assertIn("reached its disk budget", out)
             self.assertRegex(out, r"repeat the run with --disk-budget [\d.]+[MG]B")
+
+    def test_clean_deletes_all_topics_of_a_killed_search(self):
+        self.start_cluster("--bandwidth", "2000000")
+        running = self.start_all("--groups", "0", "--size", "100")
+        next(line for line in running[1].stderr if line.startswith("disk budget"))
+        for each in running:
+            each.kill()
+        left, = self.bench("clean", code=0)[0].split()
+        self.bench("clean", left, code=0)
+        self.assertEqual(self.names("topics"), [])
 
     def test_the_others_name_a_killed_process_and_keep_their_trials(self):
         self.start_cluster("--bandwidth", "2000000")

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/load/left_runs.hpp"
 
+#include <array>
+#include <cstdio>
+
 namespace kafka::bench {
 namespace {
 
@@ -11,6 +14,12 @@ std::string_view without_number(std::string_view name, std::string_view digits =
 }
 
 }  // namespace
+
+std::string run_id(const std::string& start, std::uint32_t tag) {
+  std::array<char, 9> digits{};
+  std::snprintf(digits.data(), digits.size(), "%08x", static_cast<unsigned>(tag));
+  return start + "-" + digits.data();
+}
 
 std::string_view run_of_topic(std::string_view name) {
   const std::string_view id = without_number(name);

@@ -2,6 +2,7 @@
 // The topics and groups of runs that were killed, kept their topics, or are still in progress.
 #pragma once
 
+#include <cstdint>
 #include <map>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 
 namespace kafka::bench {
 
+[[nodiscard]] std::string run_id(const std::string& start, std::uint32_t tag);
 /// `kafka-bench-0123abcd` for the topic `kafka-bench-0123abcd-0`. Empty if no run would create this name.
 [[nodiscard]] std::string_view run_of_topic(std::string_view name);
 [[nodiscard]] std::string_view run_of_group(std::string_view name);

@@ -25,6 +25,8 @@ void load_test::follow_team() {
       misses_process_ = cause == team::process_missing;
     }
   }
+  // For kafka-bench clean. Process 0 alone would be silent while it creates the topics.
+  if (load_.index < 2 && !must_end()) team_->send_heartbeat();
   if (is_searching_ && !must_end()) {
     team_->keep_alive();
     if (const std::optional<std::uint64_t> silent = team_->silent_for(silence_seconds())) {

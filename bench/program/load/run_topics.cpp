@@ -2,11 +2,10 @@
 #include "bench/program/load/run_topics.hpp"
 
 #include <algorithm>
-#include <array>
-#include <cstdio>
 #include <thread>
 #include <utility>
 
+#include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/sizing.hpp"
 #include "bench/program/system/resources.hpp"
 #include "bench/program/units.hpp"
@@ -202,9 +201,7 @@ void run_topics::check_new_topics(admin& cluster, const client_settings& clients
 }
 
 std::string run_topics::prefix(std::uint32_t tag) const {
-  std::array<char, 9> digits{};
-  std::snprintf(digits.data(), digits.size(), "%08x", static_cast<unsigned>(tag));
-  return "kafka-bench-" + (load_.run_name.empty() ? "" : load_.run_name + "-") + digits.data();
+  return run_id(load_.run_name.empty() ? "kafka-bench" : "kafka-bench-" + load_.run_name, tag);
 }
 
 std::vector<run_topic> run_topics::names(std::uint32_t tag) const {
@@ -237,7 +234,7 @@ void run_topics::create_meeting_topic(const std::string& name) {
       exists(name) ? error(broker_errc::topic_already_exists) : changing_.create_topics({wanted}).at(0).failure;
   if (failure == broker_errc::topic_already_exists) {
     throw cli::usage_error("the topic " + name + " exists, so a run of this name is in progress or was killed: " +
-                           "choose another --run-name, or delete the topic");
+                           "choose another --run-name, or delete the topic (see kafka-bench clean)");
   }
   // After a timeout, it may have been created all the same.
   if (!failure || failure == client_errc::timed_out) created_topics_.push_back(name);

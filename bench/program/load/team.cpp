@@ -5,6 +5,7 @@
 #include <sstream>
 #include <utility>
 
+#include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/schedule.hpp"
 
 namespace kafka::bench {
@@ -43,6 +44,28 @@ team::team(const workload& load, const client_settings& clients, std::string top
                  .offset_reset = offset_reset::earliest,
                  .log = clients.consumer.log}) {
   consumer_.assign({{.topic = topic_, .partition = 0, .from = position::oldest()}});
+}
+
+std::string team::run_of(const admin_config& cluster, const std::string& topic) {
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers,
+                   .client_id = "kafka-bench-team",
+                   .connection = cluster.connection,
+                   .log = cluster.log});
+  reader.assign({{.topic = topic, .partition = 0, .from = position::oldest()}});
+  std::string id;
+  for (const std::int64_t begun = load_time(); seconds_between(begun, load_time()) < 10;) {
+    for (const record_view& record : reader.poll(std::chrono::milliseconds(100))) {
+      std::istringstream line(record.value().str());
+      std::string start;
+      char kind = 0;
+      std::uint64_t index = 0;
+      if (!(line >> start >> kind >> index) || start != line_start) return {};
+      if (std::uint32_t tag = 0; static_cast<step>(kind) == step::created && line >> tag) return run_id(topic, tag);
+      id = topic;
+    }
+    if (reader.is_at_end({topic, 0})) return id;
+  }
+  throw error(client_errc::timed_out, "its records could not be fetched within 10 s");
 }
 
 void team::write(char kind, const std::string& rest) {
@@ -102,6 +125,10 @@ std::string team::missing(const std::string& subject) {
 
 void team::keep_alive() {
   last_heard_.resize(static_cast<std::size_t>(load_.processes), load_time());
+  send_heartbeat();
+}
+
+void team::send_heartbeat() {
   if (seconds_between(last_written_, load_time()) >= heartbeat_seconds) write(heartbeat_line, "");
 }
 

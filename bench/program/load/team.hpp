@@ -37,6 +37,10 @@ class team {
   /// The topic must exist.
   team(const workload& load, const client_settings& clients, std::string topic);
 
+  /// The id of the run whose processes met in this topic, or the topic's name if that run had no tag yet. Empty if the
+  /// topic is no team's. Throws kafka::error.
+  [[nodiscard]] static std::string run_of(const admin_config& cluster, const std::string& topic);
+
   /// Does not wait.
   void announce(step reached, std::int64_t value = 0);
   /// Announces `stopped`, with the reason that the others are to report.
@@ -63,6 +67,8 @@ class team {
   [[nodiscard]] std::string missing(const std::string& subject);
 
   /// Sends a heartbeat, unless this process has sent anything lately.
+  void send_heartbeat();
+  /// The same, and expects heartbeats from the others.
   void keep_alive();
   /// A process that has sent nothing for so long since the first keep_alive(). It is this one if its own lines do not
   /// come back, because the others' silence then proves nothing.
