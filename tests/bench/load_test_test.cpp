@@ -5,6 +5,7 @@
 
 #include <atomic>
 #include <set>
+#include <span>
 #include <thread>
 
 #include <kafka/fake_cluster.hpp>
@@ -270,7 +271,8 @@ TEST_CASE("a run flat out loads every broker of a large cluster, with or without
   admin asking({.bootstrap_servers = test.cluster.bootstrap_servers()});
   CHECK(asking.list_topics().size() == 1);
   const auto topics = asking.describe_topics({result.id + "-0"});
-  for (const partition_description& each : topics.at(0).partitions)
+  // The controller places partition 0, and the embedded one ignores racks.
+  for (const partition_description& each : std::span(topics.at(0).partitions).subspan(1))
     CHECK((each.replicas.at(0) <= 7) != (each.replicas.at(1) <= 7));
 }
 

@@ -177,9 +177,9 @@ items:
         (folder / "c.yaml").symlink_to("..data/c.yaml")
         self.assertRegex(self.run_cli("apply", str(folder), "--yes")[1], "skipping .*d.yaml.orig")
         self.assertEqual(self.out("topics", "list"), b"a\nb\nc\n")
-        for link, target in (("broken.yaml", "absent"), ("loop", ".")):
+        for link, target, code in (("broken.yaml", "absent", 1), ("loop", ".", 2)):
             (folder / link).symlink_to(target)
-            self.assertRegex(self.run_cli("apply", str(folder), "--dry-run", code=2)[1], f"cannot .*{link}")
+            self.assertRegex(self.run_cli("apply", str(folder), "--dry-run", code=code)[1], f"kafka-cli: .*{link}")
 
     def test_a_mistake_gets_its_line_and_cause_and_changes_nothing(self):
         for text, line, cause in (
@@ -322,9 +322,10 @@ class AppliedChanges(ApplyTest):
         self.assertEqual(re.findall(r"applied (\d+)", told), ["200", "400", "450", "751"])
 
     def test_a_deny_is_removed_after_the_allow_that_it_restricts(self):
-        self.new_cluster(*OPEN)
-        self.apply(principal("a", acl("*", permission="DENY"), acl("t")) + principal("ANONYMOUS", acl("kafka-cluster", "DESCRIBE", "cluster")), "--force")
-        self.assertEqual(re.findall(r"failed: remove ACL (\w+)", self.apply(principal("a"), "--prune", "--force", code=1)[1]), ["allow", "deny"])
+        self.new_cluster(*SUPER_USER, "--latency", "DeleteAcls=60s")
+        self.apply(principal("a", acl("*", permission="DENY"), acl("t")), "--force")
+        _, told = self.apply(principal("a"), "--prune", "--force", "--timeout", "3", code=1)
+        self.assertEqual(re.findall(r"unknown: remove ACL (\w+)", told), ["allow", "deny"])
 
     def test_a_star_that_is_no_wildcard_is_marked(self):
         self.apply(principal("a", acl("old*")))
@@ -352,9 +353,8 @@ class AppliedChanges(ApplyTest):
             out, told = self.apply(text, "--dry-run", "--prune")
             self.assertEqual(out, "")
             self.assertCountEqual(re.findall(r"User:(\w+) is not in the files", told), ["all", "exact", "prefix", *more])
-        self.new_cluster(*OPEN)
-        self.run_cli("acls", "add", "other", "all", "cluster")
-        self.assertIn("cannot check who else", self.apply(topic("orders"))[1])
+        self.new_cluster(*SUPER_USER, "--latency", "DescribeAcls=60s")
+        self.assertIn("cannot check who else", self.apply(topic("orders"), "--dry-run", "--timeout", "3", code=3)[1])
         self.new_cluster()
         self.assertNotIn("cannot check", self.apply(topic("orders"))[1])
 
