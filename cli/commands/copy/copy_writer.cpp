@@ -97,7 +97,7 @@ void copy_writer::start(const std::string& id) {
   producer_config config = writer_config(job_, codec_, id);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
   // Without a transaction to abort, records that follow a failed one would stay in the target.
-  producer_ = codec_ && id.empty() ? client::make_gapless_producer(std::move(config)) : producer(std::move(config));
+  producer_ = codec_ && id.empty() ? client::gapless_producer::make(std::move(config)) : producer(std::move(config));
 }
 
 bool copy_writer::init_transactions() {

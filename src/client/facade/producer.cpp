@@ -5,7 +5,6 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
-#include "client/facade/gapless_producer.hpp"
 #include "client/produce/batch_division.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -13,28 +12,12 @@ namespace kafka {
 
 namespace client {
 
-namespace {
-
-/// An argument for the facade under construction, for which the public constructor has no parameter.
-thread_local bool is_making_gapless = false;
-
-}  // namespace
-
-producer make_gapless_producer(producer_config config) {
-  struct scope {
-    ~scope() { is_making_gapless = false; }
-  } const making;
-  is_making_gapless = true;
-  return producer(std::move(config));
-}
-
 class producer_facade {
  public:
-  explicit producer_facade(producer_config config) {
+  explicit producer_facade(producer_config config, const produce_rules& rules = {}) {
     warn_of_changed_settings(config);
     runtime_options options = runtime_options_of(config);
-    engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)),
-                                    {{.stops_partition_at_gap = is_making_gapless}, {}});
+    engine_ = producer_engine::make(std::move(config), make_threaded_runtime(std::move(options)), {rules, {}});
   }
   producer_facade(const producer_facade&) = delete;
   producer_facade& operator=(const producer_facade&) = delete;
@@ -199,6 +182,9 @@ records delivery_batch::content() const {
 
 producer::producer(producer_config config)
     : facade_(bound_to_process(std::make_shared<producer_facade>(std::move(config)))) {}
+producer::producer(const client::gapless_producer&, producer_config config)
+    : facade_(bound_to_process(std::make_shared<producer_facade>(
+          std::move(config), client::produce_rules{.stops_partition_at_gap = true}))) {}
 std::optional<producer> producer::create(producer_config config, error& failure) {
   return construct_or_report<producer>(failure, std::move(config));
 }
