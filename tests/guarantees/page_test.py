@@ -13,6 +13,12 @@ PROMISES = (SUITE / "promises.hpp").read_text(encoding="utf-8")
 GUARANTEES = dict(re.findall(r'std::string_view (\w+) = "([a-z-]+)";', PROMISES))
 # The page names a form of sending by its call.
 FORMS = {"`async::producer::try_send` without a callback": ["async_try_send_detached"]}
+# The text under each guarantee's heading, by its anchor.
+SECTIONS = [
+    (title.lower().replace(" ", "-"), text) for title, text in re.findall(r"(?ms)^### (.+?)$(.*?)(?=^#|\Z)", PAGE)
+]
+# An exception for some ways is a list item that begins with their names in bold.
+EXCEPTION = re.compile(r"(?m)^- \*\*(.+?):\*\*")
 
 
 def rows_of(section: str) -> list[list[str]]:
@@ -27,8 +33,7 @@ def names_in(cell: str) -> list[str]:
 
 class PageTest(unittest.TestCase):
     def test_the_headings_are_the_guarantees_of_the_suite(self) -> None:
-        anchors = [title.lower().replace(" ", "-") for title in re.findall(r"(?m)^### (.+)$", PAGE)]
-        self.assertEqual(anchors, list(GUARANTEES.values()))
+        self.assertEqual([anchor for anchor, _ in SECTIONS], list(GUARANTEES.values()))
 
     def test_each_guarantee_is_checked(self) -> None:
         sources = "".join(path.read_text(encoding="utf-8") for path in SUITE.rglob("*.cpp"))
@@ -38,13 +43,13 @@ class PageTest(unittest.TestCase):
         ways = re.findall(r'\{"(\w+)", read_', (SUITE / "consuming" / "way.hpp").read_text(encoding="utf-8"))
         self.assertEqual([name for row in rows_of("Ways") for name in names_in(row[0])], ways)
 
-    def test_the_table_has_the_exceptions_of_the_suite(self) -> None:
+    def test_each_guarantee_lists_the_exceptions_of_the_suite(self) -> None:
         in_suite = {(GUARANTEES[name], way) for name, way in re.findall(r'\{guarantee::(\w+), "(\w+)"', PROMISES)}
         on_page = {
             (anchor, way)
-            for row in rows_of("Exceptions")
-            for anchor in re.findall(r"\(#([a-z-]+)\)", row[0])
-            for way in FORMS.get(row[1].strip(), names_in(row[1]))
+            for anchor, text in SECTIONS
+            for ways in EXCEPTION.findall(text)
+            for way in FORMS.get(ways) or names_in(ways) or [ways]
         }
         self.assertEqual(on_page, in_suite)
 
