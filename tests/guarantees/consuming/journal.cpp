@@ -15,7 +15,7 @@ namespace {
 constexpr std::size_t key_count = 3;
 /// A log is truncated only between batches.
 constexpr std::ptrdiff_t batch_records_max = 10;
-/// "Limits of the protocol": a commit by name that arrives this soon may put an old offset into a recreated topic.
+/// docs/failures.md: a commit by name that arrives this soon may put an old offset into a recreated topic.
 constexpr millis commit_race_max = 1s;
 
 /// Empty if the request has topic ids instead of names.

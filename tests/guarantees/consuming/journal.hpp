@@ -59,7 +59,7 @@ class journal {
   /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
-  /// "Limits of the protocol": a recreated topic may be read at the old position first, and then from its beginning.
+  /// docs/failures.md: a recreated topic may be read at the old position first, and then from its beginning.
   void allow_fetches_by_name();
 
   // --- what applications do

@@ -24,7 +24,7 @@ void add_topic(stage& on) {
   const bool is_repeated = std::ranges::count(on.records.expected_partitions(), "returns", &topic_partition::topic) > 0;
   if (is_repeated && !on.has(subscribes)) return;
   on.in_turn([&] { on.read({"orders", "refunds", "returns"}); });
-  // "Limits of the protocol": the group would not notice the topic if this member restarted before it has joined.
+  // docs/guarantees.md: the group would not notice the topic if this member restarted before it has joined.
   if (on.has(static_members) && on.has(three_members) && on.config.group_protocol == group_protocol::classic)
     on.catch_up();
 }

@@ -113,7 +113,7 @@ void grow_before_deployment(stage& on) {
   on.stop(neighbour);
 }
 
-/// "Limits of the protocol": to a pattern, a new topic looks like an old one that a permission has made visible.
+/// docs/guarantees.md: to a pattern, a new topic looks like an old one that a permission has made visible.
 void expect_records_or_move(stage& on, const std::vector<topic_partition>& partitions) {
   for (const topic_partition& partition : partitions) on.records.excuse_before(partition, on.records.end_of(partition));
   on.settle();

@@ -37,7 +37,7 @@ class ledger {
   [[nodiscard]] bool has_failure(std::span<const message> records);
   /// Remembers what the topic holds, and deletes it.
   void delete_topic();
-  /// "Limits of the protocol": a late request by name may write records of a deleted topic to its successor.
+  /// docs/failures.md: a late request by name may write records of a deleted topic to its successor.
   void allow_late_copies();
   /// Remembers what the topic holds in a cluster whose nodes have stopped for good.
   void leave_cluster();
