@@ -264,7 +264,8 @@ std::shared_ptr<client::worker_pool::task_queue> new_task_queue() {
 
 /// Keeps one worker of the process's pool busy until its end.
 struct busy_worker {
-  busy_worker() {
+  busy_worker() : busy_worker(new_task_queue()) {}
+  explicit busy_worker(std::shared_ptr<client::worker_pool::task_queue> of) : queue(std::move(of)) {
     std::function<void()> task = [begun = &has_begun, end = released.get_future().share()] {
       *begun = true;
       end.wait();
@@ -275,7 +276,7 @@ struct busy_worker {
 
   std::atomic<bool> has_begun = false;
   std::shared_ptr<client::worker_pool> pool = client::worker_pool::shared({});
-  std::shared_ptr<client::worker_pool::task_queue> queue = new_task_queue();
+  std::shared_ptr<client::worker_pool::task_queue> queue;
   std::promise<void> released;
 };
 
@@ -303,6 +304,7 @@ TEST_CASE_METHOD(workers_fixture, "a producer gets a spare worker although other
 TEST_CASE("a client without an IO thread gets a spare worker while another client has all workers") {
   std::atomic<bool> has_run = false;
   const busy_worker other;
+  const busy_worker blocking(std::make_shared<client::worker_pool::task_queue>(1, [] {}, [](const auto&) {}));
   std::function<void()> task = [&] { has_run = true; };
   REQUIRE(other.pool->post(new_task_queue(), task));
   CHECK(wait_until([&] { return has_run.load(); }));

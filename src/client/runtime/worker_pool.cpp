@@ -93,7 +93,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
 
   [[nodiscard]] std::size_t threads_max_for(const task_queue& tasks) const noexcept {
     if (tasks.running_ > 0) return regular_max_;
-    return tasks.io_thread_ ? SIZE_MAX : 2 * regular_max_;
+    return tasks.io_thread_ ? SIZE_MAX : 2 * regular_max_ + busy_for_blocking_;
   }
 
   /// Only one thread is on its way at a time, and it calls the next. So a burst of tasks costs its sender one system
@@ -144,9 +144,11 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
       is_one_coming_ = false;
       while (const auto next = next_queue()) {
         ++busy_;
+        if (next->io_thread_) ++busy_for_blocking_;
         last_served_ = next->served_;
         run_next(next, lock);
         --busy_;
+        if (next->io_thread_) --busy_for_blocking_;
       }
       idle_.push_back(&self);
       self.call.wait_for(lock, idle_max, [&] { return self.is_called || is_ending_; });
@@ -180,6 +182,8 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   std::chrono::steady_clock::duration last_served_{};
   std::size_t alive_ = 0;
   std::size_t busy_ = 0;
+  /// Clients with an IO thread must not use up the spare threads of the others.
+  std::size_t busy_for_blocking_ = 0;
   std::size_t regular_max_ = 1;
   bool is_one_coming_ = false;
   bool is_ending_ = false;
