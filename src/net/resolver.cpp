@@ -22,8 +22,10 @@ constexpr std::chrono::minutes short_timeout_period{5};
 /// Limits the threads that wait for a name server which ignores IPv6.
 constexpr int slow_lookups_max = 16;
 
+/// The loopback address does not come from a name server.
 bool has_ipv6(const resolution& found) {
-  return std::ranges::any_of(found.addresses, [](const auto& one) { return one.find(':') != std::string::npos; });
+  return std::ranges::any_of(found.addresses,
+                             [](const auto& one) { return one != "::1" && one.find(':') != std::string::npos; });
 }
 
 resolution ask_system(const std::string& host, int family) {

@@ -48,7 +48,7 @@ struct slow_name_server {
   }
 
   const net::resolution four{{"10.0.0.1"}, {}};
-  const net::resolution both{{"::1", "10.0.0.1"}, {}};
+  const net::resolution both{{"2001:db8::1", "10.0.0.1"}, {}};
   net::lookup_state state{.timeout = 1ms, .short_timeout = 1ms};
   std::promise<void> go;
   const std::shared_future<void> gone = go.get_future();
