@@ -715,23 +715,20 @@ TEST_CASE("a processor copies each record once in the cluster that takes over du
 }
 
 TEST_CASE_METHOD(processing_fixture,
-                 "a processor whose transaction was aborted takes its id back only after a timeout") {
-  const bool times_out = GENERATE(false, true);
+                 "a processor whose transaction was aborted takes its id back only if no successor appears") {
+  const bool has_successor = GENERATE(false, true);
   write(0, 10);
   std::atomic<int> starts = 0;
+  int commits = 0;
   cluster.control(api_key::init_producer_id, [&](auto& request) { return ++starts, request.pass(); });
-  const auto rejected_from = std::chrono::steady_clock::now() + (times_out ? 5s : 0s);
   cluster.control(api_key::end_txn, [&](auto& request) {
     if (starts > 1) return request.pass();
-    const bool waits = std::chrono::steady_clock::now() < rejected_from;
-    return request.fail(waits ? broker_errc::concurrent_transactions : broker_errc::invalid_txn_state);
+    return request.fail(has_successor && ++commits > 5 ? broker_errc::producer_fenced : broker_errc::invalid_txn_state);
   });
-  transactional_processor_config config = settings();
-  if (times_out) config.producer.transaction_timeout = 2s;
-  running one(config);
+  running one(settings());
   REQUIRE(until([&] { return one.has_thrown() || stored() == written; }));
-  CHECK(one.stop().code() == (times_out ? std::error_code() : broker_errc::producer_fenced));
-  CHECK((starts > 1) == times_out);
+  CHECK(one.stop().code() == (has_successor ? broker_errc::producer_fenced : std::error_code()));
+  CHECK((starts == 1) == has_successor);
 }
 
 TEST_CASE_METHOD(processing_fixture, "a fatal error of the producer is thrown") {

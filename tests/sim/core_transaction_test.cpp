@@ -208,11 +208,6 @@ TEST_CASE("a producer that its coordinator has forgotten goes on with another id
   }
 }
 
-/// With the second version of transactions, only a takeover aborts a transaction before its timeout.
-broker_errc reported_for_commit(broker_errc code, std::string_view version) {
-  return code == broker_errc::invalid_txn_state && version >= "4" ? broker_errc::producer_fenced : code;
-}
-
 TEST_CASE("a commit that was answered with a passing error and then refused has an unknown outcome") {
   for (const char* version : both) {
     for (const broker_errc first : {broker_errc::not_coordinator, broker_errc::coordinator_not_available,
@@ -232,7 +227,7 @@ TEST_CASE("a commit that was answered with a passing error and then refused has 
         });
         const error reported = self.transact(commit);
         INFO(reported.message());
-        REQUIRE(reported == reported_for_commit(then, version));
+        REQUIRE(reported == then);
         REQUIRE(reported.outcome() == write_outcome::unknown);
         REQUIRE(reported.severity() == error_class::fatal);
         REQUIRE(self.committed_values("t") == lines{"a"});
@@ -251,9 +246,10 @@ TEST_CASE("a commit that is refused outright is reported as not made") {
       self.send("t", "a");
       REQUIRE(self.run_until_completed(1));
       self.cluster.control(
-          api_key::end_txn, [&](auto&) { return fake_verdict{fake_verdict::kind::fail, code, {}}; }, 1);
+          api_key::end_txn, [&](auto&) { return fake_verdict{fake_verdict::kind::fail, code, {}}; },
+          code == broker_errc::invalid_txn_state ? SIZE_MAX : 1);
       const error reported = self.transact(commit);
-      REQUIRE(reported == reported_for_commit(code, version));
+      REQUIRE(reported == code);
       REQUIRE(reported.outcome() == write_outcome::not_written);
       if (reported.severity() == error_class::abortable) REQUIRE_FALSE(self.transact(abandon));
       REQUIRE(self.committed_values("t").empty());

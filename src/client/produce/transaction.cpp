@@ -129,6 +129,7 @@ void transaction::start_begin() {
   groups_added_.clear();
   offsets_unheard_.clear();
   touched_ = has_content_ = abort_decides_ = false;
+  aborted_at_ = never;
   finish();
 }
 

@@ -187,6 +187,8 @@ class transaction {
   bool touched_ = false;      // the coordinator may know of this transaction
   bool has_content_ = false;  // a broker has accepted records or offsets of it
   steady_time opened_at_{};
+  /// When the coordinator first reported that somebody else has aborted this transaction.
+  steady_time aborted_at_ = never;
 
   std::set<topic_partition> added_;
   std::set<topic_partition> to_add_;

@@ -15,6 +15,9 @@ using namespace std::chrono_literals;
 /// of the next transaction's time.
 constexpr std::chrono::milliseconds concurrent_backoff = 20ms;
 
+/// After this time, an abort is attributed to a timeout that the client has not seen, as during a suspend.
+constexpr std::chrono::seconds takeover_time_max = 10s;
+
 /// From this version on, InitProducerId can name the present id and epoch.
 constexpr std::int16_t epoch_renewal_since = 3;
 
@@ -106,12 +109,13 @@ bool transaction::retried(asked what, broker_errc code, const error& why, steady
 
 void transaction::refused(asked what, broker_errc code, error why, steady_time now) {
   const bool overdue = identity_->ready() && now - opened_at_ >= config_.transaction_timeout;
-  // Since KIP-890, this is the response to a commit between the two steps of a takeover. An application that does not
-  // see the fence creates another producer, which takes the id back.
-  const bool was_aborted = code == broker_errc::invalid_txn_state && what == asked::end && commit_ && has_content_;
+  // Since KIP-890, this is the response to a commit between the two steps of a takeover. After the second, it is
+  // PRODUCER_FENCED. An application that does not see that creates another producer, which takes the id back.
+  const bool was_aborted = code == broker_errc::invalid_txn_state && what == asked::end && commit_;
   if (was_aborted && second_version_ && !overdue && !librdkafka_retries_) {
-    code = broker_errc::producer_fenced;
-    why = {code, why.message()};
+    aborted_at_ = std::min(aborted_at_, now);
+    last_error_ = why;
+    if (now < aborted_at_ + takeover_time_max) return retry(config_.connection.retry_backoff, now);
   }
   // Coordinators return the same code for a transaction that has timed out.
   if (code == broker_errc::producer_fenced && !overdue)
