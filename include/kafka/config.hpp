@@ -292,7 +292,7 @@ struct consumer_config {
   bool auto_commit = true;
   std::chrono::milliseconds auto_commit_interval = std::chrono::seconds(5);
   /// Commits the start position if the group has no committed offset. Otherwise a restart with `latest` would skip the
-  /// records written in the meantime. The commit waits until the application has polled and its listener has returned.
+  /// records written in the meantime. The commit follows a poll, and waits for the listener unless the member closes.
   bool commit_first_position = true;
   /// When partitions are added to a topic that the group already reads, it reads them from the beginning, even with
   /// `latest`. So it does with a topic that is created after a member has subscribed to its name.

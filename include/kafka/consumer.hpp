@@ -307,8 +307,8 @@ class consumer {
   /// The number of offsets between position_of and the end of the partition as last reported. With read_committed the
   /// end is the start of the first open transaction. Empty while either value is unknown. Sends no request.
   [[nodiscard]] std::optional<std::int64_t> lag_of(const topic_partition& partition) const;
-  /// Whether polls have returned everything up to that end. See also consumer_config::on_partition_end. Once it has
-  /// returned true, auto_commit commits a first position when the assignment ends, even without a poll.
+  /// Whether polls have returned everything up to that end. See also consumer_config::on_partition_end. If only a
+  /// poll is missing for auto_commit to commit the first position, it returns false once.
   [[nodiscard]] bool is_at_end(const topic_partition& partition) const;
 
   /// The partitions that a topic has now. Queries a broker, and never creates the topic. Throws kafka::error

@@ -27,7 +27,7 @@ namespace kafka {
 /// Configuration of kafka::transactional_processor.
 struct transactional_processor_config {
   /// Needs group_id. The processor always turns read_committed on and auto_commit off, because only its transactions
-  /// may commit positions. commit_first_position has an effect with `latest` and `by_duration`: a transaction of its
+  /// may commit progress. commit_first_position has an effect with `latest` and `by_duration`: a transaction of its
   /// own then commits the start position. The rebalance listener is called as usual; on_revoked after the transaction
   /// has ended.
   consumer_config consumer = {};

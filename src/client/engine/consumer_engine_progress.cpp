@@ -98,10 +98,11 @@ std::optional<std::int64_t> consumer_engine::lag_of(const topic_partition& parti
 bool consumer_engine::is_at_end(const topic_partition& partition) {
   if (lag_of(partition) != 0) return false;
   const auto guard = lock();
-  // A job that reads to the end has nothing to poll for. Without an offset, its next run would start at the new end.
+  // A job that reads to the end must poll once, or it commits nothing and its next run starts at the new end. A monitor
+  // makes the same call, and must neither commit nor wait for ever.
   assigned_partition* const one = partitions_.find(partition);
-  if (one && one->log.first == log_state::first_commit::automatic) one->at.last = position_state::event::moved;
-  return true;
+  const bool needs_poll = one && config_.auto_commit && one->log.first == log_state::first_commit::automatic;
+  return !needs_poll || std::exchange(one->log.has_denied_end, true);
 }
 
 }  // namespace kafka::client

@@ -95,7 +95,9 @@ class periodic_job {
   /// If it committed, the job would process records from before its own start.
   void monitor() {
     open();
-    for (const topic_partition& one : all_) (void)client().lag_of(one);
+    for (const topic_partition& one : all_) {
+      while (mode_.starts_with("assign") && !client().is_at_end(one)) pass(10ms);
+    }
     (void)client().end_offsets(all_);
     (void)client().close();
   }
