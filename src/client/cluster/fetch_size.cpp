@@ -43,7 +43,7 @@ std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noex
   const std::size_t sent = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
   auto needed = static_cast<std::size_t>(std::max(least, 1));
   if (batch_bytes_ != 0 && needed > batch_bytes_) needed = (needed + batch_bytes_ - 1) / batch_bytes_ * batch_bytes_;
-  const double wanted = static_cast<double>(std::max(sent, needed)) * inflation_;
+  const double wanted = std::max(static_cast<double>(sent) * inflation_, static_cast<double>(needed));
   return wanted >= most ? most : static_cast<std::int32_t>(wanted);
 }
 

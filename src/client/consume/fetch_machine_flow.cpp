@@ -68,7 +68,8 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   const auto served = std::ranges::count_if(from.named, [this](const entry* one) {
     return one->second.state.has_backlog && one->second.state.served == turn_;
   });
-  seen.starves = std::cmp_less(served, from.backlogs);
+  // With responses below the minimum, the end of a backlog would wait for fetch_wait_max more than once.
+  seen.starves = std::cmp_less(served, from.backlogs) || std::cmp_less(bytes, config_.fetch_bytes_min);
   from.size.on_response(seen);
   if (bytes > 0) idle_time_ = from.size.idle_time();
   // An application that has waited for this response needs records to work on while the next one takes as long. Other
