@@ -111,13 +111,18 @@ TEST_CASE("after a watermark query, each fetch of a scan takes one round trip") 
 }
 
 TEST_CASE("a scan of a broker that fetches by name waits for no back-off, and repeats no fetch") {
-  table_scan scan({{"api.max.versions", "Fetch=12"}, {"retry.backoff.ms", "5000"}, {"retry.backoff.max.ms", "5000"}},
+  table_scan scan({{"api.max.versions", "Fetch=12"},
+                   {"max.partition.fetch.bytes", "1"},
+                   {"retry.backoff.ms", "5000"},
+                   {"retry.backoff.max.ms", "5000"}},
                   false, 10);
   for (std::int32_t partition = 0; partition < table_scan::partitions; ++partition) {
     CAPTURE(partition);
+    scan.brokers.append("t", partition, {{.value = "v"}});
     REQUIRE(scan.query(partition) == no_error);
     scan.start(partition);
     CHECK(scan.read(partition, partition == 0 ? 19 : 50) == 0);
+    CHECK(scan.read(partition, 50) == 1);
     CHECK(scan.read(partition) == -1);
     scan.stop(partition);
   }

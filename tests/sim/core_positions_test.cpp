@@ -267,10 +267,7 @@ class by_name : public recreating {
 };
 
 TEST_CASE_METHOD(by_name, "by name, a topic that was made again within a long poll is not read where the old one was") {
-  cluster.state().delete_topic("t");
-  client.run_for(1ms);
-  create_topic("t", 1, 2);
-  write("t", {"v", "w", "x", "y", "z"});
+  recreate_unseen();
   REQUIRE(run_until_received(8, 5s));
   REQUIRE(received == strings{"a", "b", "c", "v", "w", "x", "y", "z"});
   REQUIRE(failures.size() == 1);
@@ -294,9 +291,6 @@ TEST_CASE_METHOD(by_name, "by name, what waits for metadata is not given to a po
     return fake_verdict{
         is_held ? fake_verdict::kind::fail : fake_verdict::kind::pass, broker_errc::leader_not_available, {}};
   });
-  client.post(event::partitions_paused{{{"t", 0}}, true});
-  client.run_for(1s);
-  client.post(event::partitions_paused{{{"t", 0}}, false});
   write("t", {"d"});
   client.run_for(1s);
   REQUIRE(values_received() == strings{"a", "b", "c"});
@@ -320,14 +314,32 @@ TEST_CASE_METHOD(by_name, "by name, reading asks for metadata now and then, not 
   REQUIRE(run_until_received(203, 5s));
   REQUIRE(received == written);
   REQUIRE(failures.empty());
-  REQUIRE(requests(api_key::metadata) - before <= 1);
+  REQUIRE(requests(api_key::metadata) - before <= 2);
 }
 
-TEST_CASE_METHOD(by_name,
-                 "by name, a recreation that no fetch shows is found within seconds, and no record is skipped") {
-  recreate_unseen();
-  REQUIRE(run_until_received(10, 6s));
-  REQUIRE(strings(received.end() - 5, received.end()) == strings{"v", "w", "x", "y", "z"});
+TEST_CASE_METHOD(by_name, "by name, rare records need only periodic metadata once the partition has had an election") {
+  cluster.state().set_leader(partition("t"), other_node());
+  client.run_for(2s);
+  const std::size_t before = requests(api_key::metadata);
+  for (std::size_t count = 4; count < 44; ++count) {
+    write("t", {"d"});
+    REQUIRE(run_until_received(count, 50ms));
+    client.run_for(300ms);
+  }
+  CHECK(requests(api_key::metadata) - before >= 2);
+  CHECK(requests(api_key::metadata) - before <= 4);
+}
+
+TEST_CASE_METHOD(by_name, "by name, a partition whose records were held does not wait for the fetch of an idle one") {
+  create_topic("idle", 1, 2);
+  cluster.state().set_leader(partition("idle"), partition("t").leader);
+  client.post(event::partitions_added{{{{"idle", 0}, position::at(0), version}}});
+  client.set_round_trip(2ms);
+  client.run_for(2300ms);
+  for (std::size_t count = 4; count < 10; ++count) {
+    write("t", {"d"});
+    REQUIRE(run_until_received(count, 50ms));
+  }
 }
 
 TEST_CASE("where topics have no ids, reading by name asks for no metadata") {

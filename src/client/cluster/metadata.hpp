@@ -66,8 +66,9 @@ class metadata {
     stale_ = is_invalidated_ = true;
     only_new_ = false;
   }
-  /// The same without the pause after a successful request. The caller limits the rate.
-  void refresh_now(steady_time now) {
+  /// The caller waits until as_of() has reached `wanted`. There is no pause after a successful request for that.
+  void refresh_since(steady_time wanted, steady_time now) {
+    if (in_flight_ && asked_at_ >= wanted && (asked_ == question::names || asked_ == question::everything)) return;
     invalidate();
     ask_soon(now);
   }

@@ -305,6 +305,7 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
   by_node lookups;
   by_node checks;
   by_node fetches;
+  std::map<std::int32_t, steady_time> held_until;
   for (entry& partition : states_) {
     fetch_state& state = partition.second.state;
     if (state.asked_by != 0 && std::any_of(answered_fetches_.begin(), answered_fetches_.end(),
@@ -314,6 +315,12 @@ void fetch_machine::step(metadata& cluster, request_id& next_id, steady_time now
     }
     if (!plan(partition, cluster, now, lookups, checks, fetches))
       due_ = std::min(due_, due_of(partition.second, cluster));
+    if (state.deferred && now < state.watched_until + name_trust)
+      held_until[state.source] = state.watched_until + name_trust;
+  }
+  // A fetch without the deferred partition would wait for the idle ones, and so cause its next gap.
+  for (const auto& [node_id, until] : held_until) {
+    if (fetches.erase(node_id) != 0) due_ = std::min(due_, until);
   }
   answered_fetches_.clear();
   abandon_fetches(cluster, now);

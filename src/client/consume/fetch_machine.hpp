@@ -152,12 +152,12 @@ class fetch_machine {
     std::string broker;
     std::shared_ptr<fetch_charge> charge;
   };
-  /// A response that waits for metadata requested after it arrived.
+  /// A response that waits for newer metadata.
   struct deferred_response {
     protocol::fetch_response::partition_data reported;
     answer_origin from;
-    /// The number of the metadata request that must be answered first; see metadata::asked.
-    std::uint64_t question = 0;
+    /// The least metadata::as_of() that confirms it.
+    steady_time needs_view_of{};
   };
   struct turns_seen {
     std::int32_t source = -1;
@@ -283,8 +283,9 @@ class fetch_machine {
     steady_time spare_until{};
     /// A quota has paused a fetch. The next pause must not block queries.
     bool was_throttled = false;
-    /// The end of the last time in which the broker may have had no fetch, because of a quota or a late response.
-    steady_time watched_since{};
+    /// When a response last took longer than name_trust, and when a quota or a delay last made it overdue by as much.
+    steady_time slow_at{};
+    steady_time overdue_at{};
     /// The request in flight has partitions whose end was not reported yet.
     bool awaits_ends = false;
     /// For how many partitions the broker had more records after its last response.

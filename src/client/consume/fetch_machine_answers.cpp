@@ -208,7 +208,8 @@ void fetch_machine::on_fetch(const sent_request& sent, protocol::fetch_response&
   from.refused_sessions = 0;
   from.version = answer.version;
   if (response.throttle_time_ms > 0 || now - sent.at > config_.fetch_wait_max + name_trust)
-    from.watched_since = now + std::chrono::milliseconds(response.throttle_time_ms);
+    from.overdue_at = now + std::chrono::milliseconds(response.throttle_time_ms);
+  if (now - sent.at > name_trust) from.slow_at = now;
   ++from.responses;
   ++turn_;
   const std::size_t bytes = bytes_of(response);
@@ -369,13 +370,18 @@ bool fetch_machine::doubts(entry& partition, protocol::fetch_response::partition
   const uuid& id = partition.second.seen.id;
   const bool is_sure = topic && !topic->failure && topic->id == id;
   if (id.is_zero()) return false;
-  const steady_time since = std::min(now, std::max(state.watched_since, sources_[state.source].watched_since));
-  if (is_sure && cluster.as_of() + name_trust >= since) {
+  // A slow fetch may have been on its way instead of waiting. That hides a recreation only if the new topic, which
+  // begins with leader epoch 0, accepts it.
+  const source& broker = sources_[state.source];
+  const steady_time gap =
+      std::max({state.watched_since, broker.overdue_at, state.asked_epoch > 0 ? steady_time() : broker.slow_at});
+  const steady_time needed = is_sure ? std::min(now, gap) - name_trust : now;
+  if (is_sure && cluster.as_of() >= needed) {
     cluster.refresh_by(now + name_check_delay);
     return false;
   }
-  state.deferred = deferred_response{std::move(response), from, cluster.asked() + 1};
-  is_sure ? cluster.refresh_now(now) : cluster.invalidate();
+  state.deferred = deferred_response{std::move(response), from, needed};
+  is_sure ? cluster.refresh_since(needed, now) : cluster.invalidate();
   return true;
 }
 
@@ -384,10 +390,12 @@ bool fetch_machine::resume_deferred(entry& partition, metadata& cluster, steady_
   look(partition, cluster);
   if (!state.deferred) return true;  // the topic was recreated, and the held response dropped
   const topic_view* const topic = partition.second.seen.topic;
-  if (cluster.answered() < state.deferred->question || !topic || topic->failure) return false;
+  if (cluster.as_of() < state.deferred->needs_view_of || !topic || topic->failure) return false;
   deferred_response deferred = std::move(*state.deferred);
   state.deferred.reset();
   on_partition(partition, deferred.reported, deferred.from, cluster, now);
+  state.has_backlog = state.offset < (config_.read_committed ? state.stable_end : state.end);
+  if (state.has_backlog) ++sources_[state.source].backlogs;
   return true;
 }
 
