@@ -17,6 +17,13 @@ trap 'rm -rf "$partial"; echo "kafka-backup.sh: failed; nothing was saved" >&2' 
 topics=$(kafka-cli topics list "$@")
 kafka-cli export "$@" >"$partial/cluster.yaml"
 for topic in $topics; do
+  if [[ $topic == _kafka-cli-copy ]]; then
+    echo "$topic: its records are left out, because the progress of copies applies only to this cluster" >&2
+    continue
+  fi
+  # export has only a topic's own settings, and another cluster may have other defaults.
+  kafka-cli configs get "$@" --all -- "$topic" | awk -F '\t' '$4 != "topic" &&
+    $2 ~ /^(cleanup.policy|retention.(ms|bytes)|max.message.bytes|message.timestamp.after.max.ms)$/ { print $2 "=" $3 }' >"$partial/$topic.cfg"
   # With an explicit end, consume waits for open transactions. With --end, it would leave out all records after them.
   kafka-cli offsets "$@" -- "$topic" | while read -r _ partition earliest latest; do
     [[ $earliest == "$latest" ]] || kafka-cli consume "$@" "${timeout[@]}" -p "$partition" -o ":$latest" \

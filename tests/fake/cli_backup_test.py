@@ -105,6 +105,31 @@ class Backups(ApplyTest):
             self.assertIn("topic t is not empty", self.script("restore", code=1))
             self.assertEqual((self.export(), self.records("t")), before)
 
+    def test_inherited_limits_are_restored_unless_the_settings_are_edited(self):
+        self.new_cluster(*SUPER_USER, "--config", "log.retention.ms=-1", "--config", f"log.message.timestamp.after.max.ms={2**63 - 1}")
+        self.apply(topic("t"))
+        self.run_cli("produce", "t", "--json", stdin=b'{"value":"a","timestamp":1000}\n{"value":"b","timestamp":9000000000000}\n')
+        self.script("backup")
+        self.new_cluster(*SUPER_USER)
+        self.assertNotIn("warning", self.script("restore"))
+        self.assertIn(b"retention.ms\t-1", self.out("configs", "get", "t"))
+        (self.backup / "cluster.yaml").write_text(topic("t", "retention.ms: 3600000"))
+        self.new_cluster(*SUPER_USER)
+        self.assertIn("1 records of t are older", self.script("restore").splitlines()[-1])
+
+    def test_a_restored_topic_is_recognized_by_its_offsets_and_last_record(self):
+        self.save(b"a\nb\n")
+        self.apply(topic("t"))
+        self.run_cli("produce", "t", stdin=b"removed by compaction\nb\n")
+        self.assertIn("has all 2", self.script("restore"))
+
+    def test_the_progress_of_copies_is_left_out(self):
+        self.apply(topic("t"))
+        self.run_cli("copy", "t", "--to-topic", "u")
+        self.assertIn("_kafka-cli-copy: its records are left out", self.script("backup"))
+        self.run_cli("copy", "t", "--to-topic", "v")
+        self.script("restore")
+
     def test_a_restore_changes_nothing_if_a_file_is_damaged(self):
         self.save(b"a\nb\n")
         file = self.backup / "t.gz"
@@ -116,7 +141,8 @@ class Backups(ApplyTest):
     def test_a_backup_in_the_first_released_layout_is_restored(self):
         line = b'{"topic":"t","partition":0,"offset":0,"timestamp":1767225600000,"key":null,"value":"a","headers":[]}\n'
         self.backup.mkdir()
-        for name, content in (("cluster.yaml", topic("t", "retention.ms: -1").encode()), ("counts", b"t 1\n"), ("t.gz", gzip.compress(line))):
+        for name, content in (("cluster.yaml", topic("t", "retention.ms: -1").encode()), ("counts", b"t 1\n"), ("t.gz", gzip.compress(line)),
+                              ("t.cfg", b"retention.bytes=-1\n")):
             (self.backup / name).write_bytes(content)
         self.script("restore")
         self.assertEqual(self.out("consume", "t", "-e", "--json"), line)
