@@ -25,13 +25,16 @@ struct left_run {
   std::vector<std::string> groups;
 };
 
-std::map<std::string, left_run> find_left_runs(admin& cluster, const admin_config& config) {
+std::map<std::string, left_run> find_left_runs(admin& cluster, const admin_config& config,
+                                               const std::vector<std::string>& ids) {
   std::map<std::string, left_run> runs;
   for (const std::string& topic : cluster.list_topics()) {
+    const bool is_wanted =
+        ids.empty() || std::ranges::any_of(ids, [&](const auto& each) { return each.starts_with(topic); });
     try {
       std::string id(run_of_topic(topic));
       // Where processes meet, the name has no random tag, so only the records prove whose topic it is.
-      if (id.empty() && topic.starts_with("kafka-bench-")) id = team::run_of(config, topic);
+      if (id.empty() && is_wanted && topic.starts_with("kafka-bench-")) id = team::run_of(config, topic);
       if (!id.empty()) runs[id].topics.push_back(topic);
     } catch (const error& failure) {
       cli::print_warning("kafka-bench: warning: cannot tell whether a run has left " + topic + ": " +
@@ -107,7 +110,7 @@ int clean(int argc, char** argv) {
   cli::give_up_soon(options, config.connection);
 
   admin cluster(config);
-  const std::map<std::string, left_run> runs = find_left_runs(cluster, config);
+  const std::map<std::string, left_run> runs = find_left_runs(cluster, config, ids);
   std::vector<std::string> topics;
   for (const std::string& id : std::set(ids.begin(), ids.end())) {
     if (!runs.contains(id)) throw std::runtime_error("the cluster has no topic or group of a run " + id);
