@@ -9,6 +9,7 @@ import re
 import signal
 import subprocess
 import sys
+import tempfile
 import unittest
 from pathlib import Path
 
@@ -349,14 +350,10 @@ class AppliedChanges(ApplyTest):
         ours = topic("orders") + principal("ours", acl("orders"))
         self.apply(ours + principal("exact", acl("orders", "READ, WRITE")) + principal("prefix", acl("or", pattern="PREFIXED")) + principal("all", acl("*")) +
                    principal("none", acl("or"), acl("orders2", pattern="PREFIXED"), acl("orders", kind="group"), acl("orders", permission="DENY")), "--force")
-        for text, more in ((ours, []), (topic("orders"), ["ours"])):
+        for text, named in ((ours, ["all", "exact", "prefix"]), (topic("orders"), [])):
             out, told = self.apply(text, "--dry-run", "--prune")
             self.assertEqual(out, "")
-            self.assertCountEqual(re.findall(r"User:(\w+) is not in the files", told), ["all", "exact", "prefix", *more])
-        self.new_cluster(*SUPER_USER, "--latency", "DescribeAcls=60s")
-        self.assertIn("cannot check who else", self.apply(topic("orders"), "--dry-run", "--timeout", "3", code=3)[1])
-        self.new_cluster()
-        self.assertNotIn("cannot check", self.apply(topic("orders"))[1])
+            self.assertCountEqual(re.findall(r"User:(\w+) is not in the files", told), named)
 
     def test_a_change_is_made_only_if_each_kind_of_its_risks_is_accepted(self):
         self.new_cluster(*OPEN)

@@ -41,25 +41,6 @@ void show_plan(const change_plan& plan, output& out) {
            " marked with ?, which --prune would remove");
 }
 
-/// They may belong to another team's files, so they are no difference.
-void name_unlisted_principals(const resources& wanted, admin& client) {
-  if (wanted.topics.empty()) return;
-  error failure;
-  std::map<std::string, acl_binding> examples;
-  for (const acl_binding& acl : client.describe_acls({.type = acl_resource::topic}, failure)) {
-    if (acl.permission != acl_permission::allow || wanted.principals.contains(acl.principal)) continue;
-    const auto next = wanted.topics.lower_bound(acl.name);
-    if (acl.pattern == acl_pattern::prefixed ? next != wanted.topics.end() && next->first.starts_with(acl.name)
-                                             : acl.name == "*" || wanted.topics.contains(acl.name))
-      examples.try_emplace(acl.principal, acl);
-  }
-  if (failure == client_errc::closed) throw error(failure);
-  if (failure && failure != broker_errc::security_disabled)
-    notice("cannot check who else has access to the topics: " + failure.message());
-  for (const auto& [principal, acl] : examples)
-    notice(principal + " is not in the files, but has access to their topics, such as: " + to_string(acl));
-}
-
 /// Brokers learn of a change after the controller has confirmed it, and the next command should find it.
 void await_changes(const std::function<change_plan()>& compare, std::chrono::milliseconds timeout,
                    const interrupts& interrupted) {
@@ -88,7 +69,8 @@ void apply_files(const apply_options& options, context& work) {
   const change_plan plan = compare();
   validate_changes(*admin, plan, options.dry_run);
   show_plan(plan, work.out);
-  name_unlisted_principals(wanted, *admin);
+  for (const auto& [principal, acl] : plan.other_principals)
+    notice(principal + " is not in the files, but has access to their topics, such as: " + to_string(acl));
 
   problem_log conflicts;
   for (const std::string& each : plan.conflicts) conflicts.add(each);

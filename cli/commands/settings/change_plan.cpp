@@ -201,11 +201,20 @@ class planner {
     added.quota = std::move(alteration);
   }
 
+  void note_other_principal(const acl_binding& acl) {
+    if (acl.type != acl_resource::topic || acl.permission != acl_permission::allow || wanted_.topics.empty()) return;
+    const auto next = wanted_.topics.lower_bound(acl.name);
+    if (acl.pattern == acl_pattern::prefixed ? next != wanted_.topics.end() && next->first.starts_with(acl.name)
+                                             : acl.name == "*" || wanted_.topics.contains(acl.name))
+      plan_.other_principals.try_emplace(acl.principal, acl);
+  }
+
   void plan_acls() {
     if (const error failure = cluster_.read_acls()) throw failure.with_context("the files have ACLs");
     const acl_map& before = cluster_.state.acls;
     acl_map after = wanted_.acls;
     for (const auto& [acl, where] : before) {
+      if (!wanted_.principals.contains(acl.principal)) note_other_principal(acl);
       const bool is_unlisted =
           wanted_.principals.contains(acl.principal) && !wanted_.acls.contains(acl) && is_expressible(acl);
       if (is_unlisted && prune_) continue;

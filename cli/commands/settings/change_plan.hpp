@@ -54,6 +54,8 @@ struct change_plan {
   std::map<std::string_view, std::string_view> risk_kinds = {};
   /// How many settings, quotas and ACLs only --prune would remove.
   std::size_t unlisted = 0;
+  /// One ACL of each unlisted principal with access to the topics. It may be in another team's files, so is no drift.
+  std::map<std::string, acl_binding> other_principals = {};
 };
 
 /// Reads what the files name from the cluster, and compares. The result refers to `wanted`. Throws kafka::error.
