@@ -128,6 +128,7 @@ class Analysis(CliTest):
         self.assertRegex(text, r"\n0 +200 +12620 +66.6% +#{30}\n1 +100 +0 +33.3% +#{15}\n")
         self.assertIn("The key 0x1b5b324a has 70.0% of the records of partition 0. Its last record is at offset 139.", text)
         self.assertIn('"x' + "\u00fc" * 47 + '"...', text)
+        self.assertRegex(text, r"\n140 +0 +70.0% +0x1b5b324a\n")
         self.assertNotIn("\x1b", text)
 
     def test_keys_that_look_alike_come_with_the_offsets_of_their_last_records(self):

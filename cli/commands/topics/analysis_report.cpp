@@ -112,16 +112,16 @@ class analysis_text {
 
   void keys(const hot_keys::ranking& ranking, std::uint64_t topic_tally::partition_counts::* by, const char* unit) {
     if (tally_.null_keys == tally_.records) return;
-    row({unit, "partition", "of_partition", "key", "last_offset"});
+    row({unit, "partition", "of_partition", "key"});
     for (const hot_keys::entry& key : ranking.keys) {
       std::string weight = std::to_string(key.at_least);
       if (key.at_most != key.at_least) weight.append(" to ") += std::to_string(key.at_most);
       row({weight, std::to_string(key.partition), percentage_text(key.at_least, of_.counts_of(key.partition).*by),
-           hot_key_text(key), std::to_string(key.offset)});
+           hot_key_text(key)});
     }
     if (ranking.others_at_most > 0)
       row({"at most " + std::to_string(ranking.others_at_most), "", "",
-           ranking.keys.empty() ? "any key" : "any other key", ""});
+           ranking.keys.empty() ? "any key" : "any other key"});
     end_table();
   }
 
