@@ -76,7 +76,8 @@ inline void report_blocked(const blocked_offsets& blocked, const consume_options
   if (notices_are_silent()) return;
   admin_session admin = admin_session(options.cluster, interrupted).for_details();
   std::set<std::string> noticed;
-  report_blocking_transactions(find_blocking_transactions(admin, starts), noticed, "see kafka-cli transactions list");
+  report_blocking_transactions(find_blocking_transactions(admin, starts, true), noticed,
+                               "see kafka-cli transactions list");
 }
 
 /// Asks the leaders whether `reader` is at the end of these partitions, before --idle-timeout ends a command.

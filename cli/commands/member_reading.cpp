@@ -153,7 +153,8 @@ blocked_offsets member_reading::blocked() const {
     const topic_partition where{end.topic, end.partition};
     if (const auto at = from_.position_of(where); at && *at < end.offset) unread[where] = {*at, *at + 1};
   }
-  for (const auto& [where, open] : find_blocking_transactions(admin, unread)) out.emplace(where, unread[where].begin);
+  for (const auto& [where, open] : find_blocking_transactions(admin, unread, true))
+    out.emplace(where, unread[where].begin);
   return out;
 }
 
@@ -424,9 +425,10 @@ void member_reading::read() {
   if (const error failure = try_to_store()) throw error(failure);
   store_positions();
   gaps_.finish(from_);
-  report_blocked(blocked(), options_, work_.interrupted);
-  if (const error failure = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms))
-    throw error(failure);
+  const blocked_offsets ends = blocked();
+  const error unclosed = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
+  report_blocked(ends, options_, work_.interrupted);
+  if (unclosed) throw error(unclosed);
 }
 
 records member_reading::next() {

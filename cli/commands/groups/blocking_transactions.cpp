@@ -44,7 +44,8 @@ blocking_transactions transactions_within(admin_session& admin, const std::map<t
 }  // namespace
 
 blocking_transactions find_blocking_transactions(admin_session& admin,
-                                                 const std::map<topic_partition, unread_range>& ranges) {
+                                                 const std::map<topic_partition, unread_range>& ranges,
+                                                 bool has_short_timeout) {
   blocking_transactions out = transactions_within(admin, ranges);
   if (out.empty()) return out;
   std::vector<topic_partition> partitions;
@@ -61,8 +62,12 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
   // The others have ended meanwhile.
   if (failed.empty()) out.clear();
   if (open.empty()) return out;
-  admin_session brief = admin.for_details();
-  ask_coordinators(brief, open, failed);
+  if (has_short_timeout) {
+    ask_coordinators(admin, open, failed);
+  } else {
+    admin_session brief = admin.for_details();
+    ask_coordinators(brief, open, failed);
+  }
   for (const open_transaction& each : open) out[each.partition] = each;
   return out;
 }

@@ -22,7 +22,8 @@ struct unread_range {
 /// The first open transaction of each partition, if it starts in the range. This only explains a lag, so it leaves out
 /// what cannot be asked: with old brokers or without the Read permission, only the start offset is known.
 [[nodiscard]] blocking_transactions find_blocking_transactions(admin_session& admin,
-                                                               const std::map<topic_partition, unread_range>& ranges);
+                                                               const std::map<topic_partition, unread_range>& ranges,
+                                                               bool has_short_timeout = false);
 
 /// Prints a notice for each of the oldest transactions, unless its producer is already in `noticed`. `advice` says how
 /// to find the others.
