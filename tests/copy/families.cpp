@@ -12,6 +12,7 @@ std::span<const family> families() {
       {"truncated-target", run_truncated_target, true},
       {"recreated-source", run_recreated_source, true},
       {"new-codec", run_new_codec, true},
+      {"idle-follower", run_idle_follower, true},
       {"abandoned-transaction", run_abandoned_transaction, true},
       {"abandoned-request", run_abandoned_request, true},
       {"grown-target", run_grown_target, true},

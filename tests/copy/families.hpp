@@ -9,6 +9,7 @@ void run_unlisted_records();
 void run_truncated_target();
 void run_recreated_source();
 void run_new_codec();
+void run_idle_follower();
 void run_abandoned_transaction();
 void run_abandoned_request();
 void run_grown_target();

@@ -79,6 +79,17 @@ void run_new_codec() {
   expect_copied(both, {0, 1, 2});
 }
 
+void run_idle_follower() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  cli_process& follower = both.copy({"orders", "--follow"});
+  pass(5s);
+  expect_exit(both.copy({"orders"}), 0);
+  both.target.append(orders.topic, 0, {{.value = "0"}});
+  pass(10s);
+  if (follower.said("another writer")) broken("false-blame", {follower.name, " judges a target that it has lost"});
+}
+
 void run_abandoned_transaction() {
   migration both;
   both.create_source(orders.topic, 1);

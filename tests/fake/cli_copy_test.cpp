@@ -394,15 +394,20 @@ TEST_CASE_METHOD(unlisted_records,
   CHECK_THAT(try_copy({"--cut-over"}), Contains("nothing was changed"));
   copy({"--cut-over", "--force"});
   CHECK_THAT(said, Contains("twice"));
+  for (const int oldest : {4, 5}) {
+    target.delete_records_before("t", 0, oldest);
+    copy({"--status"});
+    CHECK_THAT(printed, Contains(oldest == 4 ? "repeated" : "current"));
+  }
 }
 
-TEST_CASE_METHOD(two_clusters, "copy warns about a stricter timestamp limit, and refuses only a record beyond it") {
+TEST_CASE_METHOD(two_clusters, "copy warns about a stricter timestamp limit and about a record beyond it") {
   run(source, {"configs", "set", "t", "message.timestamp.after.max.ms=86400000"});
   target.create_topic("t");
   append("ab");
   append("c", source.records("t", 0).back().timestamp + 7'200'000);
-  CHECK_THAT(try_copy(), Contains("would reject the timestamp at offset 2 of t-0"));
-  CHECK(target.end_offset("t", 0) == 0);
+  copy({"--dry-run"});
+  CHECK_THAT(said, Contains("would reject the timestamp at offset 2 of t-0"));
   copy({"-o", ":2"});
   CHECK_THAT(said, Contains("rejects timestamps that the source accepts"));
 }

@@ -302,6 +302,37 @@ TEST_CASE_METHOD(migration, "the way back skips the records that were copied for
   CHECK(read(source) == "abcdeXX");
 }
 
+TEST_CASE_METHOD(migration, "the way back returns the copies whose originals are deleted") {
+  REQUIRE(copy_back().empty());
+  append("cde");
+  copy();
+  source.delete_records_before("t", 0, 4);
+  CHECK(copy_back().empty());
+  CHECK(read(source) == "ecd");
+}
+
+TEST_CASE_METHOD(two_clusters, "a copy to another name replays the records that came from there") {
+  append("ab");
+  source.create_topic("parked");
+  const words replay{"copy", "parked", "--to-topic", "t", "--append", "-o", "newest"};
+  for (const words& line : {replay, words{"copy", "t", "--to-topic", "parked"}, replay}) run(source, line);
+  CHECK(read(source) == "abab");
+}
+
+TEST_CASE_METHOD(two_clusters, "a copy from the newest offset does not wait for an unrelated copy into its source") {
+  const words line{"--append", "-o", "newest"};
+  copy(line);
+  append("a");
+  source.create_topic("_kafka-cli-copy");
+  producer other({.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "other"});
+  other.init_transactions();
+  other.begin();
+  other.send("_kafka-cli-copy", "c:x:y/0:0", "{}");
+  copy(line);
+  CHECK_THAT(said, !Contains("waiting"));
+  CHECK(read(target) == "a");
+}
+
 TEST_CASE_METHOD(migration, "the way back copies records that have replaced truncated copies") {
   REQUIRE(copy_back().empty());
   append("cde");
@@ -316,17 +347,27 @@ TEST_CASE_METHOD(migration, "the way back copies records that have replaced trun
 TEST_CASE_METHOD(migration, "the way back from a time is refused only if the old topic would get its records twice") {
   const timestamp_ms last = source.records("t", 0).back().timestamp;
   target.append("t", 0, {{.timestamp = last + 1, .value = "c"}});
-  CHECK_THAT(copy_back("@1500000000000"), Contains("start later"));
+  CHECK_THAT(copy_back("@1500000000000"), Contains("'-p 0 -o 2'"));
   const bool restores = GENERATE(false, true);
   if (restores) source.delete_records_before("t", 0, 2);
   CHECK(copy_back(restores ? "@1500000000000" : '@' + std::to_string(last + 1)).empty());
   CHECK(read(source) == "abc");
 }
 
+TEST_CASE_METHOD(migration, "copying forward again is refused after the way back has returned records") {
+  REQUIRE(copy_back().empty());
+  target.append("t", 0, {{.value = "c"}});
+  REQUIRE(copy_back().empty());
+  CHECK_THAT(try_copy({"--append"}), Contains("delete the target"));
+  CHECK(read(target) == "abc");
+}
+
 TEST_CASE_METHOD(migration, "a cut-over names the other groups of its topics, or says that it cannot") {
   commit(source, "audit", 1);
   source.create_topic("u");
-  admin_of(source).alter_group_offsets("unrelated", {{{"u", 0}, 0}});
+  admin client = admin_of(source);
+  for (int number = 0; number < 100; ++number)
+    client.alter_group_offsets("b-unrelated-" + std::to_string(number), {{{"u", 0}, 0}});
   admin_of(source).alter_share_group_offsets("queue", {{{"t", 0}, 0}});
   consumer member({.bootstrap_servers = source.bootstrap_servers(), .group_id = "live", .auto_commit = false});
   member.subscribe({"t"});

@@ -68,9 +68,8 @@ class copy_run {
     await_transactions(job_, job_.source, found_);
     if (!options_.cuts_over) return;
     conclude(not_ready);
-    name_other_groups(job_, out_);
     groups_.observe();
-    observed_ = observe_source(job_);
+    observed_ = observe_source(job_, out_);
   }
 
   void finish() {

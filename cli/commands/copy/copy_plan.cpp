@@ -108,28 +108,39 @@ class planner {
     }
   }
 
-  /// Other ranges may restore or replay those records on purpose.
+  /// Other ranges, and copies to another name, may restore or replay those records on purpose.
   void skip_forwarded() {
-    if (!job_.options.appends || job_.options.range.from.what != start_kind::newest) return;
+    if (!job_.options.appends || job_.options.target_topic || job_.options.range.from.what != start_kind::newest)
+      return;
     topic_list continued = topics();
     std::erase_if(continued, [this](const topic_copy* topic) { return plans_.at(topic).stored.empty(); });
-    find_forwarded(job_, continued);
+    find_forwarded(job_, continued, target_logs_);
   }
 
-  /// With -o @TIME, the way back looks like a replay from a backup, so the user decides.
+  /// The way back with -o @TIME, and going forward after a way back, look like replays, so the user decides.
   void refuse_forwarded() {
     const copy_options& options = job_.options;
-    if (!options.appends || options.target_topic || !options.range_text.starts_with('@') || ends_by_time()) return;
-    find_forwarded(job_, topics());
-    for (topic_copy* topic : topics()) {
-      const auto is_returned = [&](const auto& each) {
-        const auto [number, end] = each.first;
-        return topic->partitions.contains(number) && topic->partitions.at(number).page.next < end &&
-               target_logs_[{topic->target.name, number}].from < each.second.source + each.second.count;
-      };
-      if (std::ranges::none_of(std::exchange(topic->forwarded, {}).runs, is_returned)) continue;
+    const start_kind from = options.range.from.what;
+    if (!options.appends || options.target_topic || from == start_kind::newest || ends_by_time()) return;
+    topic_list checked = topics();
+    if (!options.range_text.starts_with('@'))
+      std::erase_if(checked, [this](const topic_copy* topic) { return plans_.at(topic).stored.empty(); });
+    find_forwarded(job_, checked, target_logs_);
+    for (topic_copy* topic : checked) {
+      std::map<std::int32_t, std::int64_t> ends;
+      for (const auto& [key, run] : std::exchange(topic->forwarded, {}).runs) {
+        const auto part = topic->partitions.find(key.first);
+        if (part != topic->partitions.end() && part->second.page.next < key.second && run.target < part->second.end &&
+            target_logs_[{topic->target.name, key.first}].from < run.source + run.count)
+          ends[key.first] = key.second;
+      }
+      if (ends.empty()) continue;
+      std::string advice = "to start after them, run it with each of:";
+      for (const auto& [number, end] : ends)
+        advice.append(" '-p ").append(std::to_string(number)).append(" -o ").append(std::to_string(end)) += '\'';
+      if (from == start_kind::oldest) advice = "to migrate again, delete the target";
       plans_.at(topic).found.push_back(
-          {finding::needs::force, "the range has copies of records that the target still has; start later with -o"});
+          {finding::needs::force, "the range has copies of records that the target still has; " + advice});
     }
   }
 
@@ -406,6 +417,10 @@ progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const p
     job.warn("the source " + topic.source.name + " was recreated since the last run, whose progress no longer applies");
     return true;
   });
+  for (auto& [number, page] : pages) {
+    const auto log = target_logs.find({topic.target.name, number});
+    if (log != target_logs.end() && log->second.from >= page.repeats_end) page.repeats_end = 0;
+  }
   return pages;
 }
 

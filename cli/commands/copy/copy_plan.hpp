@@ -18,7 +18,7 @@ enum class plan_stage : std::uint8_t {
 /// Changes nothing in either cluster, and needs no more requests for many topics than for one.
 void plan_partitions(copy_job& job, plan_stage stage);
 /// Sets the topics' `forwarded`, for all records before the ends of the sources that were looked up earlier.
-void find_forwarded(copy_job& job, const topic_list& topics);
+void find_forwarded(copy_job& job, const topic_list& topics, partition_spans& target_logs);
 
 /// The last pages that were read and belong to today's topics. `target_logs` includes those of the topic's target. Ends
 /// the topic if the pages cannot be decoded.

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/group_mover.hpp"
@@ -78,6 +79,43 @@ void check_omitted(copy_job& job, findings& found) {
   }
 }
 
+void name_other_groups(copy_job& job, std::chrono::steady_clock::time_point deadline, output& out) {
+  const auto note = [&job](const std::string& group, const topic_partition& where) {
+    if (job.topics.contains(where.topic) && std::ranges::count(job.options.groups, group) == 0)
+      job.warn("group " + group + " also reads " + where.topic + ", but is not moved; --groups does not name it");
+  };
+  failures wrong;
+  admin_session admin = job.source.admin.for_details();
+  std::optional partitions = source_partitions(job, job.active());
+  if (partitions->size() > 100) partitions.reset();  // most groups have fewer offsets
+  const std::vector<std::string> names = names_or_all(admin, {}, wrong);
+  for (auto next = names.begin(); next != names.end();) {
+    if (next != names.begin() && !job.options.dry_run && std::chrono::steady_clock::now() >= deadline)
+      throw error(client_errc::timed_out, "--dry-run checks all groups");
+    const auto first = std::exchange(next, next + std::min<std::ptrdiff_t>(names.end() - next, 100));
+    std::vector<std::string> sharing;
+    std::vector<group_query> queries;
+    for (const group_description& group : admin->describe_groups({first, next})) {
+      if (group.failure == broker_errc::group_id_not_found || !wrong.passes(group.failure)) continue;
+      group.type == group_type::share ? sharing.push_back(group.group_id)
+                                      : queries.push_back({group.group_id, partitions});
+      for (const described_member& member : group.members) {
+        for (const topic_partition& where : member.assignment) note(group.group_id, where);
+      }
+    }
+    for (const group_offsets& group : admin->list_group_offsets(queries)) {
+      wrong.add(group.failure);
+      for (const group_offset_result& each : group.offsets)
+        if (each.stored.offset >= 0) note(group.group_id, each.stored.partition);
+    }
+    for (const share_group_offsets& group : admin->list_share_group_offsets(sharing)) {
+      wrong.add(group.failure);
+      for (const share_offset& each : group.offsets) note(group.group_id, each.partition);
+    }
+  }
+  wrong.end(out);
+}
+
 }  // namespace
 
 void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
@@ -112,44 +150,19 @@ void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
   }
 }
 
-partition_spans observe_source(copy_job& job) {
+partition_spans observe_source(copy_job& job, output& out) {
   // So a transaction that is open now differs from the end, even if it gets no more records.
   partition_spans logs = active_logs(job, job.source, copy_cluster::up_to::last_stable);
   notice("checking for five seconds that the source gets no records");
-  job.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(5));
-  return logs;
-}
-
-void name_other_groups(copy_job& job, output& out) {
-  const auto note = [&job](const std::string& group, const topic_partition& where) {
-    if (job.topics.contains(where.topic) && std::ranges::count(job.options.groups, group) == 0)
-      job.warn("group " + group + " also reads " + where.topic + ", but is not moved; --groups does not name it");
-  };
-  failures wrong;
+  const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
   try {
-    admin_session& admin = job.source.admin;
-    std::vector<std::string> sharing;
-    std::vector<group_query> queries;
-    for (const group_description& group : admin->describe_groups(names_or_all(admin, {}, wrong))) {
-      if (group.failure == broker_errc::group_id_not_found || !wrong.passes(group.failure)) continue;
-      group.type == group_type::share ? sharing.push_back(group.group_id) : queries.push_back({group.group_id});
-      for (const described_member& member : group.members) {
-        for (const topic_partition& where : member.assignment) note(group.group_id, where);
-      }
-    }
-    for (const group_offsets& group : admin->list_group_offsets(queries)) {
-      wrong.add(group.failure);
-      for (const group_offset_result& each : group.offsets) note(group.group_id, each.stored.partition);
-    }
-    for (const share_group_offsets& group : admin->list_share_group_offsets(sharing)) {
-      wrong.add(group.failure);
-      for (const share_offset& each : group.offsets) note(group.group_id, each.partition);
-    }
-    wrong.end(out);
+    name_other_groups(job, deadline, out);
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
     job.warn("cannot tell whether more groups read these topics: " + failure.message());
   }
+  job.interrupted.wait_until(deadline);
+  return logs;
 }
 
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {

@@ -12,9 +12,8 @@ namespace kafka::cli::copying {
 void await_transactions(copy_job& job, copy_cluster& cluster, findings& found);
 
 /// Looks up the source's logs, and then gives producers that are still running the time to change them.
-[[nodiscard]] partition_spans observe_source(copy_job& job);
-/// Warns about each group of the source cluster that has offsets or members for the topics, and is not named.
-void name_other_groups(copy_job& job, output& out);
+/// Meanwhile, warns about each group that has offsets or members for the topics, and is not named.
+[[nodiscard]] partition_spans observe_source(copy_job& job, output& out);
 /// Checks the planned topics: the source still ends as it was `observed`, and the target lacks nothing that was copied.
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found);
 

@@ -32,7 +32,7 @@ void search_for_others(copy_job& job, const partition_spans& spans, const acknow
     watch.first_other = record.offset();
     watch.is_late_run = job.progress.is_from_run(job.with_target(where.topic).name, record);
     if (!watch.is_late_run) return false;
-    part_at(job, where).page.has_repeats = true;
+    part_at(job, where).page.repeats_end = spans.at(where).to;
     job.warn("the target " + to_string(where) + " has some records twice from offset " +
              std::to_string(record.offset()) +
              " on, because it appended those of an earlier run late; no group is moved past them");
@@ -80,11 +80,15 @@ void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64
     const partition_copy& part = part_at(job, where);
     if (is_watched(part) && end > expected_end(part.watch)) spans[where] = {part.watch.checked_to, end};
   }
+  // A successor deletes this run's claim before it writes.
+  if (!spans.empty()) job.progress.read_claims();
   search_for_others(job, spans, {});
   for (const auto& [where, span] : spans) {
     target_watch& watch = part_at(job, where).watch;
     watch = {.checked_to = span.to, .first_other = watch.first_other, .is_late_run = watch.is_late_run};
-    if (watch.first_other >= 0 && !watch.is_late_run) announce_other_writer(job, job.with_target(where.topic));
+    const topic_copy& topic = job.with_target(where.topic);
+    if (watch.first_other >= 0 && !watch.is_late_run && job.progress.has_claim(topic.name, job.run))
+      announce_other_writer(job, topic);
   }
 }
 

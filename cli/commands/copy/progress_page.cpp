@@ -60,6 +60,9 @@ std::string encode_runs(const progress_page& page) {
     }
     last = run;
   }
+  // 0.8.0 continues after the last sequence, so an empty one keeps it from copying skipped records.
+  if (page.is_appended && page.leader_epoch < 0 && !text.empty() && page.next > page.source_end())
+    text += ' ' + std::to_string(page.next - page.source_end()) + " 0 0";
   return text;
 }
 
@@ -77,6 +80,7 @@ void decode_runs(std::string_view text, progress_page& page) {
     const std::int64_t target = page.target_end() + take(offset_max - page.target_end());
     page.runs.push_back({source, target, take(std::min(page.next - source, offset_max - target))});
   }
+  std::erase_if(page.runs, [](const offset_run& run) { return run.count == 0; });
   if (page.runs.empty() != (page.records == 0)) reject_member("runs");
 }
 
@@ -161,7 +165,7 @@ std::string encode_page(const progress_page& page) {
                {"others_from", page.others_from},
                {"runs", encode_runs(page)}});
   text.pop_back();
-  if (page.has_repeats) text.insert(text.size() - 1, R"(,"repeats":true)");
+  if (page.repeats_end > 0) text.insert(text.size() - 1, R"(,"repeats":)" + std::to_string(page.repeats_end));
   return text;
 }
 
@@ -187,7 +191,7 @@ progress_page decode_page(std::string_view text) {
                      .is_appended = flag_in(json, "appended"),
                      .may_repeat = flag_in(json, "may_repeat"),
                      .others_from = version == 1 ? -1 : number_in<std::int64_t>(json, "others_from", -1),
-                     .has_repeats = json.find("repeats") && flag_in(json, "repeats"),
+                     .repeats_end = json.find("repeats") ? number_in(json, "repeats") : 0,
                      .version = version};
   if (page.from < page.begin || page.next < page.from) reject_member("from");
   decode_runs(json.text_of("runs"), page);

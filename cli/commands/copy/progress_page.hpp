@@ -65,8 +65,8 @@ struct progress_page {
   std::vector<offset_run> runs = {};
   /// The target offset of the first record of another writer that copied records follow; -1: there is none.
   std::int64_t others_from = -1;
-  /// Whether the target has records of a failed run that the copy writes a second time.
-  bool has_repeats = false;
+  /// The target offset after the last record of a failed run that the copy writes a second time; 0: there is none.
+  std::int64_t repeats_end = 0;
   /// Of the text that it was read from.
   std::int64_t version = format_version;
 

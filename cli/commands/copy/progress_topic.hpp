@@ -37,6 +37,7 @@ class progress_topic {
   void read_all() { read_available(std::chrono::milliseconds::max()); }
   /// False if an open transaction may have hidden some.
   [[nodiscard]] bool is_current() const noexcept { return is_current_; }
+  [[nodiscard]] bool knows(const std::string& copy) const { return copies_.contains(copy); }
   [[nodiscard]] last_pages pages_of(const std::string& copy) const;
   /// When the last of them was written.
   [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return stored(copy).written_at; }
@@ -57,6 +58,9 @@ class progress_topic {
   /// The offset of a run's last heartbeat, or -1, and whether the run was stalled.
   [[nodiscard]] std::pair<std::int64_t, bool> heartbeat_of(const std::string& run) const;
   [[nodiscard]] std::vector<run_claim> claims_of(const std::string& copy) const;
+  [[nodiscard]] bool has_claim(const std::string& copy, const std::string& run) const {
+    return stored(copy).claims.contains(run);
+  }
   /// The offset up to which claims were read.
   [[nodiscard]] std::int64_t claims_end() const noexcept { return claims_end_; }
 

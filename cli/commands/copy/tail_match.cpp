@@ -56,7 +56,7 @@ tail_match match_tail(const progress_page& page, std::span<const record_digest> 
       list(*next++);
     } else if (is_from_source(copy) || (copy.is_own && !has_gap)) {
       ++match.repeats;
-      match.page.has_repeats = true;
+      match.page.repeats_end = copy.offset + 1;
     } else if (copy.is_own) {
       // With the lowest offset that the original can have had, no group reads it again, and no loss is hidden.
       list({.offset = match.page.next});

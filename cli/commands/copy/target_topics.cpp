@@ -187,7 +187,8 @@ void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& so
         "may keep keys that were deleted since the last copy, which is older than the source's delete.retention.ms");
 }
 
-/// `queries` ask for the first record of each partition whose timestamp is too far ahead for the target.
+/// `queries` ask for the first record of each partition whose timestamp is too far ahead for the target. It may no
+/// longer be when the copy reaches it.
 void check_future_records(copy_job& job, const std::vector<assignment>& queries) {
   if (queries.empty()) return;
   partition_spans spans;
@@ -199,7 +200,7 @@ void check_future_records(copy_job& job, const std::vector<assignment>& queries)
   // The lookup also finds aborted records.
   for (const auto& [where, offset] : job.source.first_records(spans)) {
     topic_copy& topic = job.topics.at(where.topic);
-    topic.found.push_back({finding::needs::force,
+    topic.found.push_back({finding::needs::nothing,
                            "the target " + topic.target.name + " would reject the timestamp at offset " +
                                std::to_string(offset) + " of " + to_string(where) + "; raise its " + future_limit_key});
   }

@@ -6,9 +6,12 @@
 namespace kafka::cli::copying {
 
 bool forwarded_records::contains(const record_view& record) const {
+  if (!originals.contains(record.partition())) return false;
+  const auto [oldest, unlisted] = originals.at(record.partition());
   const auto run = runs.upper_bound({record.partition(), record.offset()});
-  if (run != runs.end() && run->first.first == record.partition() && run->second.target <= record.offset()) return true;
-  return !producers.empty() && producers.contains(record.batch().producer_id);
+  if (run != runs.end() && run->first.first == record.partition() && run->second.target <= record.offset())
+    return run->second.source + record.offset() - run->second.target >= oldest;
+  return unlisted >= oldest && producers.contains(record.batch().producer_id);
 }
 
 bool topic_copy::has_open_records() const noexcept {
@@ -30,7 +33,7 @@ const char* topic_copy::state() const noexcept {
   };
   if (!any([](const partition_copy& part) { return part.stored.has_value(); })) return "new";
   if (any([](const partition_copy& part) { return part.page.others_from >= 0; })) return "mixed";
-  if (any([](const partition_copy& part) { return part.page.has_repeats; })) return "repeated";
+  if (any([](const partition_copy& part) { return part.page.repeats_end > 0; })) return "repeated";
   if (lag() > 0) return "behind";
   if (any([](const partition_copy& part) { return part.page.lacks_records(); })) return "incomplete";
   return any([](const partition_copy& part) { return part.watch.first_other >= 0; }) ? "cut-over" : "current";

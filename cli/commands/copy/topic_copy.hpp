@@ -59,7 +59,10 @@ struct forwarded_records {
   std::map<std::pair<std::int32_t, std::int64_t>, offset_run> runs;
   /// These also identify unlisted records, but compaction of the progress topic removes the older ones.
   std::set<std::int64_t> producers;
+  /// By partition: where the log of the originals begins, and where the unlisted ones do.
+  std::map<std::int32_t, std::pair<std::int64_t, std::int64_t>> originals;
 
+  /// False if the original may be deleted, because the record would then be lost.
   [[nodiscard]] bool contains(const record_view& record) const;
 };
 

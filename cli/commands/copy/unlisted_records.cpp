@@ -65,7 +65,7 @@ class tail_comparison {
     progress_page& page = tail.match.page;
     // Its first offset may be a marker.
     if (!page.is_appended && tail.target_log.to > std::max(tail.target_log.from, page.target_end() + 1))
-      page.has_repeats = true;
+      page.repeats_end = tail.target_log.to;
     doubt(tail, cause);
   }
 

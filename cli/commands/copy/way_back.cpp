@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Finds the records that were copied forward, which the way back must not return; see README.md.
+#include <algorithm>
+
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/tail_match.hpp"
 
@@ -33,19 +35,28 @@ void drop_truncated(copy_job& job, const topic_list& topics, forward_pages& page
   job.source.scan(copies, compare, &unreadable, end);
 }
 
-void read_forwarded(copy_job& job, const topic_list& topics, progress_topic& progress) {
-  progress.read_all();
+void read_forwarded(copy_job& job, const topic_list& topics, partition_spans& target_logs, progress_topic& progress) {
+  const auto name_of = [&job](const topic_copy* topic) {
+    return copy_name(job.target.description.cluster_id, topic->target.name, topic->source.name);
+  };
+  // The open transactions of unrelated copies must not delay this one.
+  progress.read_available();
+  if (!progress.is_current()) progress.read_claims();
+  if (std::ranges::none_of(topics, [&](const topic_copy* topic) { return progress.knows(name_of(topic)); })) return;
+  if (!progress.is_current()) progress.read_all();
   std::map<std::string, topic_copy*, std::less<>> by_name;
   std::set<std::string_view> names;
   forward_pages last;
   for (topic_copy* topic : topics) {
-    const std::string name = copy_name(job.target.description.cluster_id, topic->target.name, topic->source.name);
+    const std::string name = name_of(topic);
     for (const auto& [number, page] : progress.pages_of(name)) {
       if (number >= std::ssize(topic->target.partitions) || ids_differ(page.source_id, topic->target.id) ||
-          ids_differ(page.target_id, topic->source.id) || (page.is_appended && !job.options.has_own_target))
+          ids_differ(page.target_id, topic->source.id))
         continue;
       names.insert(by_name.try_emplace(name, topic).first->first);
       topic->forwarded.producers.merge(progress.producers_of(name));
+      const std::int64_t oldest = target_logs[{topic->target.name, number}].from;
+      topic->forwarded.originals[number] = {oldest, page.next};
       if (page.records > 0) last[{topic->source.name, number}] = page;
     }
   }
@@ -61,12 +72,12 @@ void read_forwarded(copy_job& job, const topic_list& topics, progress_topic& pro
 
 }  // namespace
 
-void find_forwarded(copy_job& job, const topic_list& topics) {
+void find_forwarded(copy_job& job, const topic_list& topics, partition_spans& target_logs) {
   if (topics.empty()) return;
   for (const std::string& name : std::set<std::string>{job.options.progress_topic, default_progress_topic}) {
     progress_topic progress(job.source, name);
     try {
-      read_forwarded(job, topics, progress);
+      read_forwarded(job, topics, target_logs, progress);
     } catch (const error& failure) {
       if (failure != broker_errc::topic_authorization_failed) throw;
       job.warn("cannot tell which records came from the target without the Read permission on the source's " + name);

@@ -54,10 +54,16 @@ TEST_CASE("the optional members of a claim and a heartbeat keep their meaning") 
 
 TEST_CASE("a page has the member for repeats only if there are some") {
   std::string text = encode_page({});
-  CHECK_FALSE(decode_page(text).has_repeats);
-  text.insert(text.size() - 1, R"(,"repeats":true)");
-  CHECK(decode_page(text).has_repeats);
-  CHECK(encode_page({.has_repeats = true}) == text);
+  CHECK(decode_page(text).repeats_end == 0);
+  text.insert(text.size() - 1, R"(,"repeats":7)");
+  CHECK(decode_page(text).repeats_end == 7);
+  CHECK(encode_page({.repeats_end = 7}) == text);
+}
+
+TEST_CASE("a page that ends with skipped records is stored with an empty sequence after them") {
+  const progress_page page{.next = 9, .records = 2, .is_appended = true, .runs = {{0, 0, 2}}};
+  CHECK(encode_page(page).find(R"("0 0 2 7 0 0")") != std::string::npos);
+  CHECK(decode_page(encode_page(page)) == page);
 }
 
 TEST_CASE("of two claims for a copy the later one or else exactly one has the higher rank") {
