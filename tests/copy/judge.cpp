@@ -65,6 +65,7 @@ void copy_judge::judge_exits(millis faults_end) {
   for (judged_run& run : runs_) {
     const cli_process& process = run.process;
     if (process.is_running() || std::exchange(run.is_judged, true)) continue;
+    if (process.exit_code == cli_process::killed) run.lingers_until = faults_end;
     // The markers of its last commit follow the response.
     if (const millis left = process.ended + 40ms - now(); process.exit_code == 0 && left > 0ms) pass(left);
     const auto is_recreated = [this](const std::string& name) { return both_.topics.at(name).recreated.has_value(); };
@@ -90,8 +91,7 @@ bool copy_judge::has_cause_in(const judged_run& run, const std::string& topic) {
   const source_topic& known = both_.topics.at(topic);
   const bool cuts_over = process.has("--cut-over");
   if (known.recreated || (process.said("taken over") && has_rival(run, topic))) return true;
-  if (known.has_rejected && (process.said("INVALID_TIMESTAMP") || process.said("would reject the timestamp")))
-    return true;
+  if (known.has_rejected && process.said("INVALID_TIMESTAMP")) return true;
   const auto has_committed = [this](const auto& each) { return both_.at(each.first).groups != each.second; };
   if (cuts_over && process.said("still commits") && std::ranges::any_of(run.group_offsets, has_committed)) return true;
   if (!process.has("--force")) {
@@ -117,7 +117,8 @@ bool copy_judge::has_cause_in(const judged_run& run, const std::string& topic) {
 bool copy_judge::has_rival(const judged_run& run, const std::string& topic) const {
   return std::ranges::any_of(runs_, [&](const judged_run& other) {
     return &other != &run && copies(other, topic) && other.process.began <= run.process.ended &&
-           other.process.ended >= run.process.began && !other.process.said("nothing was changed");
+           std::max(other.process.ended, other.lingers_until) >= run.process.began &&
+           !other.process.said("nothing was changed");
   });
 }
 

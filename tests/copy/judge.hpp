@@ -22,6 +22,8 @@ struct judged_run {
   std::map<topic_partition, std::map<std::string, std::int64_t>> group_offsets = {};
   bool was_suspended = false;
   bool is_judged = false;
+  /// If it was killed: until when faults may have held up its claim.
+  millis lingers_until = {};
 };
 
 class copy_judge {
