@@ -556,7 +556,7 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
   apply_last(options.cluster, config);
   // The command commits what it has printed. Automatic commits would add the records that were only polled.
   config.auto_commit = false;
-  writer.commit_for(config.group_id, options);
+  writer.commit_for(config.group_id);
   std::optional<reading_plan> chosen;
   if (by_hand) {
     chosen = make_plan(options, config, work.interrupted);
@@ -692,7 +692,7 @@ void consume(const consume_options& options, context& work) {
     consume_in_time_order(options, writer, work);
   } else {
     consumer_config config = make_groupless_config(options.cluster);
-    if (config.auto_commit && !config.group_id.empty()) writer.commit_for(config.group_id, options);
+    if (config.auto_commit && !config.group_id.empty()) writer.commit_for(config.group_id);
     consume_without_group(options, std::move(config), nullptr, writer, work);
   }
   writer.finish();

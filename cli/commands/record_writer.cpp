@@ -67,21 +67,21 @@ record_writer::record_writer(const consume_options& options, context& work)
   key_decoder_ = start(options.key_decoder, "--decode-keys-with");
 }
 
-void record_writer::commit_for(const std::string& group, const consume_options& options) {
+void record_writer::commit_for(const std::string& group) {
   if (!finder_) return;
   notice("kafka-cli: consume: records that do not match are committed too, so group " + group + " will skip them");
-  const bool reads_both = options.filter.has(record_filter::part::content);
-  guards_keys_ = reads_both || options.key || options.filter.has(record_filter::part::key);
-  guards_values_ = reads_both || !options.fields.empty();
+  commits_rejected_ = true;
 }
 
 bool record_writer::passes(const shown_record& record) {
-  if (finder_->passes(record, schemas_.value_codec(record))) return true;
-  const std::string_view cause = schemas_.registry_failure(record, guards_keys_, guards_values_);
-  if (cause.empty()) return false;
+  const std::string_view of_key = schemas_.registry_failure(record, commits_rejected_, false);
+  const std::string_view of_value = schemas_.registry_failure(record, false, commits_rejected_);
+  if (const auto verdict = finder_->passes(record, schemas_.value_codec(record), !of_key.empty(), !of_value.empty()))
+    return *verdict;
   throw unfiltered_record("stopped at " + to_string(topic_partition{std::string(record.topic), record.partition}) +
                           " offset " + std::to_string(record.offset) +
-                          " without committing it, because the filter needs its schema: " + std::string(cause));
+                          " without committing it, because the filter needs its schema: " +
+                          std::string(of_value.empty() ? of_key : of_value) + "; --no-registry filters the raw bytes");
 }
 
 void record_writer::finish() {

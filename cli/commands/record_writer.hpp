@@ -57,7 +57,7 @@ class record_writer final : public record_sink {
 
   /// Call it before reading if a group commits what is read. With a filter, it prints a notice, and write() then throws
   /// unfiltered_record if the filter needs a schema and the registry fails.
-  void commit_for(const std::string& group, const consume_options& options);
+  void commit_for(const std::string& group);
   /// Prints the summary of a search, after the buffered records.
   void finish();
 
@@ -79,9 +79,7 @@ class record_writer final : public record_sink {
   std::unique_ptr<value_program> decoder_;
   std::unique_ptr<value_program> key_decoder_;
   bool stopped_ = false;
-  /// Whether rejected records are committed, and the filter reads this part.
-  bool guards_keys_ = false;
-  bool guards_values_ = false;
+  bool commits_rejected_ = false;
 };
 
 }  // namespace kafka::cli

@@ -31,11 +31,14 @@ record_finder::record_finder(std::optional<std::string> key, const record_filter
   }
 }
 
-bool record_finder::passes(const shown_record& record, const payload_codec* codec) {
+std::optional<bool> record_finder::passes(const shown_record& record, const payload_codec* codec, bool is_key_unknown,
+                                          bool is_value_unknown) {
   ++read_;
-  if (key_ && !has_key(record)) return false;
-  if (!filter_.empty() && !filter_.passes(record)) return false;
-  if (!conditions_.empty() && !has_fields(record.value, codec)) return false;
+  const bool by_key = !key_ || has_key(record);
+  if (!(by_key || is_key_unknown) || !filter_.may_pass(record, is_key_unknown, is_value_unknown)) return false;
+  const bool by_fields = conditions_.empty() || has_fields(record.value, codec);
+  if (!by_fields && !is_value_unknown) return false;
+  if (!by_key || !by_fields || ((is_key_unknown || is_value_unknown) && !filter_.passes(record))) return std::nullopt;
   ++matched_;
   return true;
 }

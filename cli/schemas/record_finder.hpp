@@ -20,8 +20,10 @@ class record_finder {
   record_finder(std::optional<std::string> key, const record_filter& filter,
                 std::span<const field_condition> conditions);
 
-  /// `codec`: the one that has just decoded the value, or null.
-  [[nodiscard]] bool passes(const shown_record& record, const payload_codec* codec);
+  /// `codec`: the one that has just decoded the value, or null. Returns nothing if only conditions that read an
+  /// unknown part reject the record.
+  [[nodiscard]] std::optional<bool> passes(const shown_record& record, const payload_codec* codec, bool is_key_unknown,
+                                           bool is_value_unknown);
   /// Prints the counts, and a warning for each condition that applied to no record. Prints nothing for --grep alone.
   void report() const;
 

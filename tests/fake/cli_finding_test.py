@@ -58,7 +58,7 @@ class Finding(SchemaTest):
             self.registry.intercept = lambda _, status=status: (status, {})
             out, told = self.run_cli("consume", self.name, "-e", *search, *way, code=1)
             self.assertEqual(out, b'{"note":"hi"}\n')
-            self.assertRegex(told, f"offset 1 without committing it.*HTTP {status}")
+            self.assertRegex(told, f"offset 1 without committing it.*HTTP {status}.*--no-registry")
             self.registry.intercept = lambda _: None
             self.assertEqual(self.consume(*search, "-g", group)[0], [PAY_JSON])
 
@@ -68,6 +68,17 @@ class Finding(SchemaTest):
         self.registry.intercept = lambda _: (401, {})
         self.consume(*self.url, "-g", "by-key", "--key", "other")
         self.assertEqual([self.consume("-g", group)[0] for group in ("missing", "by-key")], [[], []])
+
+    def test_a_group_continues_if_a_condition_rejects_a_record_without_its_schema(self):
+        self.send(frame(99, b"x"), key=b"k")
+        self.registry.intercept = lambda _: (401, {})
+        for option in ("--key", "--grep-key", "--grep-header"):
+            self.assertEqual(self.consume(*self.url, "-g", f"by{option}", "--grep", "a", "--where", "/a=1", option, "other")[0], [])
+
+    def test_a_small_integer_key_does_not_stop_a_group_while_the_registry_fails(self):
+        self.send(b"INFO", b"ERROR", key=(1).to_bytes(8, "big"))
+        self.registry.intercept = lambda _: (401, {})
+        self.assertEqual(self.consume(*self.url, "-g", "integers", "--grep", "ERROR")[0], ["ERROR"])
 
     def test_avro_keys_and_values_are_compared_after_decoding(self):
         value, text = frame(self.registry.add("v", PAY), PAY_BYTES), self.registry.add("k", '"string"')

@@ -153,7 +153,8 @@ bool record_decoder::decode_with_registry(part& of, const shown_record& record, 
   const known_schema* const known = find_schema(of, record.topic, frame.id);
   if (known && !known->compiled && of.stops)
     stop_at_record(record, "schema " + frame.id.str() + " of the " + of.name + " cannot be used: " + known->failure);
-  if (known && known->is_unavailable) of.registry_failure = known->failure;
+  // No schema has the id 0, but small 8-byte integers seem to.
+  if (known && known->is_unavailable && frame.id.number != 0) of.registry_failure = known->failure;
   if (!known || !known->compiled) return false;
   of.has_found_id = true;
   decode_frame(of, *known->compiled, known->is_protobuf, frame);

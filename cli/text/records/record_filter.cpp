@@ -74,8 +74,11 @@ bool record_filter::passes(const shown_record& record) const {
   return std::all_of(conditions_.begin(), conditions_.end(), [&](const auto& one) { return matches(one, record); });
 }
 
-bool record_filter::has(part of) const noexcept {
-  return std::ranges::count(conditions_, of, &condition::of) > 0;
+bool record_filter::may_pass(const shown_record& record, bool is_key_unknown, bool is_value_unknown) const {
+  return std::ranges::all_of(conditions_, [&](const condition& one) {
+    return (is_key_unknown && one.of != part::header) || (is_value_unknown && one.of == part::content) ||
+           matches(one, record);
+  });
 }
 
 bool record_filter::matches(const condition& one, const shown_record& record) {

@@ -30,7 +30,8 @@ class record_filter {
   /// The results of notice_for_expression that are not empty.
   [[nodiscard]] const std::vector<std::string>& notices() const noexcept { return notices_; }
   [[nodiscard]] bool passes(const shown_record& record) const;
-  [[nodiscard]] bool has(part of) const noexcept;
+  /// Ignores the conditions that read an unknown part.
+  [[nodiscard]] bool may_pass(const shown_record& record, bool is_key_unknown, bool is_value_unknown) const;
   [[nodiscard]] bool empty() const noexcept { return conditions_.empty(); }
 
  private:
