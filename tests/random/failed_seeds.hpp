@@ -43,6 +43,7 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798901318},         // the target is recreated between the lookup of its end and its scan
     {"copy", 1798902292},         // a run exits before the markers of its last commit are written
     {"copy", 1798902487},         // another run writes its first records during the checks
+    {"copy", 910086},             // the claim of a killed run arrives late
 };
 
 }  // namespace kafka::test
