@@ -132,7 +132,7 @@ class Progress(TerminalTest):
         for more in ((), ("-g", "searching")):
             with self.subTest(more):
                 shown = self.shown("consume", name, "-e", "--grep", "^2999$", *more)
-                self.assertRegex(shown, r"^\r[^\r\n]* found, [^\n]*\r\x1b\[K2999\n$")
+                self.assertRegex(shown, r"^(.* will skip them\n)?\r[^\r\n]* found, [^\n]*\r\x1b\[K2999\n$")
         shown = self.shown("consume", name, "-e", "--grep", "nothing")
         self.assertRegex(shown, r"\r3000 records, 0 found, [^\r\n]*, 100 %: [^\r\n]*\x1b\[K\n$")
         self.assertEqual(self.shown("consume", name, "-e", "--grep", "^2999$", "-f", "%s;"), "2999;")
