@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Producing through the whole pure client against the fake cluster, in virtual time.
 #include "fake/control.hpp"
+#include "sim/watched_producer.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::client {
@@ -404,6 +405,80 @@ TEST_CASE("the back-off begins anew after a success") {
   fail(1);
   self.send("t", "b");
   REQUIRE(self.run_until_completed(2, 200ms));
+}
+
+TEST_CASE("a timeout stops a gapless partition, and a purge does not") {
+  const bool expires = GENERATE(false, true);
+  producer_fixture self({}, 1, "4.3", {.stops_partition_at_gap = true});
+  self.create_topic("t", 2);
+  self.cluster.stop_node(1);
+  self.send("t", "failed");
+  if (!expires) self.discard(purge::all);
+  REQUIRE(self.run_until_completed(1, 121s));
+  self.cluster.start_node(1);
+  for (const std::int32_t partition : {0, 1}) self.send("t", "next", partition);
+  REQUIRE(self.run_until_completed(3));
+  CHECK(self.values("t", 0).empty() == expires);
+  CHECK(self.values("t", 1).size() == 1);
+}
+
+TEST_CASE_METHOD(producer_fixture,
+                 "a batch that is purged in flight and then rejected is not split or reported again") {
+  const broker_errc code = GENERATE(broker_errc::message_too_large, broker_errc::invalid_record);
+  create_topic("t");
+  auto late = fake::verdict::edited<protocol::produce_response>([code](auto& response) {
+    auto& result = response.responses.at(0).partition_responses.at(0);
+    result.error_code = static_cast<std::int16_t>(code);
+    result.record_errors.emplace_back();
+  });
+  static_cast<fake_verdict&>(late) = {fake_verdict::kind::apply_then_delay, {}, 2s};
+  cluster.control(api_key::produce, [late](auto&) { return late; }, 1);
+  for (const char* value : {"a", "b"}) send("t", value);
+  client.run_for(1s);
+  discard(purge::all);
+  client.run_for(5s);
+  CHECK(completed().size() == 1);
+  CHECK(requests(api_key::produce) == 1);
+}
+
+TEST_CASE_METHOD(producer_fixture, "the result of a lower partition that was not sent acknowledges no batch") {
+  create_topic("t", 2);
+  const auto foreign = fake::verdict::edited<protocol::produce_response>([](auto& response) {
+    auto& results = response.responses.at(0).partition_responses;
+    results.emplace(results.begin())->base_offset = 900;
+  });
+  cluster.control(api_key::produce, [foreign](auto&) { return foreign; });
+  send("t", "a", 1);
+  REQUIRE(run_until_completed(1));
+  CHECK(done[0].base_offset == 0);
+}
+
+TEST_CASE("no new batch uses a replaced producer id, even if its partition has one in flight") {
+  test::watched_producer self(test::watched_producer::one_record_a_batch(), 2);
+  self.create_topic("t", 2);
+  self.acknowledge_one("a");
+  self.misfortune("slow", fake_verdict::kind::apply_then_delay, {}, 3s);
+  self.send_together({"slow"});
+  self.misfortune("fenced", fake_verdict::kind::fail, broker_errc::invalid_producer_epoch);
+  self.acknowledge_one("fenced", 1);
+  self.send_together({"b"});
+  REQUIRE(self.run_until_completed(4));
+  CHECK(self.sent.back().header.producer_id != self.sent.front().header.producer_id);
+  self.verify(4);
+}
+
+TEST_CASE("a record for a new partition of a recreated topic waits for metadata and a producer id") {
+  producer_fixture self({}, 1, "4.3", {.missing_topic_max = 30s});
+  self.create_topic("t");
+  self.send("t", "a");
+  self.client.run_for(1s);
+  self.cluster.state().delete_topic("t");
+  self.create_topic("t", 2);
+  self.cluster.control(
+      api_key::produce, [](auto&) { return fake_verdict{fake_verdict::kind::apply_then_drop, {}, {}}; }, 1);
+  self.send("t", "b", 1);
+  REQUIRE(self.run_until_completed(2));
+  CHECK(self.values("t", 1) == std::vector<std::string>{"b"});
 }
 
 }  // namespace

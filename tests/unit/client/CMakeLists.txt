@@ -73,7 +73,9 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     consume/fetch_session_test.cpp
     consume/start_rule_test.cpp
     engine/fetched_queue_test.cpp
-    engine/unpacking_test.cpp)
+    engine/member_fence_test.cpp
+    engine/unpacking_test.cpp
+    produce/transaction_test.cpp)
   target_sources(unit_config PRIVATE
     config/config_table_test.cpp
     config/every_setting_test.cpp

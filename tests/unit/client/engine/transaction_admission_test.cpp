@@ -16,6 +16,7 @@ TEST_CASE_METHOD(producer_parts,
   admission.on_begin_result(true);
   const send_permit permit = admission.permit();
   CHECK(admission.admits(permit));
+  CHECK_FALSE(admission.awaits(permit));
   admission.on_end_call();
   CHECK_FALSE(admission.admits(permit));
   CHECK(admission.awaits(permit));
@@ -61,6 +62,23 @@ TEST_CASE_METHOD(producer_parts,
   if (has_sent) REQUIRE(appends(permit));
   CHECK(admission.require_transactions() == !has_sent);
   CHECK(appends(permit) == has_sent);
+}
+
+TEST_CASE_METHOD(producer_parts, "a close has an unknown outcome only while the result of a commit is outstanding") {
+  const auto is_unknown_after = [this](const error& first, bool is_commit,
+                                       const error& second = client_errc::invalid_state) {
+    transaction_admission admission(records, true);
+    (void)admission.with_known_outcome(first, is_commit);
+    CHECK(admission.with_known_outcome(second, true).outcome() == write_outcome::not_written);
+    return admission.with_known_outcome(client_errc::closed, true).outcome() == write_outcome::unknown;
+  };
+  const error late(client_errc::timed_out);
+  CHECK(is_unknown_after(late, true));
+  CHECK(is_unknown_after(error(client_errc::cancelled).with_outcome(write_outcome::unknown), true));
+  CHECK_FALSE(is_unknown_after(client_errc::cancelled, true));
+  CHECK_FALSE(is_unknown_after(late, false));
+  CHECK_FALSE(is_unknown_after(late, true, {}));
+  CHECK_FALSE(is_unknown_after(late, true, late.with_severity(error_class::abortable)));
 }
 
 }  // namespace

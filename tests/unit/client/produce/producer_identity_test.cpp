@@ -203,5 +203,13 @@ TEST_CASE("with transactions the identity never asks by itself") {
   REQUIRE(identity.ready());
 }
 
+TEST_CASE_METHOD(identity_fixture, "a denied or unsupported InitProducerId is final unless its error is retriable") {
+  const error why = GENERATE(error(broker_errc::transactional_id_authorization_failed),
+                             error(broker_errc::unsupported_version), error(client_errc::authentication_failed));
+  const error_class severity = GENERATE(error_class::fatal, error_class::retriable);
+  REQUIRE(fail(step(start).value().id, why.with_severity(severity), start));
+  CHECK(static_cast<bool>(identity.refusal()) == (severity == error_class::fatal));
+}
+
 }  // namespace
 }  // namespace kafka::client
