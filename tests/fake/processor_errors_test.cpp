@@ -76,6 +76,10 @@ TEST_CASE_METHOD(failing_processor, "a processor without on_error throws a perma
   const auto rejected = GENERATE(std::pair(api_key::produce, broker_errc::topic_authorization_failed),
                                  std::pair(api_key::produce, broker_errc::message_too_large),
                                  std::pair(api_key::produce, broker_errc::invalid_record),
+                                 std::pair(api_key::produce, broker_errc::record_list_too_large),
+                                 std::pair(api_key::produce, broker_errc::invalid_timestamp),
+                                 std::pair(api_key::produce, broker_errc::unsupported_compression_type),
+                                 std::pair(api_key::produce, broker_errc::policy_violation),
                                  std::pair(api_key::txn_offset_commit, broker_errc::group_authorization_failed),
                                  std::pair(api_key::fetch, broker_errc::topic_authorization_failed));
   CAPTURE(to_string(rejected.first), static_cast<int>(rejected.second));
@@ -141,6 +145,43 @@ TEST_CASE_METHOD(failing_processor, "a processor's stall ends when the record th
   REQUIRE(stalls_with(broker_errc::invalid_record, 1s));
   cluster.delete_records_before("t", 0, 1);
   CHECK(until([&] { return copier->metrics().stalls.empty(); }));
+}
+
+TEST_CASE_METHOD(failing_processor, "a stopped processor throws if its last commit is fenced or has no known outcome") {
+  const broker_errc code =
+      GENERATE(broker_errc::producer_fenced, broker_errc::invalid_producer_epoch, broker_errc::concurrent_transactions);
+  config.batch_time_max = 20s;
+  reject(api_key::end_txn, code);
+  launch();
+  REQUIRE(until([&] { return cluster.end_offset("copy", 0) == 1; }));
+  finish();
+  CHECK(thrown.code() == (is_retriable(code) ? make_error_code(client_errc::timed_out) : make_error_code(code)));
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor aborts a transaction whose offsets are not accepted for 30 seconds") {
+  reject(api_key::txn_offset_commit, broker_errc::coordinator_load_in_progress);
+  launch();
+  REQUIRE(test::wait_until([&] { return copier->counts().aborted == 1; }, 45s));
+  check_recovery();
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor throws for an invalid output, and for a send outside its handler") {
+  std::optional<transactional_output> kept;
+  copier.emplace(config).run(
+      [&](const record_view&, transactional_output& output) { kept.emplace(output).send({.topic = ""}); }, thrown);
+  CHECK(thrown == client_errc::invalid_argument);
+  kept.value().send({.topic = "copy"}, thrown);
+  CHECK(thrown == client_errc::invalid_state);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor whose first login is rejected throws") {
+  constexpr auto sasl = security_protocol::sasl_plaintext;
+  const fake_cluster guarded({.security = {.protocol = sasl, .users = {{"alice", "sesame"}}}});
+  config.producer.bootstrap_servers = guarded.bootstrap_servers();
+  config.producer.connection.security = {.protocol = sasl, .mechanism = "PLAIN", .username = "alice", .password = "no"};
+  launch();
+  REQUIRE(until([&] { return has_ended.load(); }));
+  CHECK(thrown == client_errc::authentication_failed);
 }
 
 }  // namespace

@@ -796,6 +796,7 @@ TEST_CASE_METHOD(processing_fixture, "settings without which nothing can be exac
   REQUIRE(refused([](auto& config) { config.producer.transactional_id.clear(); }));
   REQUIRE(refused([](auto& config) { config.topics.clear(); }));
   REQUIRE(refused([](auto& config) { config.batch_records_max = 0; }));
+  REQUIRE(refused([](auto& config) { config.batch_time_max = -1ms; }));
   REQUIRE(refused([](auto& config) { config.batch_time_max = config.producer.transaction_timeout; }));
   REQUIRE(refused([](auto& config) { config.producer.bootstrap_servers = "nowhere"; }));
   REQUIRE_FALSE(refused([](auto&) {}));
@@ -926,6 +927,85 @@ TEST_CASE_METHOD(processing_fixture, "a processor whose commit times out repeats
   REQUIRE(one.counts().aborted == 0);
   REQUIRE(all_stored());
   REQUIRE(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor commits no output of a deleted topic with the offsets of another") {
+  write(0, 1);
+  cluster.create_topic("retired");
+  cluster.append("retired", 0, {{.value = "last"}});
+  transactional_processor_config config = settings();
+  config.topics.emplace_back("retired");
+  config.batch_records_max = 2;
+  config.batch_time_max = 3s;
+  int calls = 0;
+  const running one(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    if (++calls == 2) cluster.delete_topic("retired");
+  });
+  REQUIRE(all_stored());
+  CHECK(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor whose commit fails between two records writes each output once") {
+  using kind = fake_verdict::kind;
+  const auto fault = GENERATE(fake_verdict{kind::fail, broker_errc::transaction_abortable, {}},
+                              fake_verdict{kind::fail, broker_errc::unsupported_for_message_format, {}},
+                              fake_verdict{kind::apply_then_fail, broker_errc::unsupported_for_message_format, {}});
+  const std::string assignors = GENERATE("range", "cooperative-sticky");
+  CAPTURE(fault.code, assignors);
+  write(0, 18);
+  cluster.control(api_key::end_txn, [fault](auto&) { return fault; }, 1);
+  transactional_processor_config config = settings();
+  config.consumer.assignors = assignors;
+  config.batch_time_max = 2s;
+  std::atomic<bool> has_begun = false;
+  const running first(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    has_begun = true;
+    take(110ms);
+  });
+  REQUIRE(until([&] { return has_begun.load(); }));
+  config.producer.transactional_id = "p2";
+  const running second(config);
+  REQUIRE(all_stored());
+  CHECK(seen() == expected());
+}
+
+TEST_CASE_METHOD(processing_fixture, "a processor handles no record until its first positions are committed") {
+  cluster.control(api_key::txn_offset_commit,
+                  [](auto& request) { return request.fail(broker_errc::illegal_generation); });
+  transactional_processor_config config = settings();
+  config.consumer.offset_reset = offset_reset::latest;
+  running one(config);
+  REQUIRE(until([&] { return one.processor().counts().aborted >= 3; }));
+  write(0, 9);
+  REQUIRE(until([&] { return one.processor().counts().aborted >= 7; }));
+  CHECK(cluster.end_offset("out", 0) == 0);
+  cluster.remove_all_controls();
+  REQUIRE(all_stored());
+  CHECK(seen() == expected());
+}
+
+TEST_CASE("a processor whose producer fails between two transactions handles each record once") {
+  processing_fixture self;
+  self.cluster = fake_cluster({.broker_version = "3.9", .default_partitions = partition_count});
+  self.cluster.create_topic("in", partition_count);
+  self.write(0, 30);
+  // After a lost response, the commit succeeds, but the next transaction needs a new epoch.
+  const auto lose = [&](fake_request& commit) {
+    self.cluster.control(
+        api_key::init_producer_id, [](auto& one) { return one.fail(broker_errc::invalid_request); }, 1);
+    return commit.apply_then_drop();
+  };
+  self.cluster.control(api_key::end_txn, lose, 1);
+  std::atomic<int> calls = 0;
+  const running one(self.settings(), [&](const record_view& record, transactional_output& output) {
+    ++calls;
+    processing_fixture::copy(record, output);
+  });
+  REQUIRE(self.all_stored());
+  CHECK(calls == 30);
+  CHECK(self.seen() == self.expected());
 }
 
 }  // namespace
