@@ -184,5 +184,60 @@ TEST_CASE_METHOD(failing_processor, "a processor whose first login is rejected t
   CHECK(thrown == client_errc::authentication_failed);
 }
 
+TEST_CASE_METHOD(failing_processor, "a processor with a new producer reads nothing until it knows where to continue") {
+  const auto fail = [this](fake_request& commit) {
+    reject(api_key::offset_fetch, broker_errc::coordinator_load_in_progress);
+    cluster.append("t", 0, {{.value = "next"}});
+    return commit.fail(broker_errc::unsupported_for_message_format);
+  };
+  cluster.control(api_key::end_txn, fail, 1);
+  launch([this](const error&) { ++reports; });
+  CHECK(until([&] { return reports >= 4; }));
+  cluster.remove_all_controls();
+  CHECK(until([&] { return copier->counts().records == 2; }));
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor without on_error or a reset policy throws if its input is truncated") {
+  launch();
+  check_recovery();
+  REQUIRE_FALSE(copier->close());
+  cluster.elect_uncleanly("t", 0, 1, 0);
+  cluster.append("t", 0, std::vector<fake_record>(2));
+  config.consumer.offset_reset = offset_reset::none;
+  copier.reset();
+  launch();
+  REQUIRE(until([&] { return has_ended.load(); }));
+  CHECK(thrown == client_errc::log_truncated);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor whose instance is fenced throws from every run") {
+  reject(api_key::join_group, broker_errc::fenced_instance_id);
+  config.consumer.group_protocol = group_protocol::classic;
+  for (int run = 0; run < 2; ++run) {
+    launch();
+    REQUIRE(until([&] { return has_ended.load(); }));
+    CHECK(thrown == broker_errc::fenced_instance_id);
+  }
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor with an uncommitted first position") {
+  config.consumer.offset_reset = offset_reset::latest;
+  reject(api_key::txn_offset_commit, broker_errc::illegal_generation);
+  launch([this](const error& why) { reports += why.cause() == "t-0 was deleted" ? 1 : 0; });
+  REQUIRE(until([&] { return copier->counts().aborted > 0; }));
+  SECTION("closes within its timeout") {
+    finish();
+    reject(api_key::end_txn, broker_errc::concurrent_transactions);
+    const auto before = std::chrono::steady_clock::now();
+    (void)copier->close(1s);
+    CHECK(std::chrono::steady_clock::now() - before < 20s);
+  }
+  SECTION("reports the deletion of its topic") {
+    cluster.delete_topic("t");
+    cluster.remove_all_controls();
+    CHECK(until([&] { return reports > 0; }));
+  }
+}
+
 }  // namespace
 }  // namespace kafka

@@ -481,5 +481,20 @@ TEST_CASE("a record for a new partition of a recreated topic waits for metadata 
   CHECK(self.values("t", 1) == std::vector<std::string>{"b"});
 }
 
+TEST_CASE("with librdkafka's rules and no retries, a batch that a deposed leader appended is not sent again") {
+  producer_config config = with(acks::all);
+  config.idempotence = idempotence::off;
+  config.retries = 0;
+  producer_fixture self(config, 1, "4.3", {.librdkafka_retries = true});
+  const auto deposed = fake::verdict::edited<protocol::produce_response>([](auto& response) {
+    response.responses.at(0).partition_responses.at(0).error_code =
+        static_cast<std::int16_t>(broker_errc::not_leader_or_follower);
+  });
+  self.cluster.control(api_key::produce, [deposed](auto&) { return deposed; }, 1);
+  self.send("t", "a");
+  REQUIRE(self.run_until_completed(1));
+  CHECK(self.values("t").size() == 1);
+}
+
 }  // namespace
 }  // namespace kafka::client

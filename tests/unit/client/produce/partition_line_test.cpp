@@ -482,5 +482,15 @@ TEST_CASE_METHOD(line_fixture, "two batches that each lost a record take new num
   REQUIRE(protocol::read_batch_header(rest_one->sealed_bytes.bytes()).base_sequence == 1);
 }
 
+TEST_CASE_METHOD(line_fixture, "a sequence that the broker has lost ends even if a deposed leader may have a batch") {
+  const batches sent = under_way(2);
+  line.maybe_written(*sent[0]);
+  (void)line.reported(sent[0]);
+  sent[1]->doubt = append_doubt::whole;
+  line.not_written(*sent[1]);
+  line.lose_numbers();
+  CHECK(line.renumber().wants_epoch);
+}
+
 }  // namespace
 }  // namespace kafka::client

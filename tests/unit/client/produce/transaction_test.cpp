@@ -331,11 +331,13 @@ TEST_CASE("a request that may arrive late makes the next transaction use another
       "=unsupported_version,fatal");
   check_script("librdkafka old_broker sending_offsets value_not_encodable =*,fatal");
   check_script("librdkafka renewing_aborted value_not_encodable =ok,fatal begin =*,fatal");
+  check_script("committing v2 OK >Renew OK =ok");
   check_script("v2 committing lost ~>Find OK >Commit OK|empty =ok begin =ok record =admitted");
 }
 
 TEST_CASE("a cancelled transaction call continues only if its request may have been sent") {
   check_script("init >Find cancel =cancelled OK init >Find OK >Init unsent cancel =cancelled init >Init");
+  check_script("init >Find cancel =cancelled INVALID_REQUEST begin =invalid_state");
   check_script("init >Find OK >Init cancel =cancelled OK init =ok");
   check_script("init >Find unsent cancel =cancelled init >Find stale OK >Init");
   check_script("adding_partition unsent commit cancel =cancelled,open OK record =admitted");
