@@ -407,7 +407,11 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
   }
   // An abort waits too: a batch that another thread is still sealing must not outlive its transaction.
   if (state_ == state::open || records.oldest_batch < end_before_ || !records.idle) return;
-  if (!touched_) return finish_end();
+  if (!touched_) {
+    finish_end();
+    if (state_ == state::renewing) step(records, next_id, now, out);  // no response follows that would cause a step
+    return;
+  }
   if (!ask_for_coordinator(next_id, now, out)) ask_to_end(next_id, now, out);
 }
 

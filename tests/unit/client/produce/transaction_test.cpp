@@ -358,5 +358,9 @@ TEST_CASE("a transaction continues in another cluster only if the old one can ha
   check_script("open move >Find OK >Init INVALID_REQUEST commit =*,fatal");
 }
 
+TEST_CASE("an abort that needs a new epoch but no EndTxn requests the epoch at once") {
+  check_script("written in_flight move >Find OK >Init OK abort sequence_lost drained >Renew OK =ok");
+}
+
 }  // namespace
 }  // namespace kafka::client
