@@ -606,5 +606,93 @@ TEST_CASE("unsubscribing during a revocation revokes the other partitions before
   CHECK(group.expect().member_epoch == -1);
 }
 
+TEST_CASE_METHOD(script, "a closing member leaves, whatever happens during its last revocation") {
+  join({0});
+  self.leave(now);
+  SECTION("another subscription") {
+    self.subscribe({"u"}, now);
+  }
+  SECTION("no subscription") {
+    self.subscribe({}, now);
+  }
+  SECTION("a rejected commit") {
+    self.on_commit_refused(broker_errc::unknown_member_id, now);
+  }
+  self.revoked(now);
+  REQUIRE(expect().member_epoch == -1);
+  self.subscribe({}, now);
+  self.on_commit_refused(broker_errc::unknown_member_id, now);
+  answer(broker_errc::none);
+  CHECK(self.is_gone());
+  CHECK(self.deadline() == never);
+}
+
+TEST_CASE_METHOD(script, "a fenced member stays out after a late response or an unsubscription") {
+  join({0});
+  heartbeat();
+  self.on_commit_refused(broker_errc::fenced_instance_id, now);
+  answer(broker_errc::unknown_member_id);
+  self.subscribe({}, now);
+  self.revoked(now);
+  CHECK(self.is_gone());
+}
+
+TEST_CASE_METHOD(script, "a response to a heartbeat of an ended membership assigns nothing") {
+  join({});
+  heartbeat();
+  const bool unsubscribes = GENERATE(false, true);
+  unsubscribes ? self.subscribe({}, now) : self.on_commit_refused(broker_errc::unknown_member_id, now);
+  accept(2, partitions{0});
+  no_news();
+  CHECK(expect().member_epoch == (unsubscribes ? -1 : 0));
+}
+
+TEST_CASE_METHOD(script, "a new subscription is due at once, and a repeated one is not") {
+  join({});
+  self.subscribe({"t"}, now);
+  CHECK(self.deadline() == now + 5s);
+  REQUIRE(self.subscribe_matching("u.*", now));
+  CHECK(self.deadline() <= now);
+  expect();
+  CHECK(self.deadline() == self.expiry());
+  accept(1);
+  REQUIRE(self.subscribe_matching("u.*", now));
+  expect_silence();
+  self.subscribe({}, now);
+  CHECK(expect().member_epoch == -1);
+}
+
+TEST_CASE_METHOD(script, "a partition is not taken while a heartbeat that omits it is in flight") {
+  join_asked();
+  response joined;
+  joined.member_epoch = 1;
+  joined.assignment = response::member_assignment{};
+  joined.assignment->topic_partitions.push_back({topic_u, {-1, 4}, {}});
+  answer(joined);
+  REQUIRE(owned_in(expect()).empty());
+  self.set_names({{topic_u, "u"}});
+  no_news();
+  accept(1);
+  CHECK(news(kind::assigned) == partitions{4});
+}
+
+TEST_CASE_METHOD(script, "a member that unsubscribes while it recovers does not join again") {
+  SECTION("from a rejected commit") {
+    join({0});
+    self.subscribe({}, now);
+    self.on_commit_refused(broker_errc::unknown_member_id, now);
+  }
+  SECTION("from a fenced join") {
+    join_asked();
+    answer(broker_errc::fenced_member_epoch);
+    self.subscribe({}, now);
+  }
+  REQUIRE(heartbeat().member_epoch == -1);
+  answer(broker_errc::none);
+  self.polled(now);
+  expect_silence();
+  CHECK(self.deadline() == never);
+}
+
 }  // namespace
 }  // namespace kafka::group

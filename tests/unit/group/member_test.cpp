@@ -791,5 +791,108 @@ TEST_CASE("a member that is always assigned another topic joins again only if it
   group.expect_silence();
 }
 
+/// Returns `result`, whatever the group is.
+struct fixed_assignor final : assignor {
+  [[nodiscard]] std::string_view name() const noexcept override { return "fixed"; }
+  [[nodiscard]] group_assignment assign(const reported_topics&, const std::vector<subscribed_member>&) override {
+    return result;
+  }
+  group_assignment result;
+};
+
+TEST_CASE("a leader fails if the assignment has an unknown member or topic, or if it lacks the group's assignor") {
+  const auto [id, topic, chosen, expected] = GENERATE(table<std::string, std::string, std::string, error>(
+      {{"me", "u", "fixed", client_errc::invalid_argument},
+       {"nobody", "t", "fixed", client_errc::invalid_argument},
+       {"me", "t", "range", broker_errc::inconsistent_group_protocol}}));
+  const auto used = std::make_shared<fixed_assignor>();
+  used->result[id].partitions.push_back({topic, 0});
+  member_settings settings = settings_with("range");
+  settings.assignors = {used};
+  classic_script group(settings);
+  group.self.subscribe({"t"}, group.now);
+  group.self.polled(group.now);
+  protocol::join_group_response joined;
+  joined.members.emplace_back().metadata = group.expect<join_group_request>().protocols.at(0).metadata;
+  joined.member_id = joined.leader = joined.members[0].member_id = "me";
+  joined.protocol_name = chosen;
+  group.answer(joined);
+  group.self.set_topics({{"t", {.partitions = 1}}}, true, group.now);
+  group.expect_silence();
+  group.news(kind::failed);
+  CHECK(group.why.code() == expected.code());
+}
+
+TEST_CASE_METHOD(classic_script, "a closing classic member whose last commit is rejected does not join again") {
+  join({0});
+  self.leave(now);
+  now += 3s;
+  expect<heartbeat_request>();
+  self.on_commit_refused(broker_errc::rebalance_in_progress, now);
+  self.on_commit_refused(broker_errc::illegal_generation, now);
+  CHECK(self.assigned().empty());
+  answer_heartbeat(broker_errc::unknown_member_id);
+  expect<leave_group_request>();
+  answer(protocol::leave_group_response{});
+  self.leave(now);
+  self.subscribe({}, now);
+  self.revoked(now);
+  self.on_commit_refused(broker_errc::illegal_generation, now);
+  CHECK(self.is_gone());
+  CHECK(self.deadline() == never);
+}
+
+TEST_CASE_METHOD(classic_script, "a subscription that changes during a rebalance starts another one") {
+  self.subscribe({"t"}, now);
+  self.polled(now);
+  expect<join_group_request>();
+  self.subscribe({"u"}, now);
+  answer_join(broker_errc::none, "me");
+  expect<sync_group_request>();
+  answer_sync({0});
+  self.revoked(now);
+  CHECK(self.assigned().empty());
+  const auto again = expect<join_group_request>();
+  CHECK(read_subscription("me", {}, again.protocols.at(0).metadata).topics == std::vector<std::string>{"u"});
+}
+
+TEST_CASE("a leader that cannot read the group's assignment neither rebalances nor repeats the request") {
+  review_script group(true);
+  group.run_until_asked();
+  protocol::describe_groups_response unreadable;
+  unreadable.groups.emplace_back().members.emplace_back().member_assignment = shared_bytes::copy_of("\x7f");
+  SECTION("malformed") {
+    group.answer(unreadable);
+  }
+  SECTION("not authorized") {
+    group.tell({}, broker_errc::group_authorization_failed);
+  }
+  SECTION("unsupported") {
+    CHECK_FALSE(group.self.on_reply({}, client_errc::unsupported_version, "b:1", group.now));
+  }
+  for (int beat = 0; beat < 3; ++beat) {
+    group.now = group.self.deadline();
+    group.expect<heartbeat_request>();
+    group.answer_heartbeat(broker_errc::none);
+  }
+}
+
+TEST_CASE("a cooperative member revokes the partitions of an unsubscribed topic before it joins again") {
+  classic_script group(settings_with("cooperative-sticky"));
+  group.join({0});
+  group.news(kind::assigned);
+  group.self.subscribe({"u"}, group.now);
+  CHECK(group.news(kind::revoking) == partitions{0});
+}
+
+TEST_CASE("a leader sends heartbeats and assigns nothing until it knows all topics") {
+  racks_script group(std::make_shared<watching_assignor>(), {}, {});
+  group.answer_join(broker_errc::none, "me", "me", group.joined);
+  group.self.set_topics({{"t", {.partitions = 1}}}, false, group.now);
+  group.now = group.self.deadline();
+  group.expect<heartbeat_request>();
+  CHECK(group.self.deadline() == group.self.expiry());
+}
+
 }  // namespace
 }  // namespace kafka::group

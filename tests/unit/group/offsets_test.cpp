@@ -646,5 +646,122 @@ TEST_CASE_METHOD(fixture, "a commit that is taken back is sent again, without re
   CHECK(self.take_committed().size() == 2);
 }
 
+TEST_CASE_METHOD(fixture, "a failed request for offsets is due after its backoff, and not while one is in flight") {
+  const bool for_extent = GENERATE(false, true);
+  const auto request = [&] { for_extent ? self.ask_extent() : self.fetch({zero}); };
+  request();
+  REQUIRE(self.next_fetch(who, ids, now));
+  CHECK(self.on_fetch(nullptr, GENERATE(error(), error(client_errc::connection_lost)), "b:1", now).coordinator_moved);
+  REQUIRE(self.deadline() > now);
+  REQUIRE(self.deadline() < now + 1s);
+  REQUIRE(self.next_fetch(who, ids, now += 1s));
+  request();
+  CHECK_FALSE(self.next_fetch(who, ids, now));
+  CHECK(self.deadline() == never);
+}
+
+TEST_CASE_METHOD(fixture, "a commit without a response is due after its backoff, without the lost partitions") {
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never);
+  (void)sent();
+  self.commit(2, {{{"t", 2}, {6}}}, never);
+  CHECK(self.deadline() == never);
+  self.forget({zero}, broker_errc::illegal_generation);
+  self.on_commit(nullptr, GENERATE(error(), error(client_errc::connection_lost)), "b:1", true, now);
+  REQUIRE(self.deadline() < now + 1s);
+  now = self.deadline();
+  CHECK(offsets_in(sent()) == offsets_by_partition{{1, 5}, {2, 6}});
+}
+
+TEST_CASE_METHOD(fixture, "the user's metadata is committed whole after the client's own was too long") {
+  self.commit(1, {{zero, {10, 4, "asio-kafka:2:AAAA"}}}, never);
+  answer(sent(), broker_errc::offset_metadata_too_large);
+  const std::string metadata(12, 'm');
+  self.commit(2, {{zero, {11, 4, metadata}}}, never);
+  now += 1s;
+  CHECK(sent().topics.at(0).partitions.at(0).committed_metadata == metadata);
+}
+
+TEST_CASE_METHOD(fixture, "cancelling a commit does not bring back the offset of a lost partition") {
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never);
+  self.commit(2, {{zero, {7}}, {one, {7}}}, never);
+  self.forget({zero}, broker_errc::illegal_generation);
+  self.cancel_commit(2);
+  self.commit(3, {{zero, {9}}}, never);
+  self.cancel_commit(3);
+  CHECK(offsets_in(sent()) == offsets_by_partition{{1, 5}});
+}
+
+TEST_CASE_METHOD(fixture, "a late offset of a deleted topic fails, and the offset of the new topic is committed") {
+  ids["t"] = uuid{{8}};
+  self.commit(1, {{zero, {1}}}, never, ids);
+  self.commit(2, {{zero, {.offset = 90, .topic = uuid{{7}}}}}, never, ids);
+  const auto request = sent();
+  CHECK(offsets_in(request) == offsets_by_partition{{0, 1}});
+  answer(request);
+  const auto results = self.take_committed();
+  CHECK_FALSE(results.at(0).failure);
+  CHECK(results.at(1).failure == broker_errc::unknown_topic_id);
+}
+
+TEST_CASE_METHOD(fixture, "each commit reports its own first error after another partition was retried") {
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never);
+  self.commit(2, {{zero, {5}}, {one, {5}}}, never, ids, broker_errc::illegal_generation);
+  self.commit(3, {{one, {5}}}, never);
+  self.await(4, never);
+  (void)sent();
+  const auto too_large = static_cast<std::int16_t>(broker_errc::offset_metadata_too_large);
+  protocol::offset_commit_response partial;
+  partial.topics.emplace_back().name = zero.topic;
+  partial.topics[0].partitions = {{0, too_large, {}}, {9, too_large, {}}};  // omits 1, and 9 was not sent
+  self.on_commit(&partial, {}, "b:1", true, now);
+  REQUIRE(self.take_committed().empty());
+  now += 1s;
+  answer(sent());
+  const auto results = self.take_committed();
+  CHECK(results.at(0).failure == broker_errc::offset_metadata_too_large);
+  CHECK(results.at(1).failure == broker_errc::illegal_generation);
+  CHECK_FALSE(results.at(2).failure);
+}
+
+TEST_CASE_METHOD(fixture, "a request for offsets that no version can encode is reported and backs off") {
+  self.fetch({zero});
+  for (int form = 0; form < 3; ++form) {
+    REQUIRE(self.next_fetch(who, ids, now));
+    self.on_fetch(nullptr, client_errc::value_not_encodable, "b:1", now);
+  }
+  CHECK(self.last_failure() == client_errc::value_not_encodable);
+  CHECK_FALSE(self.next_fetch(who, ids, now));
+}
+
+TEST_CASE_METHOD(fixture, "an offset that waits while its topic is recreated is not sent") {
+  ids["t"] = uuid{{7}};
+  self.commit(1, {{zero, {5}}}, never, ids);
+  self.commit(2, {{zero, {6}}}, never, ids);
+  if (GENERATE(false, true)) self.cancel_commit(2);
+  ids["t"] = uuid{{8}};
+  CHECK_FALSE(self.next_commit(who, ids, now));
+}
+
+TEST_CASE_METHOD(fixture, "a commit between two that time out keeps its own result and outlasts many retries") {
+  self.commit(1, {{one, {1}}}, now);
+  self.commit(2, {{zero, {2}}}, never);
+  self.commit(3, {{one, {3}}}, now);
+  self.expire(now);
+  self.forget({one}, broker_errc::illegal_generation);
+  REQUIRE(self.take_committed().size() == 2);
+  for (int attempt = 0; attempt < 10; ++attempt, now += 2s)
+    CHECK(answer(sent(), broker_errc::coordinator_not_available).coordinator_moved);
+  CHECK(answer(sent(), broker_errc::fenced_instance_id).refused == broker_errc::fenced_instance_id);
+  CHECK(self.take_committed().at(0).what == offsets::positions{{zero, {2}}});
+}
+
+TEST_CASE_METHOD(fixture, "an offset that arrives after its request was cancelled is dropped") {
+  self.fetch({zero});
+  REQUIRE(self.next_fetch(who, ids, now));
+  self.cancel_fetch(zero);
+  answer_fetch(0, 5);
+  CHECK(self.take_found().empty());
+}
+
 }  // namespace
 }  // namespace kafka::group

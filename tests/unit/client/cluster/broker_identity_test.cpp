@@ -113,5 +113,59 @@ TEST_CASE_METHOD(known_cluster, "the client rebootstraps after a different broke
   CHECK(opened(5).host == "b");
 }
 
+TEST_CASE_METHOD(known_cluster, "metadata of another cluster is rejected after its connection has closed") {
+  CHECK(directory.on_cluster_id(99, "other", 1ms, now, out) == broker_errc::rebootstrap_required);
+  CHECK(directory.cluster_id() == "cluster");
+}
+
+TEST_CASE_METHOD(known_cluster, "a connection is verified unless none was lost and it is early or fetches by id") {
+  const bool is_early = GENERATE(false, true);
+  const bool by_id = GENERATE(false, true);
+  const bool has_lost_one = GENERATE(false, true);
+  const lane on = GENERATE(lane::fetch, lane::produce);
+  directory.update({{5, "a", 2, {}}, {6, "b", 2, {}}}, out);
+  if (by_id) directory.fetches_by_id();
+  if (has_lost_one) directory.closed(opened(6).connection, client_errc::connect_failed, now, out);
+  if (!is_early) now += 1s;
+  REQUIRE_FALSE(directory.on_cluster_id(0, "cluster", 1ms, now, out));
+  REQUIRE(directory.acquire(5, on, now, out) == broker_directory::state::connecting);
+  const bool is_harmless = is_early || (by_id && on == lane::fetch);
+  CHECK(out.open.back().verifies_cluster == (has_lost_one || !is_harmless));
+}
+
+TEST_CASE_METHOD(known_cluster, "a reused address closes only idle control connections, and only if it is a broker's") {
+  directory.update({{5, "a", 2, {}}, {6, "b", 2, {}}}, out);
+  const auto [reused, on, in_flight] =
+      GENERATE(std::tuple(-1, lane::control, 0U), std::tuple(6, lane::control, 1U), std::tuple(6, lane::fetch, 0U));
+  REQUIRE(directory.acquire(5, on, now, out) == broker_directory::state::connecting);
+  const connection_id kept = out.open.back().connection;
+  directory.ready(kept, {}, out);
+  directory.ready_link(5, on).in_flight = in_flight;
+  for (int attempt = 0; attempt < 2; ++attempt, now += 1min)
+    directory.closed(opened(reused).connection, broker_errc::rebootstrap_required, now, out);
+  CHECK(directory.find(kept));
+}
+
+TEST_CASE_METHOD(known_cluster, "a client that doubts its metadata connects to a broker that can respond") {
+  directory.update({{5, "a", 2, {}}, {6, "b", 2, {}}, {7, "c", 2, {}}}, out);
+  const auto lagging = opened(5).connection;
+  directory.ready(lagging, {}, out);
+  for (const int id : {6, 7}) directory.abandon(opened(id).connection, "unused", out);  // now 6 is next
+  SECTION("backing off") {
+    directory.closed(opened(6).connection, client_errc::connect_failed, now, out);
+  }
+  SECTION("silent") {
+    directory.set_silent({6});
+  }
+  SECTION("throttled") {
+    REQUIRE(directory.acquire(6, lane::fetch, now, out) == broker_directory::state::connecting);
+    directory.throttled({6, lane::fetch}, now, now + 1s, out);
+  }
+  out.open.clear();
+  directory.look_elsewhere(lagging, now, out);
+  REQUIRE(out.open.size() == 1);
+  CHECK(out.open[0].node_id == 7);
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -107,6 +107,10 @@ TEST_CASE("a first SCRAM response with a foreign nonce or out-of-range parameter
     return step.failure.cause();
   };
   refused("");
+  for (const std::string& partial :
+       {"r=" + one.nonce + "1,s=W22Z", "r=" + one.nonce + "1,i=4096", std::string("s=W22Z,i=4096")})
+    CHECK(refused(partial).ends_with("not a valid SCRAM message"));
+  refused("r=" + one.nonce + "1,s=W22Z,i=4096,x=" + std::string(9000, 'A'));
   refused("r=other,s=W22Z,i=4096");
   refused("r=" + one.nonce + ",s=W22Z,i=4096");  // the broker adds nothing
   refused("m=x,r=" + one.nonce + "1,s=W22Z,i=4096");
@@ -125,4 +129,23 @@ TEST_CASE("the error for a rejected non-ASCII user name explains the restriction
   const auto login = login_of(user("SCRAM-SHA-256", "andr\xC3\xA9", "pencil"));
   (void)login->start();
   CHECK(login->explain("Authentication failed").ends_with("only ASCII characters in SCRAM user names"));
+}
+
+TEST_CASE("a password is salted again when the salt or the iteration count changes") {
+  const transcript& one = transcripts[0];
+  const net::credentials who = user(one.mechanism, one.name, one.password);
+  const auto proof_for = [&](const std::string& salt) {
+    const auto login = login_of(who, one.nonce);
+    (void)login->start();
+    return login->answered(salt).next;
+  };
+  REQUIRE_FALSE(
+      proof_for("r=" + one.nonce + GENERATE("1,s=W22Z,i=4096", "1,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4097")).empty());
+  CHECK(proof_for(one.salt).reveal() == one.proof);
+}
+
+TEST_CASE("a new SCRAM credential with too few or too many iterations is rejected") {
+  secret salted;
+  CHECK(net::salt_password("SCRAM-SHA-256", "pencil", "salt", GENERATE(4095, 1'000'001), salted) ==
+        client_errc::invalid_argument);
 }

@@ -19,6 +19,7 @@
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
 #include "support/catch.hpp"
+#include "support/scratch_folder.hpp"
 #include "support/skip.hpp"
 #include "support/system.hpp"
 #include "unit/net/tls_support.hpp"
@@ -377,4 +378,22 @@ TEST_CASE("a file that cannot be read is named with its property") {
   CHECK_THAT(net::read_file("ssl.x", "/", out).cause(),
              Contains(test::on_windows ? "ssl.x: /: " : "ssl.x: /: Is a directory"));
   if (!test::on_windows) CHECK_THAT(net::read_file("ssl.x", "/dev/zero", out).cause(), Contains("larger than 16 MiB"));
+}
+
+TEST_CASE("ssl.key.password decrypts a PEM key store, but only the key of a PKCS#12 store") {
+  const auto made = make({.name = "user"}, &authority());
+  const scratch_folder files;
+  const std::string pem = encrypted(made.key_pem) + made.chain_pem;
+  for (const auto& [store, password, key_password] :
+       {std::tuple(pem, "other", planted), std::tuple(pem, planted, ""),
+        std::tuple(pkcs12_with_two(made, "other", planted), "other", planted)}) {
+    security_config config = trusting(authority());
+    config.keystore_location = files.write("store", store);
+    config.keystore_password = password;
+    config.key_password = key_password;
+    net::tls_channel client(client_with(config), "b1");
+    net::tls_channel server(server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), authority().chain_pem));
+    talk(client, server);
+    CHECK(server.client_subject() == "CN=user");
+  }
 }

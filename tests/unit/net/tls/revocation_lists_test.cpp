@@ -152,6 +152,7 @@ TEST_CASE_METHOD(revocation_fixture, "a certificate in the file of revocation li
 
 TEST_CASE_METHOD(revocation_fixture, "a directory of revocation lists may contain other files") {
   files.write("README", "hello");
+  files.write("crlnumber", "01\n");  // begins like DER
   files.write("ca.pem", authority().chain_pem);
   files.write("ca.crl", list_of(authority(), {&bad}));
   config.crl_location = files.path();

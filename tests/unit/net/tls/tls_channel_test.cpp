@@ -374,3 +374,26 @@ TEST_CASE("any certificate is accepted without verification, and any host withou
   CHECK(client.is_ready());
   CHECK(client.peer_chain_pem() == own.chain_pem);
 }
+
+TEST_CASE("a channel with an invalid host name fails, and sends nothing") {
+  tls_channel client(client_with(trusting(authority())),
+                     GENERATE(std::string(), std::string(300, 'a'), std::string("b1\0x", 4)));
+  client.start();
+  CHECK(read(client).empty());
+  CHECK(say(client, "password") == 0);
+  CHECK(client.outgoing().empty());
+  CHECK(client.ended_early() == client_errc::invalid_argument);
+  CHECK(client.description().empty());
+}
+
+TEST_CASE("a verification callback rejects a valid certificate with its own error") {
+  tls_channel client(client_with(trusting(authority())), "b1");
+  tls_channel server(server_for({"b1"}));
+  client.start([](std::string_view, int, int&) { return error(client_errc::authentication_failed, "not pinned"); });
+  carry(client, server, SIZE_MAX);  // talk() would start again without the callback
+  read(server);
+  carry(server, client, SIZE_MAX);
+  read(client);
+  CHECK_FALSE(client.is_ready());
+  CHECK_THAT(client.failure().cause(), Contains("not pinned"));
+}

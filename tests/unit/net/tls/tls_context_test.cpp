@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// How openssl.cnf affects a context.
+// How openssl.cnf and the settings affect a context.
 #include "net/tls/tls_context.hpp"
 
 #include <openssl/conf.h>
@@ -58,6 +58,57 @@ TEST_CASE("in FIPS mode without its provider, the error names the provider") {
   CHECK_THAT(failure.cause(), Catch::Matchers::Contains("the provider \"fips\" is not loaded"));
 }
 #endif
+
+TEST_CASE("an invalid TLS setting is reported, although the settings after it are valid") {
+  const scratch_folder files;
+  const auto rejects = [](security_config config, const std::string& cause) {
+    if (config.ca_pem.empty()) config.ca_pem = authority().chain_pem;
+    if (config.curves.empty()) config.curves = "P-256";
+    error failure;
+    CHECK_FALSE(net::tls_context::make(config, failure));
+    CHECK(failure == client_errc::invalid_config);
+    CHECK_THAT(failure.cause(), Catch::Matchers::Contains(cause));
+  };
+  using setting = std::string security_config::*;
+  const auto with = [](setting which, const std::string& value, security_config config = {}) {
+    config.*which = value;
+    return config;
+  };
+  const std::string key = files.write("key", std::string(authority().key_pem.reveal()));
+  const std::string chain = files.write("chain", make({.name = "user"}).chain_pem);
+  rejects(with(&security_config::tls_versions, "TLSv1.1"), "ssl.enabled.protocols");
+  rejects(with(&security_config::cipher_suites, "unknown"), "ssl.cipher.suites");
+  rejects(with(&security_config::curves, "unknown", with(&security_config::crl_location, chain)), "ssl.curves.list");
+  const auto only_key = with(&security_config::key_location, key);
+  const auto only_chain = with(&security_config::certificate_location, chain);
+  rejects(only_key, "its certificate is missing");
+  rejects(only_chain, "its private key is missing");
+  rejects(with(&security_config::key_location, key, only_chain), "does not match");
+  rejects(with(&security_config::keystore_location, chain), "no private key");
+  for (const auto& other : {only_key, only_chain})
+    rejects(with(&security_config::keystore_location, chain, other), "both set");
+  for (const setting file :
+       {&security_config::key_location, &security_config::certificate_location, &security_config::keystore_location})
+    rejects(with(file, files.at("absent")), "No such file");
+}
+
+TEST_CASE("a server context is not made from an unreadable key or client CA") {
+  const auto& own = authority();
+  error failure;
+  CHECK_FALSE(net::tls_context::make_server(own.chain_pem, "no key", own.chain_pem, true, failure));
+  CHECK_FALSE(net::tls_context::make_server(own.chain_pem, own.key_pem, "no certificate", true, failure));
+}
+
+TEST_CASE("a client certificate that is too weak for the system's policy is reported") {
+  security_config config = trusting(authority());
+  config.certificate_pem = authority().chain_pem;
+  config.key_pem = authority().key_pem;
+  error failure;
+  load_system_policy("CipherString=DEFAULT:@SECLEVEL=5");
+  CHECK_FALSE(net::tls_context::make(config, failure));
+  load_system_policy("MinProtocol=None");
+  CHECK_THAT(failure.cause(), Catch::Matchers::Contains("OpenSSL rejected the configured certificate"));
+}
 
 }  // namespace
 }  // namespace kafka::tls_test

@@ -1,0 +1,110 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_ledger.hpp"
+
+#include "support/catch.hpp"
+
+namespace kafka::client {
+namespace {
+
+using namespace std::chrono_literals;
+
+struct held_locks {
+  /// Records that the application has received.
+  std::shared_ptr<share_lease> acquire(std::int64_t first, std::size_t count = 1, int deliveries = 1,
+                                       int partition = 0) {
+    const auto from = std::make_shared<share_lease::origin>(
+        share_lease::origin{{{}, partition}, std::make_shared<std::string>("t"), context.link});
+    record_chunk chunk;
+    chunk.count = count;
+    auto lease = std::make_shared<share_lease>(from, first, chunk, deliveries);
+    ledger.add({from, {{lease, chunk}}, {}, {}}, context.now, 30s);
+    REQUIRE(lease->show(lease->last_offset()));
+    return lease;
+  }
+  void accept(std::int64_t offset) { acquire(offset)->decide(offset, 1, acknowledged::accept); }
+  /// The offsets in the next request, a digit each.
+  std::string send() {
+    ledger.collect(false);
+    std::string out;
+    for (const auto& [key, spans] : ledger.send()) {
+      for (const auto& one : spans) {
+        for (auto offset = one.first_offset; offset <= one.last_offset; ++offset) out += std::to_string(offset);
+      }
+    }
+    return out;
+  }
+  bool respond(const error& result) { return ledger.on_answer({{share_key(), result}}, context.now, 30s); }
+
+  share_context context{{}, std::make_shared<share_link>([] {}, 5), random_source(1)};
+  share_ledger ledger{context};
+};
+
+TEST_CASE_METHOD(held_locks, "acknowledgements that were rejected together are sent again one acquisition at a time") {
+  const broker_errc code = GENERATE(broker_errc::invalid_record_state, broker_errc::invalid_request);
+  for (const int offset : {1, 2}) accept(offset);
+  REQUIRE(send() == "12");
+  CHECK(ledger.delays_flush(1));
+  CHECK_FALSE(respond(code));
+  CHECK(ledger.repeats());
+  for (const int offset : {0, 1, 2, 3}) {
+    if (offset < 2) accept(3 * offset);  // new ones, before and after those
+    REQUIRE(send() == std::to_string(offset));
+    respond(offset == 1 ? error(code) : error());
+  }
+  REQUIRE(context.out.decided.size() == 3);
+  CHECK(context.out.decided[1].failure == code);
+  CHECK(context.out.decided[1].failure.outcome() != write_outcome::unknown);
+}
+
+TEST_CASE_METHOD(held_locks, "a redelivery ends only the locks whose acknowledgements could apply to it") {
+  const auto [offset, partition, is_lost] = GENERATE(table<int, int, bool>(
+      {{0, 0, false}, {1, 0, false}, {2, 0, true}, {3, 0, true}, {4, 0, false}, {2, 1, false}, {3, 1, false}}));
+  const auto lease = acquire(1, 3);
+  lease->decide(1, 1, acknowledged::release);
+  REQUIRE(send() == "1");
+  respond({});
+  lease->decide(2, 1, acknowledged::accept);
+  ledger.collect(false);
+  acquire(offset, 1, 2, partition);
+  CHECK(send() == (is_lost ? "" : "2"));
+}
+
+TEST_CASE_METHOD(held_locks, "a former leader's response to an acknowledgement or a renewal ends the locks") {
+  const broker_errc code = GENERATE(broker_errc::not_leader_or_follower, broker_errc::fenced_leader_epoch,
+                                    broker_errc::unknown_topic_or_partition, broker_errc::unknown_topic_id);
+  const auto lease = acquire(0, 2);
+  SECTION("acknowledgement") {
+    lease->decide(0, 1, acknowledged::accept);
+  }
+  SECTION("renewal") {
+    context.now += 10s;
+  }
+  REQUIRE_FALSE(send().empty());
+  CHECK_FALSE(context.needs_limit);  // only records that still wait may be withdrawn
+  CHECK_FALSE(respond(code));
+  CHECK(lease->is_lost);
+  CHECK(ledger.first_undecided({}) == INT64_MAX);
+  CHECK(context.out.problems.empty());
+}
+
+TEST_CASE_METHOD(held_locks, "an acknowledgement is retried until its lock expires, and then its outcome is unknown") {
+  accept(0);
+  for (int attempt = 0; attempt < 2; ++attempt, context.now += 15s) {
+    REQUIRE(send() == "0");
+    CHECK(respond(broker_errc::request_timed_out));
+    CHECK(ledger.repeats());
+  }
+  CHECK(send().empty());
+  CHECK(context.out.decided.at(0).failure.outcome() == write_outcome::unknown);
+}
+
+TEST_CASE_METHOD(held_locks, "a retry has no backoff only if the delivery is certainly the last") {
+  const auto [deliveries, count, attempts, is_last] = GENERATE(
+      table<int, unsigned, int, bool>({{5, 1, 5, true}, {6, 1, 5, false}, {5, 2, 5, false}, {5, 1, 6, false}}));
+  context.link->letter_attempts = attempts;
+  acquire(0, count, deliveries)->decide(0, 1, acknowledged::retry);
+  CHECK(send() == (is_last ? "0" : ""));
+}
+
+}  // namespace
+}  // namespace kafka::client
