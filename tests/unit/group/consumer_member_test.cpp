@@ -694,5 +694,17 @@ TEST_CASE_METHOD(script, "a member that unsubscribes while it recovers does not 
   CHECK(self.deadline() == never);
 }
 
+TEST_CASE_METHOD(script, "a member whose first join was fenced waits for the next poll after it polled too late") {
+  join_asked();
+  answer(broker_errc::fenced_member_epoch);
+  heartbeat();
+  answer(broker_errc::none);
+  join({0});
+  now += 5min;
+  REQUIRE(expect().member_epoch == -1);
+  answer(broker_errc::none);
+  CHECK(self.deadline() == never);
+}
+
 }  // namespace
 }  // namespace kafka::group

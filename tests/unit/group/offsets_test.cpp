@@ -763,5 +763,21 @@ TEST_CASE_METHOD(fixture, "an offset that arrives after its request was cancelle
   CHECK(self.take_found().empty());
 }
 
+TEST_CASE_METHOD(fixture, "a commit that has only offsets of a deleted topic fails without a request") {
+  ids["t"] = uuid{{8}};
+  self.commit(1, {{zero, {.offset = 90, .topic = uuid{{7}}}}}, never, ids);
+  CHECK_FALSE(self.next_commit(who, ids, now));
+  CHECK(self.take_committed().at(0).failure == broker_errc::unknown_topic_id);
+}
+
+TEST_CASE_METHOD(fixture, "an offset for a topic id that was not requested is ignored") {
+  self.fetch({zero});
+  REQUIRE(self.next_fetch(who, {{"t", uuid{{7}}}}, now));
+  protocol::offset_fetch_response foreign;
+  foreign.groups.emplace_back().topics.emplace_back().partitions.emplace_back();
+  self.on_fetch(&foreign, {}, "b:1", now);
+  CHECK(self.take_found().empty());
+}
+
 }  // namespace
 }  // namespace kafka::group

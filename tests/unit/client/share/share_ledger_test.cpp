@@ -106,5 +106,19 @@ TEST_CASE_METHOD(held_locks, "a retry has no backoff only if the delivery is cer
   CHECK(send() == (is_last ? "0" : ""));
 }
 
+TEST_CASE_METHOD(held_locks, "the backoff of a retry stays at its maximum after many attempts") {
+  acquire(0, 1, 100)->decide(0, 1, acknowledged::retry);
+  CHECK(send().empty());
+}
+
+TEST_CASE_METHOD(held_locks, "an acknowledgement fails with the first reason for the loss of its lock") {
+  accept(0);
+  ledger.collect(false);
+  ledger.lose([](const auto&) { return error(client_errc::connection_lost); });
+  acquire(0, 1, 2);
+  CHECK(send().empty());
+  CHECK(context.out.decided.at(0).failure == client_errc::connection_lost);
+}
+
 }  // namespace
 }  // namespace kafka::client

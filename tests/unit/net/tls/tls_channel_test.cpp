@@ -397,3 +397,19 @@ TEST_CASE("a verification callback rejects a valid certificate with its own erro
   CHECK_FALSE(client.is_ready());
   CHECK_THAT(client.failure().cause(), Contains("not pinned"));
 }
+
+TEST_CASE("a rejected client certificate is not unlisted if the server names its root, or no CA at all") {
+  const auto department = make({.name = "Department", .is_authority = true}, &authority());
+  const auto expired =
+      make({.name = "old", .valid_until = std::chrono::sys_days(std::chrono::year(2021) / 1 / 1)}, &department);
+  security_config config = trusting(authority());
+  config.certificate_pem = expired.chain_pem;
+  config.key_pem = expired.key_pem;
+  const auto context = server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), authority().chain_pem);
+  if (GENERATE(false, true)) SSL_CTX_set_client_CA_list(context->native(), nullptr);
+  tls_channel client(client_with(config), "b1");
+  tls_channel server(context);
+  talk(client, server);
+  REQUIRE(client.failure() == client_errc::authentication_failed);
+  CHECK_FALSE(client.was_unlisted_certificate_rejected());
+}

@@ -53,7 +53,10 @@ TEST_CASE("in FIPS mode without its provider, the error names the provider") {
   error failure;
   REQUIRE(EVP_default_properties_enable_fips(nullptr, 1) == 1);
   CHECK_FALSE(net::tls_context::make(config, failure));
+  error of_server;
+  CHECK_FALSE(net::tls_context::make_server(authority().chain_pem, authority().key_pem, "", false, of_server));
   EVP_default_properties_enable_fips(nullptr, 0);
+  CHECK(of_server.cause() == failure.cause());
   CHECK(failure == client_errc::invalid_config);
   CHECK_THAT(failure.cause(), Catch::Matchers::Contains("the provider \"fips\" is not loaded"));
 }
