@@ -75,8 +75,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     engine/fetched_queue_test.cpp
     engine/member_fence_test.cpp
     engine/unpacking_test.cpp
-    produce/transaction_test.cpp)
-    engine/unpacking_test.cpp
+    produce/transaction_test.cpp
     share/acquisition_test.cpp
     share/share_ledger_test.cpp)
   target_sources(unit_config PRIVATE
