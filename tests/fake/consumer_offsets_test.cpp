@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Where consumers start and what they commit with several topics, added partitions and errors.
+#include <algorithm>
 #include <atomic>
 #include <kafka/transactional_processor.hpp>
 #include <memory>
+#include <optional>
 #include <set>
 
 #include "fake/group_cluster.hpp"
@@ -17,6 +19,17 @@ struct three_records : group_cluster {
 
   void fill(std::string_view topic, std::int32_t partition, std::size_t count) {
     cluster.append(topic, partition, std::vector<fake_record>(count, {-1, 1000, "key", "value", {}}));
+  }
+  std::ptrdiff_t count_of(api_key key) const {
+    return std::ranges::count(cluster.requests(), key, &recorded_request::key);
+  }
+  /// Returns some heartbeats after a KIP-848 member has requested the offsets of the added partitions.
+  void grow_to(std::int32_t partitions) {
+    cluster.clear_requests();
+    cluster.add_partitions("t", partitions);
+    REQUIRE(until([&] { return count_of(api_key::offset_fetch) > 0; }));
+    cluster.clear_requests();
+    REQUIRE(until([&] { return count_of(api_key::consumer_group_heartbeat) > 5; }));
   }
 
   std::stop_source stop;
@@ -147,6 +160,128 @@ TEST_CASE_METHOD(three_records, "run_parallel reports a corrupt batch only after
   CHECK(reported == client_errc::corrupt_batch);
   CHECK(handled_at_error == 3);
   CHECK(until([&] { return stored() == 3; }, 60s));
+}
+
+TEST_CASE_METHOD(three_records, "close returns the error of the last commit, unless a rebalance is its cause") {
+  using enum broker_errc;
+  const broker_errc code = GENERATE(illegal_generation, unknown_member_id, invalid_commit_offset_size);
+  const bool is_member = GENERATE(false, true);
+  CAPTURE(code, is_member);
+  consumer_config config = settings();
+  config.auto_commit = true;
+  consumer reader(config);
+  is_member ? reader.subscribe({"t"}) : reader.assign({{"t", 0}});
+  REQUIRE(reader.poll(30s).size() == 3);
+  cluster.control(api_key::offset_commit, [code](fake_request& request) { return request.fail(code); });
+  const bool is_reported = code == invalid_commit_offset_size || (code == unknown_member_id && !is_member);
+  CHECK(reader.close().code() == (is_reported ? error(code) : error()).code());
+}
+
+TEST_CASE_METHOD(three_records, "without a group, commit_async makes neither poll nor close fail") {
+  consumer_config config = settings();
+  config.group_id.clear();
+  consumer reader(config);
+  reader.assign({{"t", 0, position::oldest()}});
+  REQUIRE(reader.poll(30s).size() == 3);
+  reader.commit_async();
+  error failure;
+  (void)reader.poll(200ms, failure);
+  CHECK_FALSE(failure);
+  CHECK_FALSE(reader.close());
+}
+
+TEST_CASE_METHOD(three_records, "committed in a handler sees all earlier polls although the coordinator is slow") {
+  fill("t", 0, 7);
+  cluster.set_latency(api_key::offset_commit, 300ms, 300ms);
+  consumer_config config = settings();
+  config.poll_records_max = 1;
+  consumer reader = member(config);
+  const auto handle = [&](const record_view& record) {
+    if (record.offset() < 9) return;
+    CHECK(reader.committed({{"t", 0}}).at(0).offset == 9);
+    stop.request_stop();
+  };
+  reader.run(handle, stop.get_token());
+}
+
+TEST_CASE_METHOD(three_records, "a deleted offset follows offset_reset unless it is the start of an added partition") {
+  consumer_config config = settings();
+  config.offset_reset = GENERATE(offset_reset::latest, offset_reset::none);
+  const std::string change = GENERATE("none", "from start", "first position", "offset", "epoch");
+  CAPTURE(config.offset_reset, change);
+  config.new_partitions_from_start = change != "from start";
+  config.commit_first_position = change != "first position";
+  consumer(settings())
+      .commit(std::vector<group_offset>{{{"t", 0}, change == "offset" ? 1 : 0, change == "epoch" ? 0 : -1}});
+  cluster.delete_records_before("t", 0, 2);
+  consumer reader = member(config);
+  error failure;
+  std::size_t count = 0;
+  REQUIRE(
+      until([&] { return count += reader.poll(10ms, failure).size(), failure || reader.position_of({"t", 0}) == 3; }));
+  CHECK((failure == client_errc::no_such_offset) == (config.offset_reset == offset_reset::none));
+  CHECK(count == (change == "none" && !failure ? 1 : 0));
+}
+
+TEST_CASE_METHOD(three_records, "an added partition is committed between polls only if a restart would skip it") {
+  const std::string change = GENERATE("none", "from start", "first position", "reset");
+  CAPTURE(change);
+  consumer_config config = settings(group_protocol::consumer);
+  config.new_partitions_from_start = change != "from start";
+  config.commit_first_position = change != "first position";
+  if (change != "reset") config.offset_reset = offset_reset::latest;
+  consumer reader = member(config);
+  REQUIRE(until([&] { return reader.poll(10ms).empty() && reader.position_of({"t", 0}) == 3; }));
+  grow_to(2);
+  CHECK(stored(1) == (change == "none" ? 0 : -1));
+}
+
+TEST_CASE_METHOD(three_records, "a consumer that its listener has closed gets no later assignment") {
+  consumer_config config = settings(group_protocol::consumer);
+  std::optional<consumer> reader;
+  config.on_rebalance.on_assigned = [&](const auto&) {
+    if (reader->assigned().size() > 1) (void)reader->close();
+  };
+  reader = member(config);
+  REQUIRE(reader->poll(30s).size() == 3);
+  grow_to(2);
+  grow_to(3);
+  error failure;
+  (void)reader->poll(30s, failure);
+  CHECK(failure == client_errc::closed);
+  CHECK(reader->assigned().empty());
+}
+
+TEST_CASE_METHOD(three_records, "keep_alive commits no records of the last poll, and a failure is reported once") {
+  consumer_config config = settings();
+  config.auto_commit = true;
+  config.auto_commit_interval = 20ms;
+  config.log = [](log_level, std::string_view) {};
+  consumer reader = member(config);
+  REQUIRE(reader.poll(30s).size() == 3);
+  cluster.clear_requests();
+  REQUIRE(until([&] { return reader.keep_alive(), count_of(api_key::offset_commit) > 3; }));
+  CHECK(stored() == 0);
+  cluster.control(api_key::offset_commit, [](auto& one) { return one.fail(broker_errc::invalid_commit_offset_size); });
+  error failure;
+  (void)reader.poll(30s, failure);
+  CHECK(failure == broker_errc::invalid_commit_offset_size);
+  (void)reader.poll(300ms, failure);
+  CHECK_FALSE(failure);
+}
+
+TEST_CASE_METHOD(three_records, "a consumer that on_lost has destroyed calls no other listener") {
+  consumer_config config = settings();
+  std::optional<consumer> reader;
+  bool was_called = false;
+  config.on_rebalance.on_lost = [&](const auto&) { reader.reset(); };
+  config.on_rebalance.on_lost_with_reason = [&](const auto&, const error&) { was_called = true; };
+  reader = member(config);
+  REQUIRE(reader->poll(30s).size() == 3);
+  cluster.control(api_key::heartbeat, [](auto& request) { return request.fail(broker_errc::unknown_member_id); }, 1);
+  error failure;
+  REQUIRE(until([&] { return reader->poll(10ms, failure).empty() && !reader; }));
+  CHECK_FALSE(was_called);
 }
 
 }  // namespace

@@ -190,5 +190,17 @@ TEST_CASE_METHOD(near_follower, "a fetch from a follower waits for records that 
   REQUIRE(fetches(leader) == 1);
 }
 
+TEST_CASE_METHOD(near_follower, "a follower with a corrupt log is left for the leader without an error") {
+  assign("t", position::at(0));
+  client.run_for(2s);
+  REQUIRE(fetches(follower) > 0);
+  cluster.control(
+      api_key::fetch, [](auto&) { return fake_verdict{fake_verdict::kind::fail, broker_errc::corrupt_message}; }, 1);
+  client.run_for(2s);
+  write("t", {"a"});
+  REQUIRE(run_until_received(1, 2s));
+  CHECK(failures.empty());
+}
+
 }  // namespace
 }  // namespace kafka::client

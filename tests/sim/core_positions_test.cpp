@@ -514,5 +514,39 @@ TEST_CASE("a recreated topic follows offset_reset without new_partitions_from_st
   CHECK(self.failures[0] == client_errc::topic_recreated);
 }
 
+TEST_CASE("after a failover, a diverging log is read from its start only with new_partitions_from_start") {
+  consumer_config config = with_reset(offset_reset::latest);
+  config.new_partitions_from_start = GENERATE(false, true);
+  reader self(config);
+  self.elect_uncleanly(self.other_node(), 1);
+  self.write("t", {"x", "y", "z"});
+  self.client.post(event::partitions_assigned{{{{"t", 0}, position::at(3, 0), ++self.version, start_cause::failover}}});
+  self.client.run_for(5s);
+  CHECK(self.values_received() ==
+        (config.new_partitions_from_start ? strings{"a", "x", "y", "z"} : strings{"x", "y", "z"}));
+}
+
+TEST_CASE("null records and null aborted transactions count as empty, and foreign partitions are ignored") {
+  consumer_config config;
+  config.read_committed = true;
+  consumer_fixture self(config, test::nodes(1, "2.8"));
+  self.create_topic("t");
+  self.cluster.control(api_key::fetch, [](auto&) {
+    return fake::verdict::edited<protocol::fetch_response>([](auto& response) {
+      for (auto& topic : response.responses) {
+        auto& own = topic.partitions.at(0);
+        own.aborted_transactions.reset();
+        if (own.records && own.records->empty()) own.records.reset();
+        topic.partitions.emplace_back().partition_index = 9;
+      }
+    });
+  });
+  self.assign("t", position::at(0));
+  self.client.run_for(2s);
+  self.write("t", {"a"});
+  CHECK(self.run_until_received(1, 2s));
+  CHECK(self.failures.empty());
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -144,5 +144,11 @@ TEST_CASE_METHOD(
   CHECK_FALSE(filter.skips(17, 3, "a"));
 }
 
+TEST_CASE_METHOD(filtered_partition, "a failed fetch does not end the filter") {
+  fetched failed = set_of(0, {});
+  failed.failure = error(broker_errc::topic_authorization_failed);
+  CHECK(filter_of({{{11, 20}}, 3}).check(failed, "g") == skip_verdict::accepted);
+}
+
 }  // namespace
 }  // namespace kafka::client

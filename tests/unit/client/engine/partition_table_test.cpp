@@ -8,7 +8,10 @@ namespace {
 
 /// The table of a member, and two partitions.
 struct table_of_member {
-  table_of_member() { config.group_id = "g"; }
+  table_of_member() {
+    config.group_id = "g";
+    config.on_position_moved = [](const position_move&) {};
+  }
 
   static fetched result_of(const topic_partition& where, std::int64_t end) {
     fetched out;
@@ -16,6 +19,19 @@ struct table_of_member {
     out.high_watermark = out.last_stable_offset = end;
     return out;
   }
+  /// A poll returns the records [from, to) of the first partition.
+  void poll(std::int64_t from, std::int64_t to, std::int32_t epoch = 0) {
+    table.on_read(*table.find(first), {from, epoch});
+    table.move_through(*table.find(first), result_of(first, 99), {to, epoch});
+    table.mark_received();
+  }
+  /// The leader responds to a fetch from this offset.
+  void fetch(const topic_partition& where, std::int64_t offset) {
+    fetched result = result_of(where, 99);
+    result.from_offset = result.next_offset = offset;
+    REQUIRE_FALSE(table.learn(*table.find(where), result));
+  }
+  std::int64_t processed() const { return table.processed({first}).at(first).offset; }
 
   consumer_config config;
   partition_table table{config};
@@ -115,6 +131,177 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
     table.remove({first});
   }
   CHECK(table.take_new_ends().empty());
+}
+
+TEST_CASE_METHOD(table_of_member, "calls for a partition that is no longer assigned do nothing") {
+  table.add(first, {7, 0, "asio-kafka:x"}, 1);
+  const auto before = table.on_commit_requested({{first, {8}}});
+  table.seek(first, position::at(3), nullptr);
+  REQUIRE(table.begin_assignment());
+  table.assign(first, position::at(1));
+  table.seek(first, position::at(3), nullptr);
+  REQUIRE(table.unsubscribe());
+  table.on_commit_cancelled({{first, {8}}}, before);
+  table.withdraw({first});
+  table.want_first_position(first);
+  table.end_removal(first);
+  CHECK(table.take_uncommitted(true).empty());
+  CHECK(table.processed({first}).empty());
+  CHECK(table.set_suspended({first}, true).empty());
+  CHECK_FALSE(table.advance(first, 1, {}));
+  CHECK_FALSE(table.rewind(first));
+  CHECK_FALSE(table.seek(first, position::at(3), nullptr));
+  table.remove({first});
+}
+
+TEST_CASE_METHOD(table_of_member, "an added partition of a whole topic starts at its beginning, a time or its commit") {
+  config.group_id = GENERATE("g", "");
+  const position from = GENERATE(position::newest(), position::since(5), position::stored());
+  const bool uses_group = from.is_stored() && !config.group_id.empty();
+  const std::uint64_t replaced = table.assign_topics(from);
+  const std::uint64_t current = table.assign_topics(from);
+  std::vector<topic_partition> paused;
+  table.set_paused({first, second}, true);
+  table.set_paused({first}, false);
+  CHECK(table.add_found({{first}}, replaced, paused).empty());
+  const auto starts = table.add_found({{first}, {second, true}}, current, paused);
+  CHECK(starts.at(0).from == from);
+  CHECK(starts.at(0).otherwise != start_cause::found);
+  CHECK(starts.at(1).from == (uses_group || from == position::since(5) ? from : position::oldest()));
+  CHECK((starts.at(1).otherwise == start_cause::found) == uses_group);
+  CHECK(paused == std::vector{second});
+  CHECK(table.set_suspended({first, second}, true) == std::vector{first});
+  CHECK(table.set_suspended({first, second}, false) == std::vector{first});
+  CHECK(table.set_suspended({first}, false).empty());
+}
+
+TEST_CASE_METHOD(table_of_member, "an explicit commit counts as processed only for received records of the same log") {
+  table.add(first, {10, 2}, 1);
+  fetch(first, 10);
+  poll(10, 20, 2);
+  const auto after_commit = [&](std::int64_t offset, std::int32_t epoch) {
+    table.on_commit_requested({{first, {offset, epoch}}});
+    return processed();
+  };
+  CHECK(after_commit(5, 2) == 10);
+  CHECK(after_commit(15, 1) == 15);
+  CHECK(after_commit(30, 1) == 15);
+  CHECK(after_commit(30, GENERATE(-1, 2)) == 20);
+  SECTION("a poll after a truncation") {
+    poll(8, 25, 3);
+  }
+  SECTION("a loop's report after a truncation") {
+    table.advance(first, table.find(first)->seek_version, {.processed = progress_mark{8, 3}});
+  }
+  CHECK(processed() == 8);
+}
+
+TEST_CASE_METHOD(table_of_member, "a loop's report is ignored after a seek, and when all records are processed") {
+  const assigned_partition& one = table.add(first, {}, 1);
+  const std::uint64_t before = one.seek_version;
+  table.seek(first, position::at(3), nullptr);
+  poll(3, 9);
+  table.advance(first, before, {});
+  CHECK(processed() == 3);
+  table.mark_processed();
+  table.advance(first, one.seek_version, {.processed = progress_mark{5}});
+  CHECK(processed() == 9);
+}
+
+TEST_CASE_METHOD(table_of_member, "automatic commits leave out positions that are unconfirmed or still being chosen") {
+  table.add(first, {7}, 1);
+  table.add(second, {}, 2);
+  fetch(second, 4);
+  CHECK(table.processed(table.all()).empty());
+  table.end_turn();
+  CHECK(table.processed({first}).empty());
+  CHECK(table.processed({second}).size() == 1);
+  CHECK(table.processed({second}, true).empty());
+  fetch(first, 7);
+  CHECK(table.processed({first}, true).size() == 1);
+  table.note_choice(*table.seek(first, position::at(2), nullptr));
+  CHECK(table.take_uncommitted(true).empty());
+  table.end_turn();
+  CHECK(table.take_uncommitted(true).size() == 1);
+}
+
+TEST_CASE_METHOD(table_of_member, "a first position is committed once, unless it is lost or committed in its own log") {
+  assigned_partition& one = table.add(first, {}, 1);
+  table.want_first_position(first);
+  const std::string event = GENERATE("commit", "loss", "move", "recreation", "failover");
+  CAPTURE(event);
+  if (event == "move") one.begin_move(first, 9, error(client_errc::topic_recreated));
+  if (event == "recreation") one.log.recreation = error(client_errc::topic_recreated);
+  if (event == "failover") table.failover().keep_former_log(one);
+  event == "loss" ? table.mark_lost({first}) : (void)table.on_commit_requested({{first, {9}}});
+  fetch(first, 4);
+  CHECK(table.take_first_positions(true).empty());
+  table.end_turn();
+  CHECK(table.take_first_positions(true).empty() == (event == "commit" || event == "loss"));
+  table.begin_loop();
+  CHECK(table.take_first_positions(true).empty());
+}
+
+TEST_CASE_METHOD(table_of_member, "a recreation is reported after a seek or a rebalance, but a planned skip is not") {
+  const client_errc cause = GENERATE(client_errc::topic_recreated, client_errc::no_such_offset);
+  table.add(first, {}, 1).begin_move(first, 0, error(cause));
+  SECTION("a seek") {
+    table.seek(first, position::at(4), nullptr);
+    fetch(first, 4);
+  }
+  SECTION("a rebalance") {
+    table.remove({first});
+    table.add(first, {4}, 2);
+  }
+  CHECK(table.take_moves().empty() == (cause == client_errc::no_such_offset));
+}
+
+TEST_CASE_METHOD(table_of_member, "after a failover, seeks to old offsets are ignored until a poll reports the move") {
+  table.assign(first, position::at(7));
+  table.assign(second, position::newest());
+  assigned_partition& one = *table.find(first);
+  table.failover().enter_cluster(1, error(client_errc::log_truncated));
+  CHECK_FALSE(table.carry_over(second, *table.find(second), false));
+  CHECK(table.carry_over(first, one, false).value().from == position::oldest());
+  CHECK(table.take_moves().empty());
+  CHECK(table.admits_seek(first, one, position::oldest()));
+  table.on_looked_up({{first, {1}}});
+  CHECK_FALSE(table.admits_seek(first, one, position::at(5)));
+  fetch(first, 2);
+  CHECK_FALSE(table.admits_seek(first, one, position::at(6)));
+  const auto moves = table.take_moves();
+  REQUIRE(moves.size() == 1);
+  CHECK(std::pair(moves[0].from, moves[0].to) == std::pair<std::int64_t, std::int64_t>(5, 2));
+  CHECK(table.admits_seek(first, one, position::at(5)));
+}
+
+TEST_CASE_METHOD(table_of_member, "after a failover, a member may seek to an offset that it queried before rejoining") {
+  assigned_partition& before = table.add(first, {7}, 1);
+  table.failover().enter_cluster(1, error(client_errc::log_truncated));
+  CHECK_FALSE(table.carry_over(first, before, true));
+  table.remove({first});
+  table.on_looked_up({{first, {3}}});
+  assigned_partition& one = table.add(first, {.offset = 7, .cluster = 1}, 2);
+  CHECK_FALSE(table.has_moves());
+  CHECK_FALSE(table.admits_seek(first, one, position::at(5)));
+  CHECK(table.has_moves());
+  CHECK(table.admits_seek(first, one, position::at(3)));
+}
+
+TEST_CASE_METHOD(table_of_member, "records are repeated only after the latest commit has lost its processed ranges") {
+  assigned_partition& one = table.add(first, {7, 0, "asio-kafka:x"}, 1);
+  const std::string metadata = GENERATE("asio-kafka:y", "user");
+  const partition_table::positions earlier{{first, {8}}};
+  const auto before = table.on_commit_requested(earlier);
+  table.on_commit_requested({{first, {9, 0, metadata}}});
+  GENERATE(false, true) ? table.on_committed(earlier) : table.on_commit_cancelled(earlier, before);
+  table.seek(first, position::at(0), nullptr);
+  table.end_removal(first);  // of an earlier assignment
+  partition_table::positions removals;
+  REQUIRE_FALSE(table.admits(first, one, true, removals));
+  CHECK(removals.at(first) == group::stored_offset{9, 0, metadata == "user" ? "user" : ""});
+  table.end_removal(first);
+  CHECK(table.admits(first, one, false, removals));
 }
 
 }  // namespace
