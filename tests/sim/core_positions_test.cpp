@@ -548,5 +548,16 @@ TEST_CASE("null records and null aborted transactions count as empty, and foreig
   CHECK(self.failures.empty());
 }
 
+TEST_CASE_METHOD(reader, "a response in flight yields no records of a partition that was stopped meanwhile") {
+  client.set_round_trip(100ms);
+  elect_uncleanly(other_node(), 3);
+  const api_key key = GENERATE(api_key::fetch, api_key::list_offsets, api_key::offset_for_leader_epoch);
+  assign("t", key == api_key::list_offsets ? position::oldest() : position::at(1, 0));
+  REQUIRE(client.run_until([&] { return requests(key) > 0; }));
+  client.post(event::partition_stopped{{"t", 0}, version});
+  client.run_for(2s);
+  CHECK(values_received().empty());
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -115,6 +115,7 @@ TEST_CASE_METHOD(filtered_partition, "ranges are passed on with later offsets, a
   CHECK(filter.metadata_for(at(9)).empty());
   filter.resume({{{16, 30}}, 3}, 15);
   CHECK(filter.metadata_for(at(10)).empty());
+  CHECK(read_handled(filter.metadata_for(at(15)), at(15)) == filter.handled());
 }
 
 TEST_CASE_METHOD(filtered_partition, "after going back with unchanged ranges, a truncation still ends the filter") {

@@ -47,6 +47,7 @@ TEST_CASE_METHOD(history_of_member,
   history.on_assigned("t", view, offsets);
   if (!is_newer) history.refresh();
   report_committed({0, 2});
+  CHECK(history.cause_of({"t", 0}) == (is_newer ? start_cause::presumed_old : start_cause::no_offset));
   CHECK(assign().causes.at(second) == (is_newer ? start_cause::added : start_cause::no_offset));
 }
 

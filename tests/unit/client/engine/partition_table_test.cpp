@@ -90,8 +90,11 @@ TEST_CASE_METHOD(table_of_member, "commits leave out only the partitions that me
   const auto committed = [this] { return table.offsets_of(table.all(), progress_stage::received); };
   table.on_commit_failed(unknown);
   table.on_stalls({{second, {}, unknown}});
+  table.on_commit_failed(error(broker_errc::offset_metadata_too_large).with_partition(second));
+  table.on_commit_failed(error(broker_errc::unknown_topic_or_partition));
   CHECK(committed().size() == 2);
   table.on_commit_failed(unknown);
+  table.on_commit_failed(unknown.with_partition({"u", 0}));
   CHECK(committed().size() == 1);
   CHECK(committed().contains(first));
   table.on_stalls({});
@@ -112,6 +115,16 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
     table.mark_received();
     CHECK(table.take_new_ends().empty());
     table.mark_processed();
+    CHECK(table.take_new_ends() == ends{{first, 20}});
+  }
+  SECTION("by markers, which wake a poll only at the end") {
+    fetched markers = result_of(first, 20);
+    for (const std::int64_t next : {19, 20}) {
+      markers.next_offset = next;
+      CHECK(table.pass(one, markers) == (next == 20));
+    }
+    CHECK_FALSE(table.pass(table.add(second, {0}, 2), result_of(second, 5)));
+    CHECK(table.has_notices());
     CHECK(table.take_new_ends() == ends{{first, 20}});
   }
   SECTION("by a seek") {
@@ -136,7 +149,6 @@ TEST_CASE_METHOD(table_of_member, "the end of a partition is reported once, howe
 TEST_CASE_METHOD(table_of_member, "calls for a partition that is no longer assigned do nothing") {
   table.add(first, {7, 0, "asio-kafka:x"}, 1);
   const auto before = table.on_commit_requested({{first, {8}}});
-  table.seek(first, position::at(3), nullptr);
   REQUIRE(table.begin_assignment());
   table.assign(first, position::at(1));
   table.seek(first, position::at(3), nullptr);
@@ -185,6 +197,7 @@ TEST_CASE_METHOD(table_of_member, "an explicit commit counts as processed only f
   };
   CHECK(after_commit(5, 2) == 10);
   CHECK(after_commit(15, 1) == 15);
+  table.advance(first, table.find(first)->seek_version, {.processed = progress_mark{11, 2}});
   CHECK(after_commit(30, 1) == 15);
   CHECK(after_commit(30, GENERATE(-1, 2)) == 20);
   SECTION("a poll after a truncation") {
@@ -223,6 +236,10 @@ TEST_CASE_METHOD(table_of_member, "automatic commits leave out positions that ar
   CHECK(table.take_uncommitted(true).empty());
   table.end_turn();
   CHECK(table.take_uncommitted(true).size() == 1);
+  table.note_choice(*table.seek(first, position::oldest(), nullptr));
+  CHECK(table.take_uncommitted().empty());
+  fetch(first, 0);
+  CHECK(table.take_uncommitted().size() == 1);
 }
 
 TEST_CASE_METHOD(table_of_member, "a first position is committed once, unless it is lost or committed in its own log") {
@@ -302,6 +319,28 @@ TEST_CASE_METHOD(table_of_member, "records are repeated only after the latest co
   CHECK(removals.at(first) == group::stored_offset{9, 0, metadata == "user" ? "user" : ""});
   table.end_removal(first);
   CHECK(table.admits(first, one, false, removals));
+}
+
+TEST_CASE_METHOD(table_of_member, "after a failover, an assignment uses the group's offset only if it did before") {
+  const position from = GENERATE(position::stored(), position::at(7), position::at(8), position::since(7));
+  table.on_looked_up({{first, {7}}});
+  table.assign(first, position::at(1));
+  GENERATE(false, true) ? (void)table.assign(first, from) : (void)table.seek(first, from, nullptr);
+  table.assign(first, position::at(2));
+  const auto start = table.carry_over(first, *table.seek(first, position::at(3), nullptr), false);
+  CHECK(start.value().from.is_stored() == (from.is_stored() || from == position::at(7)));
+}
+
+TEST_CASE_METHOD(table_of_member, "an assignment commits its first position only if a restart would skip records") {
+  config.offset_reset = GENERATE(offset_reset::latest, offset_reset::earliest);
+  const position from = GENERATE(position::stored(), position::newest());
+  table.assign(first, from);
+  fetched result = result_of(first, 9);
+  result.is_stored = GENERATE(false, true);
+  REQUIRE_FALSE(table.learn(*table.find(first), result));
+  table.end_turn();
+  const bool would_skip = from.is_stored() && !result.is_stored && config.offset_reset == offset_reset::latest;
+  CHECK(table.take_first_positions(true).contains(first) == would_skip);
 }
 
 }  // namespace
