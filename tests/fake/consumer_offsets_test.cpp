@@ -284,5 +284,51 @@ TEST_CASE_METHOD(three_records, "a consumer that on_lost has destroyed calls no 
   CHECK_FALSE(was_called);
 }
 
+TEST_CASE_METHOD(three_records, "without auto_commit, close commits no seek and logs no failed commit") {
+  std::atomic<int> failures{0};
+  consumer_config config = settings();
+  config.auto_commit = false;
+  config.log = [&](log_level, std::string_view line) {
+    failures += line.find("could not commit") != line.npos ? 1 : 0;
+  };
+  consumer reader = member(config);
+  REQUIRE(reader.poll(30s).size() == 3);
+  reader.commit_async();
+  reader.seek({"t", 0}, position::at(1));
+  CHECK_FALSE(reader.close());
+  CHECK(stored() == 3);
+  CHECK(failures == 0);
+}
+
+TEST_CASE_METHOD(three_records, "an automatic commit that becomes due during on_revoked waits for the listener") {
+  consumer_config config = settings();
+  config.auto_commit = true;
+  config.auto_commit_interval = 1s;
+  config.on_rebalance.on_revoked = [&](const auto&) { CHECK_FALSE(until([&] { return stored() == 3; }, 1500ms)); };
+  consumer reader = member(config);
+  REQUIRE(reader.poll(30s).size() == 3);
+  CHECK_FALSE(reader.close());
+  CHECK(stored() == 3);
+}
+
+TEST_CASE_METHOD(three_records, "a loop's last commit includes a partition for which the group has no offset yet") {
+  consumer_config config = settings();
+  config.auto_commit = GENERATE(false, true);
+  config.commit_first_position = false;
+  config.poll_records_max = 1;
+  const std::int64_t last = config.auto_commit ? 0 : 1;
+  cluster.set_latency(api_key::offset_commit, 300ms, 300ms);
+  const auto reject = [](auto& request) { return request.fail(broker_errc::invalid_commit_offset_size); };
+  if (last > 0) cluster.control(api_key::offset_commit, reject, 1);
+  consumer reader = member(config);
+  error failure;
+  reader.run(
+      [&](const record_view& record) {
+        if (record.offset() == last) (void)reader.close();
+      },
+      failure);
+  CHECK(stored() == last);
+}
+
 }  // namespace
 }  // namespace kafka

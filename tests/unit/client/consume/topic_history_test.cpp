@@ -84,5 +84,15 @@ TEST_CASE_METHOD(history_of_member, "a topic whose id or metadata is missing for
   for (int count = 0; count < 2; ++count) CHECK(assign().causes.at(second) == start_cause::no_offset);
 }
 
+TEST_CASE_METHOD(history_of_member, "a member requests the group's assignments if the offsets omit a partition") {
+  const std::vector<std::int32_t> committed =
+      GENERATE(values<std::vector<std::int32_t>>({{0}, {0, 1}, {0, 2}, {0, 1, 2, 3}}));
+  const bool has_metadata = GENERATE(false, true);
+  if (has_metadata) observe({"t"});
+  report_committed(committed);
+  CHECK(history.awaits_status() == (committed.size() < 4 || !has_metadata));
+  CHECK(history.waits_for_rebalance({}) == (has_metadata && committed.back() < 2));
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -343,5 +343,32 @@ TEST_CASE_METHOD(table_of_member, "an assignment commits its first position only
   CHECK(table.take_first_positions(true).contains(first) == would_skip);
 }
 
+TEST_CASE_METHOD(table_of_member,
+                 "a result without records wakes a poll for a move, and passed offsets are remembered") {
+  assigned_partition& one = table.add(first, {0}, 1);
+  fetched empty = result_of(first, 20);
+  empty.next_offset = 2;
+  CHECK_FALSE(table.pass(one, empty));
+  empty.from_offset = empty.next_offset = 5;
+  empty.moved_by = error(broker_errc::offset_out_of_range);
+  CHECK(table.pass(one, empty));
+  CHECK(one.log.has_passed_offsets);
+}
+
+TEST_CASE_METHOD(table_of_member, "an open commit delays a poll only if it has processed ranges") {
+  assigned_partition& one = table.add(first, {7, 0, "user"}, 1);
+  const std::string metadata = GENERATE("asio-kafka:x", "user");
+  table.on_commit_requested({{first, {9, 0, metadata}}});
+  partition_table::positions removals;
+  CHECK(table.admits(first, one, false, removals) == (metadata == "user"));
+}
+
+TEST_CASE_METHOD(table_of_member, "a loop that goes back without processed ranges no longer commits inherited ones") {
+  table.add(first, {7, 0, "asio-kafka:x"}, 1);
+  const processed_ranges none;
+  table.seek(first, position::at(7), &none);
+  CHECK(table.offsets_of({first}, progress_stage::processed).at(first).metadata.empty());
+}
+
 }  // namespace
 }  // namespace kafka::client
