@@ -149,5 +149,69 @@ TEST_CASE("a listed offset comes with its leader epoch") {
   REQUIRE(rd_kafka_topic_partition_get_leader_epoch(rd_kafka_ListOffsetsResultInfo_topic_partition(found[0])) == 0);
 }
 
+TEST_CASE("a stored offset is committed if its offset or leader epoch is beyond the last successful commit") {
+  const auto [last_epoch, offset, epoch, is_due] = GENERATE(table<int, int, int, bool>(
+      {{1, 6, 1, true}, {1, 5, 1, false}, {1, 4, 1, false}, {1, 4, 2, true}, {-1, 4, 2, false}}));
+  CAPTURE(last_epoch, offset, epoch);
+  const auto at = [](int next, int leader_epoch) {
+    auto out = list_of({{0, next}});
+    rd_kafka_topic_partition_set_leader_epoch(out->elems, leader_epoch);
+    return out;
+  };
+  const cluster brokers(2);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.offset.store", "false"}, {"enable.auto.commit", "false"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(rd_kafka_commit(client.get(), at(5, last_epoch).get(), 0) == 0);
+  REQUIRE(rd_kafka_commit(client.get(), list_of({{0, RD_KAFKA_OFFSET_INVALID}, {1, 0}}).get(), 0) == 0);
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), offset_commit_api, 1, RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION);
+  REQUIRE(rd_kafka_commit(client.get(), at(9, 9).get(), 0) == RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION);
+  REQUIRE(rd_kafka_offsets_store(client.get(), at(offset, epoch).get()) == 0);
+  CHECK(rd_kafka_commit(client.get(), nullptr, 0) ==
+        (is_due ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__NO_OFFSET));
+  CHECK(committed_offset(brokers) == (is_due ? offset : 5));
+}
+
+TEST_CASE("after a commit was fenced, a consumer neither commits nor reads") {
+  const cluster brokers;
+  const auto client = quiet_consumer(brokers);
+  const auto offsets = list_of({{0, 0}});
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), offset_commit_api, 1, RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID);
+  CHECK(rd_kafka_commit(client.get(), offsets.get(), 0) == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID);
+  CHECK(rd_kafka_commit(client.get(), offsets.get(), 0) == RD_KAFKA_RESP_ERR__FATAL);
+  CHECK(rd_kafka_commit(client.get(), nullptr, 0) == RD_KAFKA_RESP_ERR__FATAL);
+  CHECK(rd_kafka_assign(client.get(), offsets.get()) == 0);
+  CHECK(assignment_size(client.get()) == 0);
+}
+
+TEST_CASE("the main queue gets the results of commits that the configuration asks for") {
+  const std::string listener = GENERATE("none", "event", "callback");
+  const auto ignore = [](rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*) {};
+  const cluster brokers;
+  rd_kafka_conf_t* const conf = consumer_conf(brokers);
+  if (listener == "event") rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_OFFSET_COMMIT);
+  if (listener == "callback") rd_kafka_conf_set_offset_commit_cb(conf, ignore);
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  REQUIRE(rd_kafka_commit(client.get(), list_of({{0, 1}}).get(), 1) == 0);
+  REQUIRE(rd_kafka_commit(client.get(), list_of({{0, 2}}).get(), 0) == 0);
+  REQUIRE(rd_kafka_commit_queue(client.get(), list_of({{0, 3}}).get(), nullptr, ignore, nullptr) == 0);
+  CHECK(rd_kafka_poll(client.get(), 0) == (listener == "callback" ? 2 : listener == "event" ? 1 : 0));
+}
+
+TEST_CASE("offsets of a recreated topic's old messages are neither stored nor committed") {
+  const cluster brokers;
+  brokers.fill(5);
+  const auto client = quiet_consumer(brokers, {{"enable.auto.offset.store", "false"}, {"enable.auto.commit", "false"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 4}}).get()) == 0);
+  const auto old = next_message(client.get());
+  REQUIRE(rd_kafka_mock_topic_delete(brokers.brokers.get(), "t") == 0);
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "t", 1, 1) == 0);
+  brokers.fill(8);
+  REQUIRE(rd_kafka_offset_store_message(next_message(client.get()).get()) == nullptr);
+  CHECK(rd_kafka_offset_store_message(old.get()) == nullptr);
+  CHECK(rd_kafka_commit_message(client.get(), old.get(), 0) == RD_KAFKA_RESP_ERR__NO_OFFSET);
+  CHECK(rd_kafka_commit(client.get(), nullptr, 0) == 0);
+  CHECK(committed_offset(brokers) == 1);
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

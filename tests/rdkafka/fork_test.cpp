@@ -86,6 +86,7 @@ TEST_CASE("calls of inherited clients that wait for a broker fail at once", "[re
   CHECK(fails([&] { return rd_kafka_committed(client, offsets.get(), -1); }));
   CHECK(fails([&] { return rd_kafka_commit(client, offsets.get(), 0); }));
   CHECK(fails([&] { return rd_kafka_error_code(rd_kafka_share_consumer_close(sharing.get())); }));
+  CHECK(result_in_child([&] { return rd_kafka_share_destroy(sharing.get()) == nullptr; }) == "true");
   CHECK(fails([&] {
     rd_kafka_queue_t* const results = rd_kafka_queue_new(client);
     rd_kafka_DescribeCluster(client, nullptr, results);

@@ -97,5 +97,13 @@ TEST_CASE("an offset file is opened by the application's callback") {
   CHECK(reader.next() == 7);
 }
 
+TEST_CASE("an offset file keeps its offset if no message was returned") {
+  file_reader reader;
+  std::ofstream(reader.folder + "/t-0.offset") << "7\n";
+  reader.start();
+  REQUIRE(rd_kafka_consume_stop(reader.topic.get(), 0) == 0);
+  CHECK(reader.text_of("t-0.offset") == "7\n");
+}
+
 }  // namespace
 }  // namespace kafka::rdkafka_tests

@@ -219,6 +219,7 @@ TEST_CASE("an assigned partition is reported as unknown when its topic stays del
   const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
   REQUIRE(notice);
   CHECK(notice->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+  CHECK(notice->offset == 1);
 }
 
 TEST_CASE("store, seek and pause accept an unassigned partition of an assigned topic before metadata arrives") {
@@ -302,10 +303,11 @@ TEST_CASE("a seek to the invalid offset applies the reset policy, although there
 
 constexpr std::int16_t list_offsets_api = 2, metadata_api = 3;
 
-TEST_CASE("a failed look-up of a partition's tail is reported and repeated") {
+TEST_CASE("a failed look-up of a partition's tail is reported once and repeated") {
   const cluster brokers;
   brokers.fill(5);
-  rd_kafka_mock_push_request_errors(brokers.brokers.get(), list_offsets_api, 1, RD_KAFKA_RESP_ERR_UNKNOWN);
+  const std::vector errors(4, RD_KAFKA_RESP_ERR_UNKNOWN);
+  rd_kafka_mock_push_request_errors_array(brokers.brokers.get(), list_offsets_api, errors.size(), errors.data());
   const auto client = quiet_consumer(brokers);
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_TAIL(2)}}).get()) == 0);
   const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
@@ -355,6 +357,106 @@ TEST_CASE("queries for watermarks look up the leaders once, and again when a lea
   REQUIRE(rd_kafka_mock_broker_set_down(mock, 2) == 0);
   REQUIRE(rd_kafka_mock_partition_set_leader(mock, "t", 0, 1) == 0);
   CHECK(end_of(0) == 3);
+}
+
+TEST_CASE("a missing partition is reported once, and neither it nor an invalid entry stops the others") {
+  const cluster brokers;
+  const auto client = quiet_consumer(brokers, {{"topic.metadata.refresh.interval.ms", "50"}});
+  const auto partitions = list_of({{-1, 0}, {0, 0}, {9, 4}});
+  rd_kafka_topic_partition_list_add(partitions.get(), "", 0);
+  REQUIRE(rd_kafka_assign(client.get(), partitions.get()) == 0);
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(client.get(), 30'000));
+  REQUIRE(notice);
+  CHECK((notice->err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION && notice->partition == 9 && notice->offset == 4));
+  CHECK(rd_kafka_consumer_poll(client.get(), 500) == nullptr);
+  brokers.fill(1);
+  CHECK(next_message(client.get())->offset == 0);
+}
+
+TEST_CASE("a partition of a topic that has no leader yet is not reported as missing") {
+  const cluster brokers;
+  rd_kafka_mock_topic_set_error(brokers.brokers.get(), "t", RD_KAFKA_RESP_ERR_LEADER_NOT_AVAILABLE);
+  const auto client = quiet_consumer(brokers, {{"topic.metadata.propagation.max.ms", "0"}});
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  CHECK(rd_kafka_consumer_poll(client.get(), 500) == nullptr);
+}
+
+TEST_CASE("a seek overrides a look-up of the tail that is still in flight") {
+  const cluster brokers;
+  brokers.fill(5);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_TAIL(2)}}).get()) == 0);
+  REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 0}}).get(), 0) == nullptr);
+  (void)rd_kafka_poll(client.get(), 200);
+  CHECK(next_message(client.get())->offset == 0);
+}
+
+TEST_CASE("a partition whose queue is not read stays within its limit, and does not stop the others") {
+  const cluster brokers(2);
+  for (const int partition : {0, 1}) fill_with_kilobytes(brokers, 300, partition);
+  const auto client =
+      quiet_consumer(brokers, {{"queued.max.messages.kbytes", "16"}, {"max.partition.fetch.bytes", "20000"}});
+  std::array queues{owned<rd_kafka_queue_t>(rd_kafka_queue_get_partition(client.get(), "t", 0)),
+                    owned<rd_kafka_queue_t>(rd_kafka_queue_get_consumer(client.get()))};
+  rd_kafka_queue_forward(queues[0].get(), nullptr);
+  if (GENERATE(false, true)) std::swap(queues[0], queues[1]);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}}).get()) == 0);
+  for (const auto& queue : queues) {
+    (void)rd_kafka_poll(client.get(), 200);
+    CHECK(rd_kafka_queue_length(queue.get()) < 150);
+    for (int offset = 0; offset < 300; ++offset) {
+      const owned<rd_kafka_message_t> message(rd_kafka_consume_queue(queue.get(), 30'000));
+      REQUIRE((message && message->offset == offset));
+    }
+  }
+}
+
+TEST_CASE("a pause empties the queue, and a partition that is moved during it resumes at the new offset") {
+  const cluster brokers;
+  brokers.fill(5);
+  const auto client = quiet_consumer(brokers);
+  const auto partition = list_of({{0, 0}});
+  const owned<rd_kafka_queue_t> queue(GENERATE(false, true) ? rd_kafka_queue_get_partition(client.get(), "t", 0)
+                                                            : rd_kafka_queue_get_consumer(client.get()));
+  rd_kafka_queue_forward(queue.get(), nullptr);
+  REQUIRE(rd_kafka_assign(client.get(), partition.get()) == 0);
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 5; }));
+  REQUIRE(rd_kafka_pause_partitions(client.get(), partition.get()) == 0);
+  CHECK(rd_kafka_queue_length(queue.get()) == 0);
+  REQUIRE(rd_kafka_seek_partitions(client.get(), list_of({{0, 3}}).get(), 0) == nullptr);
+  CHECK(rd_kafka_consume_queue(queue.get(), 2500) == nullptr);
+  REQUIRE(rd_kafka_resume_partitions(client.get(), partition.get()) == 0);
+  const owned<rd_kafka_message_t> message(rd_kafka_consume_queue(queue.get(), 30'000));
+  CHECK((message && message->offset == 3));
+}
+
+TEST_CASE("a pause accepts the partitions of an unused topic that metadata has listed") {
+  const cluster brokers;
+  const auto client = quiet_consumer(brokers);
+  const struct rd_kafka_metadata* seen = nullptr;
+  REQUIRE(rd_kafka_metadata(client.get(), 1, nullptr, &seen, 30'000) == 0);
+  rd_kafka_metadata_destroy(seen);
+  const auto partitions = list_of({{1, 0}, {0, 0}});
+  REQUIRE(rd_kafka_pause_partitions(client.get(), partitions.get()) == 0);
+  CHECK(partitions->elems[0].err == RD_KAFKA_RESP_ERR__UNKNOWN_PARTITION);
+  CHECK(partitions->elems[1].err == 0);
+}
+
+TEST_CASE("a partition that is newer than the client's metadata is read without an error") {
+  const cluster brokers;
+  brokers.fill(1);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(next_message(client.get())->partition == 0);
+  const auto admin = brokers.producer();
+  const owned<rd_kafka_queue_t> results(rd_kafka_queue_new(admin.get()));
+  rd_kafka_NewPartitions_t* more = rd_kafka_NewPartitions_new("t", 2, nullptr, 0);
+  rd_kafka_CreatePartitions(admin.get(), &more, 1, nullptr, results.get());
+  rd_kafka_NewPartitions_destroy(more);
+  REQUIRE(rd_kafka_event_error(next_event(results.get()).get()) == 0);
+  brokers.fill(1, 1);
+  REQUIRE(rd_kafka_incremental_assign(client.get(), list_of({{1, 0}}).get()) == nullptr);
+  CHECK(next_message(client.get())->partition == 1);
 }
 
 }  // namespace

@@ -606,6 +606,226 @@ TEST_CASE("a member is assigned a new partition as soon as rd_kafka_metadata has
   member.await_assignment(2);
 }
 
+/// Waits without a poll.
+void await_queued(rd_kafka_t* client, std::size_t count = 1) {
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client));
+  REQUIRE(wait_until([&] { return rd_kafka_queue_length(queue.get()) >= count; }));
+}
+
+TEST_CASE("an invalid change of the assignment is rejected as a whole") {
+  const cluster brokers(2);
+  const auto client = quiet_consumer(brokers);
+  const auto result = [&](auto call, const auto& which) { return code_in(call(client.get(), which.get())); };
+  REQUIRE(result(rd_kafka_incremental_assign, list_of({{0, 0}})) == 0);
+  CHECK(result(rd_kafka_incremental_assign, list_of({{1, 0}, {0, 0}})) == RD_KAFKA_RESP_ERR__CONFLICT);
+  CHECK(result(rd_kafka_incremental_assign, list_of({{1, 0}, {1, 0}})) == RD_KAFKA_RESP_ERR__INVALID_ARG);
+  CHECK(result(rd_kafka_incremental_assign, list_of({{1, -3}})) == RD_KAFKA_RESP_ERR__INVALID_ARG);
+  CHECK(result(rd_kafka_incremental_unassign, list_of({{0, 0}, {1, 0}})) == RD_KAFKA_RESP_ERR__INVALID_ARG);
+  CHECK(assignment_size(client.get()) == 1);
+  CHECK(result(rd_kafka_incremental_unassign, list_of({{0, -3}})) == 0);
+}
+
+TEST_CASE("a manual assignment survives one assignment by the group, if only the manual one names an offset") {
+  const std::int64_t manual = GENERATE(7, RD_KAFKA_OFFSET_STORED, RD_KAFKA_OFFSET_INVALID);
+  const std::int64_t in_callback = GENERATE(2, RD_KAFKA_OFFSET_INVALID);
+  const bool is_kept = manual >= 0 && in_callback < 0;
+  const group_cluster brokers;
+  brokers.fill(10);
+  group_member member(brokers, GENERATE("range", "cooperative-sticky"), {{"enable.auto.commit", "false"}});
+  CAPTURE(manual, in_callback, member.is_eager);
+  await_queued(member.handle);
+  member.answer(assigns, list_of({{0, manual}}).get());
+  await_queued(member.handle, 2);
+  REQUIRE(rd_kafka_commit(member.handle, list_of({{0, 5}}).get(), 0) == 0);
+  member.in_callback = [&](auto what, auto*) { member.answer(what, list_of({{0, in_callback}}).get()); };
+  if (member.is_eager) {
+    const std::int64_t otherwise = in_callback < 0 ? 5 : in_callback;
+    CHECK(next_message(member.handle)->offset == (is_kept ? manual : otherwise));
+    member.subscribe("t");
+    CHECK(next_message(member.handle)->offset == otherwise);
+  } else {
+    member.answer(assigns, list_of({{0, RD_KAFKA_OFFSET_INVALID}}).get());
+    CHECK(member.last_answer == RD_KAFKA_RESP_ERR__CONFLICT);
+    (void)next_message(member.handle);
+    CHECK(member.last_answer == (is_kept ? RD_KAFKA_RESP_ERR_NO_ERROR : RD_KAFKA_RESP_ERR__CONFLICT));
+  }
+}
+
+TEST_CASE("the group's assignment takes over a manually assigned partition from the simple consumer") {
+  const group_cluster brokers;
+  const group_member member(brokers, "range");
+  await_queued(member.handle);
+  REQUIRE(rd_kafka_assign(member.handle, list_of({{0, 0}}).get()) == 0);
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(member.handle, "t", nullptr));
+  REQUIRE(rd_kafka_consume_start(topic.get(), 0, 0) == 0);
+  member.await_assignment(1);
+}
+
+TEST_CASE("a poll for messages applies a rebalance event, unless the application has already assigned") {
+  const bool assigns_first = GENERATE(false, true);
+  const group_cluster brokers;
+  brokers.fill(10);
+  rd_kafka_conf_t* const conf = consumer_conf(brokers, {{"enable.auto.commit", "false"}});
+  rd_kafka_conf_set_events(conf, RD_KAFKA_EVENT_REBALANCE);
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}).get()) == 0);
+  await_queued(client.get());
+  if (assigns_first) REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 7}}).get()) == 0);
+  CHECK(next_message(client.get())->offset == (assigns_first ? 7 : 0));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, RD_KAFKA_OFFSET_INVALID}}).get()) == 0);
+  CHECK(next_message(client.get())->offset == 0);
+}
+
+TEST_CASE("a revocation that is still queued is completed by an unassign call, but not by an assign call") {
+  const group_cluster brokers(2);
+  const group_member first(brokers, "range");
+  first.await_assignment(2);
+  const group_member second(brokers, "range");
+  await_queued(first.handle);
+  first.subscribe("t");  // must not bring the old assignment back
+  REQUIRE(rd_kafka_assign(first.handle, list_of({{0, 0}, {1, 0}}).get()) == 0);
+  REQUIRE(rd_kafka_consumer_poll(second.handle, 500) == nullptr);
+  CHECK(second.heard.empty());
+  REQUIRE(rd_kafka_assign(first.handle, nullptr) == 0);
+  second.await_assignment(1);
+}
+
+TEST_CASE("an empty assignment is revoked only with the eager protocol") {
+  const std::string protocol = GENERATE("range", "cooperative-sticky");
+  const group_cluster brokers;
+  const auto owner = quiet_consumer(brokers, settings_for(protocol, {{"group.instance.id", "a"}}));
+  REQUIRE(rd_kafka_subscribe(owner.get(), list_of({{-1, 0}}).get()) == 0);
+  REQUIRE(poll_until(owner.get(), [&] { return assignment_size(owner.get()) == 1; }));
+  const group_member spare(brokers, protocol, {{"group.instance.id", "b"}});
+  REQUIRE(poll_until(spare.handle, [&] { return !spare.heard.empty(); }));
+  REQUIRE((GENERATE(false, true) ? rd_kafka_unsubscribe : rd_kafka_consumer_close)(spare.handle) == 0);
+  CHECK(rd_kafka_consumer_poll(spare.handle, 100) == nullptr);
+  CHECK(spare.heard == (spare.is_eager ? lines{"assign 0", "revoke 0"} : lines{"assign 0"}));
+  CHECK(std::string_view(rd_kafka_rebalance_protocol(spare.handle)) == "NONE");
+}
+
+TEST_CASE("repeating a subscription around a change of topics causes no further callback") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 3, 1) == 0);
+  const group_member member(brokers, GENERATE("range", "cooperative-sticky"));
+  member.subscribe("t");
+  member.await_assignment(1);
+  for (const char* const topic : {"t", "u", "u"}) member.subscribe(topic);
+  member.await_assignment(3);
+  CHECK((member.is_eager ? member.heard : member.changes()) == lines{"assign 1", "revoke 1", "assign 3"});
+}
+
+TEST_CASE("a rejected member joins again, unless it is fenced or uses the consumer protocol") {
+  constexpr std::int16_t join_group_api = 11;
+  const auto [protocol, code, is_fatal] = GENERATE(
+      table<std::string, rd_kafka_resp_err_t, bool>({{"range", RD_KAFKA_RESP_ERR_INCONSISTENT_GROUP_PROTOCOL, false},
+                                                     {"range", RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID, true},
+                                                     {"consumer", RD_KAFKA_RESP_ERR_UNSUPPORTED_ASSIGNOR, true}}));
+  const group_cluster brokers;
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(),
+                                    protocol == "range" ? join_group_api : consumer_group_heartbeat_api, 1, code);
+  const group_member member(brokers, protocol, {{"group.instance.id", "a"}});
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(member.handle, 30'000));
+  REQUIRE(notice);
+  CHECK(notice->err == (is_fatal ? RD_KAFKA_RESP_ERR__FATAL : code));
+  CHECK(rd_kafka_fatal_error(member.handle, nullptr, 0) == (is_fatal ? code : RD_KAFKA_RESP_ERR_NO_ERROR));
+  if (!is_fatal) member.await_assignment(1);
+}
+
+TEST_CASE("an expelled member sends no commit until it has joined again") {
+  const group_cluster brokers;
+  const group_member member(brokers, GENERATE("range", "cooperative-sticky"),
+                            {{"session.timeout.ms", "2000"}, {"enable.auto.commit", "false"}});
+  const auto commit = [&] { return rd_kafka_commit(member.handle, list_of({{0, 0}}).get(), 0); };
+  member.await_assignment(1);
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  rd_kafka_mock_push_request_errors(brokers.brokers.get(), heartbeat_api, 1, RD_KAFKA_RESP_ERR_ILLEGAL_GENERATION);
+  await_queued(member.handle);
+  CHECK(commit() == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
+  CHECK(rd_kafka_commit(member.handle, list_of({{0, 0}}, "u").get(), 0) == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
+  CHECK(request_times(brokers, offset_commit_api).empty());
+  CHECK(poll_until(member.handle, [&] { return commit() == 0; }));
+}
+
+TEST_CASE("close waits for a delivered revocation if it is repeated, or if a cooperative member is losing all") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 1, 1) == 0);
+  group_member member(brokers, EACH_PROTOCOL);
+  member.await_assignment(1);
+  member.in_callback = [](auto, auto*) {};
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(member.handle));
+  const auto is_closed = [&] {
+    return (void)rd_kafka_queue_poll_callback(queue.get(), 100), rd_kafka_consumer_closed(member.handle) == 1;
+  };
+  if (!member.is_eager) {
+    member.subscribe("u");
+    REQUIRE(poll_until(member.handle, [&] { return member.changes().size() == 2; }));
+  }
+  for (int call = 0; call < 2; ++call) {
+    REQUIRE(rd_kafka_consumer_close_queue(member.handle, queue.get()) == nullptr);
+    REQUIRE_FALSE(is_closed());
+  }
+  member.answer(assigns, list_of({{0, 0}}).get());  // any call unassigns now
+  CHECK(assignment_size(member.handle) == 0);
+  (void)code_in(rd_kafka_consumer_close_queue(member.handle, queue.get()));
+  CHECK(rd_kafka_commit(member.handle, list_of({{0, 0}}).get(), 0) == RD_KAFKA_RESP_ERR__DESTROY);
+  CHECK(wait_until(is_closed));
+  CHECK(member.changes() == lines{"assign 1", "revoke 1"});
+}
+
+TEST_CASE("the callback after unsubscribe may outlast the poll interval, commit, and close the consumer") {
+  const group_cluster brokers;
+  brokers.fill(1);
+  group_member member(
+      brokers, "range",
+      {{"session.timeout.ms", "1500"}, {"max.poll.interval.ms", "1500"}, {"enable.auto.commit", "false"}});
+  REQUIRE(next_message(member.handle)->offset == 0);
+  const owned<rd_kafka_queue_t> empty(rd_kafka_queue_new(member.handle));
+  member.in_callback = [&](auto, auto*) {
+    rd_kafka_event_destroy(rd_kafka_queue_poll(empty.get(), 2000));
+    CHECK(rd_kafka_commit(member.handle, nullptr, 0) == 0);
+    CHECK(rd_kafka_consumer_close(member.handle) == 0);
+  };
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  CHECK(poll_until(member.handle, [&] { return rd_kafka_consumer_closed(member.handle) == 1; }));
+}
+
+TEST_CASE("without a callback, a cooperative member keeps its position while other topics come and go") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 1, 1) == 0);
+  brokers.fill(3);
+  const auto client = quiet_consumer(
+      brokers, settings_for(GENERATE("cooperative-sticky", "consumer"), {{"enable.auto.commit", "false"}}));
+  for (int offset = 0; offset < 3; ++offset) {
+    const auto topics = list_of({{-1, 0}});
+    if (offset == 1) rd_kafka_topic_partition_list_add(topics.get(), "u", -1);
+    REQUIRE(rd_kafka_subscribe(client.get(), topics.get()) == 0);
+    REQUIRE(wait_until([&] { return assignment_size(client.get()) == topics->cnt; }));
+    CHECK(next_message(client.get())->offset == offset);
+  }
+}
+
+TEST_CASE("a member that polled too late during a rebalance commits only after it has unsubscribed") {
+  const group_cluster brokers;
+  const group_member member(brokers, "range", {{"session.timeout.ms", "1000"}, {"max.poll.interval.ms", "1000"}});
+  const auto commit = [&] { return rd_kafka_commit(member.handle, list_of({{0, 0}}).get(), 0); };
+  member.await_assignment(1);
+  member.subscribe("t");
+  await_queued(member.handle, 2);
+  CHECK(commit() == RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID);
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  CHECK(poll_until(member.handle, [&] { return commit() == 0; }));
+}
+
+TEST_CASE("without a callback, an eager assignment replaces manually assigned partitions of other topics") {
+  const group_cluster brokers;
+  REQUIRE(rd_kafka_mock_topic_create(brokers.brokers.get(), "u", 2, 1) == 0);
+  const auto client = quiet_consumer(brokers);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE(rd_kafka_subscribe(client.get(), list_of({{-1, 0}}, "u").get()) == 0);
+  CHECK(poll_until(client.get(), [&] { return assignment_size(client.get()) == 2; }));
+}
+
 #undef EACH_PROTOCOL
 
 }  // namespace
