@@ -826,6 +826,44 @@ TEST_CASE("without a callback, an eager assignment replaces manually assigned pa
   CHECK(poll_until(client.get(), [&] { return assignment_size(client.get()) == 2; }));
 }
 
+TEST_CASE("a callback that declines its assignment completes the rebalance") {
+  const group_cluster brokers;
+  group_member member(brokers, "range");
+  member.in_callback = [&](auto, auto*) { member.answer(revokes, nullptr); };
+  REQUIRE(poll_until(member.handle, [&] { return !member.heard.empty(); }));
+  REQUIRE(rd_kafka_unsubscribe(member.handle) == 0);
+  CHECK(poll_until(member.handle, [&] { return member.heard == lines{"assign 1", "revoke 1"}; }));
+}
+
+TEST_CASE("close restarts the poll interval, but a member that is already late does not join again") {
+  const bool is_late = GENERATE(false, true);
+  const group_cluster brokers;
+  const group_member member(brokers, "consumer", {{"max.poll.interval.ms", "3000"}});
+  member.await_assignment(1);
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_new(member.handle));
+  (void)rd_kafka_queue_poll_callback(queue.get(), is_late ? 4000 : 1800);
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  REQUIRE(rd_kafka_consumer_close_queue(member.handle, queue.get()) == nullptr);
+  (void)rd_kafka_poll(brokers.producer().get(), 1800);
+  CHECK(request_times(brokers, consumer_group_heartbeat_api).empty() == is_late);
+  CHECK((rd_kafka_commit(member.handle, list_of({{0, 0}}).get(), 0) != 0) == is_late);
+}
+
+TEST_CASE("a member loses its partitions if a callback in a non-blocking poll outlasts the poll interval") {
+  const group_cluster brokers;
+  group_member member(brokers, "range", {{"session.timeout.ms", "1000"}, {"max.poll.interval.ms", "1000"}});
+  member.await_assignment(1);
+  constexpr std::int16_t leave_group_api = 13;
+  rd_kafka_mock_start_request_tracking(brokers.brokers.get());
+  bool is_lost = false;
+  member.in_callback = [&](auto, auto*) {
+    is_lost = wait_until([&] { return !request_times(brokers, leave_group_api).empty(); });
+  };
+  member.subscribe("t");
+  const owned<rd_kafka_message_t> notice(rd_kafka_consumer_poll(member.handle, 0));
+  CHECK(is_lost);
+}
+
 #undef EACH_PROTOCOL
 
 }  // namespace
