@@ -88,7 +88,8 @@ if(TARGET kafka-cli-manual)
   add_cli_test(Manual cli_manual_test "$<TARGET_PROPERTY:kafka-cli-manual,PAGE>")
 endif()
 # Commands run inside this one, since it stops brokers.
-kafka_add_test(fake_cli_commands VIRTUAL_TIME SOURCES cli_brokers_test.cpp cli_copy_test.cpp cli_cut_over_test.cpp LIBS kafka_cli_parts)
+kafka_add_test(fake_cli_commands VIRTUAL_TIME
+  SOURCES cli_brokers_test.cpp cli_copy_guards_test.cpp cli_copy_test.cpp cli_cut_over_test.cpp LIBS kafka_cli_parts)
 if(KAFKA_HAVE_TLS)
   add_cli_test(FakeSecurity cli_security_test FakeSecurity)
   add_cli_test(Settings cli_settings_test Settings)

@@ -328,6 +328,21 @@ class AppliedChanges(ApplyTest):
         _, told = self.apply(principal("a"), "--prune", "--force", "--timeout", "3", code=1)
         self.assertEqual(re.findall(r"unknown: remove ACL (\w+)", told), ["allow", "deny"])
 
+    def test_only_acls_that_allow_control_of_the_cluster_are_added_first_and_removed_last(self):
+        text = (principal("a", acl("kafka-cluster", "ALTER", "cluster", permission="DENY"), acl("t", "ALTER")) +
+                principal("b", acl("kafka-cluster", "ALL, ALTER, CLUSTER_ACTION", "cluster")) + principal("c", acl("kafka-cluster", "DESCRIBE", "cluster")))
+        for declared, order in ((text, "bbbaac"), ("".join(map(principal, "abc")), "aacbbb")):
+            self.assertEqual("".join(re.findall(r"User:(.)", self.apply(declared, "--prune", "--force")[0])), order)
+
+    def test_a_minimum_of_in_sync_replicas_causes_a_warning_only_above_the_declared_replicas(self):
+        text = topic("a", "min.insync.replicas: 2") + topic("b", "min.insync.replicas: 1") + document("KafkaTopic", "c", "configs: {min.insync.replicas: 2}")
+        self.assertEqual(re.findall(r"line (\d+): min.insync.replicas exceeds", self.apply(text)[1]), ["9"])
+
+    def test_a_topic_or_quota_that_cannot_be_read_is_an_error_and_no_drift(self):
+        self.new_cluster(*AUTHORIZER)
+        for text in (topic("t"), quota("u", "producerByteRate: 1")):
+            self.assertIn("AUTHORIZATION_FAILED", self.apply(text, "--dry-run", code=1)[1])
+
     def test_a_star_that_is_no_wildcard_is_marked(self):
         self.apply(principal("a", acl("old*")))
         text = principal("a", acl("*"), acl("*", pattern="PREFIXED"), acl("new", pattern="PREFIXED"), acl("new*"))
@@ -349,7 +364,8 @@ class AppliedChanges(ApplyTest):
     def test_unlisted_principals_with_access_to_a_declared_topic_are_named_but_no_drift(self):
         ours = topic("orders") + principal("ours", acl("orders"))
         self.apply(ours + principal("exact", acl("orders", "READ, WRITE")) + principal("prefix", acl("or", pattern="PREFIXED")) + principal("all", acl("*")) +
-                   principal("none", acl("or"), acl("orders2", pattern="PREFIXED"), acl("orders", kind="group"), acl("orders", permission="DENY")), "--force")
+                   principal("none", acl("or"), acl("orders2", pattern="PREFIXED"), acl("a", pattern="PREFIXED"), acl("orders", kind="group"),
+                             acl("orders", permission="DENY")), "--force")
         for text, named in ((ours, ["all", "exact", "prefix"]), (topic("orders"), [])):
             out, told = self.apply(text, "--dry-run", "--prune")
             self.assertEqual(out, "")

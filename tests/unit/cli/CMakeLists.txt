@@ -9,6 +9,7 @@ endif()
 if(TARGET kafka_cli_parts)
   kafka_add_test(unit_cli
     SOURCES
+      commands/apply_risks_test.cpp
       commands/client_files_test.cpp
       commands/consume_plan_test.cpp
       commands/copy_checks_test.cpp

@@ -37,6 +37,28 @@ TEST_CASE("a target needs force only if its settings would lose or change record
   CHECK_FALSE(remedy_for("max.message.bytes", "501"));
 }
 
+TEST_CASE("the limits of a target count only under their cleanup policy and against a known source") {
+  const auto with = [](const char* policy, const char* key, const char* limit) {
+    return topic_settings{{"cleanup.policy", policy}, {key, limit}};
+  };
+  const auto remedy_for = [](const topic_settings& source, const topic_settings& target) {
+    findings found;
+    check_settings("t", source, target, 100, found);
+    return only_remedy(found);
+  };
+  for (const auto& [key, applies, other] : {std::array{"retention.ms", "delete", "compact"},
+                                            {"retention.bytes", "delete", "compact"},
+                                            {"delete.retention.ms", "compact", "delete"}}) {
+    CHECK(remedy_for(with(applies, key, "2"), with(applies, key, "1")) == needs::force);
+    CHECK_FALSE(remedy_for(with(other, key, "2"), with(other, key, "1")));
+  }
+  CHECK(remedy_for(with("compact", "retention.ms", "1"), with("delete", "retention.ms", "1")) == needs::force);
+  CHECK_FALSE(remedy_for({}, with("compact", "max.message.bytes", "1")));
+  CHECK(weaker_settings({}, {{future_limit_key, "1"}, {"flush.ms", "1"}}).empty());
+  CHECK(timestamp_limit({{"message.timestamp.type", "LogAppendTime"}, {future_limit_key, "1"}}, future_limit_key) ==
+        INT64_MAX);
+}
+
 TEST_CASE("a target deletes earlier than its source only by the limits that apply to each") {
   const char* const key = GENERATE("retention.ms", "retention.bytes");
   const auto with = [key](const char* policy, const char* limit) {
@@ -68,6 +90,8 @@ TEST_CASE("a copy resumes at its progress and reports what the target would lack
   expect(10, {"t", 0, 30, 9}, 20, needs::repair);
   stored.records = 0;
   expect(0, {"t", 0, 30, 0}, 0, {});
+  stored.may_repeat = true;
+  expect(0, {"t", 0, 30, 11}, 20, needs::force);
 }
 
 TEST_CASE("only settings that make a target less durable or larger than its source are named") {
