@@ -70,7 +70,7 @@ struct guarded_copy : two_clusters {
 
 TEST_CASE_METHOD(guarded_copy, "copy keeps acks=all and the order of retried batches whatever its properties say") {
   words line = GENERATE(words{}, words{"--no-transactions"});
-  for (const char* each : {"acks=1", "enable.idempotence=false", "retries=0", "batch.size=1100",
+  for (const char* each : {"acks=1", "enable.idempotence=false", "retries=0", "max.block.ms=1", "batch.size=1100",
                            "max.in.flight.requests.per.connection=10"})
     line.insert(line.end(), {"--to-property", each});
   for (const char each : {'a', 'b', 'c', 'd'}) source.append("t", 0, {{.value = std::string(1000, each)}});
@@ -79,11 +79,11 @@ TEST_CASE_METHOD(guarded_copy, "copy keeps acks=all and the order of retried bat
     if (one.body_json().find(R"("acks":-1)") == std::string::npos) is_weak = true;
     return one.pass();
   });
-  target.set_service_time(api_key::produce, 20ms);
+  for (const api_key key : {api_key::metadata, api_key::produce}) target.set_service_time(key, 20ms);
   for_target(api_key::produce, {fake_verdict::kind::fail, broker_errc::not_enough_replicas}, 1);
   copy(line);
   CHECK_FALSE(is_weak);
-  CHECK_THAT(said, !Contains("error"));
+  CHECK_THAT(said, !Contains("error") && !Contains("warning"));
   CHECK(target.records("t", 0) == source.records("t", 0));
 }
 
@@ -130,16 +130,18 @@ TEST_CASE_METHOD(guarded_copy, "copy works without transactions after each error
   CHECK(target.end_offset("t", 0) == 2);
 }
 
-TEST_CASE_METHOD(guarded_copy, "copy waits for a transaction coordinator only as long as its timeout") {
+TEST_CASE_METHOD(guarded_copy, "copy waits for a transaction coordinator for its timeout, or else for a minute") {
   reject(target, api_key::find_coordinator, broker_errc::coordinator_not_available);
-  const request wanted = parse_command_line(
-      {"copy", "t", "-b", source.bootstrap_servers(), "--to-brokers", target.bootstrap_servers(), "--timeout", "2"});
+  words line{"copy", "t", "-b", source.bootstrap_servers(), "--to-brokers", target.bootstrap_servers()};
+  const bool has_timeout = GENERATE(true, false);
+  if (has_timeout) line.emplace_back("--timeout=2");
+  const request wanted = parse_command_line(line);
   output out(fileno(stdout));
   interrupts interrupted;
   context work{out, interrupted};
   const auto began = std::chrono::steady_clock::now();
   said = test::errors_of([&] { CHECK_THROWS_WITH(wanted.run(work), Contains("use --no-transactions")); });
-  CHECK(std::chrono::steady_clock::now() - began < 30s);
+  CHECK((std::chrono::steady_clock::now() - began < 60s) == has_timeout);
 }
 
 TEST_CASE_METHOD(guarded_copy, "a follower without transactions that was held up sends nothing after a takeover") {
@@ -149,7 +151,7 @@ TEST_CASE_METHOD(guarded_copy, "a follower without transactions that was held up
       api_key::describe_groups,
       [this](fake_request& one) {
         if (target.end_offset("t", 0) == 0) return one.pass();
-        store({.run = "later", .turn = 1000});
+        store({.run = "0", .turn = 1000});  // listed before the follower's claim
         append("b");
         return one.delay(10s);
       },
@@ -165,6 +167,54 @@ TEST_CASE("copy writes nothing if it cannot fence an earlier run") {
   guarded_copy::reject(both.target, api_key::init_producer_id, broker_errc::transactional_id_authorization_failed);
   CHECK_THAT(both.try_copy(), Contains("cannot stop an earlier run"));
   CHECK(both.target.end_offset("t", 0) == 0);
+}
+
+TEST_CASE("copy without transactions continues after version 0.6.0 although it may not fence") {
+  guarded_copy both("2.8");
+  both.copy();
+  std::string page = copying::encode_page(both.stored_page("0:0"));
+  page.at(page.find('2')) = '1';  // the version
+  both.target.append(guarded_copy::progress, 0, {{.key = both.copy_id + "/0:0", .value = page}});
+  both.append("a");
+  guarded_copy::reject(both.target, api_key::find_coordinator, broker_errc::transactional_id_authorization_failed);
+  both.target.clear_requests();
+  both.copy({"--no-transactions"});
+  CHECK(std::ranges::count(both.target.requests(), api_key::find_coordinator, &recorded_request::key) > 0);
+}
+
+TEST_CASE_METHOD(guarded_copy, "a run that has begun with transactions does not continue without them") {
+  append("a");
+  after_records(api_key::end_txn, {fake_verdict::kind::fail, broker_errc::invalid_producer_id_mapping});
+  after_records(api_key::init_producer_id, {fake_verdict::kind::fail, broker_errc::cluster_authorization_failed});
+  CHECK_THAT(try_copy(), Contains("CLUSTER_AUTHORIZATION_FAILED"));
+}
+
+TEST_CASE_METHOD(guarded_copy, "copy skips the search for a loop only for a missing permission") {
+  const auto code = GENERATE(broker_errc::topic_authorization_failed, broker_errc::invalid_request);
+  source.create_topic(progress);
+  source.control(api_key::list_offsets, [code](fake_request& one) {
+    return one.body_json().find(progress) == std::string::npos ? one.pass() : one.fail(code);
+  });
+  CHECK(try_copy().empty() == (code == broker_errc::topic_authorization_failed));
+}
+
+TEST_CASE_METHOD(guarded_copy, "a follower that has lost all topics sends heartbeats again for a new one") {
+  const auto is_beating = [this] {
+    const std::vector<fake_record> stored = target.records(progress, 0);
+    return !stored.empty() && stored.back().key->starts_with("heartbeat/") && stored.back().value;
+  };
+  bool beats_again = false;
+  std::thread application([&] {
+    test::wait_until(is_beating);
+    source.delete_topic("t");
+    const bool is_silent = test::wait_until(std::not_fn(is_beating));
+    source.create_topic("u");
+    beats_again = is_silent && test::wait_until(is_beating);
+    test::terminate_this_process();
+  });
+  run(source, {"copy", "--pattern", "t|u", "--to-brokers", target.bootstrap_servers(), "--follow-new"});
+  application.join();
+  CHECK(beats_again);
 }
 
 TEST_CASE_METHOD(guarded_copy, "copy times out if an earlier run without transactions keeps writing") {
@@ -243,6 +293,31 @@ TEST_CASE_METHOD(guarded_copy, "a run that is interrupted while it counts record
   CHECK(read(target).empty());
   copy({"-o", "-2"});
   CHECK(read(target) == "bc");
+}
+
+TEST_CASE_METHOD(guarded_copy, "a run after a partial copy is judged by its own range and records") {
+  append("abc");
+  copy({"-o", ":1", "--no-transactions"});
+  SECTION("force skips to the end") {
+    copy({"-o", "newest", "--force"});
+  }
+  SECTION("another writer's equal record is no copy") {
+    target.append("t", 0, {source.records("t", 0).at(1)});
+    CHECK_THAT(try_copy(), Contains("other records"));
+    copy({"--append"});
+    CHECK(read(target) == "abbc");
+  }
+  SECTION("returned records after the range are no obstacle") {
+    target.append("t", 0, {{.value = "X"}});
+    run(target, {"copy", "t", "--to-brokers", source.bootstrap_servers(), "--append", "-o", "1"});
+    copy({"--append", "-o", ":3"});
+    CHECK(read(source) + ' ' + read(target) == "abcX aXbc");
+  }
+  SECTION("a dry run names a group after the range") {
+    commit(source, "g", 3);
+    copy({"--dry-run", "-o", ":2", "-g", "g"});
+    CHECK_THAT(said, Contains("ahead of the copy"));
+  }
 }
 
 TEST_CASE_METHOD(guarded_copy, "copy with append adds no partitions to its target") {
