@@ -102,6 +102,25 @@ TEST_CASE("records after one that expired unsent are sent in order as soon as th
   }
 }
 
+TEST_CASE("a batch that shared an unsent request with an expired one is not overtaken") {
+  producer_config config = brief(acks::leader);
+  config.linger = 500ms;
+  producer_fixture self(config);
+  self.create_topic("t", 2);
+  for (const int partition : {0, 1}) self.send("t", "a", partition);
+  REQUIRE(self.run_until_completed(2));
+  self.client.set_cut_off(true);
+  self.send("t", "expires", 0);
+  for (const char* name : {"b", "c"}) {
+    self.client.run_for(400ms);
+    self.send("t", name, 1);
+  }
+  REQUIRE(self.run_until_completed(3));
+  self.client.set_cut_off(false);
+  REQUIRE(self.run_until_completed(5));
+  CHECK(self.values("t", 1) == strings{"a", "b", "c"});
+}
+
 TEST_CASE("a commit that times out unsent has an unknown outcome, and is sent when the connection is back") {
   producer_config config = brief();
   config.transactional_id = "mover";

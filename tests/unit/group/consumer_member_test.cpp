@@ -706,5 +706,15 @@ TEST_CASE_METHOD(script, "a member whose first join was fenced waits for the nex
   CHECK(self.deadline() == never);
 }
 
+TEST_CASE("a member uses the id that its coordinator has chosen") {
+  script member;
+  member.join_asked();
+  response joined;
+  joined.member_id = std::string("chosen");
+  joined.member_epoch = 1;
+  member.answer(joined);
+  CHECK(member.heartbeat().member_id == "chosen");
+}
+
 }  // namespace
 }  // namespace kafka::group

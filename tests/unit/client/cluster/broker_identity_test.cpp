@@ -167,5 +167,11 @@ TEST_CASE_METHOD(known_cluster, "a client that doubts its metadata connects to a
   CHECK(out.open[0].node_id == 7);
 }
 
+TEST_CASE("without check_cluster, metadata of another cluster is accepted") {
+  broker_directory directory({.check_cluster = false}, {{-1, "bootstrap", 1, {}}}, 7);
+  network_actions out;
+  for (const char* id : {"cluster", "other"}) CHECK_FALSE(directory.on_cluster_id(0, id, 1ms, steady_time{1h}, out));
+}
+
 }  // namespace
 }  // namespace kafka::client

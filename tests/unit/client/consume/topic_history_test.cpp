@@ -94,5 +94,14 @@ TEST_CASE_METHOD(history_of_member, "a member requests the group's assignments i
   CHECK(history.waits_for_rebalance({}) == (has_metadata && committed.back() < 2));
 }
 
+TEST_CASE_METHOD(history_of_member, "a topic counts as newer than the member although another has no metadata") {
+  observe({});
+  observe({"unknown"});
+  report_committed({});
+  history.on_assigned("t", view, offsets);
+  report_committed({0, 2});
+  CHECK(assign().causes.at(second) == start_cause::added);
+}
+
 }  // namespace
 }  // namespace kafka::client

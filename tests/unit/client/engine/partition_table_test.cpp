@@ -370,5 +370,16 @@ TEST_CASE_METHOD(table_of_member, "a loop that goes back without processed range
   CHECK(table.offsets_of({first}, progress_stage::processed).at(first).metadata.empty());
 }
 
+TEST_CASE_METHOD(table_of_member, "a loop's processed ranges are not committed once all records are processed") {
+  assigned_partition& one = table.add(first, {0}, 1);
+  one.log.topic_id = uuid{{1}};
+  poll(0, 9);
+  table.advance(first, one.seek_version, {.processed = progress_mark{2}, .beyond = processed_ranges{{{11, 20}}, 0}});
+  const auto metadata = [&] { return table.offsets_of({first}, progress_stage::processed).at(first).metadata; };
+  REQUIRE_FALSE(metadata().empty());
+  table.mark_processed();
+  CHECK(metadata().empty());
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -120,5 +120,15 @@ TEST_CASE_METHOD(held_locks, "an acknowledgement fails with the first reason for
   CHECK(context.out.decided.at(0).failure == client_errc::connection_lost);
 }
 
+TEST_CASE_METHOD(held_locks, "an acknowledgement that succeeds after a timeout has no unknown outcome") {
+  accept(0);
+  for (const error& result : {error(broker_errc::request_timed_out), error()}) {
+    REQUIRE(send() == "0");
+    respond(result);
+  }
+  CHECK_FALSE(context.out.decided.at(0).failure);
+  CHECK(context.out.decided.at(0).failure.outcome() == error().outcome());
+}
+
 }  // namespace
 }  // namespace kafka::client
