@@ -320,7 +320,7 @@ rd_kafka_error_t* rebalancer::assign(const rd_kafka_topic_partition_list_t* whic
 }
 
 steady_time rebalancer::tick(steady_time now) {
-  // The last callback may take as long as it needs, and its commit must find the member in its group.
+  // The last callback counts as polling, because its commit must find the member in its group.
   const bool is_parting = question_ && (is_closing() || topics_.is_empty());
   if (is_parting && question_->served_by != std::thread::id()) {
     context_.engine().report_poll();
