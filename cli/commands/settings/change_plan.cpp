@@ -251,8 +251,11 @@ class planner {
       }
     }
     // Between two requests, an ALLOW must not outlast the DENY that restricted it.
-    std::ranges::stable_partition(changes_of(stage::remove_acls),
-                                  [](const change& each) { return each.acl.permission == acl_permission::allow; });
+    std::vector<change>& removals = changes_of(stage::remove_acls);
+    std::vector<change> denials;
+    for (change& each : std::exchange(removals, {}))
+      (each.acl.permission == acl_permission::allow ? removals : denials).push_back(std::move(each));
+    removals.insert(removals.end(), denials.begin(), denials.end());
   }
 
   std::vector<change>& changes_of(stage step) { return plan_.stages[static_cast<std::size_t>(step)]; }
