@@ -40,6 +40,7 @@ constexpr failed_seed failed_seeds[] = {
     {"group", 1232304645},        // an explicit commit within a poll that spans a truncation
     {"group", 1798770001859},     // run_parallel pauses while its processed ranges span a leader change
     {"group", 1798794005598},     // a new partition goes to a member that has crashed
+    {"group", 1798956175754},     // a poll loop commits each record of its backlog after an outage
     {"copy", 1798901318},         // the target is recreated between the lookup of its end and its scan
     {"copy", 1798902292},         // a run exits before the markers of its last commit are written
     {"copy", 1798902487},         // another run writes its first records during the checks

@@ -130,6 +130,7 @@ class blocking_member final : public group_member {
       commit_failure = timed({name_, " commits"}, 5s, [&] {
         !is_complete || commit_failure || chance(50) ? client_->commit(5s) : client_->commit(found, 5s);
       });
+      if (!commit_failure) ++awaited_commits_;
       report(commit_failure);
     }
   }

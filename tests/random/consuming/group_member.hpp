@@ -86,6 +86,8 @@ class group_member {
   [[nodiscard]] bool has_failed_to_close() const { return has_failed_to_close_; }
   /// How many errors its polls, loops and commits have reported.
   [[nodiscard]] int reports() const { return reports_; }
+  /// How many successful commits its poll loop has requested and waited for.
+  [[nodiscard]] std::uint64_t awaited_commits() const { return awaited_commits_; }
   /// From the consumer's metrics. Only for a reliable member that has partitions and has not been stopped.
   [[nodiscard]] virtual std::uint64_t successful_commits() const = 0;
 
@@ -114,6 +116,7 @@ class group_member {
   consumer_config config_ = any_consumer(plan_.cluster, name_);
   std::atomic<bool> must_subscribe_ = true;
   std::atomic<bool> has_failed_to_close_ = false;
+  std::atomic<std::uint64_t> awaited_commits_ = 0;
 
  private:
   void listen();

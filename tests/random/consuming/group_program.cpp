@@ -208,13 +208,14 @@ class group_program {
       broken("unreported-commits", {"all commits fail, and the member reports nothing"});
     const bool recovers = chance(50);
     if (recovers) {
-      const std::uint64_t before = last.successful_commits();
+      const auto unawaited = [&] { return last.successful_commits() - last.awaited_commits(); };
+      const std::uint64_t before = unawaited();
       const millis began = now();
       cluster_.remove_control(outage);
       reaches_end(1min);
       // An automatic commit may wait for session_timeout. The number of the others must not depend on the records.
       const auto automatic = (last.config().session_timeout + now() - began) / last.config().auto_commit_interval;
-      const auto commits = static_cast<std::int64_t>(last.successful_commits() - before);
+      const auto commits = static_cast<std::int64_t>(unawaited() - before);
       if (commits > 8 + automatic) broken("accumulated-commits", {commits, " complete after the outage"});
     }
     members_.back().thread.request_stop();
