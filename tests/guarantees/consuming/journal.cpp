@@ -76,9 +76,11 @@ void journal::note_old_offsets(const fake_request& commit) {
     if (found == logs_.end() || std::ranges::count(deleted_topics_, partition.topic) == 0) continue;
     partition_log& log = found->second;
     // A transaction has the offsets of all records that the application had in hand.
-    const auto since = commit.key() == api_key::txn_offset_commit ? log.old_record_at : log.created_at;
-    if (std::chrono::steady_clock::now() > since + commit_race_max || std::cmp_less_equal(offset, log.progress))
-      continue;
+    const bool is_transactional = commit.key() == api_key::txn_offset_commit;
+    const bool has_old_record = is_transactional && std::exchange(log.after_old_record, {}) == offset;
+    const auto since = is_transactional ? log.old_record_at : log.created_at;
+    const bool is_late = std::chrono::steady_clock::now() > since + commit_race_max;
+    if ((is_late && !has_old_record) || std::cmp_less_equal(offset, log.progress)) continue;
     note(text("a commit by name has the old offset ", offset, " for ", partition));
     log.old_offsets.insert(offset);
   }
@@ -319,6 +321,7 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   partition_log& log = found->second;
   if (offset >= std::ssize(log.entries) || log.entries[static_cast<std::size_t>(offset)].value != value) {
     // It was fetched before its deletion, or before a failover.
+    log.after_old_record = offset + 1;
     for (auto& [other, its_log] : logs_) {
       if (other.topic == partition.topic) its_log.old_record_at = std::chrono::steady_clock::now();
     }

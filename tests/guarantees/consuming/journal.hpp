@@ -117,6 +117,8 @@ class journal {
     std::chrono::steady_clock::time_point created_at = std::chrono::steady_clock::now();
     /// When an application last processed a record of the topic that this one has replaced.
     std::chrono::steady_clock::time_point old_record_at = created_at;
+    /// The offset after the last such record in this partition, until a transaction has sent offsets for it.
+    std::optional<std::int64_t> after_old_record;
     /// Offsets of that topic, from commits by name that the client could not have held back.
     std::set<std::int64_t> old_offsets;
     /// An application has started at such an offset, which may lie beyond the end.
