@@ -340,6 +340,8 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
 void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::int32_t node_id, steady_time now,
                                   broker_plan& out) {
   if (sequenced_) {
+    KAFKA_ASSERT(identity_.ready() && !state.line.is_busy_with_other(identity_.producer_id()),
+                 "a batch is sent only with the current producer id");
     if (state.line.under_way() == 0 && now - state.acknowledged_at > rest_max) state.line.begin_anew();
     state.line.use(identity_.producer_id(), identity_.epoch());
   }
