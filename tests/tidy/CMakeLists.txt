@@ -39,3 +39,8 @@ tidy_check(the_api_reference_describes_the_main_classes_and_has_no_broken_link
   ${cached} --reads . --runs doxygen cmark-gfm -- ${python} "${PROJECT_SOURCE_DIR}/tests/readme/reference_test.py")
 
 include(public_headers.cmake)
+
+# Never built: it gives the linter a command for the switch of scripts/mutants.
+add_library(mutant_switch OBJECT EXCLUDE_FROM_ALL ${PROJECT_SOURCE_DIR}/tests/mutants/switch_check.cpp)
+target_compile_features(mutant_switch PRIVATE cxx_std_20)
+target_include_directories(mutant_switch PRIVATE ${PROJECT_SOURCE_DIR}/tests)
