@@ -2,6 +2,7 @@
 # Finds what the library stands on, tells what was decided and why, and puts KAFKA_WITH_X=0|1 on asio_kafka_internal.
 
 option(KAFKA_WITH_ZLIB "gzip compression (zlib)" ON)
+option(KAFKA_WITH_LIBDEFLATE "Compress gzip with libdeflate, which is faster; zlib still decompresses" OFF)
 option(KAFKA_WITH_LZ4 "lz4 compression" ON)
 option(KAFKA_WITH_ZSTD "zstd compression" ON)
 set(KAFKA_WITH_SNAPPY AUTO CACHE STRING "snappy compression: ON (required), OFF, or AUTO (when found)")
@@ -124,6 +125,13 @@ set(KAFKA_FIND_PACKAGES "")
 set(KAFKA_PC_REQUIRES "")
 set(KAFKA_DEBIAN_PACKAGES libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev)
 kafka_dependency(ZLIB "gzip" PACKAGE ZLIB TARGET ZLIB::ZLIB PC zlib HINT zlib1g-dev BUILT_AS zlibstatic zlib)
+if(KAFKA_WITH_LIBDEFLATE)
+  if(NOT KAFKA_WITH_ZLIB)
+    message(FATAL_ERROR "asio-kafka: KAFKA_WITH_LIBDEFLATE needs KAFKA_WITH_ZLIB, because zlib decompresses")
+  endif()
+  kafka_dependency(LIBDEFLATE "faster gzip" PACKAGE libdeflate TARGET libdeflate::libdeflate PC libdeflate HINT libdeflate-dev
+    BUILT_AS libdeflate_static libdeflate_shared)
+endif()
 kafka_dependency(LZ4 "lz4" PACKAGE lz4 TARGET LZ4::lz4 PC liblz4 HINT liblz4-dev BUILT_AS lz4_static lz4::lz4 lz4 lz4_shared)
 kafka_dependency(ZSTD "zstd" PACKAGE zstd TARGET zstd::libzstd PC libzstd HINT libzstd-dev
   BUILT_AS libzstd_static zstd::libzstd_static libzstd zstd zstd::libzstd_shared libzstd_shared)

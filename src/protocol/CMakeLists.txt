@@ -4,6 +4,7 @@ kafka_sources(asio_kafka_fast GROUP bytes
   codec.cpp
   compression/compression.cpp
   compression/compression_gzip.cpp
+  compression/compression_libdeflate.cpp
   compression/compression_lz4.cpp
   compression/compression_snappy.cpp
   compression/compression_zstd.cpp

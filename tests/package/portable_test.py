@@ -121,8 +121,8 @@ class Files(Case):
 
     def test_each_part_has_its_licence(self):
         sizes = {file.stem: file.stat().st_size for file in self.package.glob("share/doc/asio-kafka/licences/*")}
-        self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libstdc++", "lz4", "openssl", "protobuf", "snappy",
-                                      "yaml-cpp", "zlib", "zstd"})
+        self.assertEqual(set(sizes), {"asio-kafka", "boost", "cli11", "libdeflate", "libstdc++", "lz4", "openssl", "protobuf",
+                                      "snappy", "yaml-cpp", "zlib", "zstd"})
         self.assertGreater(min(sizes.values()), 500)
 
     def test_without_micromamba_the_script_says_how_to_get_it(self):

@@ -26,7 +26,7 @@ _LAW = (
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system", "version"), system=())),
-    (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "lz4", "zstd", "snappy", "zdict"))),
+    (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "libdeflate", "lz4", "zstd", "snappy", "zdict"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
     (r"src/client/(async/|facade/async)", dict(ours=("base", "io", "protocol", "group", "client"), boost=("asio", "system"), system=())),
     (r"src/client/(runtime/|diagnosis/diagnose\.|facade/password_salting)", dict(ours=("base", "io", "protocol", "group", "client", "net"), boost=(), system=())),
@@ -85,7 +85,8 @@ _PUBLIC_BY_FLOOR = (
     (r"src/fake/", ("fake_cluster",)),
 )
 _SYSTEM = (
-    ("zlib", r"zlib\.h"), ("lz4", r"lz4\w*\.h"), ("zstd", r"zstd\w*\.h"), ("zdict", r"zdict\.h"), ("snappy", r"snappy[\w-]*\.h"),
+    ("zlib", r"zlib\.h"), ("libdeflate", r"libdeflate\.h"),
+    ("lz4", r"lz4\w*\.h"), ("zstd", r"zstd\w*\.h"), ("zdict", r"zdict\.h"), ("snappy", r"snappy[\w-]*\.h"),
     ("intrin", r"\w*intrin\.h|arm_acle\.h|sys/auxv\.h|cpuid\.h"), ("openssl", r"openssl/.*"), ("CLI", r"CLI/.*"),
     ("posix", r"(sys|linux|netinet|arpa|net)/.*|(unistd|netdb|fcntl|poll|signal|pthread|termios|dirent)\.h"),
     ("catch", r"catch2/.*"), ("protobuf", r"google/protobuf/.*"),
@@ -156,7 +157,7 @@ def include_law(tree):
 _SYSTEM_FOLDERS = r"(src|src/rdkafka|cli|bench/program)/system/|src/rdkafka/(launcher|librdkafka)/"
 # Public headers cannot include src/system, so these have the few conditions that they need.
 _PUBLIC_CONDITIONS = r"include/kafka/(language|async_abi|types)\.hpp"
-_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf|yaml-cpp)/.*|(zlib|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
+_PORTABLE_HEADER = r"\w+|(kafka|librdkafka|boost|openssl|CLI|google/protobuf|yaml-cpp)/.*|(zlib|libdeflate|lz4\w*|zstd\w*|zdict|snappy[\w-]*)\.h"
 _UNPORTABLE_WORDS = (
     # Reserved names cover built-ins, __attribute__, __int128, and the macros of systems, processors and compilers.
     (r"\b(?!__(VA_ARGS|VA_OPT|FILE|LINE|func)__\b)(__\w+|_Pragma\b)", "belongs to a compiler or a system"),

@@ -79,7 +79,9 @@ error compress(compression codec, int level, std::span<const std::byte> input, g
       out.append(input);
       return {};
     case compression::gzip:
-#if KAFKA_WITH_ZLIB
+#if KAFKA_WITH_LIBDEFLATE
+      return codec::gzip_compress_with_libdeflate(level, input, out);
+#elif KAFKA_WITH_ZLIB
       return codec::gzip_compress(level, input, out);
 #else
       break;

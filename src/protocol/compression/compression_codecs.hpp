@@ -12,6 +12,9 @@
 #ifndef KAFKA_WITH_ZLIB
 #define KAFKA_WITH_ZLIB 0
 #endif
+#ifndef KAFKA_WITH_LIBDEFLATE
+#define KAFKA_WITH_LIBDEFLATE 0
+#endif
 #ifndef KAFKA_WITH_SNAPPY
 #define KAFKA_WITH_SNAPPY 0
 #endif
@@ -65,6 +68,9 @@ class bounded_output {
 #if KAFKA_WITH_ZLIB
 [[nodiscard]] error gzip_compress(int level, std::span<const std::byte> input, growable_buffer& out);
 [[nodiscard]] error gzip_decompress(std::span<const std::byte> input, bounded_output& out);
+#endif
+#if KAFKA_WITH_LIBDEFLATE
+[[nodiscard]] error gzip_compress_with_libdeflate(int level, std::span<const std::byte> input, growable_buffer& out);
 #endif
 #if KAFKA_WITH_SNAPPY
 [[nodiscard]] error snappy_compress(std::span<const std::byte> input, growable_buffer& out);
