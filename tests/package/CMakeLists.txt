@@ -3,6 +3,10 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME package/the_demo_says_what_to_install COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/demo_test.py")
 set_tests_properties(package/the_demo_says_what_to_install PROPERTIES LABELS package TIMEOUT 300)
 
+add_test(NAME package/a_release_needs_a_clean_commit_and_has_reproducible_sources
+  COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/release_test.py")
+set_tests_properties(package/a_release_needs_a_clean_commit_and_has_reproducible_sources PROPERTIES LABELS package TIMEOUT 300)
+
 file(READ "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json" port)
 string(JSON port_version GET "${port}" version)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json")
@@ -72,6 +76,7 @@ function(refuses name message)
 endfunction()
 refuses(all_missing_packages_are_named_at_once "apt-get install libboost[0-9.]*-dev zlib1g-dev liblz4-dev"
   -DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON -DCMAKE_DISABLE_FIND_PACKAGE_ZLIB=ON -DCMAKE_DISABLE_FIND_PACKAGE_lz4=ON)
+refuses(libdeflate_is_refused_without_zlib "KAFKA_WITH_LIBDEFLATE needs KAFKA_WITH_ZLIB" -DKAFKA_WITH_LIBDEFLATE=ON -DKAFKA_WITH_ZLIB=OFF)
 if(KAFKA_HAVE_LZ4)  # any name of a shared library does
   refuses(one_file_is_not_built_with_a_shared_library "KAFKA_STATIC needs lz4 as a static library"
     -DKAFKA_STATIC=ON -Dlz4_LIBRARY=/lib/liblz4.so)
