@@ -106,7 +106,7 @@ def run_job(arguments: argparse.Namespace) -> Iterator[Summary]:
     # The jars cannot be downloaded in the namespace.
     subprocess.run([BENCH.parent / "scripts" / "broker", "fetch", "--version", arguments.version], stdout=subprocess.DEVNULL, check=True)
     for producers in arguments.producers:
-        yield row(producers, in_turns(JOB, clients, arguments.production_runs, partial(measure, arguments, producers)))
+        yield row(producers, in_turns(JOB, clients, 1, partial(measure, arguments, producers)))
 
 
 if __name__ == "__main__":
