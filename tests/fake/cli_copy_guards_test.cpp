@@ -382,6 +382,74 @@ TEST_CASE_METHOD(guarded_copy, "the way back finds its unlisted records among th
   CHECK(read(target) == "Xa");
 }
 
+TEST_CASE_METHOD(guarded_copy,
+                 "the way back repeats no unlisted record after retention has deleted skipped originals") {
+  const words line{"--append", "-o", "newest"};
+  const bool starts_before_originals = GENERATE(false, true);
+  const std::int64_t deleted_before = GENERATE(0, 1), deleted_after = GENERATE(1, 2);
+  CAPTURE(starts_before_originals, deleted_before, deleted_after);
+  if (starts_before_originals) copy(line);
+  target.append("t", 0, {{.value = "X"}, {.value = "Y"}});
+  copy(line);
+  run(target, {"copy", "t", "--to-brokers", source.bootstrap_servers()});
+  append("ab");
+  target.delete_records_before("t", 0, deleted_before);
+  leave_unlisted(line);
+  target.delete_records_before("t", 0, deleted_after);
+  append("c");
+  copy(line);
+  CHECK(read(target) ==
+        std::string(deleted_before == 0 ? "XYabc" : "XYXabc").substr(static_cast<std::size_t>(deleted_after)));
+}
+
+TEST_CASE_METHOD(guarded_copy, "copy with append loses nothing and warns if retention has deleted unlisted records") {
+  append("ab");
+  leave_unlisted({"--append"});
+  const std::int64_t deleted = GENERATE(1, 2);
+  target.delete_records_before("t", 0, deleted);
+  append("c");
+  copy({"--append"});
+  CHECK_THAT(said, Contains("may get some records twice"));
+  CHECK(read(target) == (deleted == 1 ? "babc" : "abc"));
+}
+
+TEST_CASE_METHOD(guarded_copy, "a replay or restore is not refused for records that came from its target") {
+  append("ab", 2000);
+  SECTION("to another name") {
+    source.create_topic("parked", 1, {.configs = {{"retention.ms", "-1"}}});
+    const words replay{"copy", "parked", "--to-topic", "t", "--append"};
+    for (const words& line : {replay, words{"copy", "t", "--to-topic", "parked"}, replay}) run(source, line);
+    CHECK(read(source) == "abab");
+  }
+  SECTION("of a range of time") {
+    copy();
+    run(target, {"copy", "t", "--to-brokers", source.bootstrap_servers(), "--append", "-o", "@1000:3000"});
+    CHECK(read(source) == "abab");
+  }
+  SECTION("by a copy without append that mirrors the replayed topic") {
+    copy();
+    run(target, {"copy", "t", "--to-brokers", source.bootstrap_servers(), "--append"});
+    copy();
+    CHECK(read(target) == "abab");
+  }
+}
+
+TEST_CASE_METHOD(guarded_copy, "copy without transactions stores the progress of other topics when one is rejected") {
+  append("a");
+  // Another codec has another producer, so no request has both topics.
+  producer({.bootstrap_servers = source.bootstrap_servers(), .compression = compression::lz4})
+      .send("z", "", std::string(1000, 'z'));
+  for_target(api_key::produce, {fake_verdict::kind::fail, broker_errc::invalid_record});
+  // Unlisted records could not be found, and would be repeated.
+  target.control(api_key::fetch, [this](fake_request& one) {
+    const auto id = target.topic_id("z");
+    const bool reads_z = id && one.body_json().find(id->str()) != std::string::npos;
+    return reads_z ? one.fail(broker_errc::topic_authorization_failed) : one.pass();
+  });
+  CHECK(try_copy({"-t", "z", "--no-transactions"}) == "gave up 1 of 2 topics: t");
+  CHECK(target.records("z", 0) == source.records("z", 0));
+}
+
 TEST_CASE_METHOD(guarded_copy, "an unknown record after unlisted ones stops a copy unless its source is compacted") {
   append("a");
   leave_unlisted();

@@ -156,7 +156,7 @@ void copy_session::copy(const record_view& record, const destination& to) {
       part.page.next = std::max(part.page.next, std::min(record.offset(), part.end));
     return;
   }
-  if (to.topic->forwarded.contains(record)) {
+  if (to.topic->forwarded.contains(record, to.topic->forwarded.oldest_original(record.partition()))) {
     if (!std::exchange(part.has_skipped_forwarded, true))
       job_.warn("skipping the records of " + to.topic->source.name + " that were copied there from the target");
     part.page.leader_epoch = -1;  // so that the next run continues after them

@@ -166,6 +166,7 @@ std::string encode_page(const progress_page& page) {
                {"runs", encode_runs(page)}});
   text.pop_back();
   if (page.repeats_end > 0) text.insert(text.size() - 1, R"(,"repeats":)" + std::to_string(page.repeats_end));
+  if (page.skips_from) text.insert(text.size() - 1, R"(,"skips_from":)" + std::to_string(*page.skips_from));
   return text;
 }
 
@@ -193,6 +194,7 @@ progress_page decode_page(std::string_view text) {
                      .others_from = version == 1 ? -1 : number_in<std::int64_t>(json, "others_from", -1),
                      .repeats_end = json.find("repeats") ? number_in(json, "repeats") : 0,
                      .version = version};
+  if (json.find("skips_from")) page.skips_from = number_in(json, "skips_from");
   if (page.from < page.begin || page.next < page.from) reject_member("from");
   decode_runs(json.text_of("runs"), page);
   return page;

@@ -67,6 +67,8 @@ struct progress_page {
   std::int64_t others_from = -1;
   /// The target offset after the last record of a failed run that the copy writes a second time; 0: there is none.
   std::int64_t repeats_end = 0;
+  /// The last run without transactions has skipped the copies of the target's records from this offset on.
+  std::optional<std::int64_t> skips_from = {};
   /// Of the text that it was read from.
   std::int64_t version = format_version;
 

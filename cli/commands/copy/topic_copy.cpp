@@ -5,13 +5,18 @@
 
 namespace kafka::cli::copying {
 
-bool forwarded_records::contains(const record_view& record) const {
-  if (!originals.contains(record.partition())) return false;
-  const auto [oldest, unlisted] = originals.at(record.partition());
+std::optional<std::int64_t> forwarded_records::oldest_original(std::int32_t partition) const {
+  const auto found = originals.find(partition);
+  return found == originals.end() ? std::nullopt : std::optional(found->second.first);
+}
+
+bool forwarded_records::contains(const record_view& record, std::optional<std::int64_t> oldest) const {
+  if (!oldest || !originals.contains(record.partition())) return false;
+  const std::int64_t unlisted = originals.at(record.partition()).second;
   const auto run = runs.upper_bound({record.partition(), record.offset()});
   if (run != runs.end() && run->first.first == record.partition() && run->second.target <= record.offset())
-    return run->second.source + record.offset() - run->second.target >= oldest;
-  return unlisted >= oldest && producers.contains(record.batch().producer_id);
+    return run->second.source + record.offset() - run->second.target >= *oldest;
+  return unlisted >= *oldest && producers.contains(record.batch().producer_id);
 }
 
 bool topic_copy::has_open_records() const noexcept {

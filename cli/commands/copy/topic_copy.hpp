@@ -62,8 +62,10 @@ struct forwarded_records {
   /// By partition: where the log of the originals begins, and where the unlisted ones do.
   std::map<std::int32_t, std::pair<std::int64_t, std::int64_t>> originals;
 
-  /// False if the original may be deleted, because the record would then be lost.
-  [[nodiscard]] bool contains(const record_view& record) const;
+  /// Where the log of the originals begins. Copies of earlier ones are not skipped, because they would then be lost.
+  [[nodiscard]] std::optional<std::int64_t> oldest_original(std::int32_t partition) const;
+  /// Whether it is the copy of a record at or after the offset `oldest`.
+  [[nodiscard]] bool contains(const record_view& record, std::optional<std::int64_t> oldest) const;
 };
 
 /// README.md has a diagram.

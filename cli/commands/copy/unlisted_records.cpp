@@ -20,7 +20,11 @@ class tail_comparison {
   void add(unlisted_tail& tail) {
     const progress_page& page = tail.match.page;
     tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
-    if (tail.target_log.from > page.target_end()) return give_up(tail, "the target has deleted records of that run");
+    if (tail.target_log.from > page.target_end()) {
+      give_up(tail, "the target has deleted records of that run");
+      // With --append, they may all be other writers' records, and no group's offset depends on the match.
+      if (!page.is_appended) return;
+    }
     entries_[{tail.topic->source.name, page.partition}].tail = &tail;
   }
 
@@ -60,7 +64,7 @@ class tail_comparison {
         *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
   }
 
-  /// For a tail that cannot be compared, whose records are therefore all copied again.
+  /// For a tail that cannot be compared as a whole, whose records may therefore all be copied again.
   void give_up(unlisted_tail& tail, const std::string& cause) {
     progress_page& page = tail.match.page;
     // Its first offset may be a marker.
@@ -82,8 +86,9 @@ class tail_comparison {
   void read_targets() {
     partition_spans spans;
     for (const auto& [where, each] : entries_) {
-      spans[{each.tail->topic->target.name, where.partition}] = {each.tail->match.page.target_end(),
-                                                                 each.tail->target_log.to};
+      const offset_span log = each.tail->target_log;
+      spans[{each.tail->topic->target.name, where.partition}] = {std::max(each.tail->match.page.target_end(), log.from),
+                                                                 log.to};
     }
     std::size_t count = 0;
     const auto note = [&](const topic_partition& where, const record_view& record) {
@@ -121,7 +126,8 @@ class tail_comparison {
     const auto note = [&](const topic_partition& where, const record_view& record) {
       entry& each = entries_.at(where);
       const progress_page& page = each.tail->match.page;
-      if (each.tail->topic->forwarded.contains(record)) return true;
+      // Retention may have deleted more originals since that run chose what to skip.
+      if (each.tail->topic->forwarded.contains(record, page.skips_from)) return true;
       if (page.time_to >= 0 && (record.timestamp() < page.time_from || record.timestamp() >= page.time_to)) {
         each.has_omitted = true;
         return true;

@@ -42,9 +42,11 @@ void writer_set::start() {
   for (topic_copy* topic : topics_) {
     topic->open_bytes = 0;
     topic->pages_codec.reset();
-    for (auto& [number, part] : topic->partitions)
+    for (auto& [number, part] : topic->partitions) {
       part.page.may_repeat =
           part.has_unlisted || (!*job_.uses_transactions && (job_.options.follows || part.page.next < part.end));
+      if (part.page.may_repeat) part.page.skips_from = topic->forwarded.oldest_original(number);
+    }
   }
   commit();
   job_.advance(job_.in_stage(topic_stage::held), topic_stage::started);

@@ -60,6 +60,14 @@ TEST_CASE("a page has the member for repeats only if there are some") {
   CHECK(encode_page({.repeats_end = 7}) == text);
 }
 
+TEST_CASE("a page has the member for skipped copies only if its run skips some") {
+  std::string text = encode_page({});
+  CHECK_FALSE(decode_page(text).skips_from);
+  text.insert(text.size() - 1, R"(,"skips_from":0)");
+  CHECK(decode_page(text).skips_from == 0);
+  CHECK(encode_page({.skips_from = 0}) == text);
+}
+
 TEST_CASE("a page that ends with skipped records is stored with an empty sequence after them") {
   const progress_page page{.next = 9, .records = 2, .is_appended = true, .runs = {{0, 0, 2}}};
   CHECK(encode_page(page).find(R"("0 0 2 7 0 0")") != std::string::npos);
