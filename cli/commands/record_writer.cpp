@@ -74,14 +74,15 @@ void record_writer::commit_for(const std::string& group) {
 }
 
 bool record_writer::passes(const shown_record& record) {
-  const std::string_view of_key = schemas_.registry_failure(record, commits_rejected_, false);
-  const std::string_view of_value = schemas_.registry_failure(record, false, commits_rejected_);
+  const std::string_view of_key = commits_rejected_ ? schemas_.key_failure(record) : std::string_view();
+  const std::string_view of_value = commits_rejected_ ? schemas_.value_failure(record) : std::string_view();
   if (const auto verdict = finder_->passes(record, schemas_.value_codec(record), !of_key.empty(), !of_value.empty()))
     return *verdict;
-  throw unfiltered_record("stopped at " + to_string(topic_partition{std::string(record.topic), record.partition}) +
-                          " offset " + std::to_string(record.offset) +
-                          " without committing it, because the filter needs its schema: " +
-                          std::string(of_value.empty() ? of_key : of_value) + "; --no-registry filters the raw bytes");
+  throw unfiltered_record(
+      "stopped at " + to_string(topic_partition{std::string(record.topic), record.partition}) + " offset " +
+      std::to_string(record.offset) + " without committing it, because the filter needs its schema: " +
+      std::string(of_value.empty() ? of_key : of_value) + "; --no-registry filters the raw bytes" +
+      (of_value.empty() ? "; if only the keys have no schema, as with integers, use --decode-keys-with cat" : ""));
 }
 
 void record_writer::finish() {

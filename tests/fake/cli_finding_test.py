@@ -80,6 +80,34 @@ class Finding(SchemaTest):
         self.registry.intercept = lambda _: (401, {})
         self.assertEqual(self.consume(*self.url, "-g", "integers", "--grep", "ERROR")[0], ["ERROR"])
 
+    def test_a_binary_key_does_not_stop_a_group_after_plain_keys_of_its_size(self):
+        for plain, like_frame in (((1).to_bytes(8, "big"), (1 << 40).to_bytes(8, "big")), (b"\xfe" * 16, b"\0" + b"\xfe" * 15)):
+            self.send(b"INFO", key=plain)
+            self.send(b"INFO", b"ERROR", key=like_frame)
+        self.registry.intercept = lambda _: (401, {})
+        self.assertEqual(self.consume(*self.url, "-g", "binary", "--grep", "ERROR")[0], ["ERROR"] * 2)
+
+    def test_a_large_integer_key_does_not_stop_a_group_if_the_registry_fails_after_denying_an_earlier_id(self):
+        value = frame(self.registry.add("v", PAY), PAY_BYTES)
+        for number in (7, 8):
+            self.send(value, key=(number << 24).to_bytes(8, "big"))
+        self.registry.intercept = lambda request: (401, {}) if "/ids/8" in request.path else None
+        self.assertEqual(self.consume(*self.url, "-g", "denied", "--grep", "absent")[0], [])
+
+    def test_a_key_that_may_have_a_schema_stops_a_group_and_the_advice_continues_it(self):
+        integer, with_schema = (1).to_bytes(8, "big"), frame(self.registry.add("k", '"string"'), b"\x04ab")
+        self.registry.intercept = lambda request: (401, {}) if "/ids/8" in request.path else None
+        for number, earlier in enumerate(((), (b"order-12",), (integer * 2,), (integer, with_schema))):
+            self.name = f"keys-{number}"
+            self.run_cli("topics", "create", self.name, "--partitions", "1")
+            for key in (*earlier, (8 << 24).to_bytes(8, "big")):
+                self.send(b"INFO", key=key)
+            self.send(b"ERROR")
+            search = (*self.url, "-g", self.name, "--grep", "ERROR")
+            told = self.run_cli("consume", self.name, "-e", *search, code=1)[1]
+            self.assertRegex(told, f"offset {len(earlier)} without committing it.*use --decode-keys-with cat")
+            self.assertEqual(self.consume(*search, "--decode-keys-with", "cat")[0], ["ERROR"])
+
     def test_avro_keys_and_values_are_compared_after_decoding(self):
         value, text = frame(self.registry.add("v", PAY), PAY_BYTES), self.registry.add("k", '"string"')
         for key in (b"\x02k", b'\x04k"', b"\x7e"):

@@ -129,6 +129,24 @@ bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, st
   return true;
 }
 
+std::string_view record_decoder::failure_of(part& of, const shown_record& record, bytes_view data,
+                                            std::string_view description) {
+  const std::string_view failure = description == undecoded_schema ? of.registry_failure : std::string_view();
+  if (of.is_required || !of.is_wanted) return failure;
+  auto topic = of.topics.find(record.topic);
+  if (topic == of.topics.end()) topic = of.topics.try_emplace(std::string(record.topic)).first;
+  auto& [has_schema, plain_sizes] = topic->second;
+  has_schema = has_schema || description.starts_with('{');
+  if (has_schema) return failure;
+  if (!failure.empty())
+    return plain_sizes.contains(data.size()) && !record.headers.find(of.header) ? std::string_view() : failure;
+  // Text says nothing, because its writers may have moved to a schema. Nor does long data, whose size varies.
+  constexpr std::size_t plain_size_max = 32;
+  const auto is_binary = [](unsigned char each) { return each < '\t' || each > 0xF4; };
+  if (data.size() <= plain_size_max && std::ranges::any_of(data.view(), is_binary)) plain_sizes.insert(data.size());
+  return {};
+}
+
 bool record_decoder::decode_with_file(part& of, std::string_view data, const std::optional<registry::frame>& frame) {
   const bool is_protobuf = of.file_type == registry::schema_type::protobuf;
   const auto decode_as = [&](bool is_bare) {

@@ -55,10 +55,13 @@ class record_decoder {
   [[nodiscard]] const payload_codec* value_codec(const shown_record& record) const noexcept {
     return record.value_schema.starts_with('{') ? value_.described_codec : nullptr;
   }
-  /// For the last record: the failure of the registry that left one of these parts undecoded, or else empty.
-  [[nodiscard]] std::string_view registry_failure(const shown_record& record, bool of_key, bool of_value) const {
-    if (of_key && record.key_schema == undecoded_schema && !key_.registry_failure.empty()) return key_.registry_failure;
-    return of_value && record.value_schema == undecoded_schema ? value_.registry_failure : std::string_view();
+  /// For the last record: the failure of the registry that left its key, or its value, undecoded. Empty if the topic's
+  /// earlier records show that it only looks like a schema id, so call these for every record.
+  [[nodiscard]] std::string_view key_failure(const shown_record& record) {
+    return failure_of(key_, record, record.key, record.key_schema);
+  }
+  [[nodiscard]] std::string_view value_failure(const shown_record& record) {
+    return failure_of(value_, record, record.value, record.value_schema);
   }
 
  private:
@@ -74,6 +77,12 @@ class record_decoder {
     std::chrono::seconds backoff = {};
     /// Whether the registry has failed to say if it has the schema.
     bool is_unavailable = false;
+  };
+  /// What the keys, or the values, of a topic have been so far.
+  struct topic_data {
+    bool has_schema = false;
+    /// Of binary data without a schema, such as integers and UUIDs.
+    std::set<std::size_t> plain_sizes = {};
   };
   /// The state for keys, or for values.
   struct part {
@@ -103,6 +112,7 @@ class record_decoder {
     bool has_reported_plain = false;
     std::size_t missing_ids = 0;
     std::string_view registry_failure = {};
+    std::map<std::string, topic_data, std::less<>> topics = {};
     std::string json = {};
     /// For shown_record, and what it was made for.
     std::string description = {};
@@ -116,6 +126,8 @@ class record_decoder {
   };
 
   bool decode(part& of, shown_record& record, bytes_view& data, std::string_view& description);
+  static std::string_view failure_of(part& of, const shown_record& record, bytes_view data,
+                                     std::string_view description);
   /// These return whether `of.json` has the result, and throw schema_error.
   bool decode_with_file(part& of, std::string_view data, const std::optional<registry::frame>& frame);
   bool decode_with_registry(part& of, const shown_record& record, const registry::frame& frame);
