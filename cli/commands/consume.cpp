@@ -4,6 +4,7 @@
 #include <cstdio>
 #include <exception>
 #include <functional>
+#include <future>
 #include <limits>
 #include <memory>
 #include <optional>
@@ -62,11 +63,12 @@ std::vector<std::string> chosen_topics(admin_session& admin, const consume_optio
   return names;
 }
 
-std::vector<topic_partition> chosen_partitions(admin_session& admin, const consume_options& options) {
+std::vector<topic_partition> chosen_partitions(admin_session& admin, const consume_options& options,
+                                               std::map<topic_partition, error>* unled = nullptr) {
   std::vector<topic_choice> chosen;
   for (const std::string& topic : chosen_topics(admin, options)) chosen.push_back({topic, options.partitions});
   if (chosen.empty()) return {};
-  return partitions_of(admin, chosen);
+  return partitions_of(admin, chosen, unled);
 }
 
 /// Where to begin in a partition whose bounds are known.
@@ -138,17 +140,40 @@ void resolve_times(admin_session& admin, const cluster_options& cluster, interru
   }
 }
 
+/// Like look_up_bounds with read_committed, and puts the high watermarks into `uncommitted` within the same round
+/// trips.
+std::map<topic_partition, range_bounds> look_up_stable(admin_session& admin, const std::vector<topic_partition>& chosen,
+                                                       std::optional<timestamp_ms> begin,
+                                                       std::optional<timestamp_ms> end,
+                                                       std::map<topic_partition, offset_bounds>& uncommitted) {
+  if (chosen.empty()) return {};
+  auto stable = std::async(std::launch::async, [&] { return look_up_bounds(admin, chosen, begin, end, true); });
+  const std::vector<offset_result> ends = admin->list_offsets(end_queries(chosen), false);
+  auto logs = stable.get();
+  std::vector<topic_partition> behind;
+  for (const offset_result& each : ends) {
+    const topic_partition where{each.topic, each.partition};
+    offset_bounds& log = logs.at(where).bounds;
+    uncommitted[where].newest = each.offset;
+    if (each.failure) log.failure = each.failure;
+    if (!log.failure && log.newest < each.offset) behind.push_back(where);
+  }
+  // Records that have arrived between the two responses must not look like a transaction.
+  for (const auto& [where, log] : look_up_bounds(admin, behind, begin, end, true)) logs.at(where) = log;
+  return logs;
+}
+
 /// Looks up the partitions of the topics and, if needed, their bounds, before anything is read. If a partition ends
 /// before the start offset, a reset policy says where to begin instead. Without one, the partition is reported and not
 /// read. It is an error if that happens to all partitions. `only`: the partitions to plan for, if not all that the
 /// command line names.
-reading_plan make_plan(const consume_options& options, const consumer_config& config, interrupts& interrupted,
-                       const std::map<topic_partition, error>& only = {}) {
-  admin_session admin(options.cluster, interrupted);
+reading_plan make_plan(const consume_options& options, const consumer_config& config, admin_session& admin,
+                       interrupts& interrupted, const std::map<topic_partition, error>& only = {}) {
+  std::map<topic_partition, error> unled;
   std::vector<topic_partition> chosen;
   chosen.reserve(only.size());
   for (const auto& [where, why] : only) chosen.push_back(where);
-  if (only.empty()) chosen = chosen_partitions(admin, options);
+  if (only.empty()) chosen = chosen_partitions(admin, options, &unled);
   reading_plan made;
   if (chosen.empty()) return made;
   if (!options.stop_at_end && !needs_bounds(options.range)) {
@@ -169,16 +194,13 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   if (by_time) made.limits.set_times(times);
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
   std::map<topic_partition, std::int64_t> too_short;
-  made.failed = without_leader(admin, {chosen.begin(), chosen.end()});
-  const auto has_failed = [&](const topic_partition& where) { return made.failed.contains(where); };
-  std::erase_if(chosen, has_failed);
-  // Before the last stable offsets, so that records that arrive in between do not look like a transaction.
+  made.failed = only.empty() ? std::move(unled) : without_leader(admin, {chosen.begin(), chosen.end()});
+  std::erase_if(chosen, [&](const topic_partition& where) { return made.failed.contains(where); });
   std::map<topic_partition, offset_bounds> uncommitted;
-  if (config.read_committed) uncommitted = look_up_bounds(admin, {chosen.begin(), chosen.end()});
-  for (const auto& [where, bounds] : uncommitted)
-    if (bounds.failure) made.failed.emplace(where, bounds.failure);
-  std::erase_if(chosen, has_failed);
-  auto logs = look_up_bounds(admin, chosen, begin, end, config.read_committed);
+  const bool may_be_blocked = options.stop_at_end || end || options.range.until.what == range_end::kind::newest;
+  auto logs = config.read_committed && may_be_blocked
+                  ? look_up_stable(admin, chosen, begin, end, uncommitted)
+                  : look_up_bounds(admin, chosen, begin, end, config.read_committed);
   check_times(admin, options.cluster, interrupted, begin, end, logs);
   std::erase_if(logs, [&](const auto& one) {
     if (one.second.bounds.failure) made.failed.emplace(one.first, one.second.bounds.failure);
@@ -558,21 +580,23 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
   config.auto_commit = false;
   writer.commit_for(config.group_id);
   std::optional<reading_plan> chosen;
+  transaction_lookup lookup(options, work.interrupted);
   if (by_hand) {
-    chosen = make_plan(options, config, work.interrupted);
+    chosen = make_plan(options, config, lookup.admin(), work.interrupted);
+    lookup.start(chosen->blocked);
   } else {
     // A member searches for its coordinator forever, and waits for topics that may be created later. So this first
     // checks that there is a cluster at all, and topics for a command that is to end.
-    admin_session admin(options.cluster, work.interrupted);
-    (void)admin->describe_cluster();
-    check_topics_of_member(options, admin);
+    if (!options.stop_at_end) (void)lookup.admin()->describe_cluster();
+    check_topics_of_member(options, lookup.admin());
   }
+  if (by_hand || !options.stop_at_end || !config.read_committed) lookup.release();
   if (work.interrupted) return;
   const auto failed = chosen ? chosen->failed : std::map<topic_partition, error>();
   if (!failed.empty() && chosen->partitions.empty()) throw describe_failed(failed);
   begin_output(options, work);
   const auto wanted = [&options](admin_session& admin) { return chosen_partitions(admin, options); };
-  member_reading(options, std::move(config), std::move(chosen), wanted, writer, work).run();
+  member_reading(options, std::move(config), std::move(chosen), wanted, writer, work).run(lookup);
   if (!failed.empty() && !work.interrupted) throw describe_failed(failed);
 }
 
@@ -604,8 +628,9 @@ void consume_without_group(const consume_options& options, consumer_config confi
     give_up_soon(options.cluster, config.connection);
     source.emplace(config);
   }
-  reading_plan planned =
-      source ? plan_with(source->client, options, work.interrupted) : make_plan(options, config, work.interrupted);
+  transaction_lookup lookup(options, work.interrupted);
+  reading_plan planned = source ? plan_with(source->client, options, work.interrupted)
+                                : make_plan(options, config, lookup.admin(), work.interrupted);
   // Planning took one connection and a lookup. The first fetch needs up to two more of each.
   const auto starts_by = began + 4 * (std::chrono::steady_clock::now() - began);
   begin_output(options, work);
@@ -613,6 +638,8 @@ void consume_without_group(const consume_options& options, consumer_config confi
   consume_options rest = options;
   if (order) rest.count.reset();
   while (!work.interrupted) {
+    lookup.start(planned.blocked);
+    lookup.release();
     if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
       if (!source) source.emplace(config);
       const std::uint64_t printed =
@@ -620,7 +647,8 @@ void consume_without_group(const consume_options& options, consumer_config confi
       source.reset();
       if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
     }
-    report_blocked(planned.blocked, options, work.interrupted);
+    lookup.report(planned.blocked);
+    lookup.release();
     // A partition may get a leader soon. The others are read by now.
     if (planned.failed.empty() || work.interrupted.waiting_ended()) return;
     const bool may_pass = std::all_of(planned.failed.begin(), planned.failed.end(),
@@ -628,7 +656,7 @@ void consume_without_group(const consume_options& options, consumer_config confi
     const auto now = std::chrono::steady_clock::now();
     if (!may_pass || now >= give_up_at || timer.is_over(now)) throw describe_failed(planned.failed);
     work.interrupted.wait_until(now + retry_pause);
-    if (!work.interrupted) planned = make_plan(options, config, work.interrupted, planned.failed);
+    if (!work.interrupted) planned = make_plan(options, config, lookup.admin(), work.interrupted, planned.failed);
   }
 }
 

@@ -3,9 +3,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <map>
 #include <optional>
+#include <set>
 #include <stop_token>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -16,6 +19,7 @@
 #include "cli/commands/groups/blocking_transactions.hpp"
 #include "cli/commands/reading_timer.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 
@@ -62,23 +66,90 @@ inline blocked_offsets blocked_among(const consumer& reader, const std::vector<t
   return blocked;
 }
 
-/// Warns that reading has ended at these offsets, and names the transactions that are still open there.
-inline void report_blocked(const blocked_offsets& blocked, const consume_options& options, interrupts& interrupted) {
-  if (blocked.empty() || interrupted) return;
-  std::vector<topic_partition> partitions;
-  std::map<topic_partition, unread_range> starts;
-  for (const auto& [where, offset] : blocked) {
-    partitions.push_back(where);
-    starts[where] = {offset, offset + 1};
-  }
-  print_warning(options.command, "stopped before an open transaction in " + text_of(partitions) +
-                                     "; later records were not read, even if they are committed");
-  if (notices_are_silent()) return;
-  admin_session admin = admin_session(options.cluster, interrupted).for_details();
-  std::set<std::string> noticed;
-  report_blocking_transactions(find_blocking_transactions(admin, starts, true), noticed,
-                               "see kafka-cli transactions list");
+inline std::vector<assignment> end_queries(const std::vector<topic_partition>& partitions) {
+  std::vector<assignment> queries;
+  queries.reserve(partitions.size());
+  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, position::newest()});
+  return queries;
 }
+
+/// Names the open transactions at which reading ends. That takes several round trips, so it runs beside the reading,
+/// with the client that has planned it.
+class transaction_lookup {
+ public:
+  transaction_lookup(const consume_options& options, interrupts& interrupted)
+      : options_(options), interrupted_(interrupted) {}
+  transaction_lookup(const transaction_lookup&) = delete;
+  transaction_lookup& operator=(const transaction_lookup&) = delete;
+  ~transaction_lookup() { close(); }
+
+  /// The client has an interrupts::guard, so a later guard must end before release(), and an earlier one after it.
+  admin_session& admin() { return admin_ ? *admin_ : admin_.emplace(options_.cluster, interrupted_); }
+  /// Drops the client, unless a lookup uses it.
+  void release() {
+    if (!found_.valid()) admin_.reset();
+  }
+
+  /// Does nothing without a client. `unsure`: the positions in partitions whose high watermarks are unknown.
+  void start(const blocked_offsets& blocked, const blocked_offsets& unsure = {}) {
+    if (!admin_ || found_.valid() || (unsure.empty() && (blocked.empty() || notices_are_silent()))) return;
+    found_ = std::async(std::launch::async, [this, blocked, unsure] { return find(blocked, unsure); });
+  }
+
+  /// Warns that reading has ended at these offsets, and at those that the lookup adds.
+  void report(const blocked_offsets& blocked) {
+    if (interrupted_ || (blocked.empty() && !found_.valid())) return;
+    const bool had_client = admin_.has_value();
+    if (!notices_are_silent()) (void)admin();
+    start(blocked);
+    const blocking_transactions found = await();
+    if (!had_client) release();
+    std::set<topic_partition> partitions;
+    for (const auto& [where, offset] : blocked) partitions.insert(where);
+    for (const auto& [where, open] : found) partitions.insert(where);
+    if (partitions.empty()) return;
+    print_warning(options_.command, "stopped before an open transaction in " +
+                                        text_of(std::vector(partitions.begin(), partitions.end())) +
+                                        "; later records were not read, even if they are committed");
+    std::set<std::string> noticed;
+    report_blocking_transactions(found, noticed, "see kafka-cli transactions list", found_at_);
+  }
+
+ private:
+  void close() {
+    if (admin_) (*admin_)->close(std::chrono::milliseconds(0));
+  }
+
+  blocking_transactions find(const blocked_offsets& blocked, const blocked_offsets& unsure) {
+    std::map<topic_partition, unread_range> starts;
+    std::vector<topic_partition> partitions;
+    for (const auto& [where, offset] : unsure) partitions.push_back(where);
+    error unknown;
+    for (const offset_result& end : (*admin_)->list_offsets(end_queries(partitions), false, unknown)) {
+      const topic_partition where{end.topic, end.partition};
+      if (const std::int64_t offset = unsure.at(where); offset < end.offset) starts[where] = {offset, offset + 1};
+    }
+    blocking_transactions found = transactions_within(*admin_, starts);
+    for (const auto& [where, offset] : blocked) found[where] = {where, {.transaction_start = offset}};
+    found = name_transactions(*admin_, std::move(found), true);
+    found_at_ = wall_clock_now();
+    return found;
+  }
+
+  /// One broker that hangs must not delay the command's end for long.
+  blocking_transactions await() {
+    if (!found_.valid()) return {};
+    const interrupts::guard waking(interrupted_, [this] { close(); });
+    if (found_.wait_for(std::chrono::seconds(5)) == std::future_status::timeout) close();
+    return found_.get();
+  }
+
+  const consume_options& options_;
+  interrupts& interrupted_;
+  std::optional<admin_session> admin_;
+  timestamp_ms found_at_ = 0;
+  std::future<blocking_transactions> found_;
+};
 
 /// Asks the leaders whether `reader` is at the end of these partitions, before --idle-timeout ends a command.
 /// consumer::is_at_end knows only the last fetch response, so a broker that is slow or has just stopped looks like one

@@ -137,24 +137,15 @@ void member_reading::report_time_limit() const {
   report_unread(from_, unfinished(), options_.duration);
 }
 
-blocked_offsets member_reading::blocked() const {
-  if (!reads_committed_ || work_.interrupted || (options_.count && shown_ >= *options_.count)) return {};
-  blocked_offsets out = blocked_among(from_, unfinished());
+blocked_offsets member_reading::look_up_blocked(transaction_lookup& lookup) const {
+  if (!reads_committed_ || work_.interrupted) return {};
+  blocked_offsets out = blocked_among(from_, unfinished()), unsure;
   if (by_hand_) out.insert(by_hand_->blocked.begin(), by_hand_->blocked.end());
   // A member that starts at the end may leave before a fetch has reported the high watermark.
-  std::vector<assignment> queries;
-  for (const topic_partition& where : from_.assigned())
-    if (drained_ && !from_.end_offset_of(where)) queries.push_back({where.topic, where.partition, position::newest()});
-  if (queries.empty()) return out;
-  admin_session admin = admin_session(options_.cluster, work_.interrupted).for_details();
-  std::map<topic_partition, unread_range> unread;
-  error unknown;
-  for (const offset_result& end : admin->list_offsets(queries, false, unknown)) {
-    const topic_partition where{end.topic, end.partition};
-    if (const auto at = from_.position_of(where); at && *at < end.offset) unread[where] = {*at, *at + 1};
+  for (const topic_partition& where : from_.assigned()) {
+    if (const auto at = from_.position_of(where); at && drained_ && !from_.end_offset_of(where)) unsure[where] = *at;
   }
-  for (const auto& [where, open] : find_blocking_transactions(admin, unread, true))
-    out.emplace(where, unread[where].begin);
+  lookup.start(out, unsure);
   return out;
 }
 
@@ -357,9 +348,9 @@ std::vector<topic_partition> member_reading::wanted_partitions(admin_session& ad
   }
 }
 
-void member_reading::run() {
+void member_reading::run(transaction_lookup& lookup) {
   try {
-    read();
+    read(lookup);
   } catch (...) {
     // Leaves the group after any error, a closed pipe included, so that the next member need not wait for the session
     // timeout.
@@ -392,7 +383,7 @@ void member_reading::begin() {
   from_.assign(by_hand_->partitions);
 }
 
-void member_reading::read() {
+void member_reading::read(transaction_lookup& lookup) {
   const interrupts::guard waking(work_.interrupted, [this] { stop_.request_stop(); });
   begin();
   progress_meter meter(shows_progress(options_, false));
@@ -422,12 +413,13 @@ void member_reading::read() {
   if (by_hand_) by_hand_->limits.report_cut_short(options_.command);
   if (const error verdict = watch_.verdict()) throw error(verdict);
   report_time_limit();
+  const bool has_count = options_.count && shown_ >= *options_.count;
+  const blocked_offsets blocked = has_count ? blocked_offsets() : look_up_blocked(lookup);
   if (const error failure = try_to_store()) throw error(failure);
   store_positions();
   gaps_.finish(from_);
-  const blocked_offsets ends = blocked();
   const error unclosed = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
-  report_blocked(ends, options_, work_.interrupted);
+  if (!has_count) lookup.report(blocked);
   if (unclosed) throw error(unclosed);
 }
 

@@ -27,6 +27,8 @@
 
 namespace kafka::cli {
 
+class transaction_lookup;
+
 /// Reads for a group: as a member, which gets its partitions from the group, or with partitions that the user chose. It
 /// only commits the offsets of records that were printed or filtered out, and of the following offsets without a
 /// record. Anything else that was fetched is left for the next reader.
@@ -49,13 +51,13 @@ class member_reading {
 
   /// Reads until the count, the end or a time limit is reached, or until a signal arrives. Throws any error, also if
   /// the last offsets were not committed.
-  void run();
+  void run(transaction_lookup& lookup);
 
  private:
   using clock = std::chrono::steady_clock;
   using ends = std::map<topic_partition, group_offset>;
 
-  void read();
+  void read(transaction_lookup& lookup);
   void begin();
   consumer_config listening(consumer_config config);
   broker_watch::subject watched();
@@ -96,8 +98,8 @@ class member_reading {
   /// Throws if a deleted topic is overdue.
   void check_deleted();
   [[nodiscard]] std::vector<topic_partition> wanted_partitions(admin_session& admin) const;
-  /// Where open transactions have ended reading.
-  [[nodiscard]] blocked_offsets blocked() const;
+  /// Returns where open transactions are known to have ended reading, and starts their lookup.
+  [[nodiscard]] blocked_offsets look_up_blocked(transaction_lookup& lookup) const;
   /// Whether the group has no partition for this member.
   bool gets_nothing();
   /// Waits for records. Before that, writes the buffered lines, because their reader may be waiting for them, and

@@ -38,7 +38,8 @@ std::set<topic_partition> chosen_from(std::set<topic_partition> all, const topic
   return out;
 }
 
-std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen) {
+std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen,
+                                           std::map<topic_partition, error>* unled) {
   std::vector<std::string> names;
   names.reserve(chosen.size());
   for (const topic_choice& each : chosen) names.push_back(each.topic);
@@ -50,6 +51,10 @@ std::vector<topic_partition> partitions_of(admin_session& admin, const std::vect
     std::set<topic_partition> all;
     for (const partition_description& each : topic.partitions) all.insert({topic.name, each.partition});
     out.merge(chosen_from(std::move(all), chosen[index]));
+    for (const partition_description& each : topic.partitions) {
+      if (unled && each.leader < 0 && out.contains({topic.name, each.partition}))
+        unled->emplace(topic_partition{topic.name, each.partition}, each.failure);
+    }
   }
   return {out.begin(), out.end()};
 }

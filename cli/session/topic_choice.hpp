@@ -2,6 +2,7 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <set>
 #include <string>
@@ -44,6 +45,8 @@ void check_names_or_pattern(const std::vector<std::string>& names, const std::op
 /// The chosen ones of `all` partitions of a topic. Throws kafka::error if one does not exist.
 [[nodiscard]] std::set<topic_partition> chosen_from(std::set<topic_partition> all, const topic_choice& chosen);
 /// The chosen partitions, sorted and without duplicates. Throws kafka::error if a topic or partition does not exist.
-[[nodiscard]] std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen);
+/// `unled`, unless it is null, gets the result of without_leader for them, which saves a request.
+[[nodiscard]] std::vector<topic_partition> partitions_of(admin_session& admin, const std::vector<topic_choice>& chosen,
+                                                         std::map<topic_partition, error>* unled = nullptr);
 
 }  // namespace kafka::cli

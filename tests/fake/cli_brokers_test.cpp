@@ -89,6 +89,80 @@ struct with_logins : two_brokers {
                      .session_lifetime = std::chrono::milliseconds(500)}) {}
 };
 
+/// Topic t has one record, which an open transaction may follow.
+struct distant_transaction : two_brokers {
+  distant_transaction() {
+    cluster = fake_cluster({.delay = std::chrono::milliseconds(100)});
+    cluster.create_topic("t", 1);
+    cluster.append("t", 0, {{.value = "a"}});
+  }
+  producer open() {
+    producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "load"});
+    writer.init_transactions();
+    writer.begin();
+    writer.send("t", "", "b");
+    return writer;
+  }
+  /// Returns how many round trips the command took, and sets `said`.
+  std::int64_t consume(std::vector<std::string> words) {
+    words.insert(words.begin(), {"consume", "t"});
+    cluster.clear_requests();
+    const auto began = std::chrono::steady_clock::now();
+    said = test::errors_of([&] { CHECK(run(words) == "a\n"); });
+    return (std::chrono::steady_clock::now() - began) / std::chrono::milliseconds(100);
+  }
+  std::int64_t count(api_key key) { return std::ranges::count(cluster.requests(), key, &recorded_request::key); }
+
+  std::string said;
+};
+
+TEST_CASE_METHOD(distant_transaction, "consume names an open transaction while it reads") {
+  const bool commits = GENERATE(false, true);
+  const auto line = [commits](const char* group) {
+    std::vector<std::string> words{"-e", "--read-committed"};
+    if (commits) words.insert(words.end(), {"-p", "0", "-g", group});
+    return words;
+  };
+  const std::int64_t usual = consume(line("first"));
+  const producer writer = open();
+  CHECK(consume(line("second")) <= usual + 2);
+  CHECK_THAT(said, Catch::Matchers::Contains("offset 1 for transaction load"));
+}
+
+TEST_CASE_METHOD(distant_transaction, "consume asks for high watermarks only if a transaction can move its end") {
+  consume({"-o", ":1"});
+  const std::int64_t usual = count(api_key::list_offsets);
+  consume({"-o", ":1", "--read-committed"});
+  CHECK(count(api_key::list_offsets) == usual);
+  const std::int64_t round_trips = consume({"-e"});
+  CHECK(consume({"-e", "--read-committed"}) == round_trips);
+  CHECK(count(api_key::list_offsets) == usual + 1);
+}
+
+TEST_CASE_METHOD(distant_transaction,
+                 "consume does not take records that arrive during its lookups for a transaction") {
+  std::atomic<bool> has_stable = false, has_appended = false;
+  cluster.control(api_key::list_offsets, [&](fake_request& one) {
+    const bool is_stable = one.body_json().find(R"("isolationLevel":1)") != std::string::npos;
+    if (is_stable) has_stable = true;
+    if (is_stable || has_appended) return one.pass();
+    if (!has_stable) return one.fail(broker_errc::offset_not_available);
+    has_appended = true;
+    cluster.append("t", 0, {{.value = "b"}});
+    return one.pass();
+  });
+  said = test::errors_of([&] { CHECK(run({"consume", "t", "-e", "--read-committed"}) == "a\nb\n"); });
+  cluster.remove_all_controls();
+  CHECK_THAT(said, !Catch::Matchers::Contains("transaction"));
+}
+
+TEST_CASE_METHOD(distant_transaction, "consume soon ends at an open transaction whose coordinator does not respond") {
+  const producer writer = open();
+  cluster.control(api_key::list_transactions, [](fake_request& one) { return one.swallow(); });
+  CHECK(consume({"-e", "--read-committed", "--timeout", "60"}) < 100);
+  CHECK_THAT(said, Catch::Matchers::Contains("offset 1 for an open transaction of producer"));
+}
+
 TEST_CASE_METHOD(two_brokers, "produce does not announce an abort if the outcome of its commit is unknown") {
   cluster.control(api_key::end_txn,
                   [](fake_request& request) { return request.apply_then_fail(broker_errc::invalid_config); });

@@ -13,19 +13,20 @@
 namespace kafka::cli {
 namespace {
 
-std::string text_of_blocking(const open_transaction& one, std::size_t partitions) {
+std::string text_of_blocking(const open_transaction& one, std::size_t partitions, timestamp_ms now) {
   std::string text = "read_committed consumers of " + to_string(one.partition) + " must wait at offset " +
                      std::to_string(one.producer.transaction_start);
   if (partitions > 1) text += ", and in " + std::to_string(partitions - 1) + " more partition(s),";
   text += one.transactional_id ? " for transaction " + *one.transactional_id : " for an open transaction";
   if (one.producer.producer_id >= 0) text += " of producer " + std::to_string(one.producer.producer_id);
   if (one.started >= 0)
-    text += ", open for " + std::to_string(std::max<std::int64_t>(0, wall_clock_now() - one.started) / 1000) + " s";
+    text += ", open for " + std::to_string(std::max<std::int64_t>(0, now - one.started) / 1000) + " s";
   if (one.is_untracked) text += "; if this lasts, use kafka-cli transactions find-hanging";
   return text;
 }
 
-/// By the last stable offsets, so with nothing but their start.
+}  // namespace
+
 blocking_transactions transactions_within(admin_session& admin, const std::map<topic_partition, unread_range>& ranges) {
   std::vector<assignment> queries;
   queries.reserve(ranges.size());
@@ -41,12 +42,12 @@ blocking_transactions transactions_within(admin_session& admin, const std::map<t
   return out;
 }
 
-}  // namespace
-
 blocking_transactions find_blocking_transactions(admin_session& admin,
-                                                 const std::map<topic_partition, unread_range>& ranges,
-                                                 bool has_short_timeout) {
-  blocking_transactions out = transactions_within(admin, ranges);
+                                                 const std::map<topic_partition, unread_range>& ranges) {
+  return name_transactions(admin, transactions_within(admin, ranges), false);
+}
+
+blocking_transactions name_transactions(admin_session& admin, blocking_transactions out, bool limits_wait) {
   if (out.empty()) return out;
   std::vector<topic_partition> partitions;
   partitions.reserve(out.size());
@@ -62,7 +63,7 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
   // The others have ended meanwhile.
   if (failed.empty()) out.clear();
   if (open.empty()) return out;
-  if (has_short_timeout) {
+  if (limits_wait) {
     ask_coordinators(admin, open, failed);
   } else {
     admin_session brief = admin.for_details();
@@ -73,7 +74,7 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
 }
 
 void report_blocking_transactions(const blocking_transactions& found, std::set<std::string>& noticed,
-                                  const char* advice) {
+                                  const char* advice, timestamp_ms now) {
   constexpr std::size_t notices_max = 5;
   std::map<std::pair<timestamp_ms, std::int64_t>, std::vector<const open_transaction*>> by_age;
   for (const auto& [where, each] : found) by_age[{each.started, each.producer.producer_id}].push_back(&each);
@@ -81,7 +82,7 @@ void report_blocking_transactions(const blocking_transactions& found, std::set<s
   for (const auto& [key, parts] : by_age) {
     if (++count > notices_max) break;
     if (noticed.insert("producer " + std::to_string(key.second)).second)
-      notice(text_of_blocking(*parts.front(), parts.size()));
+      notice(text_of_blocking(*parts.front(), parts.size(), now));
   }
   if (count > notices_max && noticed.insert("more producers").second)
     notice(std::to_string(by_age.size() - notices_max) + " more transaction(s) are open; " + advice);
