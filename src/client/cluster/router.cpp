@@ -64,6 +64,10 @@ bool borrows(const outgoing& request) {
          holds<protocol::fetch_request>(request.request);
 }
 
+bool is_commit(const outgoing& request) {
+  return holds<protocol::offset_commit_request>(request.request);
+}
+
 }  // namespace
 
 api_key key_of(const any_request& request) {
@@ -102,6 +106,7 @@ void router::submit(outgoing&& request, steady_time now) {
 bool router::can_send_at_once(const outgoing& request, steady_time now) {
   const broker_directory::broker_lane where{request.node, request.lane};
   if (request.node == any_node || request.deadline <= now) return false;
+  if (is_commit(request)) return false;  // send_waiting() decides
   if (waiting_.contains(where) || muted_until_.contains(where) || directory_.is_lent(where)) return false;
   return directory_.acquire(where.node_id, where.lane, now, out_) == broker_directory::state::ready;
 }
@@ -391,6 +396,15 @@ void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_
   if (state == broker_directory::state::connecting || state == broker_directory::state::waiting) return;
   if (state == broker_directory::state::refused) {
     return fail_all(waiting, directory_.describe(node_id), directory_.why_refused(node_id, now));
+  }
+  if (state == broker_directory::state::ready && std::ranges::any_of(waiting, is_commit)) {
+    // The short timeout of a refresh would close the connection, and the broker could still execute the commit after
+    // newer ones. A response that is arriving may take longer than the commit can wait here.
+    const broker_directory::link& link = directory_.ready_link(node_id, on);
+    const auto is_refresh = [&](const auto& one) {
+      return one.second.from == owner::metadata && one.second.connection == link.id;
+    };
+    if (link.transfer_until <= now && std::ranges::any_of(sent_, is_refresh)) return;
   }
   queue ready;
   ready.swap(waiting);

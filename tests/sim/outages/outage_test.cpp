@@ -152,6 +152,27 @@ TEST_CASE("outage: connections that stall while new ones work cause no duplicate
   });
 }
 
+TEST_CASE("outage: a commit after a stalled Metadata request is stored within seconds, and never rewinds the offset") {
+  const job does = GENERATE(job::classic, job::kip848);
+  const rule_set rules = GENERATE(rule_set::native, rule_set::librdkafka);
+  CAPTURE(does, rules);
+  site self({does, rules, 1, 1});
+  self.work(12s);
+  const auto committed = [&] { return self.cluster.state().offsets().find("g", {"t", 0})->offset; };
+  self.answer(api_key::metadata, fake_verdict{fake_verdict::kind::delay, {}, 12'500ms}, 1);
+  self.process().post(client::event::topic_wanted{"t", self.now() + 1s});
+  self.work(2s);
+  std::int64_t highest = committed();
+  self.work(2s);
+  REQUIRE(committed() == highest);  // the coordinator's connection has stalled
+  CHECK(self.work_until([&] { return committed() > highest; }, 4s));
+  const auto is_rewound = [&] {
+    highest = std::max(highest, committed());
+    return committed() < highest;
+  };
+  CHECK_FALSE(self.work_until(is_rewound, 15s));
+}
+
 TEST_CASE("outage: a broker that was fenced during a pause does not undo a later change") {
   const trial one{{job::change}, api_key::incremental_alter_configs, false, 1};
   site self(one.with);

@@ -368,6 +368,29 @@ TEST_CASE_METHOD(silent_cluster, "a refresh that follows a commit does not time 
   CHECK(sockets[id].requests.back().deadline == now + (commits ? 30s : 5s));
 }
 
+TEST_CASE_METHOD(silent_cluster, "a commit waits only while a refresh on its connection has no response") {
+  const connection_id id = open(1, lane::control);
+  open(2, lane::control);
+  stall_all();
+  SECTION("the refresh is on another connection") {
+    routes.submit({owner::metadata, ++last_request, 2, lane::control, {}, version_max, now + 5s}, now);
+    commit();
+  }
+  SECTION("the earlier request has the usual timeout") {
+    refresh(1);
+    commit();
+  }
+  SECTION("the refresh is on the same connection") {
+    routes.submit({owner::metadata, ++last_request, 1, lane::control, {}, version_max, now + 5s}, now);
+    commit();
+    CHECK(sockets[id].requests.size() == 1);
+    const bool is_complete = GENERATE(false, true);
+    is_complete ? respond(id, listing) : tell(id, net::event::progress{1, 1000});
+    settle();
+  }
+  CHECK(std::ranges::count(sockets[id].requests, api_key::offset_commit, &net::request::key) == 1);
+}
+
 TEST_CASE_METHOD(silent_cluster, "an attempt for a probe gives way to one that a request needs") {
   heartbeat();
   handshake = 9s;
