@@ -40,6 +40,9 @@ void silence_rule::await(link& on, link::awaited request) {
 
 late_effect silence_rule::effect_of(const outgoing& request, const net::request& sent) const {
   if (sent.key == api_key::produce && (has_producer_id_ || !sent.expects_response)) return late_effect::none;
+  // Without a transactional id, the broker only hands out a number.
+  const auto* const init = get_if<protocol::init_producer_id_request>(&request.request);
+  if (init && !init->transactional_id) return late_effect::none;
   // Since KIP-890, each transaction has its own epoch.
   if (sent.key == api_key::end_txn && sent.version >= 5) return late_effect::none;
   // The coordinator checks no epoch of a member that joins or leaves.

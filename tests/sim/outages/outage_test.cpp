@@ -173,6 +173,13 @@ TEST_CASE("outage: a commit after a stalled Metadata request is stored within se
   CHECK_FALSE(self.work_until(is_rewound, 15s));
 }
 
+TEST_CASE("outage: an idempotent producer whose first connection hangs after the handshake sends within seconds") {
+  site self({job::send});
+  self.answer(api_key::init_producer_id, fake_verdict{fake_verdict::kind::swallow}, 1);
+  self.process().post(client::event::topic_wanted{"t", self.now() + 1min});  // as a first send does
+  check_recovery(self, 7);
+}
+
 TEST_CASE("outage: a broker that was fenced during a pause does not undo a later change") {
   const trial one{{job::change}, api_key::incremental_alter_configs, false, 1};
   site self(one.with);

@@ -426,6 +426,12 @@ TEST_CASE_METHOD(silent_cluster, "a lost path ends only the requests that can do
             protocol::init_producer_id_response{.error_code = is_safe ? std::int16_t{0} : std::int16_t{31}});
     id = produce();
   }
+  SECTION("a request for a producer id") {
+    is_safe = GENERATE(false, true);
+    protocol::init_producer_id_request request{.transactional_id = "t"};
+    if (is_safe) request.transactional_id.reset();
+    id = send(1, lane::group, request);
+  }
   SECTION("the end of a transaction") {
     is_safe = GENERATE(false, true);
     version_max = is_safe ? 5 : 4;
