@@ -163,6 +163,23 @@ TEST_CASE_METHOD(progress_fixture, "a loop removes the ranges before it repeats 
   CHECK(metadata.empty());
 }
 
+TEST_CASE_METHOD(progress_fixture, "a loop that seeks back after it has skipped ranges processes their records") {
+  append(400, own_key);
+  client::processed_ranges odd{{}, 0};
+  for (std::int64_t offset = 1; offset < 400; offset += 2) odd.ranges.push_back({offset, offset + 1});
+  commit_version_1(odd);
+  consumer reader = assigned();
+  std::vector<std::int64_t> seen;
+  reader.run([&](const record_view& record) {
+    seen.push_back(record.offset());
+    if (seen.size() == 2) reader.seek(only, position::at(0));
+    if (record.offset() == 398) reader.stop();
+  });
+  std::vector<std::int64_t> expected{0, 2};
+  for (std::int64_t offset = 0; offset <= 398; ++offset) expected.push_back(offset);
+  CHECK(seen == expected);
+}
+
 TEST_CASE_METHOD(progress_fixture, "poll returns records even if it may not remove the ranges") {
   append(50, few_keys);
   leave_ranges(0, 49);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What consumers request about a deleted topic that they no longer read.
+// What consumers request about a deleted topic, and what they read from its successor.
 #include <algorithm>
 #include <chrono>
 #include <cstddef>
@@ -116,6 +116,42 @@ TEST_CASE_METHOD(temporary_topic, "a consumer that may create topics does not re
   cluster.delete_topic("temporary");
   poll_for(reader, 4s);
   CHECK_FALSE(cluster.topic_id("temporary"));
+}
+
+TEST_CASE("a fetch by name that reaches a recreated topic returns no record from the former position") {
+  const bool knows_new_id = GENERATE(false, true);
+  CAPTURE(knows_new_id);
+  group_cluster self(1, {.broker_version = "2.8"});
+  fake_cluster& cluster = self.cluster;
+  const auto recreate = [&] {
+    cluster.create_topic("t");
+    for (const char* value : {"a", "b", "c"}) cluster.append("t", 0, {{.value = value}});
+  };
+  cluster.append("t", 0, {{.value = "old"}});
+  cluster.set_service_time(api_key::fetch, 1s);
+  // The metadata is recent when the response arrives. It shows either the new topic or none.
+  consumer_config config = self.settings();
+  config.connection.metadata_max_age = config.connection.retry_backoff = config.connection.retry_backoff_max = 20ms;
+  consumer reader(config);
+  reader.assign({{"t", 0, position::at(0)}});
+  REQUIRE(reader.poll(30s).size() == 1);
+  REQUIRE(reader.poll(100ms).empty());  // the next fetch is on its way
+  cluster.delete_topic("t");
+  if (knows_new_id) recreate();
+  cluster.control(api_key::fetch, [&](fake_request& request) {
+    if (!cluster.topic_id("t")) recreate();
+    return request.pass();
+  });
+
+  std::string seen;
+  CHECK(self.until([&] {
+    error failure;
+    for (const record_view& one : reader.poll(100ms, failure)) seen += one.value().view();
+    if (failure == client_errc::topic_recreated) seen += '|';
+    return seen.ends_with('c');
+  }));
+  CHECK(seen == "|abc");
+  cluster.remove_all_controls();
 }
 
 }  // namespace

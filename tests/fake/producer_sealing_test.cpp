@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Calls that meet a batch which another thread is compressing.
+// Calls that meet a batch which another thread is compressing, and compression that fails.
 #include <future>
 #include <optional>
 #include <string>
@@ -82,6 +82,18 @@ TEST_CASE_METHOD(sealing_scene, "purge discards a batch that is being compressed
   CHECK(sealing.get() == client_errc::cancelled);
   CHECK(behind.get() == client_errc::cancelled);
   CHECK(written() == "ad");
+}
+
+TEST_CASE_METHOD(sealing_scene, "a batch without memory for its compression fails unsent, and the next is written") {
+  config.compression = compression::gzip;
+  producer lacking(config);
+  test::fails_next_compression = true;
+  lacking.send(keyed("a"), sealing.callback());
+  (void)lacking.flush();
+  CHECK(sealing.get() == client_errc::out_of_memory);
+  CHECK(sealing.get().outcome() == write_outcome::not_written);
+  lacking.send(keyed("b"));
+  CHECK(written() == "b");
 }
 
 }  // namespace

@@ -908,6 +908,23 @@ TEST_CASE_METHOD(processing_fixture,
   REQUIRE(seen() == expected());
 }
 
+TEST_CASE_METHOD(processing_fixture, "a processor whose send and abort fail continues only with a new producer") {
+  write(0, 9);
+  constexpr auto fatal = broker_errc::unsupported_for_message_format;
+  cluster.control(api_key::end_txn, [](fake_request& one) { return one.fail(fatal); }, 1);
+  transactional_processor_config config = settings();
+  config.producer.allow_auto_create_topics = false;
+  config.producer.max_block = 50ms;  // ends before the loop's next sign of life, which would also stop it
+  std::atomic<int> calls = 0;
+  running one(config, [&](const record_view& record, transactional_output& output) {
+    copy(record, output);
+    if (++calls == 1) output.send({.topic = "missing"});
+  });
+  REQUIRE(all_stored());
+  CHECK_FALSE(one.was_reported(fatal));  // as it would be by a transaction that the failed producer begins
+  CHECK(seen() == expected());
+}
+
 TEST_CASE_METHOD(processing_fixture, "a processor whose commit times out repeats the commit and not the records") {
   write(0, 1);
   const auto is_committing = std::make_shared<std::atomic<bool>>();

@@ -3,6 +3,7 @@
 
 #include <dlfcn.h>
 #include <bit>
+#include <new>
 
 kafka::test::hold_point& kafka::test::in_compression() {
   static hold_point point;
@@ -12,5 +13,6 @@ kafka::test::hold_point& kafka::test::in_compression() {
 extern "C" int deflate(void* stream, int flush) {
   static const auto real = std::bit_cast<int (*)(void*, int)>(dlsym(RTLD_NEXT, "deflate"));
   kafka::test::in_compression().pass();
+  if (kafka::test::fails_next_compression.exchange(false)) throw std::bad_alloc();
   return real(stream, flush);
 }

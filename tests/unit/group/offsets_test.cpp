@@ -613,6 +613,28 @@ TEST_CASE_METHOD(fixture, "a cancelled commit does not bring back an offset olde
   CHECK(offsets_in(sent()) == offsets_by_partition{{1, 5}});
 }
 
+TEST_CASE_METHOD(fixture, "cancelling a partly accepted commit drops its retry, and keeps later commits") {
+  ids["t"] = uuid{{8}};
+  self.commit(1, {{zero, {5}}, {one, {5}}}, never, ids);
+  (void)sent();
+  protocol::offset_commit_response partial;
+  partial.topics.emplace_back().name = zero.topic;
+  const auto loading = static_cast<std::int16_t>(broker_errc::coordinator_load_in_progress);
+  partial.topics[0].partitions = {{0, 0, {}}, {1, loading, {}}};
+  (void)self.on_commit(&partial, {}, "b:1", true, now);
+  SECTION("without a later commit") {
+    self.cancel_commit(1);
+    CHECK(self.is_idle());
+  }
+  SECTION("with the same offset again, and a late one of a deleted topic") {
+    self.commit(2, {{zero, {5}}}, never, ids);
+    self.commit(3, {{zero, {.offset = 90, .topic = uuid{{7}}}}}, never, ids);
+    self.cancel_commit(1);
+    now = self.deadline();
+    CHECK(offsets_in(sent()) == offsets_by_partition{{0, 5}});
+  }
+}
+
 TEST_CASE_METHOD(fixture, "a commit in flight is cancelled only after it is taken back") {
   self.commit(1, {{zero, {5}}}, never);
   self.await(2, never);

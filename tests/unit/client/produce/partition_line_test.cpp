@@ -451,6 +451,27 @@ TEST_CASE_METHOD(line_fixture, "a line goes around the end of the sequence numbe
   REQUIRE(broker.judge(across->sealed_bytes.header()).known);  // sent again it is known
 }
 
+TEST_CASE_METHOD(line_fixture, "batches before an acknowledged one are resent one at a time, at any sequence number") {
+  const batch_ptr large = test::batch_of(pool, 1 << 20);
+  // Each round passes more than half of the numbers, so those of the last round seem to lie ahead.
+  for (int round = 0; round < 2; ++round) {
+    for (int count = 0; count < 1100; ++count) {
+      large->stamp = {};
+      line.push(large);
+      line.acknowledged(send_all().at(0));
+    }
+    const batches sent = under_way(3);
+    line.maybe_written(*sent[0]);
+    line.maybe_written(*sent[1]);
+    line.acknowledged(sent[2]);
+    (void)line.renumber();
+    for (const batch_ptr& again : {sent[0], sent[1]}) {
+      REQUIRE(send_all() == batches{again});
+      line.acknowledged(again);
+    }
+  }
+}
+
 TEST_CASE_METHOD(line_fixture, "a line may end exactly at the greatest sequence number") {
   constexpr std::int32_t many = 1 << 20;
   const batch_ptr large = test::batch_of(pool, many);
