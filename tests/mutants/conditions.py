@@ -15,12 +15,12 @@ AT_COMPILE_TIME = {"static_assert_declaration", "requires_clause", "template_arg
 
 class Condition(NamedTuple):
     path: str
-    line: int
+    lines: range
     text: str
     disabled_value: str
 
     def __str__(self) -> str:
-        return f"{self.path}:{self.line}: `{self.text}` is always {self.disabled_value}"
+        return f"{self.path}:{self.lines.start}: `{self.text}` is always {self.disabled_value}"
 
 
 def operator_of(node: Node) -> str:
@@ -52,7 +52,8 @@ def with_switches(path: str, source: bytes, found: list[Condition]) -> bytes:
     """Appends to `found`. A condition's id is its position there, counted from 1."""
     insertions = []
     for node, value in conditions_in(Parser(Language(tree_sitter_cpp.language())).parse(source).root_node):
-        found.append(Condition(path, node.start_point.row + 1, " ".join(node.text.decode().split()), value))
+        lines = range(node.start_point.row + 1, node.end_point.row + 2)
+        found.append(Condition(path, lines, " ".join(node.text.decode().split()), value))
         call = f"kafka_mutant({len(found)}, {value}, static_cast<bool>("
         if node.type == "declaration":
             name = node.child_by_field_name("declarator").text.decode().split()[-1]

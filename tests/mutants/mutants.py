@@ -1,12 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 """Disables one condition at a time in a copy of the tree, runs the tests that reach it, and lists the survivors.
 
-Without paths, it takes those of tests/mutants/areas.txt. The copy and the results are in build/mutants.
+Without paths, it takes those of tests/mutants/areas.txt. The copy and the results are in build/mutants; a new run replaces them.
 """
 
 import argparse
 import collections
 import dataclasses
+import itertools
 import math
 import os
 import pickle
@@ -16,7 +17,7 @@ import shutil
 import subprocess
 import tempfile
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
@@ -33,6 +34,10 @@ class Run:
     """Conditions are named by their ids, and tests by their names."""
 
     conditions: dict[int, Condition]
+    written: str  # the lines that --since shows as added to tests/, which have the names of the new tests
+    seed: int = 1
+    listed: set[str] = dataclasses.field(default_factory=set)  # the tests of the last build
+    changed: set[str] = dataclasses.field(default_factory=set)  # the tests that were written for this run's conditions
     # Each test's result without a change, and the conditions whose disabling changes a value in it.
     baseline: dict[str, tuple[suite.Result, set[int]]] = dataclasses.field(default_factory=dict)
     samples: dict[int, list[int]] = dataclasses.field(default_factory=dict)  # by seed
@@ -56,32 +61,49 @@ def changed_lines(path: str, commit: str) -> set[int]:
     return {int(first) + line for first, count in hunks for line in range(int(count or 1))}
 
 
-def copy(paths: list[str], sources: set[str]) -> dict[int, Condition]:
-    """Gives `sources` their switches. Unchanged files keep their times, and so are not compiled again."""
-    found: list[Condition] = []
+def copy(paths: list[str], switched: dict[str, bytes]) -> None:
+    """Unchanged files keep their times, and so are not compiled again."""
     for path in paths:
-        text, target = Path(path).read_bytes(), TREE / path
-        if path in sources:
-            text = with_switches(path, text, found)
+        text, target = switched.get(path) or Path(path).read_bytes(), TREE / path
         if not target.exists() or target.read_bytes() != text:
             target.parent.mkdir(parents=True, exist_ok=True)
             target.write_bytes(text)
             shutil.copymode(path, target)
-    return dict(enumerate(found, 1))
 
 
 def begin(paths: list[str], since: str | None) -> Run:
     areas = re.sub("#.*", "", Path(__file__).with_name("areas.txt").read_text()).split()
-    chosen = git("diff", "--name-only", since, "--", *paths) if since else files(*(paths or areas))
-    sources = {path for path in chosen if re.fullmatch(r"(src|cli)/.*\.cpp", path)}
-    STATE.unlink(missing_ok=True)
-    found = copy(files(), sources)
+    untracked = git("ls-files", "--others", "--exclude-standard", "--", *paths)
+    since = since and git("merge-base", since, "HEAD")[0]
+    chosen = git("diff", "--name-only", "--diff-filter=d", since, "--", *paths) + untracked if since else files(*(paths or areas))
+    found: list[Condition] = []
+    sources = sorted(path for path in chosen if re.fullmatch(r"(src|cli)/.*\.cpp", path))
+    switched = {path: with_switches(path, Path(path).read_bytes(), found) for path in sources}
+    run = Run(dict(enumerate(found, 1)), "")
     if since:
         lines = {path: changed_lines(path, since) for path in sources}
-        found = {mutant: one for mutant, one in found.items() if one.line in lines[one.path]}
-    if not found:
-        raise SystemExit("mutants: there is no condition there; only the .cpp files of src and cli count")
-    return Run(found)
+        run.conditions = {id_: one for id_, one in run.conditions.items() if one.path in untracked or lines[one.path].intersection(one.lines)}
+        run.written = "\n".join(line for line in git("diff", since, "--", "tests") if line.startswith("+"))
+    if not run.conditions:
+        raise SystemExit("mutants: no condition was chosen; only the .cpp files of src and cli count")
+    STATE.unlink(missing_ok=True)
+    copy(files(), switched)
+    return run
+
+
+def build(run: Run, jobs: int, again: str) -> dict[str, suite.Test]:
+    """Forgets the results of the tests that are gone or have changed."""
+    copy(files("tests"), {})
+    subprocess.run(["cmake", "--preset", "release", "-DKAFKA_BUILD_TESTS=ON"], cwd=TREE, check=True, stdout=subprocess.DEVNULL)
+    subprocess.run(["cmake", "--build", BUILD, "--parallel", str(min(jobs, os.cpu_count()))], check=True)
+    tests = suite.tests_of(BUILD)
+    stale = {name for name in tests if re.search(again, name) or (run.listed and name not in run.listed)}
+    run.changed |= stale | {name for name in tests if f'"{name.partition("/")[2]}"' in run.written}
+    run.listed = set(tests)
+    run.baseline = {name: one for name, one in run.baseline.items() if name in tests and name not in stale}
+    run.passed = {mutant: names & run.baseline.keys() for mutant, names in run.passed.items()}
+    run.noticed_by = {mutant: name for mutant, name in run.noticed_by.items() if name in run.baseline}
+    return tests
 
 
 def measure(run: Run, name: str, test: suite.Test) -> None:
@@ -93,8 +115,8 @@ def measure(run: Run, name: str, test: suite.Test) -> None:
         print(f"left out, because it does not pass without a change: {name}", flush=True)
 
 
-def try_mutant(run: Run, mutant: int, tests: dict[str, suite.Test], seconds: float, deadline: float) -> None:
-    """Cheap tests come first, and those that have noticed other mutants of the file."""
+def try_mutant(run: Run, mutant: int, tests: dict[str, suite.Test], seconds: float, deadline: float) -> bool:
+    """Whether it has survived before the deadline. New tests come first, then cheap ones and those that noticed others in its file."""
     path = run.conditions[mutant].path
     hits = collections.Counter(name for other, name in list(run.noticed_by.items()) if run.conditions[other].path == path)
     costs = {name: max(run.baseline[name][0].processor_seconds, run.baseline[name][0].seconds / 8) for name in run.reaching(mutant)}
@@ -104,69 +126,76 @@ def try_mutant(run: Run, mutant: int, tests: dict[str, suite.Test], seconds: flo
     for name in sorted(costs, key=lambda name: costs[name] / (1 + 20 * hits[name])):
         spent[name.split("/")[0]] += costs[name]
         turn[name] = spent[name.split("/")[0]] / (1 + 20 * hits[name])
-    for name in sorted(turn, key=turn.get):
-        seconds -= costs[name]
+    for name in sorted(turn, key=lambda name: (name not in run.changed, turn[name])):
         if name not in passed:
+            if time.monotonic() > deadline:
+                return False
             timeout = 10 + 4 * run.baseline[name][0].seconds
             # A failure counts only if it does not come from chance or from a busy machine.
             pattern = ((mutant, False), (0, True), (mutant, False))
             if all(suite.run(tests[name], timeout, MUTANT_ID=str(one)).has_passed == passes for one, passes in pattern):
                 run.noticed_by[mutant] = name
-                return
+                print(f"noticed: {run.conditions[mutant]}, by {name}", flush=True)
+                return False
             passed.add(name)
-        if seconds < 0 or time.monotonic() > deadline:
-            return
+        seconds -= costs[name]
+        if seconds < 0:
+            break
+    return True
 
 
-def for_each(items: Iterable, step: Callable, jobs: int, deadline: float) -> None:
+def for_each(items: list, step: Callable, jobs: int, deadline: float) -> list:
+    """Returns the items for which `step` was begun before the deadline, and returned true."""
     with ThreadPoolExecutor(jobs) as pool:
-        list(pool.map(lambda item: time.monotonic() < deadline and step(item), items))
+        return list(itertools.compress(items, pool.map(lambda item: time.monotonic() < deadline and step(item), items)))
 
 
-def report(run: Run, sample: list[int]) -> None:
-    tried = sorted(mutant for mutant in sample if mutant in run.passed)
-    survivors = [mutant for mutant in tried if mutant not in run.noticed_by]
-    for mutant in survivors:
+def report(run: Run, sample: list[int], survivors: list[int]) -> None:
+    for mutant in sorted(survivors):
         reaching = run.reaching(mutant)
-        print(f"{run.conditions[mutant]} (id {mutant}; ran {len(run.passed[mutant] & reaching)} of {len(reaching)} tests)")
-    print(f"{len(tried) - len(survivors)} noticed, {len(survivors)} survived, {len(sample) - len(tried)} left for --continue")
+        print(f"survived: {run.conditions[mutant]} (id {mutant}; ran {len(run.passed[mutant] & reaching)} of {len(reaching)} tests that reach it)")
+    if len(run.baseline) < len(run.listed):
+        print(f"the first pass has run only {len(run.baseline)} of {len(run.listed)} tests")
+    noticed = len(run.noticed_by.keys() & sample)
+    print(f"{noticed} noticed, {len(survivors)} survived, {len(sample) - noticed - len(survivors)} left for --continue")
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(prog="scripts/mutants", description=__doc__)
     parser.add_argument("paths", nargs="*", metavar="PATH", help="sources or folders, from the project's root")
-    parser.add_argument("--since", metavar="COMMIT", help="only the lines that git diff shows as changed")
+    parser.add_argument("--since", metavar="COMMIT", help="only the lines that have changed since HEAD branched from it, committed or not")
     parser.add_argument("--continue", dest="continues", action="store_true", help="keep the last run's product and results, and take over tests/")
-    parser.add_argument("--again", metavar="REGEX", default="^$", help="with --continue: these tests have changed")
-    parser.add_argument("--seed", type=int, default=1, help="draws the conditions; a continued run leaves out those of its other seeds")
-    parser.add_argument("--count", type=int, help="how many conditions to draw (all)")
-    parser.add_argument("--minutes", type=float, default=math.inf, help="the time limit after the build (none)")
+    parser.add_argument("--again", metavar="REGEX", default="^$", help="with --continue: these tests have changed; new ones are found without it")
+    parser.add_argument("--only", metavar="REGEX", default="", help="the first pass runs only the tests whose names match")
+    parser.add_argument("--seed", type=int, help="draws the conditions (1, or the continued run's); another seed leaves out those drawn before")
+    parser.add_argument("--count", type=int, help="how many conditions a new seed draws (all)")
+    parser.add_argument("--minutes", type=float, default=math.inf, help="after the build, start tests only for this long (no limit)")
     parser.add_argument("--seconds-each", type=float, default=30, help="about how much processor time a condition gets (30)")
-    parser.add_argument("--jobs", type=int, default=2 * os.cpu_count())
+    parser.add_argument("--jobs", type=int, default=2 * os.cpu_count(), help="how many tests (two per CPU) or compilers (one) run at once")
     given = parser.parse_args()
     if given.continues and (given.paths or given.since or not STATE.exists()):
         parser.error("--continue needs an earlier run, and keeps its paths")
     run = pickle.loads(STATE.read_bytes()) if given.continues else begin(given.paths, given.since)
-    copy(files("tests"), set())
-    subprocess.run(["cmake", "--preset", "release", "-DKAFKA_BUILD_TESTS=ON"], cwd=TREE, check=True, stdout=subprocess.DEVNULL)
-    subprocess.run(["cmake", "--build", BUILD, "--parallel", str(os.cpu_count())], check=True)
-    tests = suite.tests_of(BUILD)
-    run.baseline = {name: one for name, one in run.baseline.items() if name in tests and not re.search(given.again, name)}
-    run.passed = {mutant: names & run.baseline.keys() for mutant, names in run.passed.items()}
-    run.noticed_by = {mutant: name for mutant, name in run.noticed_by.items() if name in run.baseline}
-    if given.seed not in run.samples:
+    tests = build(run, given.jobs, given.again)
+    run.seed = run.seed if given.seed is None else given.seed
+    if run.seed not in run.samples:
         rest = sorted(set(run.conditions).difference(*run.samples.values()))
-        run.samples[given.seed] = random.Random(given.seed).sample(rest, len(rest))[: given.count]
-    sample, deadline = run.samples[given.seed], time.monotonic() + 60 * given.minutes
-    print(f"{len(sample)} of {len(run.conditions)} conditions, {len(tests)} tests", flush=True)
+        run.samples[run.seed] = random.Random(run.seed).sample(rest, len(rest))[: given.count]
+    sample, deadline = run.samples[run.seed], time.monotonic() + 60 * given.minutes
+    unmeasured = [name for name in tests if name not in run.baseline and re.search(given.only, name)]
+    print(f"{len(sample)} of {len(run.conditions)} conditions; the first pass has {len(unmeasured)} tests to run", flush=True)
+    survivors = []
     try:
-        for_each(tests.keys() - run.baseline.keys(), lambda name: measure(run, name, tests[name]), given.jobs, deadline)
+        for_each(unmeasured, lambda name: measure(run, name, tests[name]), given.jobs, deadline)
         remaining = [mutant for mutant in sample if mutant not in run.noticed_by]
-        for_each(remaining, lambda mutant: try_mutant(run, mutant, tests, given.seconds_each, deadline), given.jobs, deadline)
+        survivors = for_each(remaining, lambda mutant: try_mutant(run, mutant, tests, given.seconds_each, deadline), given.jobs, deadline)
     finally:
         STATE.write_bytes(pickle.dumps(run))
-        report(run, sample)
+        report(run, sample, survivors)
 
 
 if __name__ == "__main__":
-    main()
+    try:
+        main()
+    except subprocess.CalledProcessError as failure:
+        raise SystemExit(f"mutants: failed: {' '.join(map(str, failure.cmd))}") from None
