@@ -425,6 +425,21 @@ TEST_CASE_METHOD(unlisted_records, "copy knows unlisted records by their produce
   CHECK(read(target) == "abcdeCf");
 }
 
+TEST_CASE_METHOD(unlisted_records, "copy knows unlisted records whose originals are deleted during its comparison") {
+  fail_after_records({"--no-transactions"});
+  commit(source, "g", 2);
+  // The comparison that counts follows the run's claim.
+  source.control(api_key::fetch, [this, before = target.end_offset("_kafka-cli-copy", 0)](fake_request& one) {
+    if (target.end_offset("_kafka-cli-copy", 0) > before) source.delete_records_before("t", 0, 3);
+    return one.pass();
+  });
+  copy({"--no-transactions", "-g", "g"});
+  source.remove_all_controls();
+  CHECK_THAT(said, !Contains("twice"));
+  CHECK(unread("g") == "cde");
+  CHECK(read(target) == "abcde");
+}
+
 TEST_CASE_METHOD(two_clusters, "copy with status shows the state and the lag and changes nothing") {
   const auto status = [this] {
     copy({"--status"});

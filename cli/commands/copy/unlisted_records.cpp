@@ -32,6 +32,7 @@ class tail_comparison {
     read_targets();
     for (const std::size_t more : {std::size_t{0}, look_ahead}) {
       read_sources(more);
+      note_deletions();
       for (auto at = entries_.begin(); at != entries_.end();) {
         const entry& each = at->second;
         tail_match match = match_tail(each.tail->match.page, each.source, each.target,
@@ -138,6 +139,20 @@ class tail_comparison {
     };
     topic_failures failed;
     job_.source.scan(spans, note, &failed);
+    job_.end(job_.source, failed);
+  }
+
+  /// Retention may delete originals until they are read.
+  void note_deletions() {
+    std::vector<topic_partition> partitions;
+    partitions.reserve(entries_.size());
+    for (const auto& each : entries_) partitions.push_back(each.first);
+    if (partitions.empty()) return;
+    topic_failures failed;
+    for (const auto& [where, log] : job_.source.logs_of(partitions, copy_cluster::up_to::high_watermark, &failed)) {
+      unlisted_tail& tail = *entries_.at(where).tail;
+      if (tail.match.page.next < log.from) tail.may_lack_originals = true;
+    }
     job_.end(job_.source, failed);
   }
 
