@@ -42,6 +42,9 @@ kafka_test_copy(an_idle_follower_names_no_other_writer_after_a_takeover 2 idle-f
 kafka_test_copy(a_transaction_that_a_failed_run_left_open_is_aborted_by_the_next 2 abandoned-transaction)
 kafka_test_copy(a_follower_that_loses_its_last_topic_during_a_stall_does_not_block_the_next_run 2 abandoned-request)
 kafka_test_copy(a_target_that_gets_its_missing_partition_from_another_run_is_copied_to 2 grown-target)
+kafka_test_copy(a_run_that_is_taken_over_while_it_plans_names_no_other_writer 1 copy)
+set_tests_properties(copy/a_run_that_is_taken_over_while_it_plans_names_no_other_writer PROPERTIES
+  ENVIRONMENT "KAFKA_SIM_FIRST=1798972600314;KAFKA_SIM_SEEDS=1")
 kafka_test_copy(checker_reports_a_lost_record 2 --inject lost lost-record copy)
 kafka_test_copy(checker_reports_a_repeated_record 2 --inject repeated repeated-record copy)
 kafka_test_copy(checker_reports_a_group_that_skips_a_record 2 --inject premature group-skips copy)

@@ -38,6 +38,9 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
   claims.take_over();
   refresh_topics(job);
   plan_partitions(job, plan_stage::fenced);
+  // The records of a run that has taken over meanwhile look like another writer's.
+  const auto has_findings = [](const topic_copy* topic) { return !topic->found.empty(); };
+  if (std::ranges::any_of(job.active(topic_stage::held), has_findings)) claims.verify();
   job.print_target_warnings();
   for (topic_copy* topic : job.active(topic_stage::held)) job.report(*topic);
   grow_targets(job, job.active(topic_stage::held));
