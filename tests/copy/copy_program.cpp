@@ -319,6 +319,7 @@ class copy_program {
     }
     pass(80s);  // a killed run's transaction times out
     if (chance(30)) both_.target.compact(progress_topic, 0);
+    const std::vector<record> earlier = committed_records(both_.source, where);
     std::vector<int> expected = source_numbers();
     if (chance(50)) complete_back();
     for (int left = between(0, 20); left > 0; --left) {
@@ -327,7 +328,14 @@ class copy_program {
     }
     wait_or_kill(back(), both_.source, where);
     complete_back();
-    if (const std::vector<int> found = source_numbers(); found != expected)
+    const std::vector<int> found = source_numbers();
+    // Appending may start the source's cleaner, which removes records whose key occurs again.
+    for (auto each = earlier.begin(); both_.topics.at(where.topic).is_compacted && each != earlier.end(); ++each) {
+      const int number = number_of(each->value);
+      const bool is_replaced = std::ranges::find(each + 1, earlier.end(), each->key, &record::key) != earlier.end();
+      if (is_replaced && std::ranges::count(found, number) == 0) std::erase(expected, number);
+    }
+    if (found != expected)
       broken("wrong-way-back", {"the source ", to_string(where), " has ", found.size(),
                                 " records, which are not the expected ", expected.size()});
   }
