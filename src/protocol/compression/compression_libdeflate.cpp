@@ -28,6 +28,8 @@ struct leveled_compressor {
 }  // namespace
 
 error gzip_compress_with_libdeflate(int level, std::span<const std::byte> input, growable_buffer& out) {
+  // Its level 1 finds no matches of three bytes, so arrays of integers would be up to twice as large as with zlib.
+  if (level == 1) level = 2;
   leveled_compressor& kept = thread_kept<leveled_compressor>::get();
   if (!kept.context || kept.level != level) {
     kept.context.reset(libdeflate_alloc_compressor(level));

@@ -70,6 +70,18 @@ TEST_CASE("libdeflate obeys each call's level, when a thread alternates between 
   CHECK(size_at(1) < input.size() / 3);
 }
 
+TEST_CASE("at each level, libdeflate's output for integers is at most five percent larger than zlib's") {
+  std::string input;
+  for (unsigned number = 0; number < 50000; ++number) {
+    for (const unsigned shift : {0U, 8U, 16U, 24U}) input += static_cast<char>(number >> shift);
+  }
+  for (int level = 1; level <= compression_level_range(compression::gzip).max; ++level) {
+    CAPTURE(level);
+    CHECK(compressed_with(codec::gzip_compress_with_libdeflate, level, input).size() * 100 <=
+          compressed_with(codec::gzip_compress, level, input).size() * 105);
+  }
+}
+
 TEST_CASE("at the default level, libdeflate's output for JSON is at most two percent larger than zlib's") {
   const int level = compression_level_range(compression::gzip).standard;
   for (const std::size_t size : {16000U, 1000000U}) {
