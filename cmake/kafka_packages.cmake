@@ -65,6 +65,11 @@ debian_package(development libasio-kafka-dev libdevel
 list(JOIN KAFKA_DEBIAN_PACKAGES ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS)
 if(TARGET kafka-cli OR TARGET kafka-bench)
   debian_package(programs asio-kafka-tools utils "This package contains the programs." asio_kafka_programs)
+  # The programs contain code of these libraries.
+  foreach(library IN ITEMS cli11 yaml-cpp)
+    install(FILES "/usr/share/doc/lib${library}-dev/copyright" DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/asio-kafka-tools"
+      RENAME copyright.${library} COMPONENT asio_kafka_debian_programs EXCLUDE_FROM_ALL OPTIONAL)
+  endforeach()
   if(BUILD_SHARED_LIBS)  # only then the programs need the libraries
     list(APPEND CPACK_DEBIAN_PACKAGE_SHLIBDEPS_PRIVATE_DIRS "${PROJECT_BINARY_DIR}/src")
     set(CPACK_DEBIAN_PROGRAMS_PACKAGE_DEPENDS "${runtime_package} (= ${PROJECT_VERSION})")
