@@ -75,7 +75,8 @@ void copy_judge::judge_exits(millis faults_end) {
     if (process.exit_code != 1 || has_cause_to_fail(run)) continue;
     // Checks and changes of topics do not outlast an outage.
     const bool is_disturbed = faults_end >= std::max(process.began, process.ended - 1min) || run.was_suspended;
-    if (!is_disturbed || !(process.said("timed_out") || process.said("connect") || process.said("Too few brokers")))
+    const bool lacks_brokers = process.said("Too few brokers") || process.said("INVALID_REPLICATION_FACTOR");
+    if (!is_disturbed || !(process.said("timed_out") || process.said("connect") || lacks_brokers))
       broken("needless-failure", {process.name, ": ", process.failure});
   }
 }
