@@ -229,6 +229,7 @@ void copy_judge::judge_partition(const topic_partition& where, int due) {
     for (const record& each : copied) {
       if (number_of(each.value) >= next) unread[number_of(each.value)] = each.offset;
     }
+    std::erase_if(unread, [&](const auto& each) { return each.second < moved && may_be_misplaced(where, each.first); });
     if (unread.empty()) continue;
     const auto [number, copy_offset] = *unread.begin();
     if (moved == copy_offset && injects(bug::premature)) ++moved;
@@ -316,6 +317,16 @@ bool copy_judge::may_repeat(const std::string& topic) const {
     is_said |= run.process.said("twice");
   }
   return has_cause && is_said;
+}
+
+/// A group continues with the record that it would read next in the source, which is never a removed one.
+bool copy_judge::may_be_misplaced(const topic_partition& where, int number) const {
+  const auto leaves_unlisted = [&where](const judged_run& run) {
+    return copies(run, where.topic) && run.process.has("--no-transactions");
+  };
+  const auto is_original = [number](const fake_record& each) { return number_of(each.value) == number; };
+  return std::ranges::any_of(runs_, leaves_unlisted) &&
+         std::ranges::none_of(both_.source.records(where.topic, where.partition), is_original);
 }
 
 bool copy_judge::is_loss_accepted(const topic_partition& where) const {

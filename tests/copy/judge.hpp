@@ -75,6 +75,8 @@ class copy_judge {
   [[nodiscard]] bool has_gap(const std::string& topic, int due);
   [[nodiscard]] bool has_repeats(const std::string& topic);
   [[nodiscard]] bool has_last_records(const std::string& topic);
+  /// Whether the source may have removed this record before a page listed its copy. No run can know its offset then.
+  [[nodiscard]] bool may_be_misplaced(const topic_partition& where, int number) const;
   [[nodiscard]] bool is_loss_accepted(const topic_partition& where) const;
   /// The number of the first record at or after this offset of the source, or of the next to be written.
   [[nodiscard]] int number_at(const topic_partition& where, std::int64_t offset);

@@ -46,6 +46,29 @@ TEST_CASE("the records of a run whose originals are gone are listed only in gaps
   CHECK((without_room.page.next == 1 && without_room.repeats == 3 && without_room.first_other == -1));
 }
 
+TEST_CASE("whichever originals are gone, a moved group repeats nothing and gets all that the source still has") {
+  const std::vector<record_digest> originals = digests_of(".ab..c.de");
+  std::vector<record_digest> target = digests_of("abcde");
+  for (record_digest& each : target) each.is_own = true;
+  const std::int64_t end = originals.back().offset + 1;
+  for (unsigned kept = 0; kept < 1U << originals.size(); ++kept) {
+    std::vector<record_digest> source;
+    for (std::size_t index = 0; index < originals.size(); ++index) {
+      if ((kept >> index & 1U) != 0) source.push_back(originals[index]);
+    }
+    const progress_page page = match_tail({}, source, target, end).page;
+    REQUIRE(page.target_end() == std::ssize(target));
+    for (std::int64_t committed = 0; committed <= end; ++committed) {
+      const std::int64_t moved = page.translate(committed).value_or(page.target_end());
+      for (std::size_t index = 0; index < originals.size(); ++index) {
+        CAPTURE(kept, committed, index);
+        const bool was_read = originals[index].offset < committed;
+        if (was_read || (kept >> index & 1U) != 0) CHECK((target[index].offset < moved) == was_read);
+      }
+    }
+  }
+}
+
 TEST_CASE("a record with another timestamp is not a copy unless one side has lost it") {
   const auto is_listed = [](timestamp_ms source, timestamp_ms target) {
     return match_tail({}, std::array{record_digest{0, 1, source}}, std::array{record_digest{0, 1, target}}).page.next ==
