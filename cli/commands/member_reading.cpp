@@ -297,18 +297,19 @@ void member_reading::look_up_ends() {
   const std::map<topic_partition, error> stalled = stalled_for({});
   std::erase_if(unknown, [&](const topic_partition& where) { return stalled.contains(where); });
   if (unknown.empty()) return;
+  const auto patience = std::min(std::max(poll_patience, timer_.left(2 * vain_wait_, began)), lookup_patience());
   bool complete = true;
   error failure;
   waiting_ = true;
   try {
-    for (const auto& [where, end] :
-         from_.end_offsets(unknown, std::min(poll_patience, max_poll_interval_ / 2), stop_.get_token()))
+    for (const auto& [where, end] : from_.end_offsets(unknown, patience, stop_.get_token()))
       complete = member_ends_.note(where, from_.position_of(where), end) && complete;
   } catch (const error& why) {
     failure = why;
   }
   waiting_ = false;
   if (stop_.stop_requested()) return;
+  vain_wait_ = failure == client_errc::timed_out ? patience : 0ms;
   if (failure) get_over(failure);
   // Leaves time for reading the other partitions while one has no leader.
   const clock::time_point now = clock::now();

@@ -146,6 +146,8 @@ class member_reading {
   member_ends member_ends_;
   clock::time_point ask_at_{};
   bool drained_ = false;
+  /// The timeout of the last lookup of the ends, if it expired. The next one waits longer, because brokers may be slow.
+  std::chrono::milliseconds vain_wait_{0};
   reading_timer timer_;
   bool idled_ = false;
   /// The positions that the last poll has moved, until they are settled.

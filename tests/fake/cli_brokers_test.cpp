@@ -391,6 +391,16 @@ TEST_CASE_METHOD(two_brokers, "commands report a broker that takes seconds as sl
   CHECK_THAT(reported.file.text(), !Catch::Matchers::Contains("unreachable"));
 }
 
+TEST_CASE_METHOD(two_brokers, "consume -g -e leaves at the ends if their lookup takes more than a second") {
+  const std::chrono::milliseconds delay(GENERATE(1100, 3000));
+  cluster.control(api_key::list_offsets, [delay](fake_request& one) { return one.delay(delay); });
+  const captured_errors reported;
+  const auto began = std::chrono::steady_clock::now();
+  CHECK(run({"consume", "t", "-g", "g", "-e", "--duration", "120s"}) == "a\nb\nc\n");
+  CHECK_FALSE(failure);
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(60));
+}
+
 TEST_CASE_METHOD(two_brokers, "produce gives up on a slow broker at --timeout, and the error calls it slow") {
   cluster.control(api_key::produce, [](fake_request& one) { return one.delay(std::chrono::minutes(1)); });
   const std::string request_timeout = GENERATE("request.timeout.ms=60000", "request.timeout.ms=1000");
