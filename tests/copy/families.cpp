@@ -15,6 +15,8 @@ std::span<const family> families() {
       {"idle-follower", run_idle_follower, true},
       {"abandoned-transaction", run_abandoned_transaction, true},
       {"abandoned-request", run_abandoned_request, true},
+      {"late-request", run_late_request, true},
+      {"late-request-with-lag", run_late_request_with_lag, true},
       {"grown-target", run_grown_target, true},
   };
   return all;

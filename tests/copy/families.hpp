@@ -12,6 +12,8 @@ void run_new_codec();
 void run_idle_follower();
 void run_abandoned_transaction();
 void run_abandoned_request();
+void run_late_request();
+void run_late_request_with_lag();
 void run_grown_target();
 
 }  // namespace kafka::test

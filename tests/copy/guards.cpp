@@ -35,6 +35,21 @@ cli_process& follow_into_truncation(migration& both, words arguments) {
   return follower;
 }
 
+/// The target appends the last request of a killed run only after the next run has copied the same records and ended.
+void kill_with_late_request(migration& both) {
+  both.create_source(orders.topic, 1);
+  cli_process& follower = both.copy({"orders", "--follow", "--no-transactions"});
+  pass(3s);
+  both.target.control(api_key::produce, [](fake_request& request) { return request.delay(20s); }, 1);
+  both.write(orders, 3);
+  pass(700ms);
+  follower.end();
+  expect_exit(both.copy({"orders", "--no-transactions"}), 0);
+  expect_copied(both, {0, 1, 2});
+  pass(20s);
+  expect_copied(both, {0, 1, 2, 0, 1, 2});
+}
+
 }  // namespace
 
 void run_unlisted_records() {
@@ -117,6 +132,27 @@ void run_abandoned_request() {
   pass(40s);
   expect_exit(next, 0, "waiting a moment");
   expect_copied(both, {0, 1, 2});
+}
+
+void run_late_request() {
+  migration both;
+  kill_with_late_request(both);
+  cli_process& status = both.copy({"orders", "--status"});
+  expect_exit(status, 0, "twice from offset 3");
+  if (status.printed.find("\trepeated\t") == std::string::npos) broken("wrong-status", {status.printed});
+  expect_exit(both.copy({"orders", "--no-transactions", "--cut-over"}), 1, "nothing was changed");
+  expect_exit(both.copy({"orders"}), 0, "twice from offset 3");
+  // The finding outlasts the pages that identify the killed run.
+  both.target.compact(progress_topic, 0);
+  expect_exit(both.copy({"orders", "--cut-over"}), 1, "twice or out of order");
+}
+
+void run_late_request_with_lag() {
+  migration both;
+  kill_with_late_request(both);
+  both.write(orders, 1);
+  expect_exit(both.copy({"orders", "--no-transactions"}), 1, "has other records");
+  expect_copied(both, {0, 1, 2, 0, 1, 2});
 }
 
 void run_grown_target() {

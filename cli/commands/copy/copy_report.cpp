@@ -6,6 +6,7 @@
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/copy_topics.hpp"
+#include "cli/commands/copy/other_writers.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 
@@ -45,7 +46,7 @@ void look_up_progress(copy_job& job) {
     }
   }
   topic_failures unreadable;  // the lag is known without the Read permission
-  for (const auto& [where, offset] : job.target.first_records(unlisted, &unreadable))
+  for (const auto& [where, offset] : first_others(job, unlisted, unreadable))
     job.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
 }
 

@@ -23,6 +23,11 @@ bool is_within(const std::vector<offset_run>& runs, std::int64_t offset) {
   return after != runs.begin() && offset < std::prev(after)->target + std::prev(after)->count;
 }
 
+std::string describe_late(const topic_partition& target, std::int64_t offset) {
+  return "the target " + to_string(target) + " has some records twice from offset " + std::to_string(offset) +
+         " on, because it appended those of an earlier run late";
+}
+
 /// Includes open transactions. A span that cannot be read counts as another writer's.
 void search_for_others(copy_job& job, const partition_spans& spans, const acknowledged_runs& own) {
   const auto note = [&](const topic_partition& where, const record_view& record) {
@@ -33,9 +38,7 @@ void search_for_others(copy_job& job, const partition_spans& spans, const acknow
     watch.is_late_run = job.progress.is_from_run(job.with_target(where.topic).name, record);
     if (!watch.is_late_run) return false;
     part_at(job, where).page.repeats_end = spans.at(where).to;
-    job.warn("the target " + to_string(where) + " has some records twice from offset " +
-             std::to_string(record.offset()) +
-             " on, because it appended those of an earlier run late; no group is moved past them");
+    job.warn(describe_late(where, record.offset()) + "; no group is moved past them");
     return false;
   };
   topic_failures failed;
@@ -67,6 +70,26 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs) {
     part.page.others_from = part.watch.first_other;
     if (!part.watch.is_late_run) warn_about_mixing(job, where, part.page.others_from);
   }
+}
+
+partition_offsets first_others(copy_job& job, const partition_spans& spans, topic_failures& failed) {
+  partition_offsets others, late;
+  const auto note = [&](const topic_partition& where, const record_view& record) {
+    const std::string& copy = job.with_target(where.topic).name;
+    partition_copy& part = part_at(job, where);
+    // Otherwise, it may be the only copy of its original.
+    const bool is_all_listed = part.stored && part.stored->next >= part.likely_end;
+    if (!is_all_listed || !job.progress.unfenced_producers_of(copy).contains(record.batch().producer_id)) {
+      others[where] = record.offset();
+      return false;
+    }
+    late.try_emplace(where, record.offset());
+    part.page.repeats_end = std::max(part.page.repeats_end, record.offset() + 1);
+    return true;
+  };
+  job.target.scan(spans, note, &failed);
+  for (const auto& [where, offset] : late) job.warn(describe_late(where, offset));
+  return others;
 }
 
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from) {

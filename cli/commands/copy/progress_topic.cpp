@@ -75,7 +75,10 @@ void progress_topic::read_available(std::chrono::milliseconds timeout) {
       stored_copy& copy = copies_[std::string(copy_name_in(record.key()))];
       copy.written_at = record.timestamp();
       copy.pages[std::string(partition_in(record.key()))] = {record.offset(), record.value().str()};
-      if (record.batch().producer_id >= 0) copy.producers.insert(record.batch().producer_id);
+      if (const std::int64_t producer = record.batch().producer_id; producer >= 0) {
+        copy.producers.insert(producer);
+        if (may_repeat_in(record.value())) copy.unfenced_producers.insert(producer);
+      }
     }
     return true;
   };

@@ -46,6 +46,10 @@ class progress_topic {
     return stored(copy).producers.contains(record.batch().producer_id);
   }
   [[nodiscard]] std::set<std::int64_t> producers_of(const std::string& copy) const { return stored(copy).producers; }
+  /// Those of runs without transactions, whose requests a broker may append at any later time.
+  [[nodiscard]] const std::set<std::int64_t>& unfenced_producers_of(const std::string& copy) const {
+    return stored(copy).unfenced_producers;
+  }
   /// Reads the pages of these copies again, including versions that compaction has not removed yet.
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
@@ -75,6 +79,7 @@ class progress_topic {
     std::map<std::string, stored_record> claims;
     timestamp_ms written_at = 0;
     std::set<std::int64_t> producers;
+    std::set<std::int64_t> unfenced_producers;
   };
 
   [[nodiscard]] bool exists();
