@@ -194,7 +194,6 @@ class copy_program {
     if (!both_.topics.at(where.topic).is_compacted) return;
     const bool is_target = chance(30) && both_.target_has(where);
     note({is_target ? "the target " : "the source ", to_string(where), " is compacted"});
-    both_.topics.at(where.topic).was_target_cleaned |= is_target;
     (is_target ? both_.target : both_.source).compact(where.topic, where.partition);
   }
 

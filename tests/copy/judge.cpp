@@ -26,6 +26,13 @@ bool is_superseded(const source_partition& partition, int number) {
   });
 }
 
+/// Transaction markers cannot be told from removed records.
+bool may_be_cleaned(const fake_cluster& cluster, const topic_partition& where) {
+  const auto& [topic, partition] = where;
+  return std::ssize(cluster.records(topic, partition)) <
+         cluster.end_offset(topic, partition) - cluster.start_offset(topic, partition);
+}
+
 }  // namespace
 
 judged_run& copy_judge::start(const words& topics, const words& groups, words options) {
@@ -312,11 +319,18 @@ bool copy_judge::may_repeat(const std::string& topic) const {
   bool has_cause = false, is_said = false;
   for (const judged_run& run : runs_) {
     if (!copies(run, topic)) continue;
-    const bool is_unmatched = run.process.said("INVALID_TIMESTAMP") && both_.topics.at(topic).was_target_cleaned;
+    const bool is_unmatched = run.process.said("INVALID_TIMESTAMP") && is_target_cleaned(topic);
     has_cause |= run.process.has("--no-transactions") && (run.process.exit_code > 128 || is_unmatched);
     is_said |= run.process.said("twice");
   }
   return has_cause && is_said;
+}
+
+bool copy_judge::is_target_cleaned(const std::string& topic) const {
+  const auto is_cleaned = [this](const topic_partition& where) {
+    return both_.target_has(where) && may_be_cleaned(both_.target, where);
+  };
+  return both_.topics.at(topic).is_compacted && std::ranges::any_of(both_.partitions_of(topic), is_cleaned);
 }
 
 /// A group continues with the record that it would read next in the source, which is never a removed one.

@@ -75,6 +75,7 @@ class copy_judge {
   [[nodiscard]] bool has_gap(const std::string& topic, int due);
   [[nodiscard]] bool has_repeats(const std::string& topic);
   [[nodiscard]] bool has_last_records(const std::string& topic);
+  [[nodiscard]] bool is_target_cleaned(const std::string& topic) const;
   /// Whether the source may have removed this record before a page listed its copy. No run can know its offset then.
   [[nodiscard]] bool may_be_misplaced(const topic_partition& where, int number) const;
   [[nodiscard]] bool is_loss_accepted(const topic_partition& where) const;

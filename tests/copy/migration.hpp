@@ -43,9 +43,8 @@ struct source_topic {
   std::optional<millis> recreated;
   /// Whether the target deletes records sooner than the source.
   bool target_expires = false;
-  /// Whether the target has ever had a timestamp limit that a record exceeds, and has ever been compacted.
+  /// Whether the target has ever had a timestamp limit that a record exceeds.
   bool has_rejected = false;
-  bool was_target_cleaned = false;
 };
 
 [[nodiscard]] int number_of(const std::optional<std::string>& value);
