@@ -261,8 +261,13 @@ class copy_program {
   void finish() {
     bool needs_force = false;
     for (const auto& [name, topic] : both_.topics) {
-      if (topic.recreated || topic.target_expires) {
+      const bool may_have_late_records = judge_.late_until(name).has_value();
+      if (topic.recreated || topic.target_expires || may_have_late_records) {
         stop_followers();
+        if (may_have_late_records) {
+          judge_.start({name}, {}, {"--cut-over", "--no-transactions"}).process.wait();
+          judge_exits();
+        }
         judge_.start_afresh(name);
       }
       if (topic.has_rejected && both_.target_has({name, 0})) both_.limit_timestamps(name, false);

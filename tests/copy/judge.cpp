@@ -75,8 +75,10 @@ void copy_judge::judge_exits(millis faults_end) {
     if (process.exit_code == cli_process::killed) run.lingers_until = faults_end;
     // The markers of its last commit follow the response.
     if (const millis left = process.ended + 40ms - now(); process.exit_code == 0 && left > 0ms) pass(left);
-    const auto is_recreated = [this](const std::string& name) { return both_.topics.at(name).recreated.has_value(); };
-    if (process.said("another writer") && std::ranges::none_of(run.topics, is_recreated))
+    const auto may_have_others = [this](const std::string& name) {
+      return both_.topics.at(name).recreated || late_until(name);
+    };
+    if (process.said("another writer") && std::ranges::none_of(run.topics, may_have_others))
       broken("false-blame", {process.name, " has found another writer, but there is none"});
     if (process.exit_code == 0) judge_success(run);
     if (process.exit_code != 1 || has_cause_to_fail(run)) continue;
@@ -100,6 +102,7 @@ bool copy_judge::has_cause_in(const judged_run& run, const std::string& topic) {
   const bool cuts_over = process.has("--cut-over");
   if (known.recreated || (process.said("taken over") && has_rival(run, topic))) return true;
   if (known.has_rejected && process.said("INVALID_TIMESTAMP")) return true;
+  if (late_until(topic) && (process.said("has other records") || process.said("another writer"))) return true;
   const auto has_committed = [this](const auto& each) { return both_.at(each.first).groups != each.second; };
   if (cuts_over && process.said("still commits") && std::ranges::any_of(run.group_offsets, has_committed)) return true;
   if (!process.has("--force")) {
@@ -175,7 +178,10 @@ void copy_judge::judge_cut_over(const judged_run& run) {
   if (run.process.has("--force")) return;
   for (const std::string& topic : run.topics) {
     if (both_.topics.at(topic).target_expires) unsafe({"the target ", topic, " keeps less than its source"});
-    if (has_repeats(topic)) unsafe({"the target ", topic, " has records twice"});
+    // Late records are known by the pages of their producer, once they are in the target.
+    const auto late = late_until(topic);
+    const bool is_hidden = late && (*late >= run.process.began || may_be_cleaned(both_.target, {progress_topic, 0}));
+    if (!is_hidden && has_repeats(topic)) unsafe({"the target ", topic, " has records twice"});
     if (has_gap(topic, run.next_number)) unsafe({"the target ", topic, " lacks records"});
   }
 }
@@ -314,7 +320,7 @@ bool copy_judge::has_repeats(const std::string& topic) {
 }
 
 /// Only a run without transactions leaves doubt: if it could not finish its requests, or if the target was compacted
-/// after it had failed.
+/// after it had failed. No run needs to be alive to warn about late records.
 bool copy_judge::may_repeat(const std::string& topic) const {
   bool has_cause = false, is_said = false;
   for (const judged_run& run : runs_) {
@@ -323,7 +329,18 @@ bool copy_judge::may_repeat(const std::string& topic) const {
     has_cause |= run.process.has("--no-transactions") && (run.process.exit_code > 128 || is_unmatched);
     is_said |= run.process.said("twice");
   }
-  return has_cause && is_said;
+  return (has_cause && is_said) || late_until(topic);
+}
+
+std::optional<millis> copy_judge::late_until(const std::string& topic) const {
+  constexpr millis shortest_wait = 4s;
+  std::optional<millis> last;
+  for (const judged_run& run : runs_) {
+    if (copies(run, topic) && run.process.has("--no-transactions") && run.process.exit_code == cli_process::killed &&
+        run.lingers_until > run.process.ended + shortest_wait)
+      last = std::max(last.value_or(0ms), run.lingers_until);
+  }
+  return last;
 }
 
 bool copy_judge::is_target_cleaned(const std::string& topic) const {

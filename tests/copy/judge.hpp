@@ -5,6 +5,7 @@
 
 #include <deque>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -47,6 +48,8 @@ class copy_judge {
   /// Whether retention has deleted offsets that no successful run had covered.
   [[nodiscard]] bool may_have_lost(const std::string& topic);
   [[nodiscard]] bool may_repeat(const std::string& topic) const;
+  /// Until when the target may have appended requests of killed runs, if that is later than successors must wait.
+  [[nodiscard]] std::optional<millis> late_until(const std::string& topic) const;
 
  private:
   /// What the successful runs have covered of a partition.
