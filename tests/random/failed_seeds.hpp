@@ -45,6 +45,9 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798902292},         // a run exits before the markers of its last commit are written
     {"copy", 1798902487},         // another run writes its first records during the checks
     {"copy", 910086},             // the claim of a killed run arrives late
+    {"copy", 1798976490977},      // the source removes a killed run's unlisted record, which follows a marker
+    {"copy", 1798979725585},      // a killed run's records arrive after its successor has ended
+    {"copy", 1798979725707},      // a full segment of the target is compacted after a rejected record
 };
 
 }  // namespace kafka::test
