@@ -297,6 +297,12 @@ void member_reading::look_up_ends() {
   const std::map<topic_partition, error> stalled = stalled_for({});
   std::erase_if(unknown, [&](const topic_partition& where) { return stalled.contains(where); });
   if (unknown.empty()) return;
+  // A lookup holds up reading, so it gets more time only if there is nothing to read.
+  const auto has_records = [&](const topic_partition& where) {
+    const auto position = from_.position_of(where);
+    return !stalled.contains(where) && !(position && member_ends_.passed(where, *position)) && from_.lag_of(where) != 0;
+  };
+  if (vain_wait_ > 0ms && std::ranges::any_of(from_.assigned(), has_records)) vain_wait_ = 0ms;
   const auto patience = std::min(std::max(poll_patience, timer_.left(2 * vain_wait_, began)), lookup_patience());
   bool complete = true;
   error failure;
@@ -313,7 +319,7 @@ void member_reading::look_up_ends() {
   if (failure) get_over(failure);
   // Leaves time for reading the other partitions while one has no leader.
   const clock::time_point now = clock::now();
-  if (failure || !complete) ask_at_ = now + std::max<clock::duration>(interval_, now - began);
+  if (failure || !complete) ask_at_ = now + std::clamp<clock::duration>(now - began, interval_, poll_patience);
 }
 
 bool member_reading::gets_nothing() {

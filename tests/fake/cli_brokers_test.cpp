@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Commands of kafka-cli, run inside the test, while a broker of the embedded cluster is stopped or refuses something.
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstdio>
@@ -399,6 +400,28 @@ TEST_CASE_METHOD(two_brokers, "consume -g -e leaves at the ends if their lookup 
   CHECK(run({"consume", "t", "-g", "g", "-e", "--duration", "120s"}) == "a\nb\nc\n");
   CHECK_FALSE(failure);
   CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(60));
+}
+
+TEST_CASE_METHOD(two_brokers, "consume -g -e keeps printing a backlog while the lookups of the ends time out") {
+  using clock = std::chrono::steady_clock;
+  for (int count = 0; count < 200; ++count) cluster.append("t", 0, {{.value = "d"}});
+  cluster.control(api_key::list_offsets,
+                  [](fake_request& one) { return one.node() == 2 ? one.delay(std::chrono::seconds(20)) : one.pass(); });
+  cluster.control(api_key::fetch, [](fake_request& one) { return one.delay(std::chrono::milliseconds(200)); });
+  std::vector<clock::time_point> commits;
+  cluster.control(api_key::offset_commit, [&commits](fake_request& one) {
+    commits.push_back(clock::now());
+    return one.pass();
+  });
+  const captured_errors reported;
+  run({"consume", "t", "-g", "g", "-e", "-n", "200", "-X", "max.partition.fetch.bytes=1"});
+  cluster.remove_all_controls();
+  CHECK_FALSE(failure);
+  REQUIRE(commits.size() > 10);
+  const auto is_pause = [](clock::time_point one, clock::time_point next) {
+    return next - one > std::chrono::seconds(3);
+  };
+  CHECK(std::ranges::adjacent_find(commits, is_pause) == commits.end());
 }
 
 TEST_CASE_METHOD(two_brokers, "produce gives up on a slow broker at --timeout, and the error calls it slow") {
