@@ -283,6 +283,8 @@ class copy_program {
     words groups = names_;
     groups.emplace_back("all");
     cli_process* last = &judge_.start(names_, groups, options).process;
+    // A follower that was still starting may have been the later one to claim a topic.
+    if (last->wait() != 0 && last->said("taken over")) last = &judge_.start(names_, groups, options).process;
     // It may be the first to find repeats. The judge decides whether they have a cause.
     if (last->wait() != 0 && last->said("twice or out of order")) {
       options.emplace_back("--force");
