@@ -17,6 +17,9 @@ std::span<const family> families() {
       {"abandoned-request", run_abandoned_request, true},
       {"late-request", run_late_request, true},
       {"late-request-with-lag", run_late_request_with_lag, true},
+      {"late-request-in-cut-over", run_late_request_in_cut_over, true},
+      {"late-request-after-range", run_late_request_after_range, true},
+      {"finished-copy", run_finished_copy, true},
       {"grown-target", run_grown_target, true},
   };
   return all;

@@ -14,6 +14,9 @@ void run_abandoned_transaction();
 void run_abandoned_request();
 void run_late_request();
 void run_late_request_with_lag();
+void run_late_request_in_cut_over();
+void run_late_request_after_range();
+void run_finished_copy();
 void run_grown_target();
 
 }  // namespace kafka::test

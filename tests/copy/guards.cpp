@@ -35,15 +35,20 @@ cli_process& follow_into_truncation(migration& both, words arguments) {
   return follower;
 }
 
-/// The target appends the last request of a killed run only after the next run has copied the same records and ended.
-void kill_with_late_request(migration& both) {
-  both.create_source(orders.topic, 1);
+/// The target gets the follower's request with three records, and appends them 20 seconds later.
+void kill_with_request(migration& both) {
   cli_process& follower = both.copy({"orders", "--follow", "--no-transactions"});
   pass(3s);
   both.target.control(api_key::produce, [](fake_request& request) { return request.delay(20s); }, 1);
   both.write(orders, 3);
   pass(700ms);
   follower.end();
+}
+
+/// The next run copies the same records, and ends before they arrive again.
+void kill_with_late_request(migration& both) {
+  both.create_source(orders.topic, 1);
+  kill_with_request(both);
   expect_exit(both.copy({"orders", "--no-transactions"}), 0);
   expect_copied(both, {0, 1, 2});
   pass(20s);
@@ -141,17 +146,55 @@ void run_late_request() {
   expect_exit(status, 0, "twice from offset 3");
   if (status.printed.find("\trepeated\t") == std::string::npos) broken("wrong-status", {status.printed});
   expect_exit(both.copy({"orders", "--no-transactions", "--cut-over"}), 1, "nothing was changed");
-  expect_exit(both.copy({"orders"}), 0, "twice from offset 3");
-  // The finding outlasts the pages that identify the killed run.
-  both.target.compact(progress_topic, 0);
-  expect_exit(both.copy({"orders", "--cut-over"}), 1, "twice or out of order");
+  expect_exit(both.copy({"orders", "--cut-over", "--force"}), 0, "twice from offset 3");
+}
+
+void run_late_request_in_cut_over() {
+  migration both;
+  both.create_source(orders.topic, 2);
+  kill_with_request(both);
+  both.write({orders.topic, 1}, 40);
+  cli_process& run = both.copy({"orders", "--no-transactions", "--cut-over", "--rate=2"});
+  pass(20s);
+  expect_exit(run, 1, "twice from offset 3");
+  expect_copied(both, {0, 1, 2, 0, 1, 2});
+}
+
+void run_late_request_after_range() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  both.write(orders, 2);
+  kill_with_request(both);
+  const words range{"orders", "--no-transactions", "-p", "0", "-o", ":2"};
+  expect_exit(both.copy(range), 0);
+  pass(20s);
+  expect_copied(both, {0, 1, 2, 3, 4});
+  for (const words& arguments : {range, words{"orders", "--status"}}) {
+    cli_process& run = both.copy(arguments);
+    expect_exit(run, 0);
+    if (run.said("twice")) broken("false-blame", {run.name, " takes the only copies for repeats"});
+  }
+}
+
+void run_finished_copy() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  both.write(orders, 3);
+  expect_exit(both.copy({"orders", "--no-transactions"}), 0);
+  both.target.append(orders.topic, 0, {{.value = "9"}});
+  both.target.control(api_key::fetch, [id = both.target.topic_id(orders.topic).value().str()](fake_request& request) {
+    if (request.body_json().find(id) != std::string::npos)
+      broken("needless-fetch", {"the application's records are read"});
+    return request.pass();
+  });
+  expect_exit(both.copy({"orders", "--no-transactions", "--cut-over"}), 0);
 }
 
 void run_late_request_with_lag() {
   migration both;
   kill_with_late_request(both);
   both.write(orders, 1);
-  expect_exit(both.copy({"orders", "--no-transactions"}), 1, "has other records");
+  expect_exit(both.copy({"orders", "--no-transactions"}), 1, "may be late repeats");
   expect_copied(both, {0, 1, 2, 0, 1, 2});
 }
 

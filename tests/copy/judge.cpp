@@ -178,9 +178,10 @@ void copy_judge::judge_cut_over(const judged_run& run) {
   if (run.process.has("--force")) return;
   for (const std::string& topic : run.topics) {
     if (both_.topics.at(topic).target_expires) unsafe({"the target ", topic, " keeps less than its source"});
-    // Late records are known by the pages of their producer, once they are in the target.
+    // Late records are known by the claim and the pages of their run, if they precede the last check.
     const auto late = late_until(topic);
-    const bool is_hidden = late && (*late >= run.process.began || may_be_cleaned(both_.target, {progress_topic, 0}));
+    const bool is_hidden =
+        late && (*late >= run.process.ended - 2s || may_be_cleaned(both_.target, {progress_topic, 0}));
     if (!is_hidden && has_repeats(topic)) unsafe({"the target ", topic, " has records twice"});
     if (has_gap(topic, run.next_number)) unsafe({"the target ", topic, " lacks records"});
   }

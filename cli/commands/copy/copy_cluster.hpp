@@ -19,7 +19,6 @@ struct offset_span {
   std::int64_t to = 0;
 };
 using partition_spans = std::map<topic_partition, offset_span>;
-using partition_offsets = std::map<topic_partition, std::int64_t>;
 /// By topic, the errors that waiting does not resolve.
 using topic_failures = std::map<std::string, error>;
 

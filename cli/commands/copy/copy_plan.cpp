@@ -331,18 +331,13 @@ class planner {
            !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
   }
 
-  /// Whether this run adds nothing to the partition, so that other writers do not matter.
-  [[nodiscard]] bool is_finished(const partition_copy& part) const {
-    return part.stored && part.page.next >= part.end && !job_.options.follows;
-  }
-
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
   void check_other_records() {
     partition_spans unknown;
     for (topic_copy* topic : topics()) {
-      const bool may_have_late_records = !job_.progress.unfenced_producers_of(topic->name).empty();
       for (auto& [number, part] : topic->partitions) {
-        if (part.page.may_repeat || (is_finished(part) && !may_have_late_records)) continue;
+        const bool is_complete = part.stored && part.page.next >= part.end;
+        if (part.page.may_repeat || (is_complete && !job_.options.follows)) continue;
         const topic_partition where{topic->target.name, number};
         const offset_span log = target_stable_[where];
         const std::int64_t listed_to = part.page.records > 0 ? part.page.target_end()
@@ -354,10 +349,8 @@ class planner {
       }
     }
     topic_failures failed;
-    for (const auto& [where, offset] : first_others(job_, unknown, failed)) {
-      partition_copy& part = job_.with_target(where.topic).partitions.at(where.partition);
-      if (!is_finished(part)) part.watch.first_other = offset;
-    }
+    for (const auto& [where, offset] : job_.target.first_records(unknown, &failed))
+      job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
     std::erase_if(failed, [&](const auto& each) {
       if (each.second != broker_errc::topic_authorization_failed) return false;
       topic_copy& topic = job_.with_target(each.first);
@@ -385,8 +378,10 @@ class planner {
       if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage() != topic_stage::started)
         refused.push_back({topic.target.name, number});
     }
-    if (!refused.empty())
-      plan.found.push_back({finding::needs::append, "the target " + text_of(refused) + " has other records"});
+    if (refused.empty()) return;
+    const char* const doubt =
+        job_.progress.has_killed_run(topic.name) ? ", which may be late repeats of a killed run" : "";
+    plan.found.push_back({finding::needs::append, "the target " + text_of(refused) + " has other records" + doubt});
   }
 
   copy_job& job_;

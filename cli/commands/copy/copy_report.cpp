@@ -45,8 +45,9 @@ void look_up_progress(copy_job& job) {
         unlisted[where] = {std::max(targets[where].from, part.page.target_end()), targets[where].to};
     }
   }
+  check_late_records(job, targets, sources);
   topic_failures unreadable;  // the lag is known without the Read permission
-  for (const auto& [where, offset] : first_others(job, unlisted, unreadable))
+  for (const auto& [where, offset] : job.target.first_records(unlisted, &unreadable))
     job.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
 }
 

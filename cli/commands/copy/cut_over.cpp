@@ -7,6 +7,7 @@
 
 #include "cli/commands/copy/copy_plan.hpp"
 #include "cli/commands/copy/group_mover.hpp"
+#include "cli/commands/copy/other_writers.hpp"
 #include "cli/session/group_names.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -166,6 +167,11 @@ partition_spans observe_source(copy_job& job, output& out) {
 }
 
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {
+  const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
+  if (std::ranges::any_of(job.active(), has_killed_run)) {
+    const partition_spans targets = active_logs(job, job.target, copy_cluster::up_to::last_stable);
+    check_late_records(job, targets, active_logs(job, job.source));
+  }
   for (const topic_copy* topic : job.active()) {
     const auto doubt = [&](const char* text) {
       found.push_back({finding::needs::force, "the target " + topic->target.name + text});

@@ -11,6 +11,8 @@
 
 namespace kafka::cli::copying {
 
+using partition_offsets = std::map<topic_partition, std::int64_t>;
+
 /// Replaces the source offsets of planned partitions with those at which a reader continues in the target, or with -1
 /// if the progress topic has lost them.
 [[nodiscard]] partition_offsets translated(copy_job& job, const partition_offsets& offsets);

@@ -72,24 +72,32 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs) {
   }
 }
 
-partition_offsets first_others(copy_job& job, const partition_spans& spans, topic_failures& failed) {
-  partition_offsets others, late;
-  const auto note = [&](const topic_partition& where, const record_view& record) {
-    const std::string& copy = job.with_target(where.topic).name;
-    partition_copy& part = part_at(job, where);
-    // Otherwise, it may be the only copy of its original.
-    const bool is_all_listed = part.stored && part.stored->next >= part.likely_end;
-    if (!is_all_listed || !job.progress.unfenced_producers_of(copy).contains(record.batch().producer_id)) {
-      others[where] = record.offset();
-      return false;
+void check_late_records(copy_job& job, const partition_spans& targets, const partition_spans& sources) {
+  partition_spans spans;
+  for (const topic_copy* topic : job.active()) {
+    if (!job.progress.has_killed_run(topic->name)) continue;
+    for (const auto& [number, part] : topic->partitions) {
+      const auto source = sources.find({topic->source.name, number});
+      const auto target = targets.find({topic->target.name, number});
+      // In a partition that lags, a late record may be the only copy of its original.
+      if (!part.stored || source == sources.end() || target == targets.end() || part.stored->next < source->second.to)
+        continue;
+      spans[target->first] = {std::max(target->second.from, part.stored->target_end()), target->second.to};
     }
-    late.try_emplace(where, record.offset());
-    part.page.repeats_end = std::max(part.page.repeats_end, record.offset() + 1);
+  }
+  std::map<topic_partition, std::int64_t> firsts;
+  const auto note = [&](const topic_partition& where, const record_view& record) {
+    if (!job.progress.is_from_run(job.with_target(where.topic).name, record)) return false;
+    firsts.try_emplace(where, record.offset());
+    std::int64_t& end = part_at(job, where).page.repeats_end;
+    end = std::max(end, record.offset() + 1);
     return true;
   };
+  topic_failures failed;
   job.target.scan(spans, note, &failed);
-  for (const auto& [where, offset] : late) job.warn(describe_late(where, offset));
-  return others;
+  for (const auto& [where, offset] : firsts) job.warn(describe_late(where, offset));
+  for (const auto& [name, failure] : failed)
+    job.warn("the target " + name + " cannot be searched for late records of a killed run: " + failure.name());
 }
 
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from) {

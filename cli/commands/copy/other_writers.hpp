@@ -20,9 +20,9 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs);
 /// before these were looked up must be committed.
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends);
 
-/// The offset of another writer's first committed record in each span of the target, which follows the listed records.
-/// If a partition is complete, the late records of earlier runs before it get a warning, and are noted in its page.
-[[nodiscard]] partition_offsets first_others(copy_job& job, const partition_spans& spans, topic_failures& failed);
+/// Finds the records of killed runs that directly follow the listed ones of a complete partition. Warns, and notes them
+/// in the page. `targets` are stable logs, and must have been looked up before `sources`.
+void check_late_records(copy_job& job, const partition_spans& targets, const partition_spans& sources);
 
 /// For a page that has just got its others_from.
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from);

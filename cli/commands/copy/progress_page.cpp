@@ -200,10 +200,6 @@ progress_page decode_page(std::string_view text) {
   return page;
 }
 
-bool may_repeat_in(std::string_view page_text) noexcept {
-  return page_text.find(R"("may_repeat":true)") != std::string_view::npos;
-}
-
 std::string encode_claim(const run_claim& claim) {
   std::string text;
   append_line(text, true,

@@ -128,8 +128,6 @@ inline constexpr const char* heartbeats = "heartbeat";
 [[nodiscard]] std::string encode_page(const progress_page& page);
 /// Throws std::runtime_error if the text is damaged or has an unknown version.
 [[nodiscard]] progress_page decode_page(std::string_view text);
-/// Its member `may_repeat`, without the cost of decoding it. Never throws for damaged text.
-[[nodiscard]] bool may_repeat_in(std::string_view page_text) noexcept;
 [[nodiscard]] std::string encode_claim(const run_claim& claim);
 /// Throws like decode_page.
 [[nodiscard]] run_claim decode_claim(std::string_view text);

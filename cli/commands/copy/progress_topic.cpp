@@ -8,6 +8,18 @@
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::copying {
+namespace {
+
+bool may_still_write(std::string_view claim_text) {
+  try {
+    const run_claim claim = decode_claim(claim_text);
+    return !claim.has_ended && !claim.has_transactions;
+  } catch (const std::runtime_error&) {
+    return false;  // a deleted claim must not stop any copy
+  }
+}
+
+}  // namespace
 
 bool progress_topic::exists() {
   exists_ = exists_ || !cluster_.describe({place_.topic}).at(0).partitions.empty();
@@ -75,10 +87,7 @@ void progress_topic::read_available(std::chrono::milliseconds timeout) {
       stored_copy& copy = copies_[std::string(copy_name_in(record.key()))];
       copy.written_at = record.timestamp();
       copy.pages[std::string(partition_in(record.key()))] = {record.offset(), record.value().str()};
-      if (const std::int64_t producer = record.batch().producer_id; producer >= 0) {
-        copy.producers.insert(producer);
-        if (may_repeat_in(record.value())) copy.unfenced_producers.insert(producer);
-      }
+      if (record.batch().producer_id >= 0) copy.producers.insert(record.batch().producer_id);
     }
     return true;
   };
@@ -104,10 +113,14 @@ void progress_topic::read_claims(bool is_regular) {
 }
 
 void progress_topic::note_claim(std::string_view key, bytes_view value, std::int64_t offset) {
-  auto& claims = copies_[std::string(copy_name_in(key))].claims;
+  stored_copy& copy = copies_[std::string(copy_name_in(key))];
   const std::string run(run_in(key).value());
-  claims.erase(run);
-  if (!value.is_null()) claims[run] = {offset, value.str()};
+  const auto earlier = copy.claims.extract(run);
+  if (!value.is_null()) {
+    copy.claims[run] = {offset, value.str()};
+  } else if (earlier && copy_name_in(key) != heartbeats && may_still_write(earlier.mapped().text)) {
+    copy.has_killed_run = true;
+  }
 }
 
 void progress_topic::note_written(offset_span span, bool has_pages) {

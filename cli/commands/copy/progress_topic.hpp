@@ -46,10 +46,6 @@ class progress_topic {
     return stored(copy).producers.contains(record.batch().producer_id);
   }
   [[nodiscard]] std::set<std::int64_t> producers_of(const std::string& copy) const { return stored(copy).producers; }
-  /// Those of runs without transactions, whose requests a broker may append at any later time.
-  [[nodiscard]] const std::set<std::int64_t>& unfenced_producers_of(const std::string& copy) const {
-    return stored(copy).unfenced_producers;
-  }
   /// Reads the pages of these copies again, including versions that compaction has not removed yet.
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
@@ -65,6 +61,9 @@ class progress_topic {
   [[nodiscard]] bool has_claim(const std::string& copy, const std::string& run) const {
     return stored(copy).claims.contains(run);
   }
+  /// Whether a successor has deleted the claim of a run without transactions that had not ended it. A broker may append
+  /// that run's requests at any later time.
+  [[nodiscard]] bool has_killed_run(const std::string& copy) const { return stored(copy).has_killed_run; }
   /// The offset up to which claims were read.
   [[nodiscard]] std::int64_t claims_end() const noexcept { return claims_end_; }
 
@@ -79,7 +78,7 @@ class progress_topic {
     std::map<std::string, stored_record> claims;
     timestamp_ms written_at = 0;
     std::set<std::int64_t> producers;
-    std::set<std::int64_t> unfenced_producers;
+    bool has_killed_run = false;
   };
 
   [[nodiscard]] bool exists();
