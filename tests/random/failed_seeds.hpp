@@ -49,6 +49,7 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798979725585},      // a killed run's records arrive after its successor has ended
     {"copy", 1798979725707},      // a full segment of the target is compacted after a rejected record
     {"copy", 1798981447454},      // a follower that is still starting takes a topic from the last run
+    {"copy", 1798982780872},      // the unlisted records of a follower that is taken over are compacted
 };
 
 }  // namespace kafka::test
