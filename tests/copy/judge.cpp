@@ -72,7 +72,7 @@ void copy_judge::judge_exits(millis faults_end) {
   for (judged_run& run : runs_) {
     const cli_process& process = run.process;
     if (process.is_running() || std::exchange(run.is_judged, true)) continue;
-    if (process.exit_code == cli_process::killed) run.lingers_until = faults_end;
+    if (process.exit_code > 128) run.lingers_until = faults_end;
     // The markers of its last commit follow the response.
     if (const millis left = process.ended + 40ms - now(); process.exit_code == 0 && left > 0ms) pass(left);
     const auto may_have_others = [this](const std::string& name) {
@@ -337,7 +337,7 @@ std::optional<millis> copy_judge::late_until(const std::string& topic) const {
   constexpr millis shortest_wait = 4s;
   std::optional<millis> last;
   for (const judged_run& run : runs_) {
-    if (copies(run, topic) && run.process.has("--no-transactions") && run.process.exit_code == cli_process::killed &&
+    if (copies(run, topic) && run.process.has("--no-transactions") && run.process.exit_code > 128 &&
         run.lingers_until > run.process.ended + shortest_wait)
       last = std::max(last.value_or(0ms), run.lingers_until);
   }

@@ -23,7 +23,7 @@ struct judged_run {
   std::map<topic_partition, std::map<std::string, std::int64_t>> group_offsets = {};
   bool was_suspended = false;
   bool is_judged = false;
-  /// If it was killed: until when faults may have held up its claim.
+  /// If a signal has ended it: until when faults may have held up its claim.
   millis lingers_until = {};
 };
 
