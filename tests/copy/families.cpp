@@ -20,6 +20,7 @@ std::span<const family> families() {
       {"late-request-in-cut-over", run_late_request_in_cut_over, true},
       {"late-request-after-range", run_late_request_after_range, true},
       {"finished-copy", run_finished_copy, true},
+      {"overtaken-checks", run_overtaken_checks, true},
       {"grown-target", run_grown_target, true},
   };
   return all;

@@ -198,6 +198,20 @@ void run_late_request_with_lag() {
   expect_copied(both, {0, 1, 2, 0, 1, 2});
 }
 
+void run_overtaken_checks() {
+  for (int requests = 1;; ++requests) {
+    migration both;
+    both.create_source(orders.topic, 1);
+    both.create_target(orders.topic);
+    both.write(orders, 2);
+    cli_process& run = both.copy({"orders", "--dry-run"});
+    if (!both.await_requests(requests, 3s, [&run] { run.suspend(); })) return expect_exit(run, 0);
+    expect_exit(both.copy({"orders"}), 0);
+    run.resume();
+    expect_exit(run, 0);
+  }
+}
+
 void run_grown_target() {
   migration both;
   both.create_source(orders.topic, 1);

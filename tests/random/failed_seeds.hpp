@@ -50,6 +50,8 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798979725707},      // a full segment of the target is compacted after a rejected record
     {"copy", 1798981447454},      // a follower that is still starting takes a topic from the last run
     {"copy", 1798982780872},      // the unlisted records of a follower that is taken over are compacted
+    {"copy", 1798983518827},      // the claim of a run arrives after its second SIGINT
+    {"copy", 1798984162946},      // a whole run passes while another is suspended in its checks
 };
 
 }  // namespace kafka::test

@@ -325,15 +325,26 @@ class planner {
                 "; run the command again when it has ended");
   }
 
-  /// Whether another run may have written its first records since the progress was read. The final plan then decides.
-  [[nodiscard]] bool may_be_starting(const topic_copy& topic) const {
-    return stage_ == plan_stage::preview &&
-           !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
+  /// Drops the targets to which another run may have written its first records since the progress was read. The final
+  /// plan then decides.
+  void drop_starting(std::vector<topic_partition>& targets) {
+    if (stage_ != plan_stage::preview || targets.empty()) return;
+    const auto claims_of = [this](const topic_partition& target) {
+      return job_.progress.claims_of(job_.with_target(target.topic).name);
+    };
+    std::map<std::string, std::vector<run_claim>> earlier;
+    for (const topic_partition& target : targets) earlier[target.topic] = claims_of(target);
+    job_.progress.read_claims();
+    std::erase_if(targets, [&](const topic_partition& target) {
+      const std::vector<run_claim>& claims = earlier.at(target.topic);
+      return !std::ranges::all_of(claims, &run_claim::has_ended) || claims_of(target) != claims;
+    });
   }
 
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
   void check_other_records() {
     partition_spans unknown;
+    std::vector<topic_partition> unstable;
     for (topic_copy* topic : topics()) {
       for (auto& [number, part] : topic->partitions) {
         const bool is_complete = part.stored && part.page.next >= part.end;
@@ -344,10 +355,12 @@ class planner {
                                        : part.stored         ? part.stored->target_end()
                                                              : 0;
         unknown[where] = {std::max(log.from, listed_to), log.to};
-        if (!part.stored && log.to < target_logs_[where].to && !may_be_starting(*topic))
-          part.watch.first_other = log.to;
+        if (!part.stored && log.to < target_logs_[where].to) unstable.push_back(where);
       }
     }
+    drop_starting(unstable);
+    for (const topic_partition& where : unstable)
+      job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = target_stable_[where].to;
     topic_failures failed;
     for (const auto& [where, offset] : job_.target.first_records(unknown, &failed))
       job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
