@@ -212,6 +212,22 @@ void run_overtaken_checks() {
   }
 }
 
+void run_recreated_target() {
+  migration both;
+  both.create_source(orders.topic, 1);
+  both.write(orders, 3);
+  both.commit_offset("g", orders, 2);
+  both.source.control(api_key::offset_fetch, [&both](fake_request& request) {
+    return both.target_has(orders) ? request.delay(6s) : request.pass();
+  });
+  cli_process& run = both.copy({"orders", "--groups=g"});
+  pass(3s);
+  expect_copied(both, {0, 1, 2});
+  both.create_target(orders.topic);
+  expect_exit(run, 1, "truncated or recreated");
+  if (both.target.committed_offset("g", orders.topic, 0)) broken("group-skips", {"the group is past the target's end"});
+}
+
 void run_grown_target() {
   migration both;
   both.create_source(orders.topic, 1);

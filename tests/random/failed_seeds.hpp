@@ -52,6 +52,7 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798982780872},      // the unlisted records of a follower that is taken over are compacted
     {"copy", 1798983518827},      // the claim of a run arrives after its second SIGINT
     {"copy", 1798984162946},      // a whole run passes while another is suspended in its checks
+    {"copy", 1798985003884},      // a follower moves a group just after the target was recreated
 };
 
 }  // namespace kafka::test

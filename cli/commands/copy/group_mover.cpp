@@ -286,10 +286,24 @@ void group_mover::translate(group_positions& positions) {
   }
 }
 
+/// A group beyond the end of its target would skip the records that are copied there later.
+void group_mover::check_ends(const group_positions& positions, const partition_spans& stable) {
+  group_positions beyond = positions;
+  std::erase_if(beyond, [&](const auto& each) { return each.target.offset <= stable.at(each.target.partition).to; });
+  if (beyond.empty()) return;
+  const partition_spans logs =
+      job_.target.logs_of(partitions_in(beyond, &group_position::target), copy_cluster::up_to::high_watermark);
+  for (const group_position& each : beyond) {
+    if (each.target.offset > logs.at(each.target.partition).to)
+      throw std::runtime_error("the target " + to_string(each.target.partition) + " was truncated or recreated");
+  }
+}
+
 /// Markers and aborted records would count as lag, and a deleted offset would make the group apply its reset policy.
 void group_mover::skip_to_records(const std::string& group, group_positions& positions) {
   partition_spans rest =
       job_.target.logs_of(partitions_in(positions, &group_position::target), copy_cluster::up_to::last_stable);
+  check_ends(positions, rest);
   for (group_position& each : positions) {
     offset_span& log = rest.at(each.target.partition);
     if (each.target.offset < std::min(log.from, each.part->page.target_end()))

@@ -63,6 +63,7 @@ class group_mover {
   void check_copied(const group_positions& positions, bool is_preview);
   void check_uncommitted(const std::string& group, const partition_offsets& committed);
   void translate(group_positions& positions);
+  void check_ends(const group_positions& positions, const partition_spans& stable);
   void skip_to_records(const std::string& group, group_positions& positions);
   /// Drops the positions that the group already has in the target.
   void drop_reached(const std::string& group, group_positions& positions);
