@@ -21,6 +21,7 @@ std::span<const family> families() {
       {"late-request-after-range", run_late_request_after_range, true},
       {"finished-copy", run_finished_copy, true},
       {"overtaken-checks", run_overtaken_checks, true},
+      {"overtaken-refusal", run_overtaken_refusal, true},
       {"recreated-target", run_recreated_target, true},
       {"grown-target", run_grown_target, true},
   };

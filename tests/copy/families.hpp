@@ -18,6 +18,7 @@ void run_late_request_in_cut_over();
 void run_late_request_after_range();
 void run_finished_copy();
 void run_overtaken_checks();
+void run_overtaken_refusal();
 void run_recreated_target();
 void run_grown_target();
 

@@ -212,6 +212,28 @@ void run_overtaken_checks() {
   }
 }
 
+void run_overtaken_refusal() {
+  for (int requests = 1;; ++requests) {
+    migration both;
+    both.create_source(orders.topic, 2);
+    both.create_target(orders.topic);
+    both.write({orders.topic, 1}, 2);
+    producer other({.bootstrap_servers = both.target.bootstrap_servers(), .transactional_id = "other"});
+    other.init_transactions();
+    other.begin();
+    other.send({.topic = orders.topic, .value = "9", .partition = 0}, detached);
+    raise(other.flush());
+    cli_process& run = both.copy({"orders", "--dry-run"});
+    const bool is_suspended = both.await_requests(requests, 3s, [&run] { run.suspend(); });
+    if (is_suspended) {
+      expect_exit(both.copy({"orders", "-p", "1"}), 0);
+      run.resume();
+    }
+    expect_exit(run, 1, "orders:0 has other records");
+    if (!is_suspended) return;
+  }
+}
+
 void run_recreated_target() {
   migration both;
   both.create_source(orders.topic, 1);

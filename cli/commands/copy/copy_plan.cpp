@@ -22,9 +22,11 @@ class planner {
   planner(copy_job& job, plan_stage stage) : job_(job), stage_(stage) {}
 
   void plan() {
-    look_up_logs();
+    do {
+      look_up_logs();
+      for (topic_copy* topic : topics()) take_progress(*topic);
+    } while (is_overtaken());
     const bool is_current = job_.progress.is_current();
-    for (topic_copy* topic : topics()) take_progress(*topic);
     if (stage_ == plan_stage::fenced) skip_forwarded();
     if (stage_ == plan_stage::fenced) add_unlisted();
     look_up_ends();
@@ -325,26 +327,33 @@ class planner {
                 "; run the command again when it has ended");
   }
 
-  /// Drops the targets to which another run may have written its first records since the progress was read. The final
-  /// plan then decides.
-  void drop_starting(std::vector<topic_partition>& targets) {
-    if (stage_ != plan_stage::preview || targets.empty()) return;
-    const auto claims_of = [this](const topic_partition& target) {
-      return job_.progress.claims_of(job_.with_target(target.topic).name);
-    };
-    std::map<std::string, std::vector<run_claim>> earlier;
-    for (const topic_partition& target : targets) earlier[target.topic] = claims_of(target);
+  /// Whether another run may have written its first records since the progress was read. The final plan then decides.
+  [[nodiscard]] bool may_be_starting(const topic_copy& topic) const {
+    return stage_ == plan_stage::preview &&
+           !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
+  }
+
+  /// Whether a run has started between the lookups, so that its first records look like an open transaction.
+  [[nodiscard]] bool is_overtaken() {
+    if (stage_ != plan_stage::preview || job_.options.appends) return false;
+    std::map<std::string, std::vector<run_claim>> claims;
+    for (const topic_copy* topic : topics()) {
+      const auto seems_open = [&](const topic_partition& source) {
+        const topic_partition where{topic->target.name, source.partition};
+        return !plans_.at(topic).stored.contains(where.partition) && target_stable_[where].to < target_logs_[where].to;
+      };
+      if (std::ranges::any_of(job_.selected(*topic), seems_open) && !may_be_starting(*topic))
+        claims[topic->name] = job_.progress.claims_of(topic->name);
+    }
+    if (claims.empty()) return false;
     job_.progress.read_claims();
-    std::erase_if(targets, [&](const topic_partition& target) {
-      const std::vector<run_claim>& claims = earlier.at(target.topic);
-      return !std::ranges::all_of(claims, &run_claim::has_ended) || claims_of(target) != claims;
-    });
+    return std::ranges::any_of(claims,
+                               [this](const auto& each) { return job_.progress.claims_of(each.first) != each.second; });
   }
 
   /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
   void check_other_records() {
     partition_spans unknown;
-    std::vector<topic_partition> unstable;
     for (topic_copy* topic : topics()) {
       for (auto& [number, part] : topic->partitions) {
         const bool is_complete = part.stored && part.page.next >= part.end;
@@ -355,12 +364,10 @@ class planner {
                                        : part.stored         ? part.stored->target_end()
                                                              : 0;
         unknown[where] = {std::max(log.from, listed_to), log.to};
-        if (!part.stored && log.to < target_logs_[where].to) unstable.push_back(where);
+        if (!part.stored && log.to < target_logs_[where].to && !may_be_starting(*topic))
+          part.watch.first_other = log.to;
       }
     }
-    drop_starting(unstable);
-    for (const topic_partition& where : unstable)
-      job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = target_stable_[where].to;
     topic_failures failed;
     for (const auto& [where, offset] : job_.target.first_records(unknown, &failed))
       job_.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
