@@ -20,6 +20,7 @@ std::span<const family> families() {
       {"late-request-in-cut-over", run_late_request_in_cut_over, true},
       {"late-request-after-range", run_late_request_after_range, true},
       {"finished-copy", run_finished_copy, true},
+      {"killed-and-finished-copy", run_killed_and_finished_copy, true},
       {"overtaken-checks", run_overtaken_checks, true},
       {"overtaken-refusal", run_overtaken_refusal, true},
       {"recreated-target", run_recreated_target, true},

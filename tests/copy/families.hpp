@@ -17,6 +17,7 @@ void run_late_request_with_lag();
 void run_late_request_in_cut_over();
 void run_late_request_after_range();
 void run_finished_copy();
+void run_killed_and_finished_copy();
 void run_overtaken_checks();
 void run_overtaken_refusal();
 void run_recreated_target();

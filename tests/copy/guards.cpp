@@ -190,6 +190,22 @@ void run_finished_copy() {
   expect_exit(both.copy({"orders", "--no-transactions", "--cut-over"}), 0);
 }
 
+void run_killed_and_finished_copy() {
+  migration both;
+  both.create_source(orders.topic, 3);
+  cli_process& follower = both.copy({"orders", "--follow", "--no-transactions"});
+  pass(3s);
+  follower.end();
+  expect_exit(both.copy({"orders", "--no-transactions"}), 0);
+  for (int partition = 0; partition < 3; ++partition) both.target.append(orders.topic, partition, {{.value = "9"}});
+  both.target.control(api_key::fetch, [](fake_request& request) {
+    if (request.body_json().find(R"("partition":2)") != std::string::npos)
+      broken("needless-fetch", {"more than one partition of the application is read"});
+    return request.pass();
+  });
+  expect_exit(both.copy({"orders", "--no-transactions", "--cut-over"}), 0);
+}
+
 void run_late_request_with_lag() {
   migration both;
   kill_with_late_request(both);

@@ -45,10 +45,13 @@ void look_up_progress(copy_job& job) {
         unlisted[where] = {std::max(targets[where].from, part.page.target_end()), targets[where].to};
     }
   }
-  check_late_records(job, targets, sources);
+  const auto note_first = [&](const topic_partition& where, const record_view& record) {
+    if (!note_if_late(job, where, record, sources))
+      job.with_target(where.topic).partitions.at(where.partition).watch.first_other = record.offset();
+    return false;
+  };
   topic_failures unreadable;  // the lag is known without the Read permission
-  for (const auto& [where, offset] : job.target.first_records(unlisted, &unreadable))
-    job.with_target(where.topic).partitions.at(where.partition).watch.first_other = offset;
+  job.target.scan(unlisted, note_first, &unreadable);
 }
 
 /// Why the last run gave up the topic. Empty if it did not, or if a run has claimed it since.

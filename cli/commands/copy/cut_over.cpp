@@ -80,6 +80,36 @@ void check_omitted(copy_job& job, findings& found) {
   }
 }
 
+/// The target may have appended the last requests of a killed run after its successor had copied the same records.
+void check_late_records(copy_job& job) {
+  const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
+  if (std::ranges::none_of(job.active(), has_killed_run)) return;
+  partition_spans unlisted;
+  for (const auto& [where, log] : active_logs(job, job.target, copy_cluster::up_to::last_stable)) {
+    const topic_copy& topic = job.with_target(where.topic);
+    const auto part = topic.partitions.find(where.partition);
+    if (!has_killed_run(&topic) || part == topic.partitions.end() || !part->second.stored) continue;
+    const std::int64_t from = std::max(log.from, part->second.stored->target_end());
+    if (from < log.to) unlisted[where] = {from, log.to};
+  }
+  if (unlisted.empty()) return;
+  const partition_spans sources = active_logs(job, job.source);
+  bool has_other_writer = false;
+  const auto note_first = [&](const topic_partition& where, const record_view& record) {
+    note_if_late(job, where, record, sources);
+    has_other_writer = has_other_writer || !job.progress.is_from_run(job.with_target(where.topic).name, record);
+    return false;
+  };
+  // If the application has started already, one partition shows that, and the others need not be fetched.
+  const auto length = [](const auto& each) { return each.second.to - each.second.from; };
+  topic_failures failed;
+  const auto longest = unlisted.extract(std::ranges::max_element(unlisted, {}, length));
+  job.target.scan({{longest.key(), longest.mapped()}}, note_first, &failed);
+  if (!has_other_writer) job.target.scan(unlisted, note_first, &failed);
+  for (const auto& [name, failure] : failed)
+    job.warn("the target " + name + " cannot be searched for late records of a killed run: " + failure.name());
+}
+
 void name_other_groups(copy_job& job, std::chrono::steady_clock::time_point deadline, output& out) {
   const auto note = [&job](const std::string& group, const topic_partition& where) {
     if (job.topics.contains(where.topic) && std::ranges::count(job.options.groups, group) == 0)
@@ -167,11 +197,7 @@ partition_spans observe_source(copy_job& job, output& out) {
 }
 
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found) {
-  const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
-  if (std::ranges::any_of(job.active(), has_killed_run)) {
-    const partition_spans targets = active_logs(job, job.target, copy_cluster::up_to::last_stable);
-    check_late_records(job, targets, active_logs(job, job.source));
-  }
+  check_late_records(job);
   for (const topic_copy* topic : job.active()) {
     const auto doubt = [&](const char* text) {
       found.push_back({finding::needs::force, "the target " + topic->target.name + text});

@@ -72,32 +72,17 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs) {
   }
 }
 
-void check_late_records(copy_job& job, const partition_spans& targets, const partition_spans& sources) {
-  partition_spans spans;
-  for (const topic_copy* topic : job.active()) {
-    if (!job.progress.has_killed_run(topic->name)) continue;
-    for (const auto& [number, part] : topic->partitions) {
-      const auto source = sources.find({topic->source.name, number});
-      const auto target = targets.find({topic->target.name, number});
-      // In a partition that lags, a late record may be the only copy of its original.
-      if (!part.stored || source == sources.end() || target == targets.end() || part.stored->next < source->second.to)
-        continue;
-      spans[target->first] = {std::max(target->second.from, part.stored->target_end()), target->second.to};
-    }
-  }
-  std::map<topic_partition, std::int64_t> firsts;
-  const auto note = [&](const topic_partition& where, const record_view& record) {
-    if (!job.progress.is_from_run(job.with_target(where.topic).name, record)) return false;
-    firsts.try_emplace(where, record.offset());
-    std::int64_t& end = part_at(job, where).page.repeats_end;
-    end = std::max(end, record.offset() + 1);
-    return true;
-  };
-  topic_failures failed;
-  job.target.scan(spans, note, &failed);
-  for (const auto& [where, offset] : firsts) job.warn(describe_late(where, offset));
-  for (const auto& [name, failure] : failed)
-    job.warn("the target " + name + " cannot be searched for late records of a killed run: " + failure.name());
+bool note_if_late(copy_job& job, const topic_partition& target, const record_view& record,
+                  const partition_spans& sources) {
+  const topic_copy& topic = job.with_target(target.topic);
+  partition_copy& part = part_at(job, target);
+  // In a partition that lags, a late record may be the only copy of its original.
+  const auto source = sources.find({topic.source.name, target.partition});
+  const bool is_complete = source != sources.end() && part.stored->next >= source->second.to;
+  if (!is_complete || !job.progress.is_from_run(topic.name, record)) return false;
+  part.page.repeats_end = std::max(part.page.repeats_end, record.offset() + 1);
+  job.warn(describe_late(target, record.offset()));
+  return true;
 }
 
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from) {

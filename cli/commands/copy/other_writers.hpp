@@ -20,9 +20,10 @@ void check_gaps(copy_job& job, const acknowledged_runs& runs);
 /// before these were looked up must be committed.
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends);
 
-/// Finds the records of killed runs that directly follow the listed ones of a complete partition. Warns, and notes them
-/// in the page. `targets` are stable logs, and must have been looked up before `sources`.
-void check_late_records(copy_job& job, const partition_spans& targets, const partition_spans& sources);
+/// For the first committed record after those that a stored page lists. If a run has written it although the partition
+/// is complete, warns and notes that in the page. `sources` must have been looked up after the target's end.
+bool note_if_late(copy_job& job, const topic_partition& target, const record_view& record,
+                  const partition_spans& sources);
 
 /// For a page that has just got its others_from.
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from);
