@@ -804,5 +804,20 @@ TEST_CASE_METHOD(two_brokers, "produce does not call brokers unreachable that re
   CHECK_THAT(said + failure.message(), !Catch::Matchers::Contains("unreachable"));
 }
 
+TEST_CASE_METHOD(two_brokers,
+                 "export counts no additional replica of a move that ends or begins between its requests") {
+  const bool ends = GENERATE(true, false);
+  const auto show_move = [this](bool is_moving) {
+    for (const int partition : {0, 1})
+      cluster.set_replicas("t", partition, is_moving ? std::vector{1, 2} : std::vector{1});
+  };
+  show_move(ends);
+  cluster.control(api_key::list_partition_reassignments, [&](fake_request& one) {
+    show_move(!ends);
+    return one.pass();
+  });
+  CHECK_THAT(run({"export", "t"}), Catch::Matchers::Contains("replicas: 1\n"));
+}
+
 }  // namespace
 }  // namespace kafka::cli

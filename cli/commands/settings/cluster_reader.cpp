@@ -2,11 +2,24 @@
 #include "cli/commands/settings/cluster_reader.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "cli/commands/settings/setting_values.hpp"
 #include "cli/commands/topics/topics_create.hpp"
 
 namespace kafka::cli::settings {
+namespace {
+
+/// A moving partition lists its old and new replicas. If its move has ended before the moves were listed, or has begun
+/// afterwards, only the description on the other side of that list is right, and that description has fewer replicas.
+void keep_fewer_replicas(topic_description& topic, const topic_description& later) {
+  for (std::size_t index = 0; index < std::min(topic.partitions.size(), later.partitions.size()); ++index) {
+    const std::vector<std::int32_t>& replicas = later.partitions[index].replicas;
+    if (replicas.size() < topic.partitions[index].replicas.size()) topic.partitions[index].replicas = replicas;
+  }
+}
+
+}  // namespace
 
 void cluster_reader::read_topics(const std::vector<std::string>& names, const topic_failure& failed) {
   constexpr std::size_t topics_per_request = 500;
@@ -16,18 +29,19 @@ void cluster_reader::read_topics(const std::vector<std::string>& names, const to
     batch.push_back(name);
     if (batch.size() < topics_per_request && &name != &names.back()) continue;
     const clock::time_point deadline = clock::now() + timeout_;
-    while (!(batch = try_topics(batch, clock::now() >= deadline, failed)).empty())
+    std::vector<reassignment> moves;
+    while (!(batch = try_topics(batch, clock::now() >= deadline, moves, failed)).empty())
       interrupted_.wait_until(clock::now() + std::chrono::milliseconds(200));
   }
 }
 
 std::vector<std::string> cluster_reader::try_topics(const std::vector<std::string>& names, bool is_last_attempt,
-                                                    const topic_failure& failed) {
+                                                    std::vector<reassignment>& moves, const topic_failure& failed) {
   const auto fail = [&failed](const std::string& name, const error& why) {
     if (why == client_errc::closed || why == client_errc::timed_out) throw error(why);
     failed(name, why);
   };
-  const std::vector<topic_description> topics = admin_->describe_topics(names);
+  std::vector<topic_description> topics = admin_->describe_topics(names);
   std::vector<config_resource> existing;
   for (std::size_t index = 0; index < names.size(); ++index) {
     if (topics.at(index).failure) {
@@ -39,14 +53,16 @@ std::vector<std::string> cluster_reader::try_topics(const std::vector<std::strin
   if (existing.empty()) return {};
 
   error moves_unknown;  // not every user may ask
-  const std::vector<reassignment> moves = admin_->list_reassignments({}, moves_unknown);
+  std::ranges::move(admin_->list_reassignments({}, moves_unknown), std::back_inserter(moves));
   const std::vector<config_description> described = admin_->describe_configs(existing);
+  const std::vector<topic_description> later = admin_->describe_topics(names);
+  for (std::size_t index = 0; index < names.size(); ++index) keep_fewer_replicas(topics[index], later.at(index));
   std::vector<std::string> unsettled;
   std::size_t next = 0;
   for (const topic_description& topic : topics) {
     if (topic.failure) continue;
     const config_description& configs = described.at(next++);
-    // Replicas also look uneven if a reassignment has ended between the requests.
+    // Replicas also look uneven while a broker has not learned that a reassignment has ended.
     const bool is_doubtful = replica_counts(topic, moves).size() > 1 && read_again_.insert(topic.name).second;
     if ((is_doubtful || configs.failure == broker_errc::unknown_topic_or_partition) && !is_last_attempt) {
       unsettled.push_back(topic.name);

@@ -37,9 +37,10 @@ class cluster_reader {
   [[nodiscard]] bool may_allow_everyone();
 
  private:
-  /// Returns the topics that exist, but have to be read again, unless this `is_last_attempt`.
+  /// Returns the topics that exist, but have to be read again, unless this `is_last_attempt`. `moves` collects the
+  /// reassignments of all attempts, because brokers describe a partition as moving for longer than the controller does.
   std::vector<std::string> try_topics(const std::vector<std::string>& names, bool is_last_attempt,
-                                      const topic_failure& failed);
+                                      std::vector<reassignment>& moves, const topic_failure& failed);
   void add_topic(const topic_description& topic, const config_description& configs,
                  const std::vector<reassignment>& moves, bool knows_moves);
   /// Empty if it cannot be read.
