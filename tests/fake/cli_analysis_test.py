@@ -145,6 +145,15 @@ class Analysis(CliTest):
             self.fill(name, ({"key": key, "value": "", "partition": at} for at, keys in enumerate(partitions) for key in keys))
             self.assertEqual(kinds_of(self.report(name)).count("hot_key"), hot, number)
 
+    def test_each_of_two_equal_keys_is_hot_if_it_overloads_its_partition(self):
+        name = self.topic(6)
+        keys = [(None, partition) for partition in range(6)] * 24 + [("a", 0), ("b", 1)] * 176
+        self.fill(name, ({"key": key, "partition": partition, "value": ""} for key, partition in keys))
+        text = self.out("topics", "analyze", name).decode()
+        self.assertIn('The key "a" has 88.0% of the records of partition 0.', text)
+        self.assertIn('The key "b" has 88.0% of the records of partition 1.', text)
+        self.assertNotIn(b"The key", self.out("topics", "analyze", name, "-o", "10"), "offsets say nothing about the load")
+
     def test_an_empty_topic_has_a_report_a_missing_one_fails_and_no_group_is_used(self):
         name = self.topic()
         report = self.report(name)

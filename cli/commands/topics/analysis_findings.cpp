@@ -18,9 +18,10 @@ class topic_judge {
   std::vector<topic_finding> run() && {
     if (!of_.is_complete) add("incomplete", "Reading ended early, so the figures cover only a part of the range.");
     if (tally_.records == 0) return std::move(found_);
-    if (of_.is_complete && scope_.partitions.size() > 1 && can_compare_partitions()) judge_partitions();
-    judge_keys(of_.by_records, &counts::records, &counts::keyed_records, "records");
-    judge_keys(of_.by_bytes, &counts::bytes, &counts::keyed_bytes, "bytes");
+    compares_partitions_ = of_.is_complete && scope_.partitions.size() > 1 && can_compare_partitions();
+    if (compares_partitions_) judge_partitions();
+    judge_keys(of_.by_records, &counts::records, &counts::keyed_records, tally_.records, "records");
+    judge_keys(of_.by_bytes, &counts::bytes, &counts::keyed_bytes, tally_.bytes, "bytes");
     judge_partitioner();
     judge_batches();
     if (scope_.is_compacted == true) {
@@ -62,6 +63,10 @@ class topic_judge {
                                 (empty == 1 ? " partitions has" : " partitions have") + " no records in this range.");
   }
 
+  [[nodiscard]] bool is_overloaded(const counts& partition, measure by, std::uint64_t total) const {
+    return compares_partitions_ && 2 * (partition.*by) * scope_.partitions.size() > 3 * total;
+  }
+
   bool finds_skew(measure by, std::uint64_t total, const char* unit) {
     std::int32_t largest = scope_.partitions.front();
     for (const std::int32_t each : scope_.partitions) {
@@ -69,13 +74,13 @@ class topic_judge {
     }
     const counts& in = of_.counts_of(largest);
     const std::uint64_t scaled = in.*by * scope_.partitions.size();
-    if (in.records < judged_min || 2 * scaled <= 3 * total) return false;
+    if (in.records < judged_min || !is_overloaded(in, by, total)) return false;
     add("uneven_partitions", "Partition " + std::to_string(largest) + " has " + percentage_text(in.*by, total) +
                                  " of the " + unit + ", " + ratio_text(scaled, total) + " times the mean.");
     return true;
   }
 
-  /// Among few keys, each has a large share. So a hot key must also have twice the mean weight of the other keys, in
+  /// Among few keys, each has a large share. A key stands out if it has twice the mean weight of the other keys, in
   /// its partition or in the topic.
   [[nodiscard]] bool stands_out(const hot_keys::entry& key, measure keyed) const {
     const auto is_above = [&](const counts& in) {
@@ -89,11 +94,13 @@ class topic_judge {
     return topic.keys == 1 || is_above(topic) || is_above(of_.counts_of(key.partition));
   }
 
-  void judge_keys(const hot_keys::ranking& ranking, measure by, measure keyed, const char* unit) {
+  void judge_keys(const hot_keys::ranking& ranking, measure by, measure keyed, std::uint64_t total, const char* unit) {
     constexpr std::size_t named_max = 3;
     for (const hot_keys::entry& key : ranking.keys) {
       const counts& in = of_.counts_of(key.partition);
-      if (in.records < judged_min || 5 * key.at_least < in.*by || !stands_out(key, keyed)) continue;
+      if (in.records < judged_min || 5 * key.at_least < in.*by) continue;
+      const bool causes_overload = is_overloaded(in, by, total) && 3 * key.at_least >= 2 * (in.*by);
+      if (!causes_overload && !stands_out(key, keyed)) continue;
       if (named_.size() == named_max || std::count(named_.begin(), named_.end(), key.hash) > 0) continue;
       named_.push_back(key.hash);
       add("hot_key", "The key " + hot_key_text(key) + (key.at_least == key.at_most ? " has " : " has at least ") +
@@ -138,6 +145,7 @@ class topic_judge {
   const topic_analysis& of_;
   const analysis_scope& scope_;
   const topic_tally& tally_;
+  bool compares_partitions_ = false;
   /// The hashes of the keys that have a finding.
   std::vector<std::size_t> named_;
   std::vector<topic_finding> found_;
