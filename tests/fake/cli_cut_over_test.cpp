@@ -381,6 +381,14 @@ TEST_CASE_METHOD(migration, "a cut-over names the other groups of its topics, or
   CHECK_THAT(said, Contains("cannot tell whether more groups"));
 }
 
+TEST_CASE_METHOD(migration, "a cut-over warns once about an omitted group that reads several of its topics") {
+  source.create_topic("u");
+  admin_of(source).alter_group_offsets("audit", {{{"t", 0}, 1}, {{"u", 0}, 0}});
+  CHECK(try_copy({"u", "--cut-over", "-g", "g"}).empty());
+  CHECK_THAT(said, Contains("group audit also reads t, u, but is not moved"));
+  CHECK(said.find("group audit") == said.rfind("group audit"));
+}
+
 TEST_CASE_METHOD(migration, "a cut-over is refused while a group without members commits, even with force") {
   const std::jthread reader = after(4, [this] { admin_of(source).alter_group_offsets("g", {{{"t", 0}, 2}}); });
   check_refused("still commits", {"--force"});

@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <map>
+#include <set>
 #include <utility>
 
 #include "cli/commands/copy/copy_plan.hpp"
@@ -110,10 +112,14 @@ void check_late_records(copy_job& job) {
     job.warn("the target " + name + " cannot be searched for late records of a killed run: " + failure.name());
 }
 
-void name_other_groups(copy_job& job, std::chrono::steady_clock::time_point deadline, output& out) {
-  const auto note = [&job](const std::string& group, const topic_partition& where) {
+using topics_by_group = std::map<std::string, std::set<std::string>>;
+
+/// Finds the groups that read copied topics but are not moved. After an exception, `readers` has those found so far.
+void find_other_groups(copy_job& job, std::chrono::steady_clock::time_point deadline, topics_by_group& readers,
+                       output& out) {
+  const auto note = [&](const std::string& group, const topic_partition& where) {
     if (job.topics.contains(where.topic) && std::ranges::count(job.options.groups, group) == 0)
-      job.warn("group " + group + " also reads " + where.topic + ", but is not moved; --groups does not name it");
+      readers[group].insert(where.topic);
   };
   failures wrong;
   admin_session admin = job.source.admin.for_details();
@@ -186,12 +192,19 @@ partition_spans observe_source(copy_job& job, output& out) {
   partition_spans logs = active_logs(job, job.source, copy_cluster::up_to::last_stable);
   notice("checking for five seconds that the source gets no records");
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);
+  topics_by_group readers;
+  std::string doubt;
   try {
-    name_other_groups(job, deadline, out);
+    find_other_groups(job, deadline, readers, out);
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
-    job.warn("cannot tell whether more groups read these topics: " + failure.message());
+    doubt = "cannot tell whether more groups read these topics: " + failure.message();
   }
+  for (const auto& [group, topics] : readers) {
+    job.warn("group " + group + " also reads " + list_names({topics.begin(), topics.end()}) +
+             ", but is not moved; --groups does not name it");
+  }
+  if (!doubt.empty()) job.warn(doubt);
   job.interrupted.wait_until(deadline);
   return logs;
 }
