@@ -320,14 +320,14 @@ bool copy_judge::has_repeats(const std::string& topic) {
   });
 }
 
-/// Only a run without transactions leaves doubt: if it could not finish its requests, or if the target was compacted
-/// after it had failed or was taken over. No run needs to be alive to warn about late records.
+/// Only a run without transactions leaves doubt: if its requests arrive late, or if the target was compacted
+/// after it had failed, or was killed or taken over. No run needs to be alive to warn about late records.
 bool copy_judge::may_repeat(const std::string& topic) const {
   bool has_cause = false, is_said = false;
   for (const judged_run& run : runs_) {
     if (!copies(run, topic)) continue;
-    const bool is_unmatched = run.process.exit_code == 1 && is_target_cleaned(topic);
-    has_cause |= run.process.has("--no-transactions") && (run.process.exit_code > 128 || is_unmatched);
+    const bool is_unfinished = run.process.exit_code == 1 || run.process.exit_code > 128;
+    has_cause |= run.process.has("--no-transactions") && is_unfinished && is_target_cleaned(topic);
     is_said |= run.process.said("twice");
   }
   return (has_cause && is_said) || late_until(topic);
