@@ -154,6 +154,12 @@ producer_config config_of(const produce_options& options, bool reads_files, deli
   return config;
 }
 
+/// No record that this producer accepts is larger. Low settings do not lower it, because input may be padded.
+std::uint64_t record_bytes_max(const producer_config& config) {
+  const auto request = static_cast<std::size_t>(config.request_bytes_max.value_or(INT32_MAX));
+  return std::max(std::min(request, config.buffer_memory), producer_config().buffer_memory);
+}
+
 std::unique_ptr<value_program> encoder_of(const produce_options& options, const context& work) {
   if (!options.encoder) return nullptr;
   return std::make_unique<value_program>(*options.encoder, "--encode-with", options.cluster.timeout,
@@ -180,6 +186,7 @@ class production {
   ~production() { work_.interrupted.set_last_words({}); }
 
   void run(record_input& input) {
+    input.limit_records(record_bytes_max(config_));
     if (transactional()) begin();
     {
       progress_meter meter(!are_typed(options_));

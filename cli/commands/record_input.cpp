@@ -105,8 +105,9 @@ const message& line_records::take(const json_record& read) {
 /// An open file.
 class record_input::file {
  public:
-  file(const std::string& name, const stop_event* stop, const produce_options& options)
+  file(const std::string& name, const stop_event* stop, const produce_options& options, std::uint64_t text_bytes_max)
       : bytes_(name, stop, options.whole_files ? input_file::form::unchanged : input_file::form::text), lines_(bytes_) {
+    lines_.set_limit(text_bytes_max);
     if (options.csv) rows_.emplace(lines_);
     if (options.whole_files || options.delimiter) lines_.set_delimiter(options.delimiter.value_or(""));
   }
@@ -136,6 +137,12 @@ record_input::record_input(const produce_options& options, interrupts& interrupt
 
 record_input::~record_input() = default;
 
+void record_input::limit_records(std::uint64_t bytes) {
+  // JSON needs up to six characters for a byte. A schema or a program can shrink the text much more.
+  const bool is_encoded = options_.encoder || options_.schemas.key.is_given() || options_.schemas.value.is_given();
+  text_bytes_max_ = bytes * (is_encoded ? 64U : 8U);
+}
+
 std::uint64_t record_input::bytes_read() const noexcept {
   return earlier_bytes_ + (current_ ? current_->taken() : 0);
 }
@@ -150,12 +157,11 @@ const message* record_input::next() {
       if (opened_.size() == names_.size()) return nullptr;
       const std::string& name = names_[opened_.size()];
       opened_.push_back({shown_name(name), next_number_});
-      current_ = std::make_unique<file>(name, interrupted_.stop(), options_);
+      current_ = std::make_unique<file>(name, interrupted_.stop(), options_, text_bytes_max_);
       line_number_ = 0;
       warned_ = warned_of_blank_ = warned_of_bytes_ = false;
     }
-    const bool has_lines = !options_.whole_files && !options_.delimiter;
-    if (const message* record = options_.csv ? next_row() : has_lines ? next_line() : next_part()) {
+    if (const message* record = next_in_file()) {
       record_ = *record;
       // Counts lines, not records, because blank lines in JSON are no records.
       record_.opaque = opened_.back().begin + line_number_ - 1;
@@ -179,6 +185,17 @@ std::string record_input::place_of(std::uint64_t number) const {
 
 std::string record_input::place_in(const std::string& name, std::uint64_t line) const {
   return options_.whole_files ? name : name + (options_.delimiter ? ": record " : ": line ") + std::to_string(line);
+}
+
+const message* record_input::next_in_file() {
+  try {
+    const bool has_lines = !options_.whole_files && !options_.delimiter;
+    return options_.csv ? next_row() : has_lines ? next_line() : next_part();
+  } catch (const line_too_long& wrong) {
+    line_number_ = options_.csv ? current_->rows()->line_number() : line_number_ + 1;
+    refuse(std::runtime_error(std::string(wrong.what()) + " within " + std::to_string(text_bytes_max_) +
+                              " bytes; for larger records, raise -X max.request.size=... and -X buffer.memory=..."));
+  }
 }
 
 const message* record_input::next_part() {
@@ -255,6 +272,8 @@ const message* record_input::next_row() {
     return &records_.take(*row);
   } catch (const std::system_error&) {
     throw;  // names the file
+  } catch (const line_too_long&) {
+    throw;
   } catch (const std::runtime_error& wrong) {
     line_number_ = rows.line_number();
     refuse(wrong);

@@ -65,6 +65,10 @@ class record_input {
   record_input& operator=(const record_input&) = delete;
   ~record_input();
 
+  /// Refuses text that is too long to become a record of this size, so that a line or quote without an end does not
+  /// fill the memory. Call it before next().
+  void limit_records(std::uint64_t bytes);
+
   /// The next record, valid until the next call. Null at the end, and soon after a signal. Throws a std::exception that
   /// names the file and, if a line is invalid, its number.
   const message* next();
@@ -90,6 +94,7 @@ class record_input {
     std::uint64_t begin;
   };
   /// The next record of the current file; null at its end.
+  const message* next_in_file();
   const message* next_line();
   const message* next_part();
   const message* next_row();
@@ -108,6 +113,7 @@ class record_input {
   std::vector<opened_file> opened_;
   std::unique_ptr<file> current_;
   message record_;
+  std::uint64_t text_bytes_max_ = UINT64_MAX;
   std::uint64_t next_number_ = 0;
   /// The line where the last record begins. The first line of each file is 1.
   std::uint64_t line_number_ = 0;

@@ -16,6 +16,7 @@ std::optional<std::string_view> line_reader::next() {
       return line;
     }
     const std::size_t held = end_ - begin_;
+    if (held >= limit_) throw line_too_long("the record does not end");
     if (finished_ || !read_more()) {
       finished_ = true;
       if (held == 0 || from_.stopped()) return std::nullopt;
@@ -55,7 +56,8 @@ bool line_reader::read_more() {
     begin_ = 0;
   }
   // Doubles the buffer for a line that does not fit, so that the cost of copying stays linear.
-  if (buffer_.size() < end_ + piece_) buffer_.resize(end_ + std::max(end_, piece_));
+  if (buffer_.size() < end_ + piece_)
+    buffer_.resize(static_cast<std::size_t>(std::min<std::uint64_t>(end_ + std::max(end_, piece_), limit_)));
   const std::size_t taken = from_.read(buffer_.data() + end_, buffer_.size() - end_);
   end_ += taken;
   return taken > 0;

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <optional>
+#include <stdexcept>
 #include <string>
 #include <string_view>
 #include <utility>
@@ -12,6 +13,11 @@
 
 namespace kafka::cli {
 
+/// A line, or a row of several lines, exceeds the limit of its line_reader.
+struct line_too_long : std::runtime_error {
+  using std::runtime_error::runtime_error;
+};
+
 /// Splits the bytes of a source into lines. Reads large pieces. Not thread-safe.
 class line_reader {
  public:
@@ -19,6 +25,9 @@ class line_reader {
 
   /// Lines end with this text instead of a line feed. Empty: the whole input is one line. Call it before next().
   void set_delimiter(std::string delimiter) { delimiter_ = std::move(delimiter); }
+  /// Makes next() throw line_too_long instead of reading on, once it holds this many bytes of one line.
+  void set_limit(std::uint64_t bytes) noexcept { limit_ = bytes; }
+  [[nodiscard]] std::uint64_t limit() const noexcept { return limit_; }
   /// Whether a carriage return without a line feed after it also ends the next lines. Not with set_delimiter.
   void split_at_returns(bool is_wanted) noexcept { splits_at_returns_ = is_wanted; }
   /// Whether the line that next() has just returned ended with such a carriage return.
@@ -40,6 +49,7 @@ class line_reader {
   byte_source& from_;
   std::size_t piece_;
   std::string delimiter_ = "\n";
+  std::uint64_t limit_ = UINT64_MAX;
   std::string buffer_;
   std::size_t begin_ = 0;
   std::size_t end_ = 0;

@@ -164,6 +164,13 @@ class Files(ProducingTest):
             self.assertLess(usage.ru_maxrss, 90_000)
         self.assertEqual(len(self.out("consume", name, "-e", "-f", "%o\\n").splitlines()), 100_000)
 
+    def test_a_line_without_an_end_is_refused_at_the_limit(self):
+        name = self.topic()
+        endless = self.file(gzip.compress(b'{"value": "first"}\n{"value": "') + gzip.compress(b"x" * 2**20) * 300)
+        _, told = self.run_cli("produce", name, "--json", endless, code=1)
+        self.assertIn(f"{endless}: line 2: the record does not end within {256 * 2**20} bytes", told)
+        self.assertEqual(self.values(name), ["first"])
+
     def test_a_file_that_is_cut_off_or_missing_is_named(self):
         name = self.topic()
         lines = b"".join(b"%d\n" % zlib.crc32(b"%d" % number) for number in range(200_000))

@@ -69,6 +69,7 @@ bool csv_record_reader::read_row() {
     row_.clear();
     row_begin_ = lines_ + 1;
     for (bool complete = false; !complete;) {
+      if (row_bytes() >= from_.limit()) throw line_too_long("a quoted cell has no closing quote");
       const auto line = from_.next();
       if (!line && lines_ + 1 == row_begin_) return false;
       if (!line) refuse_csv("a quoted cell has no closing quote");
@@ -86,10 +87,10 @@ void csv_record_reader::read_heading() {
   from_.split_at_returns(true);
   while (title.size() <= title_lines_max) {
     const bool follows_return = from_.ended_at_return();
+    if (title.empty()) row_begin_ = lines_ + 1;
     const auto line = from_.next();
     if (!line) break;
     ++lines_;
-    if (title.empty()) row_begin_ = lines_;
     if (line->find_first_not_of(" \r,;\t") == std::string_view::npos || line->starts_with(separator_hint)) continue;
     // Below other text, the word "value" alone may be data.
     if (!choose_separator(*line) || (!title.empty() && known_columns(row_) < 2)) {

@@ -176,6 +176,38 @@ TEST_CASE("a bad line is named by its file and its number in it") {
   CHECK_THROWS_WITH(input.next(), Contains(second.path() + ": line 3: invalid JSON"));
 }
 
+TEST_CASE("a line or quoted cell that is too long for any record is refused with its line, after the earlier records") {
+  const auto [is_csv, beginning, filler, complaint] = GENERATE(table<bool, std::string, char, std::string>({
+      {false, "{\"value\":\"1\"}\n\n{\"value\":\"", 'x', "line 3: the record does not end within 800 bytes"},
+      {true, "value\n1\n", 'x', "line 3: the record does not end within 800 bytes"},
+      {true, "value\n1\n\"", '\n', "line 3: a quoted cell has no closing quote within 800 bytes"},
+  }));
+  const scratch_file lines(beginning + std::string(1000, filler));
+  produce_options options;
+  (is_csv ? options.csv : options.json) = true;
+  options.files = {lines.path()};
+  interrupts none;
+  record_input input(options, none);
+  input.limit_records(100);
+  CHECK(input.next()->value == "1");
+  CHECK_THROWS_WITH(input.next(), Contains(complaint));
+}
+
+TEST_CASE("records of the largest size are read even if each byte is escaped") {
+  std::string line = R"({"value":")";
+  for (int count = 0; count < 100; ++count) line += "\\u0001";
+  line += "\"}\n";
+  const scratch_file lines(line + line);
+  produce_options options;
+  options.json = true;
+  options.files = {lines.path()};
+  interrupts none;
+  record_input input(options, none);
+  input.limit_records(100);
+  for (int count = 0; count < 2; ++count) CHECK(input.next()->value.size() == 100);
+  CHECK(input.next() == nullptr);
+}
+
 TEST_CASE("a file that is missing is told before anything is read") {
   const scratch_file there("a\n");
   produce_options options;
