@@ -155,7 +155,7 @@ void topic_claims::claim_new_topics() {
 
 void topic_claims::verify() {
   const clock::time_point began = clock::now();
-  job_.progress.read_claims(!*job_.uses_transactions);
+  job_.progress.read_claims(job_.uses_transactions == false);
   for (topic_copy* topic : job_.active(topic_stage::claimed)) {
     bool is_listed = false, is_outranked = false;
     for (const run_claim& claim : claims_in(job_.progress, topic->name, *topic)) {
