@@ -77,9 +77,10 @@ listeners::listeners(fake_cluster& cluster, int nodes, bool has_several_addresse
     servers_ += (node == 1 ? "" : ",") + host + ':' + std::to_string(port);
   }
   static listeners* const self = this;
-  world::intercept_connects(
-      entrance_port + 1, entrance_port + static_cast<unsigned>(nodes),
-      [](int socket, unsigned port) { return self->connect(socket, self->brokers_[port - entrance_port - 1]); });
+  world::intercept_connects(entrance_port + 1, entrance_port + static_cast<unsigned>(nodes),
+                            [](int socket, std::uint32_t, unsigned port) {
+                              return self->connect(socket, self->brokers_[port - entrance_port - 1]);
+                            });
 }
 
 int listeners::connect(int socket, broker& to) {

@@ -20,6 +20,12 @@ void note(const std::string& line) {
   print(std::to_string(world::elapsed_ns() / 1'000'000) + " ms: " + line + '\n');
 }
 
+void note_error(const error& failure) {
+  if (!failure) return;
+  note(text("the application gets ", failure));
+  if (error_observer) error_observer(failure);
+}
+
 log_handler log_of(const std::string& client) {
   return [client](log_level level, std::string_view line) {
     if (level >= log_level::warning) note(text(client, " logs: ", line));

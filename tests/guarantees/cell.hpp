@@ -10,6 +10,7 @@
 #include <string_view>
 #include <vector>
 
+#include <kafka/error.hpp>
 #include <kafka/log.hpp>
 
 #include "guarantees/variants.hpp"
@@ -58,6 +59,9 @@ template <class... Parts>
 
 /// Adds a line to the cell's trace.
 void note(const std::string& line);
+/// Adds an error that the application got, if it is set, to the trace, and passes it to `error_observer`.
+void note_error(const error& failure);
+inline std::function<void(const error&)> error_observer;
 /// Adds a client's warnings and errors to the trace.
 [[nodiscard]] log_handler log_of(const std::string& client);
 /// Reports that a guarantee of promises.hpp does not hold. The cell continues.

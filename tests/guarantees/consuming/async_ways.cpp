@@ -115,7 +115,7 @@ class async_poll_reader : public async_reader {
           finish();
         });
       });
-      if (failure) note(text("the application gets ", failure));
+      note_error(failure);
       for (const record_view& record : polled) setup_.app.process(record);
       if (!polled.empty()) setup_.app.take_turn();
     }
@@ -127,7 +127,7 @@ class async_run_reader : public async_reader {
   using async_reader::async_reader;
 
   void run() override {
-    const async::consumer::run_options options{[](const error& failure) { note(text("on_error gets ", failure)); }};
+    const async::consumer::run_options options{note_error};
     const async::consumer::record_handler handler = [this](const record_view& record) { return hand_over(record); };
     error failure;
     std::exception_ptr thrown;

@@ -12,10 +12,6 @@
 namespace kafka::test {
 namespace {
 
-void note_error(const error& failure) {
-  if (failure) note(text("the application gets ", failure));
-}
-
 class blocking_reader : public reader {
  public:
   using loop = std::function<void(consumer& client, application& app)>;

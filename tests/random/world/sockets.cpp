@@ -25,13 +25,17 @@ unsigned next_port = 10'000;
 struct {
   unsigned first_port = 1;
   unsigned last_port = 0;
-  int (*handler)(int, unsigned) = nullptr;
+  int (*handler)(int, std::uint32_t, unsigned) = nullptr;
 } interception;
 
-unsigned port_of(const sockaddr* address) {
+sockaddr_in as_ipv4(const sockaddr* address) {
   sockaddr_in internet{};
   std::memcpy(&internet, address, sizeof internet);
-  return be16toh(internet.sin_port);
+  return internet;
+}
+
+unsigned port_of(const sockaddr* address) {
+  return be16toh(as_ipv4(address).sin_port);
 }
 
 template <class Call>
@@ -58,7 +62,8 @@ int as_internet_address(Call call, int descriptor, sockaddr* address, socklen_t*
 
 }  // namespace
 
-void kafka::test::world::intercept_connects(unsigned first_port, unsigned last_port, int (*handler)(int, unsigned)) {
+void kafka::test::world::intercept_connects(unsigned first_port, unsigned last_port,
+                                            int (*handler)(int, std::uint32_t, unsigned)) {
   interception = {first_port, last_port, handler};
 }
 
@@ -84,7 +89,7 @@ int connect(int descriptor, const sockaddr* address, socklen_t size) {
   const unsigned port = port_of(address);
   if (port < interception.first_port || port > interception.last_port)
     return with_local_name(KAFKA_REPLACED(connect), descriptor, port);
-  errno = interception.handler(descriptor, port);
+  errno = interception.handler(descriptor, be32toh(as_ipv4(address).sin_addr.s_addr), port);
   return errno == 0 ? 0 : -1;
 }
 

@@ -16,6 +16,7 @@
 #include <csignal>
 #include <cstdarg>
 #include <ctime>
+#include <optional>
 #include <random>
 
 #include "random/world/process.hpp"
@@ -31,6 +32,8 @@ constexpr std::int64_t millisecond = 1'000'000;
 // Where the clocks start. They are so far apart that a deadline shows which one it is of.
 constexpr std::int64_t steady_start = 100'000;
 constinit std::int64_t wall_start = 1'800'000'000;
+
+constinit std::optional<std::mt19937_64> device_sequence;
 
 std::int64_t deadline_at(const timespec* time) {
   if (!time || time->tv_sec > 2 * wall_start) return never;
@@ -83,6 +86,10 @@ long futex(const int* word, int operation, int value, const timespec* time) {
 
 void kafka::test::world::skip_wall_seconds(std::int64_t count) {
   wall_start += count;
+}
+
+void kafka::test::world::seed_random_device(std::uint64_t seed) {
+  device_sequence.emplace(seed);
 }
 
 extern "C" {
@@ -238,6 +245,6 @@ int poll(pollfd* watched, nfds_t count, int timeout) {
 /// Clients seed their jitter and their choice of brokers with this.
 std::random_device::result_type std::random_device::_M_getval() {
   if (result_type value = 0; !is_inside() && getentropy(&value, sizeof value) == 0) return value;
-  return static_cast<result_type>(draw());
+  return static_cast<result_type>(device_sequence ? (*device_sequence)() : draw());
 }
 #endif
