@@ -82,6 +82,7 @@ kafka_example(pipelined_gateway ASIO SERVICE Gateway)
 kafka_example(http_service ASIO SERVICE HttpService)
 kafka_example(async_member ASIO EXPECT "delivered: parcel 0.*delivered: parcel 19.*committed offset: 20")
 kafka_example(async_loop ASIO SERVICE Billing)
+kafka_example(thread_pool_service ASIO SERVICE PoolService)
 kafka_example(time_limit ASIO EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
 kafka_example(any_token ASIO EXPECT "words created.*offset 0.*poll: cancelled")
 kafka_example(test_with_fake_cluster EXPECT "offset 0 after a retry; the log contains value" LIBS asio_kafka::fake)
@@ -117,7 +118,7 @@ if(opentelemetry-cpp_FOUND)
   endif()
 endif()
 
-# Schemas. The test also reads the example's record with kafka-cli.
+# Schemas. The tests also read the examples' records with kafka-cli.
 if(KAFKA_HAVE_PROTOBUF)
   find_package(Protobuf CONFIG QUIET)
   if(NOT Protobuf_FOUND)

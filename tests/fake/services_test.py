@@ -9,6 +9,7 @@ import http.client
 import itertools
 import json
 import os
+import signal
 import socket
 import sqlite3
 import subprocess
@@ -22,6 +23,10 @@ from pathlib import Path
 CLI = SERVICE = ""
 # Longer than any healthy step takes, shorter than ctest's own limit.
 PATIENCE = 60
+# The billing services promise to stop within this many seconds. Their own timeouts add up to seven.
+STOP_LIMIT = 10
+# So many orders that a billing service is still busy when a test interrupts it.
+BACKLOG = 200_000
 NODES = (1, 2, 3)
 
 
@@ -327,12 +332,12 @@ class Billing(ServiceTest):
 
     topic = "orders"
 
-    def start(self):
-        return self.launch(SERVICE, self.brokers)
+    def start(self, stdout=subprocess.PIPE):
+        return self.launch(SERVICE, self.brokers, stdout=stdout)
 
-    def order(self, keys):
-        self.cli("topics", "create", "invoices")
-        self.cli("produce", "orders", "-q", "-K", ":", stdin="".join(f"{key}:apples\n" for key in keys))
+    def order(self, keys, *arguments):
+        self.cli("topics", "create", "invoices", "--replication-factor", "3")
+        self.cli("produce", "orders", "-q", "-K", ":", *arguments, stdin="".join(f"{key}:apples\n" for key in keys))
 
     def invoices(self):
         return self.cli("consume", "invoices", "-eq", "-f", "%k ").split()
@@ -346,6 +351,72 @@ class Billing(ServiceTest):
         self.assertEqual(service.wait(PATIENCE), 0)
         self.assertCountEqual(self.invoices(), keys)
         self.assertEqual(self.cli("groups", "lag", "billing", "-s").split(), ["billing", "0"])
+        self.assert_group_is_empty()
+
+    def assert_group_is_empty(self):
+        self.assertEqual(json.loads(self.cli("groups", "describe", "billing", "--json"))["members"], 0)
+
+    def lag(self):
+        return int(self.cli("groups", "lag", "billing", "-s").split()[1])
+
+    def check_failure_of_eleventh_order(self, value, cause):
+        """Each start must fail at that order, without billing the first ten again."""
+        orders = [{"key": f"order-{number}", "value": value if number == 10 else "apples"} for number in range(20)]
+        self.cli("topics", "create", "invoices", "--config", "max.message.bytes=1000")
+        self.cli("produce", "orders", "-q", "--json", "-p", "0", stdin="\n".join(map(json.dumps, orders)))
+        for _ in range(2):
+            service = self.start()
+            errors = service.communicate(timeout=PATIENCE)[1]
+            self.assertEqual(service.returncode, 1, errors)
+            self.assert_group_is_empty()
+            self.assertRegex(errors, cause)
+            self.assertEqual(self.lag(), 10)
+            self.assertCountEqual(self.invoices(), [order["key"] for order in orders[:10]])
+
+    def test_after_a_rejected_invoice_the_service_names_the_cause_commits_and_leaves_the_group(self):
+        self.check_failure_of_eleventh_order("x" * 5000, r"MESSAGE_TOO_LARGE.*invoices-0")
+
+    def terminate_during_outage(self, begin_outage):
+        """Returns the service's error messages."""
+        self.order(range(BACKLOG), "-p", "0")
+        service = self.start(stdout=subprocess.DEVNULL)
+        self.cli("consume", "invoices", "-q", "-n", "500")
+        begin_outage()
+        with self.assertRaises(subprocess.TimeoutExpired, msg="the outage alone must not end the service"):
+            service.wait(0.5)
+        service.terminate()
+        errors = service.communicate(timeout=STOP_LIMIT)[1]
+        self.assertEqual(service.returncode, 1, errors)
+        return errors
+
+    def test_sigterm_while_all_nodes_are_down_stops_the_service_in_time(self):
+        self.assertIn("connect_failed", self.terminate_during_outage(lambda: self.tell("stop", *NODES)))
+
+    def test_sigterm_while_no_node_responds_stops_the_service_in_time(self):
+        self.assertIn("timed_out", self.terminate_during_outage(lambda: self.fake.send_signal(signal.SIGSTOP)))
+
+    def test_sigterm_while_an_invoice_is_retried_leaves_the_group_and_commits_exactly_the_billed_orders(self):
+        def lose_a_replica():
+            leader = json.loads(self.cli("topics", "describe", "invoices", "--json"))["partitions"][0]["leader"]
+            self.tell("stop", next(node for node in NODES if node != leader))
+            self.cli("configs", "set", "invoices", "min.insync.replicas=3")
+
+        self.assertIn("unacknowledged", self.terminate_during_outage(lose_a_replica))
+        self.assert_group_is_empty()
+        self.assertEqual(self.lag(), BACKLOG - len(self.invoices()))
+
+
+class PoolService(Billing):
+    def test_after_an_exception_on_the_pool_the_service_names_the_order_commits_and_leaves_the_group(self):
+        self.check_failure_of_eleventh_order(None, r"offset 10 of orders-0.*the order has no item")
+
+    def test_after_sigterm_under_load_the_count_the_invoices_and_the_commits_agree(self):
+        self.order(range(BACKLOG), "-p", "0")
+        service = self.start()
+        self.until(lambda: int(service.stdout.readline().split()[0]) >= 2000)
+        self.end(service)
+        billed = int(service.stdout.readlines()[-1].split()[0])
+        self.assertEqual((len(self.invoices()), self.lag()), (billed, BACKLOG - billed))
 
 
 class TutorialService(Billing):

@@ -11,3 +11,9 @@ foreach(api IN ITEMS client rdkafka)
   target_link_libraries(races_${api} PRIVATE asio_kafka_${api} asio_kafka_internal)
   target_link_options(races_${api} PRIVATE ${kafka_fast_linker})
 endforeach()
+
+# The preset builds no examples, and this example has threads that share state.
+add_executable(races_service EXCLUDE_FROM_ALL "${PROJECT_SOURCE_DIR}/examples/thread_pool_service.cpp")
+set_target_properties(races_service PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(races_service PRIVATE asio_kafka::client)
+target_link_options(races_service PRIVATE ${kafka_fast_linker})
