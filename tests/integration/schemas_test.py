@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """kafka-cli and Confluent's Python serializers read each other's records, through Apicurio Registry and a real broker.
 
-Needs the Python environment and the registry that scripts/setup installs, and protoc.
+Needs the Python environment and the registry that scripts/setup installs, protoc, and the Avro example.
 """
 
 import datetime
@@ -112,6 +112,34 @@ class Schemas(ClusterTest):
                               "--schema-file", self.file("invoice.avsc", INVOICE | {"name": "Other"}))
         self.assertIn(b"money\n", self.out("schemas", "list", "--registry", self.url))
         self.assertEqual(json.loads(self.out("schemas", "show", "money", "--registry", self.url))["name"], "Money")
+
+    def test_the_avro_example_and_the_peer_read_each_others_products(self):
+        def record(name, /, **fields):
+            return {"type": "record", "name": name, "namespace": "shop", "fields": [{"name": key, "type": kind} for key, kind in fields.items()]}
+
+        def run_example():
+            done = subprocess.run([Path(self.cli).with_name("example_avro_registry"), self.brokers, self.url], capture_output=True, text=True,
+                                  timeout=PATIENCE, check=False)
+            self.assertEqual((done.returncode, done.stderr), (0, ""))
+            return done.stdout.splitlines()
+
+        topic = self.create("products")
+        # The older version has a narrower number, another order of fields, a field that was removed since, and no unit.
+        self.registry.register_schema("shop.Money", Schema(json.dumps(record("Money", currency="string", cents="int")), "AVRO"))
+        older = Schema(json.dumps(record("Product", price="shop.Money", shelf="int", name="string")), "AVRO",
+                       [SchemaReference("shop.Money", "shop.Money", 1)])
+        self.write(topic, AvroSerializer(self.registry, older), {"name": "tea", "shelf": 7, "price": {"cents": 350, "currency": "USD"}})
+        ours = ["product-1: apples, 249 EUR cents per kg", "product-2: deleted"]
+        self.assertEqual(run_example(), [": tea, 350 USD cents per piece", *ours])
+
+        reader, context = AvroDeserializer(self.registry), SerializationContext(topic, "value")
+        self.assertEqual([reader(each.value, context) for each in self.cli_records(topic)[1:]],
+                         [{"name": "apples", "price": {"cents": 249, "currency": "EUR"}, "unit": "kg"}, None])
+
+        latest = AvroSerializer(self.registry, conf={"auto.register.schemas": False, "use.latest.version": True})
+        self.write(topic, latest, {"name": "crème", "price": {"cents": 2**40, "currency": "EUR"}, "unit": "ton"})
+        self.write(topic, latest, None)
+        self.assertEqual(run_example()[3:], [f": crème, {2**40} EUR cents per ton", ": deleted", *ours])
 
     def test_protobuf_with_imports_maps_and_nested_messages(self):
         self.file("unit.proto", UNIT)

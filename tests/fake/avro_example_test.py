@@ -1,0 +1,94 @@
+# SPDX-License-Identifier: Apache-2.0
+"""examples/avro_registry.cpp with unusual records and a failing registry. integration/schemas_test.py has the real registry.
+
+Usage: KAFKA_EXAMPLE=PROGRAM avro_example_test.py KAFKA_CLI [unittest's own arguments]
+"""
+
+import os
+import random
+import subprocess
+
+from cli_test import PATIENCE
+from schema_test_case import SchemaTest, frame, guid_of, main
+
+
+def record(full_name, **fields):
+    return {"type": "record", "name": full_name, "fields": [{"name": name, "type": kind} for name, kind in fields.items()]}
+
+
+MONEY = record("shop.Money", cents="int", currency="string")
+OLDER = record("shop.Product", name="string", price=MONEY)
+TEA, TEA_LINE = b"\x06tea\x0a\x06USD", ": tea, 5 USD cents per piece"
+OWN_LINES = ["product-1: apples, 249 EUR cents per kg", "product-2: deleted"]
+ENCRYPTION = {"domainRules": [{"name": "hide", "kind": "TRANSFORM", "type": "ENCRYPT", "mode": "WRITEREAD"}]}
+
+
+class AvroExample(SchemaTest):
+    def setUp(self):
+        super().setUp()
+        self.name = "products"
+        self.run_cli("topics", "create", self.name, "--partitions", "1")
+        self.addCleanup(self.run_cli, "topics", "delete", self.name, "--yes")
+        self.older = self.registry.add("products-value", OLDER)
+
+    def run_example(self, code=0):
+        # avro-c rejects a negative length only because its allocation fails, at which the address sanitizer would abort.
+        environment = self.environment() | {"ASAN_OPTIONS": "allocator_may_return_null=1"}
+        done = subprocess.run([os.environ["KAFKA_EXAMPLE"], self.fake.brokers, self.registry.url], capture_output=True, errors="replace",
+                              env=environment, timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stdout.splitlines(), done.stderr.splitlines()
+
+    def test_kafka_cli_reads_the_product_and_the_tombstone_of_the_example(self):
+        self.assertEqual(self.run_example(), (OWN_LINES, []))
+        self.assertEqual(self.consume(*self.url)[0][0], '{"name":"apples","price":{"cents":249,"currency":"EUR"},"unit":"kg"}')
+        self.assertIsNone(self.values()[1])
+
+    def test_other_versions_are_read_with_nested_references_and_with_the_id_in_a_header(self):
+        self.registry.add("tax.Rate", record("tax.Rate", percent="int"))
+        self.registry.add("shop.Money", record("shop.Money", cents="long", currency="string", tax="tax.Rate"), references=["tax.Rate"])
+        newer = self.registry.add("products-value", record("shop.Product", name="string", price="Money", cost="Money", unit="string"),
+                                  references=["shop.Money"])
+        self.send(frame(newer, TEA + b"\x0e" + b"\x02\x06EUR\x00" + b"\x06box"))
+        self.send(TEA, headers=[("__value_schema_id", b"\1" + guid_of(self.older).bytes)])
+        self.assertEqual(self.run_example(), ([": tea, 5 USD cents per box", TEA_LINE, *OWN_LINES], []))
+
+    def test_undecodable_records_are_skipped_with_their_offset_and_cause(self):
+        def written_with(schema, payload=TEA, **options):
+            return frame(self.registry.add("products-value", schema, **options), payload)
+
+        causes = {
+            b"plain": "no schema id",
+            frame(999, TEA): "not registered",
+            frame(self.older, TEA[:-1]): "Cannot skip",
+            frame(self.older, b"\xfe\xff\xff\xff\x0f"): "Cannot skip",
+            written_with("{}", kind="JSON"): "not an Avro schema",
+            written_with('"nothing"'): "nothing",
+            written_with('"string"'): "not a record",
+            written_with(record("shop.Refund", customer="string")): "none of the reader's fields",
+            written_with(OLDER | {"name": "shop.Service"}): "Cannot store record into Product",
+            written_with(record("shop.Product", name="string"), b"\x06tea"): "price",
+            written_with(record("shop.Product", name="int", price=MONEY)): "name",
+            written_with(OLDER, rule_set=ENCRYPTION): "rule hide",
+        }
+        self.send(*causes, frame(self.older, TEA))
+        lines, errors = self.run_example()
+        self.assertEqual(lines, [TEA_LINE, *OWN_LINES])
+        for offset, (error, cause) in enumerate(zip(errors, causes.values(), strict=True)):
+            self.assertRegex(error, f"^skipped offset {offset} of partition 0: .*{cause}")
+
+    def test_randomly_damaged_payloads_do_not_end_the_program(self):
+        draw = random.Random(1)
+        self.send(*(frame(self.older, TEA[:draw.randrange(len(TEA))] + draw.randbytes(draw.randrange(12))) for _ in range(2000)))
+        self.assertEqual(self.run_example()[0][-2:], OWN_LINES)
+
+    def test_a_failure_of_the_registry_ends_the_program_instead_of_skipping_the_record(self):
+        self.send(frame(self.older, TEA))
+        self.registry.intercept = lambda request: (401, {"message": "expired"}) if f"/ids/{self.older}" in request.path else None
+        lines, errors = self.run_example(code=1)
+        self.assertEqual(lines, [])
+        self.assertRegex(errors[0], "^authentication_failed")
+
+
+if __name__ == "__main__":
+    main()
