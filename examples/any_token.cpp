@@ -2,24 +2,23 @@
 // Asynchronous calls with other completion tokens: a future, and a callback that is cancelled after a timeout.
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
-#include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
+#include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
 #include <iostream>
 #include <kafka/async.hpp>
-#include <thread>
 
 namespace asio = boost::asio;
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  asio::io_context context;
-  auto work = asio::make_work_guard(context);
-  std::thread thread([&] { context.run(); });
+  asio::thread_pool context(1);
 
   {
     kafka::async::admin admin(context.get_executor(), {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
     const auto created = admin.async_create_topics({{.name = "words", .partitions = 1}}, asio::use_future).get();
+    const kafka::error& failure = created.at(0).failure;
+    if (failure && failure != kafka::broker_errc::topic_already_exists) throw failure;
     std::cout << created.at(0).name << " created\n";
 
     kafka::async::producer producer(context.get_executor(),
@@ -41,8 +40,7 @@ int main(int argc, char** argv) try {
     const boost::system::error_code result = over.get_future().get();
     std::cout << "poll: " << (result == asio::error::operation_aborted ? "cancelled" : result.message()) << '\n';
   }
-  work.reset();
-  thread.join();
+  context.join();
   return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';

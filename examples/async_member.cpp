@@ -67,6 +67,7 @@ asio::awaitable<void> run(std::string brokers) {
   kafka::async::admin admin(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   const std::vector<kafka::group_query> couriers{{.group_id = "couriers"}};
   const auto groups = co_await admin.async_list_group_offsets(couriers);
+  if (groups.at(0).failure) throw groups.at(0).failure;
   std::cout << "committed offset: " << groups.at(0).offsets.at(0).stored.offset << '\n';
 }
 

@@ -8,7 +8,9 @@
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
-  admin.create_topics({{.name = "payments", .partitions = 4}});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "payments", .partitions = 4}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
 
   // An explicit partition takes precedence.
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});

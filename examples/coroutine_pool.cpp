@@ -30,12 +30,17 @@ asio::awaitable<void> crawl(kafka::async::share_consumer& pages) {
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers});
-  admin.create_topics({{.name = "pages", .partitions = 1}});
-  admin.alter_share_group_offsets("crawlers", {{{"pages", 0}, 0}});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "pages", .partitions = 1}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers});
   for (int number = 0; number < 500; ++number)
     producer.send({.topic = "pages", .value = "page " + std::to_string(number)}, kafka::detached);
-  producer.flush();
+  if (const kafka::error failure = producer.flush()) throw failure;
+  // This follows the sends, because a broker may not know a topic right after its creation.
+  for (const kafka::partition_result& result : admin.alter_share_group_offsets("crawlers", {{{"pages", 0}, 0}})) {
+    if (result.failure) throw result.failure;
+  }
 
   asio::io_context context;
   kafka::async::share_consumer pages(context, {.bootstrap_servers = brokers, .group_id = "crawlers"});

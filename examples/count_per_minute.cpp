@@ -72,7 +72,7 @@ void count(const std::string& brokers, const std::string& id, std::string_view l
       std::cout << failure.what() << '\n';
     }
   }
-  clicks.close();
+  if (const kafka::error failure = clicks.close()) throw failure;
 }
 
 }  // namespace

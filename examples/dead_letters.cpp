@@ -57,7 +57,7 @@ int main(int argc, char** argv) try {
         if (--left == 0) stop.request_stop();
       },
       stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
-  payments.close();
+  if (const kafka::error failure = payments.close()) throw failure;
 
   kafka::consumer failed({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   failed.assign({{.topic = "payments.failed", .partition = 0, .from = kafka::position::oldest()}});

@@ -54,7 +54,10 @@ void look_around(const std::string& brokers, kafka::timestamp_ms since) {
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "temperatures", .partitions = 5}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "temperatures", .partitions = 5}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (std::int32_t room = 0; room < 5; ++room) {
     for (const char* degrees : {"19", "20", "21"}) {
@@ -95,7 +98,7 @@ int main(int argc, char** argv) try {
       if (++count == 10) std::raise(SIGTERM);
     }
   }
-  consumer.close();
+  if (const kafka::error failure = consumer.close()) throw failure;
   std::cout << count << " records, then a clean shutdown\n";
   return count == 10 ? 0 : 1;
 } catch (const kafka::error& failure) {

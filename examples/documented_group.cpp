@@ -86,7 +86,7 @@ void ship(const std::string& brokers) {
       std::cerr << failure.what() << '\n';  // these records are read again after a rebalance or restart
     }
   }
-  shipper.close();
+  if (const kafka::error failure = shipper.close()) throw failure;
   std::cout << shipped << " shipped\n";
 }
 
@@ -96,7 +96,9 @@ int main(int argc, char** argv) try {
   const std::stop_token stop = stopped_by_signals();
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers, .log = log_problems});
-  admin.create_topics({{.name = "parcels", .partitions = 2}});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "parcels", .partitions = 2}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers, .log = log_problems});
   for (int number = 0; number < parcel_count; ++number) {
     const std::string parcel = "parcel " + std::to_string(number);
@@ -131,6 +133,7 @@ int main(int argc, char** argv) try {
 
   std::int64_t stored = 0;
   const std::vector<kafka::group_offsets> groups = admin.list_group_offsets({{.group_id = "packing"}});
+  if (groups.at(0).failure) throw groups.at(0).failure;
   for (const kafka::group_offset_result& one : groups.at(0).offsets) stored += one.stored.offset;
   std::cout << "offsets committed for " << stored << " parcels\n";
   return stored == parcel_count ? 0 : 1;

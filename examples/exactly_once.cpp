@@ -36,7 +36,7 @@ int main(int argc, char** argv) try {
     std::cout << failure.what() << ", retrying\n";
     invoices.run(invoice, stop.get_token());
   }
-  invoices.close();
+  if (const kafka::error failure = invoices.close()) throw failure;
 
   kafka::consumer check({.bootstrap_servers = brokers, .read_committed = true, .log = kafka::log_to_stderr});
   check.assign({{.topic = "invoices", .partition = 0, .from = kafka::position::oldest()}});

@@ -117,7 +117,9 @@ class service {
     }
     // Each step of a request has a time limit, so this wait ends.
     if (!connections_.empty()) co_await drained_.async_wait(as_result);
-    co_await producer_.async_close(5s, as_result);
+    kafka::error failure;
+    co_await producer_.async_close(5s, failure, as_result);
+    if (failure) std::cerr << failure.what() << '\n';
   }
 
  private:

@@ -16,10 +16,12 @@ int main(int argc, char** argv) try {
   for (const std::string& name : admin.list_topics()) std::cout << "topic: " << name << '\n';
 
   const kafka::topic_description orders = admin.describe_topics({"orders"}).at(0);
+  if (orders.failure) std::cerr << orders.failure.what() << '\n';
   for (const kafka::partition_description& partition : orders.partitions) {
     std::cout << "partition " << partition.partition << " led by node " << partition.leader << '\n';
   }
   const auto offsets = admin.list_offsets({{"orders", 0, kafka::position::newest()}});
+  if (offsets.at(0).failure) std::cerr << offsets.at(0).failure.what() << '\n';
   std::cout << "partition 0 ends at " << offsets.at(0).offset << '\n';
 
   const kafka::config_resource topic{kafka::config_resource::kind::topic, "orders"};
@@ -27,11 +29,14 @@ int main(int argc, char** argv) try {
     if (one.failure) std::cerr << to_string(one.resource) << ": " << one.failure.what() << '\n';
   }
   const kafka::config_description settings = admin.describe_configs({topic}).at(0);
+  if (settings.failure) std::cerr << settings.failure.what() << '\n';
   for (const kafka::config_entry& entry : settings.entries) {
     if (entry.source == kafka::config_source::topic) std::cout << entry.name << '=' << entry.value.value_or("") << '\n';
   }
 
-  admin.delete_topics({"orders"});
+  for (const kafka::topic_result& result : admin.delete_topics({"orders"})) {
+    if (result.failure) std::cerr << result.failure.what() << '\n';
+  }
   std::cout << admin.list_topics().size() << " topics left\n";
   return 0;
 } catch (const kafka::error& failure) {

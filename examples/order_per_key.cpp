@@ -12,7 +12,10 @@
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "bookings", .partitions = 3}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "bookings", .partitions = 3}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   constexpr int accounts = 20;
   constexpr int bookings = 50;
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
@@ -22,7 +25,7 @@ int main(int argc, char** argv) try {
       producer.send({.topic = "bookings", .key = key, .value = std::to_string(booking)}, kafka::detached);
     }
   }
-  producer.flush();
+  if (const kafka::error failure = producer.flush()) throw failure;
 
   std::mutex mutex;
   std::map<std::string, int> next;  // the next expected booking per account
@@ -38,7 +41,7 @@ int main(int argc, char** argv) try {
         if (++handled == accounts * bookings) stop.request_stop();
       },
       stop.get_token());
-  reader.close();
+  if (const kafka::error failure = reader.close()) throw failure;
   std::cout << handled << " bookings of " << next.size() << " accounts, " << out_of_order << " out of order\n";
   return out_of_order == 0 ? 0 : 1;
 } catch (const kafka::error& failure) {

@@ -25,7 +25,7 @@ std::vector<std::string> till(const std::string& brokers, std::int32_t shop, std
         if (orders.size() == count) stop.request_stop();
       },
       stop.get_token());
-  reader.close();
+  if (const kafka::error failure = reader.close()) throw failure;
   return orders;
 }
 
@@ -33,7 +33,10 @@ std::vector<std::string> till(const std::string& brokers, std::int32_t shop, std
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "shop-orders", .partitions = 3}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "shop-orders", .partitions = 3}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (const char* what : {"bread", "milk", "salt"}) {
     for (std::int32_t shop = 0; shop < 3; ++shop) {

@@ -148,7 +148,9 @@ class gateway {
     acceptor_.close();
     for (session& client : sessions_) client.stop_reading();
     co_await wait_for_replies(20s);
-    co_await producer_.async_close(0s, as_result);  // fails any remaining records
+    kafka::error failure;
+    co_await producer_.async_close(0s, failure, as_result);  // fails any remaining records
+    if (failure) std::cerr << failure.what() << '\n';
     co_await wait_for_replies(5s);
     for (session& client : sessions_) client.hang_up();  // clients that are not reading their replies
   }

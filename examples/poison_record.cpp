@@ -6,10 +6,16 @@
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers});
-  admin.create_topics({{.name = "sums", .partitions = 1}, {.name = "dlq.sums", .partitions = 1}});
-  admin.alter_share_group_offsets("bookkeepers", {{{"sums", 0}, 0}});
+  for (const kafka::topic_result& topic :
+       admin.create_topics({{.name = "sums", .partitions = 1}, {.name = "dlq.sums", .partitions = 1}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers});
   for (const char* sum : {"20", "a sack of gold", "10"}) producer.send("sums", "alice", sum);
+  // This follows the sends, because a broker may not know a topic right after its creation.
+  for (const kafka::partition_result& result : admin.alter_share_group_offsets("bookkeepers", {{{"sums", 0}, 0}})) {
+    if (result.failure) throw result.failure;
+  }
 
   // With the default backoff, the five attempts would take 15 seconds.
   kafka::share_consumer sums(
@@ -24,6 +30,7 @@ int main(int argc, char** argv) try {
   };
   sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book));
   std::cout << "booked " << total << '\n';
+  if (const kafka::error failure = sums.close()) throw failure;
 
   kafka::consumer letters({.bootstrap_servers = brokers});
   letters.assign_topics({"dlq.sums"}, kafka::position::oldest());

@@ -22,6 +22,7 @@ int main(int argc, char** argv) try {
 
   consumer.seek(partition, kafka::position::at(1));
   const kafka::records again = consumer.poll(std::chrono::seconds(10));
+  if (again.empty()) throw kafka::error(kafka::client_errc::timed_out, "no record arrived after the seek");
   const kafka::record kept = (*again.begin()).retain();  // a copy that outlives `again`
   std::cout << "again: " << kept.value.value_or("null") << '\n';
   return 0;

@@ -4,6 +4,7 @@
 // least as many partitions as workers. The group rebalances when a worker joins or leaves. A record counts as processed
 // only after its handler returns.
 #include <atomic>
+#include <future>
 #include <iostream>
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
@@ -11,12 +12,14 @@
 #include <mutex>
 #include <set>
 #include <string>
-#include <thread>
 #include <vector>
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "pictures", .partitions = 6}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "pictures", .partitions = 6}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
 
   std::stop_source stop;
   std::mutex mutex;
@@ -24,6 +27,7 @@ int main(int argc, char** argv) try {
   std::set<int> busy;
   const auto work = [&](int worker) {
     kafka::consumer pictures(brokers, "pictures", "thumbnails", kafka::offset_reset::earliest);
+    kafka::error failure;
     pictures.run(
         [&](const kafka::record_view& picture) {
           const std::lock_guard lock(mutex);
@@ -31,22 +35,30 @@ int main(int argc, char** argv) try {
           busy.insert(worker);
           if (done.size() >= 600 && busy.size() == 3) stop.request_stop();
         },
-        stop.get_token());
-    pictures.close();
+        failure, stop.get_token());
+    stop.request_stop();  // a worker that has failed stops the others
+    const kafka::error close_failure = pictures.close();
+    return failure ? failure : close_failure;
   };
-  std::vector<std::thread> workers;
-  for (int worker = 1; worker <= 3; ++worker) workers.emplace_back(work, worker);
+  std::vector<std::future<kafka::error>> workers;
+  for (int worker = 1; worker <= 3; ++worker) workers.push_back(std::async(std::launch::async, work, worker));
 
   // Cycles through the partitions record by record. The default partitioner switches once per batch, which is enough to
   // balance a busier queue.
   kafka::producer producer(
       {.bootstrap_servers = brokers, .partitioner = kafka::partitioning::round_robin, .log = kafka::log_to_stderr});
-  for (int number = 0; !stop.stop_requested(); ++number) {
+  kafka::error unsent;
+  for (int number = 0; !unsent && !stop.stop_requested(); ++number) {
     const std::string name = "picture " + std::to_string(number);
-    producer.send({.topic = "pictures", .value = name}, kafka::detached);
-    if (number >= 600) producer.flush();  // slow down once enough records have been sent
+    producer.send({.topic = "pictures", .value = name}, kafka::detached, unsent);
+    if (!unsent && number >= 600) unsent = producer.flush();  // slow down once enough records have been sent
   }
-  for (std::thread& each : workers) each.join();
+  stop.request_stop();
+  for (std::future<kafka::error>& worker : workers) {
+    if (const kafka::error failure = worker.get()) throw failure;
+  }
+  if (unsent) throw unsent;
+  if (const kafka::error failure = producer.close()) throw failure;
   std::cout << (done.size() >= 600 ? "all" : "not all") << " pictures processed by " << busy.size() << " workers\n";
   return done.size() >= 600 ? 0 : 1;
 } catch (const kafka::error& failure) {

@@ -26,7 +26,10 @@ void work(const std::string& brokers, std::int32_t partition, std::stop_token st
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "conversions", .partitions = 2}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "conversions", .partitions = 2}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (int number = 0; number < 100; ++number) {
     const bool is_video = number % 10 == 0;  // each video is followed by nine pictures
@@ -35,7 +38,7 @@ int main(int argc, char** argv) try {
                    .partition = is_video ? slow_partition : fast_partition},
                   kafka::detached);
   }
-  producer.flush();
+  if (const kafka::error failure = producer.flush()) throw failure;
 
   std::stop_source stop;
   std::atomic<int> videos = 0;

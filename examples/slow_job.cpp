@@ -29,9 +29,13 @@ asio::awaitable<void> convert_one(kafka::async::share_consumer& films) {
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers});
-  admin.create_topics({{.name = "films"}});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "films"}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   const kafka::config_resource group{kafka::config_resource::kind::group, "converters"};
-  admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
+  for (const kafka::config_result& result : admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}})) {
+    if (result.failure) throw result.failure;
+  }
   // Brokers accept such a short lock only if group.share.min.record.lock.duration.ms has been lowered.
   const bool is_short = !admin.alter_configs({{group, {{"share.record.lock.duration.ms", "2000"}}}}).at(0).failure;
   std::cout << (is_short ? "locks last 2 s\n" : "locks have the default duration\n");

@@ -24,13 +24,16 @@ kafka::consumer member(const std::string& brokers) {
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers}).create_topics({{.name = "journal", .partitions = 1}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "journal", .partitions = 1}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer(
       {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});  // idempotent, so retries preserve order
   for (int entry = 0; entry < 100; ++entry) {
     producer.send({.topic = "journal", .value = std::to_string(entry)}, kafka::detached);
   }
-  producer.flush();
+  if (const kafka::error failure = producer.flush()) throw failure;
 
   int next = 0;
   bool ordered = true;
@@ -58,9 +61,9 @@ int main(int argc, char** argv) try {
     }
   }
   std::cout << next << " entries processed by the active member, none by the standby\n";
-  active.close();
+  if (const kafka::error failure = active.close()) throw failure;
   apply(standby, 100);
-  standby.close();
+  if (const kafka::error failure = standby.close()) throw failure;
   std::cout << next << " entries, " << (ordered ? "in order" : "out of order") << '\n';
   return ordered ? 0 : 1;
 } catch (const kafka::error& failure) {

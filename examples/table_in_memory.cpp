@@ -63,8 +63,11 @@ class price_table {
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
-  kafka::admin({.bootstrap_servers = brokers})
-      .create_topics({{.name = "prices", .partitions = 3, .configs = {{"cleanup.policy", "compact"}}}});
+  kafka::admin admin({.bootstrap_servers = brokers});
+  for (const kafka::topic_result& topic :
+       admin.create_topics({{.name = "prices", .partitions = 3, .configs = {{"cleanup.policy", "compact"}}}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   producer.send("prices", "apple", "1.20");
   producer.send("prices", "pear", "1.50");

@@ -10,14 +10,18 @@
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   kafka::admin admin({.bootstrap_servers = brokers});
-  admin.create_topics({{.name = "uploads", .partitions = 1}});
+  for (const kafka::topic_result& topic : admin.create_topics({{.name = "uploads", .partitions = 1}})) {
+    if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
+  }
   const kafka::config_resource group{kafka::config_resource::kind::group, "resizers"};
-  admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
+  for (const kafka::config_result& result : admin.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}})) {
+    if (result.failure) throw result.failure;
+  }
 
   kafka::producer producer({.bootstrap_servers = brokers});
   for (int number = 0; number < 1000; ++number)
     producer.send({.topic = "uploads", .value = "picture " + std::to_string(number)}, kafka::detached);
-  producer.flush();
+  if (const kafka::error failure = producer.flush()) throw failure;
 
   std::stop_source stop;
   std::atomic<int> resized = 0;
@@ -29,6 +33,7 @@ int main(int argc, char** argv) try {
   uploads.run_parallel(8, [&](const kafka::acquired_record& picture) { resize(picture.value()); }, stop.get_token());
 
   std::cout << uploads.metrics().accepted << " pictures resized\n";
+  if (const kafka::error failure = uploads.close()) throw failure;
 } catch (const kafka::error& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
