@@ -134,8 +134,14 @@ inline void append_encoded(std::string& out, value& from) {
   check(avro_value_write(writer.get(), &from));
 }
 
+/// avro-c has no limit for the depth of a value. If a writer's schema is recursive, each byte can begin another level,
+/// and a larger payload could overflow a stack of 8 MiB. Without such schemas, the limit can be raised.
+constexpr std::size_t payload_bytes_max = 16'384;
+
 /// `resolver` comes from avro_resolved_writer_new, and converts from the payload's schema to the schema of `to`.
 inline void decode(std::string_view payload, const value_class& resolver, value& to) {
+  if (payload.size() > payload_bytes_max) throw bad_data("the payload exceeds payload_bytes_max");
+  avro_set_error("%s", "");  // avro-c would append its previous error to the next one
   avro_value_t resolved{};
   check(avro_resolved_writer_new_value(resolver.get(), &resolved));
   const auto owner = own(&resolved, avro_value_decref);
@@ -145,6 +151,7 @@ inline void decode(std::string_view payload, const value_class& resolver, value&
   check(avro_skip_data(reader.get(), avro_value_get_schema(&resolved)));
   avro_reader_memory_set_source(reader.get(), payload.data(), std::ssize(payload));
   check(avro_value_read(reader.get(), &resolved));
+  if (avro_skip(reader.get(), 1) == 0) throw bad_data("the payload has bytes after its value");
 }
 
 }  // namespace avro_support

@@ -57,10 +57,14 @@ class AvroExample(SchemaTest):
         def written_with(schema, payload=TEA, **options):
             return frame(self.registry.add("products-value", schema, **options), payload)
 
+        chain = record("shop.Product", name="string", price=MONEY, link=record("Link", next=["null", "Link"]))
         causes = {
             b"plain": "no schema id",
             frame(999, TEA): "not registered",
-            frame(self.older, TEA[:-1]): "Cannot skip",
+            frame(self.older, TEA[:-1]): r"Cannot skip \d+ bytes in memory buffer$",
+            frame(self.older, TEA + b"more"): "bytes after",
+            written_with(chain, TEA + b"\2" * 16_000): "Cannot",
+            written_with(chain, TEA + b"\2" * 500_000): "exceeds",
             frame(self.older, b"\xfe\xff\xff\xff\x0f"): "Cannot skip",
             written_with("{}", kind="JSON"): "not an Avro schema",
             written_with('"nothing"'): "nothing",
