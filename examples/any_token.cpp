@@ -19,7 +19,7 @@ int main(int argc, char** argv) try {
     const auto created = admin.async_create_topics({{.name = "words", .partitions = 1}}, asio::use_future).get();
     const kafka::error& failure = created.at(0).failure;
     if (failure && failure != kafka::broker_errc::topic_already_exists) throw failure;
-    std::cout << created.at(0).name << " created\n";
+    std::cout << created.at(0).name << (failure ? " exists\n" : " created\n");
 
     kafka::async::producer producer(context.get_executor(),
                                     {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});

@@ -39,7 +39,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error failure = producer.flush()) throw failure;
   // This follows the sends, because a broker may not know a topic right after its creation.
   for (const kafka::partition_result& result : admin.alter_share_group_offsets("crawlers", {{{"pages", 0}, 0}})) {
-    if (result.failure) throw result.failure;
+    if (result.failure && result.failure != kafka::broker_errc::non_empty_group) throw result.failure;
   }
 
   asio::io_context context;

@@ -4,7 +4,6 @@
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/buffer.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
 #include <boost/asio/read_until.hpp>
@@ -26,6 +25,15 @@ using asio::ip::tcp;
 /// With this token, operations return their error instead of throwing it.
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
+/// Prints the exception that has ended a coroutine, unless that is only the end of a client's input.
+void report(const std::exception_ptr& thrown) try {
+  if (thrown) std::rethrow_exception(thrown);
+} catch (const boost::system::system_error& failure) {
+  if (failure.code() != asio::error::eof) std::cerr << failure.what() << '\n';
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+}
+
 asio::awaitable<void> serve(tcp::socket& client, kafka::async::producer& producer) {
   std::string input;
   kafka::error failure;
@@ -46,13 +54,17 @@ asio::awaitable<void> accept(tcp::acceptor& acceptor, std::list<tcp::socket>& cl
   while (acceptor.is_open()) {
     auto [code, socket] = co_await acceptor.async_accept(as_result);
     if (code) {  // for example, too many open files
+      if (acceptor.is_open()) std::cerr << "accept: " << code.message() << '\n';
       pause.expires_after(std::chrono::milliseconds(100));
       co_await pause.async_wait(as_result);
       continue;
     }
     const auto client = clients.insert(clients.end(), std::move(socket));
     asio::co_spawn(acceptor.get_executor(), serve(*client, producer),
-                   [&clients, client](const std::exception_ptr&) { clients.erase(client); });
+                   [&clients, client](const std::exception_ptr& thrown) {
+                     report(thrown);
+                     clients.erase(client);
+                   });
   }
 }
 
@@ -86,7 +98,7 @@ int main(int argc, char** argv) try {
                                             .log = kafka::log_to_stderr});
   tcp::acceptor acceptor(context, {asio::ip::address_v4::loopback(), 0});
   std::list<tcp::socket> clients;
-  asio::co_spawn(context, accept(acceptor, clients, producer), asio::detached);
+  asio::co_spawn(context, accept(acceptor, clients, producer), report);
 
   asio::signal_set signals(context, SIGTERM, SIGINT);
   signals.async_wait([&](boost::system::error_code, int) {
@@ -98,7 +110,7 @@ int main(int argc, char** argv) try {
       std::cout << "producer: " << (code ? code.message() : "closed") << '\n';
     });
   });
-  asio::co_spawn(context, try_out(acceptor.local_endpoint()), asio::detached);
+  asio::co_spawn(context, try_out(acceptor.local_endpoint()), report);
   context.run();  // returns when the producer has closed and all replies are written
   return 0;
 } catch (const std::exception& failure) {

@@ -13,6 +13,7 @@ int main(int argc, char** argv) try {
   for (const kafka::topic_result& one : created) {
     std::cout << one.name << ": " << (one.failure ? one.failure.what() : "created") << '\n';
   }
+  if (created.at(0).failure) return 1;  // an existing topic must not be changed and deleted below
   for (const std::string& name : admin.list_topics()) std::cout << "topic: " << name << '\n';
 
   const kafka::topic_description orders = admin.describe_topics({"orders"}).at(0);
@@ -21,8 +22,11 @@ int main(int argc, char** argv) try {
     std::cout << "partition " << partition.partition << " led by node " << partition.leader << '\n';
   }
   const auto offsets = admin.list_offsets({{"orders", 0, kafka::position::newest()}});
-  if (offsets.at(0).failure) std::cerr << offsets.at(0).failure.what() << '\n';
-  std::cout << "partition 0 ends at " << offsets.at(0).offset << '\n';
+  if (offsets.at(0).failure) {
+    std::cerr << offsets.at(0).failure.what() << '\n';
+  } else {
+    std::cout << "partition 0 ends at " << offsets.at(0).offset << '\n';
+  }
 
   const kafka::config_resource topic{kafka::config_resource::kind::topic, "orders"};
   for (const kafka::config_result& one : admin.alter_configs({{topic, {{"retention.ms", "86400000"}}}})) {

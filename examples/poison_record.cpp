@@ -14,7 +14,7 @@ int main(int argc, char** argv) try {
   for (const char* sum : {"20", "a sack of gold", "10"}) producer.send("sums", "alice", sum);
   // This follows the sends, because a broker may not know a topic right after its creation.
   for (const kafka::partition_result& result : admin.alter_share_group_offsets("bookkeepers", {{{"sums", 0}, 0}})) {
-    if (result.failure) throw result.failure;
+    if (result.failure && result.failure != kafka::broker_errc::non_empty_group) throw result.failure;
   }
 
   // With the default backoff, the five attempts would take 15 seconds.

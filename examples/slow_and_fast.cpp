@@ -8,18 +8,20 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 #include <string>
-#include <thread>
 
 namespace {
 
 constexpr std::int32_t slow_partition = 0;
 constexpr std::int32_t fast_partition = 1;
 
-void work(const std::string& brokers, std::int32_t partition, std::stop_token stop,
+void work(const std::string& brokers, std::int32_t partition, std::stop_source& stop,
           const std::function<void(const kafka::record_view&)>& handler) {
   kafka::consumer reader({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   reader.assign({{.topic = "conversions", .partition = partition, .from = kafka::position::oldest()}});
-  reader.run(handler, std::move(stop));
+  kafka::error failure;
+  reader.run(handler, failure, stop.get_token());
+  stop.request_stop();  // a worker that has failed stops the other one
+  if (failure) throw failure;
 }
 
 }  // namespace
@@ -46,21 +48,22 @@ int main(int argc, char** argv) try {
   std::promise<void> last_picture;
   const std::future<void> pictures_done = last_picture.get_future();
   int videos_before = -1;
-  std::thread slow([&] {
-    work(brokers, slow_partition, stop.get_token(), [&](const kafka::record_view&) {
+  std::future<void> slow = std::async(std::launch::async, [&] {
+    work(brokers, slow_partition, stop, [&](const kafka::record_view&) {
       pictures_done.wait();  // simulates a video that takes longer than all pictures
       if (++videos == 10) stop.request_stop();
     });
   });
-  std::thread fast([&] {
-    work(brokers, fast_partition, stop.get_token(), [&](const kafka::record_view&) {
+  std::future<void> fast = std::async(std::launch::async, [&] {
+    std::promise<void> done = std::move(last_picture);  // after an exception, its destructor ends the video's wait
+    work(brokers, fast_partition, stop, [&](const kafka::record_view&) {
       if (++pictures != 90) return;
       videos_before = videos;
-      last_picture.set_value();
+      done.set_value();
     });
   });
-  slow.join();
-  fast.join();
+  slow.get();
+  fast.get();
   std::cout << pictures << " pictures finished before the first of " << videos << " videos\n";
   return videos_before == 0 ? 0 : 1;
 } catch (const kafka::error& failure) {

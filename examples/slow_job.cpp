@@ -21,9 +21,9 @@ asio::awaitable<void> convert_one(kafka::async::share_consumer& films) {
     film.accept();
   }
   const std::vector<kafka::decided_range> failed = co_await films.async_flush();
-  std::cout << (failed.empty() ? "converted on attempt " : "lock lost on attempt ") << (*found.begin()).attempt()
-            << '\n';
   co_await films.async_close();
+  if (!failed.empty()) throw failed.front().failure;  // for example, the lock was lost
+  std::cout << "converted on attempt " << (*found.begin()).attempt() << '\n';
 }
 
 int main(int argc, char** argv) try {
