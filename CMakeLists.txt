@@ -14,7 +14,6 @@ if(PROJECT_IS_TOP_LEVEL AND
   set(KAFKA_KNOWN_COMPILER ON)
 endif()
 
-option(BUILD_SHARED_LIBS "Build the libraries shared instead of static" OFF)
 option(KAFKA_BOTH_LIBRARIES "Beside the static libraries, link shared ones from the same objects" ${PROJECT_IS_TOP_LEVEL})
 option(KAFKA_STATIC "Link all libraries but glibc into the programs, so that each is one file" OFF)
 option(KAFKA_SELF_CONTAINED "As KAFKA_STATIC, but compiled for speed, and with a librdkafka.so.1 that contains them, too" OFF)
@@ -30,6 +29,7 @@ cmake_dependent_option(KAFKA_ASSERTIONS "For work on asio-kafka itself: abort wh
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake" "${CMAKE_CURRENT_SOURCE_DIR}/cmake/find")
 include(GNUInstallDirs)
+include(kafka_linkage)
 include(kafka_system)
 include(kafka_static)
 include(kafka_build)

@@ -122,6 +122,6 @@ target_compile_options(guest_calls_without_exceptions PRIVATE -fno-exceptions $<
 guest_test(each_call_reports_its_error_in_an_application_without_exceptions guest_calls_without_exceptions)
 
 foreach(class IN ITEMS Optimization BoostSubproject UnusedCode OtherSystems Exceptions OwnCodecs OwnOpenSsl OwnYaml Librdkafka
-    Visibility OldVersions Releases)
+    Visibility SharedLibs OldVersions Releases)
   guest_test(included/${class} Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/included_test.py" "${CMAKE_CXX_COMPILER}" ${class})
 endforeach()

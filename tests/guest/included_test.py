@@ -63,6 +63,10 @@ class Optimization(IncludingProject):
         self.assertEqual(self.levels("", "add_compile_options(-Wall -Og)"), {"-Og"})
         self.assertEqual(self.levels("-Wall", build_type="Debug"), {"none"})
 
+    def test_release_overrides_the_level_of_the_project_and_min_size_rel_does_not(self) -> None:
+        self.assertEqual(self.levels("-Os", build_type="Release"), {"-O1", "-O2", "-Os"})
+        self.assertEqual(self.levels("", build_type="MinSizeRel"), {"-Os"})
+
 
 class BoostSubproject(IncludingProject):
     def boost(self, *libraries: str, version: str = "1.86.0") -> str:
@@ -359,6 +363,32 @@ class Visibility(IncludingProject):
         for number, (kind, properties, hides) in enumerate(cases):
             for option in ("--exclude-libs=libasio_kafka.a", "-DKAFKA_NO_EXPORTS"):
                 self.assertEqual(option in " ".join(self.commands(f"user{number}")), hides, (kind, properties, option))
+
+
+class SharedLibs(IncludingProject):
+    OPTION = 'option(BUILD_SHARED_LIBS "" ON)\n'
+    OWN = "add_library(own program.cpp)\ntarget_link_libraries(own PRIVATE asio_kafka::client)\n"
+
+    def test_an_earlier_option_makes_all_libraries_shared(self) -> None:
+        self.configure(f"{self.OPTION}{INCLUDE}\n{self.OWN}")
+        self.assertRegex(self.commands("own")[-1], r"-o libown\.so .*/libasio_kafka\.so")
+
+    def test_a_later_option_applies_only_to_the_project_in_every_run(self) -> None:
+        lines = f"set(CMAKE_POSITION_INDEPENDENT_CODE OFF)\n{INCLUDE}\n{self.OPTION}{self.OWN}"
+        self.configure(lines)
+        first = self.commands("own")
+        self.assertRegex(first[-1], r"-o libown\.so .*/libasio_kafka\.a")
+        for command in self.library_compilations():
+            self.assertIn("-fPIC", command)
+        for _ in range(2):
+            self.configure(lines)
+            self.assertEqual(self.commands("own"), first)
+
+    def test_a_project_without_the_option_gets_none_and_can_set_it_in_a_later_run(self) -> None:
+        self.configure(INCLUDE)
+        self.assertNotIn("\nBUILD_SHARED_LIBS:", (self.folder / "build/CMakeCache.txt").read_text())
+        self.configure(INCLUDE, "-DBUILD_SHARED_LIBS=ON")
+        self.assertIn("/libasio_kafka.so", self.commands()[-1])
 
 
 class OldVersions(IncludingProject):
