@@ -151,6 +151,22 @@ class Produce(BenchTest):
         self.assertEqual(sum(ends), 30_001)
         self.assertGreater(min(ends), 7000)
 
+    def test_several_producers_keep_the_order_of_each_key(self):
+        topic = self.topic(partitions=2)
+        with tempfile.NamedTemporaryFile(buffering=0) as file:
+            file.write(b"".join(b"%05d" % number for number in range(15_000)))
+            line = self.figures("produce", "-t", topic, "-n", "15000", "-s", "5", "--payload", file.name, "--warm-up", "0", "--producers", "3")
+        self.assertEqual((line["records"], line["bytes"]), (15_000, 15_000 * 13))
+        read = self.cli("consume", topic, "-e", "-f", "%p%k%s")
+        by_key, by_partition = {}, {}
+        for record in (read[at:at + 14] for at in range(0, len(read), 14)):
+            by_partition.setdefault(record[:1], []).append(int(record[9:]))
+            by_key.setdefault(record[1:9], []).append(int(record[9:]))
+        self.assertEqual(sorted(number for numbers in by_key.values() for number in numbers), list(range(15_000)))
+        self.assertTrue(all(numbers == sorted(numbers) for numbers in by_key.values()))
+        # A single producer would also keep the order of a partition.
+        self.assertTrue(any(numbers != sorted(numbers) for numbers in by_partition.values()))
+
     def test_settings_reach_the_producer(self):
         topic = self.topic()
         sent = 0
@@ -687,6 +703,7 @@ class Endings(BenchTest):
                           ("produce", "-t", "t", "--threads", "0"), ("produce", "-t", "t", "-X", "linger.ms=soon"),
                           ("produce", "-t", "t", "-X", "nothing"), ("produce", "-t", "t", "--no-such-option"),
                           ("produce", "-t", "t", "--acks", "1", "--idempotence", "on"),
+                          ("produce", "-t", "t", "--producers", "0"), ("produce", "-t", "t", "--producers", "2", "--span", "8"),
                           ("latency", "-t", "t", "--threads", "2")):
             out, told = self.run_bench(*arguments, code=2)
             self.assertEqual(out, "", arguments)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Reads a topic from its beginning as fast as possible, with manually assigned partitions or as members of a group.
+#include <algorithm>
 #include <atomic>
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
@@ -84,7 +85,7 @@ void add_options(CLI::App& app, consume_options& options) {
       ->needs("--records")
       ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
   app.add_flag("--thread-times", options.thread_times, "Also report the CPU time of the busiest thread")
-      ->excludes("--threads", "--share-group");
+      ->excludes("--share-group");
 }
 
 consumer_config make_config(const consume_options& options, const CLI::App& app) {
@@ -254,16 +255,22 @@ int run(const consume_options& options, const consumer_config& config, const sto
     mine.run();
     for (reader& each : readers) each.wake();  // the goal is shared: if one is done, all are
   };
+  double busiest_ended_seconds = 0;  // busiest_thread cannot see the readers' threads once they have ended
   {
     const std::stop_callback on_signal(signals.token(), [&shared] { shared.goal.give_up(); });
     std::vector<std::jthread> others;
     for (auto each = std::next(readers.begin()); each != readers.end(); ++each) {
-      others.emplace_back([&read, each] { read(*each); });
+      others.emplace_back([&, each] {
+        read(*each);
+        const std::lock_guard lock(shared.mutex);
+        busiest_ended_seconds = std::max(busiest_ended_seconds, thread_cpu_seconds());
+      });
     }
     read(readers.front());
   }
   measured.used = process_usage::now() - before;
-  if (busiest) measured.busiest_thread_seconds = busiest->seconds();
+  if (const auto running = busiest ? busiest->seconds() : std::nullopt)
+    measured.busiest_thread_seconds = std::max(*running, busiest_ended_seconds);
   shared.progress.update(shared.goal.admitted(), steady_clock::now());
   measured.records = shared.goal.admitted();
   measured.interrupted = static_cast<bool>(signals);

@@ -5,6 +5,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdio>
+#include <deque>
 #include <memory>
 #include <mutex>
 #include <optional>
@@ -12,6 +13,7 @@
 #include <thread>
 #include <vector>
 
+#include <kafka/partitioner.hpp>
 #include <kafka/producer.hpp>
 
 #include "bench/program/arguments.hpp"
@@ -30,6 +32,7 @@ using std::chrono::steady_clock;
 
 struct produce_options : producer_options {
   std::size_t threads = 1;
+  std::size_t producers = 1;
   std::size_t span = 64;
   std::string partitions_key = "none";
   bool thread_times = false;
@@ -39,7 +42,7 @@ std::uint64_t nanoseconds(steady_clock::time_point time) {
   return static_cast<std::uint64_t>(std::chrono::nanoseconds(time.time_since_epoch()).count());
 }
 
-// The outcomes of the records. The producer's IO thread reports them to `note`. Read the results after the last report.
+// The outcomes of the records. The producers' IO threads report them to `note`. Read the results after the last report.
 class outcomes {
  public:
   // In a long run, only a sample of the records is timed, because timing all would show in the CPU time.
@@ -56,6 +59,7 @@ class outcomes {
   }
 
   void note(const delivery_batch& batch) {
+    const std::lock_guard lock(mutex_);
     const auto now = steady_clock::now();
     if (!batch) {
       if (error_.empty()) error_ = batch.error().what();
@@ -90,6 +94,7 @@ class outcomes {
     next_timed_ -= sent.size();
   }
 
+  std::mutex mutex_;
   bool report_first_;
   std::size_t stride_;
   std::size_t next_timed_ = 0;
@@ -101,11 +106,41 @@ class outcomes {
   progress_line* progress_ = nullptr;
 };
 
+// Producers that divide the keys among them, so that the records of each key stay in order.
+class producer_set {
+ public:
+  producer_set(const producer_config& config, std::size_t count) {
+    while (all_.size() < count) all_.emplace_back(config);
+  }
+
+  [[nodiscard]] producer& for_key(bytes_view key) {
+    if (all_.size() == 1) return all_.front();
+    return all_[static_cast<std::size_t>(murmur2_partition(key, static_cast<std::int32_t>(all_.size())))];
+  }
+
+  // Returns the first error.
+  [[nodiscard]] error flush(std::chrono::milliseconds timeout) {
+    error first;
+    for (producer& each : all_) {
+      if (error failure = each.flush(timeout); !first) first = std::move(failure);
+    }
+    return first;
+  }
+
+  // Records that closing abandons are reported to on_delivery.
+  void close(std::chrono::milliseconds timeout) {
+    for (producer& each : all_) (void)each.close(timeout);
+  }
+
+ private:
+  std::deque<producer> all_;
+};
+
 // Sends from any number of threads until a record fails or a stop is requested. Keeps the first error of `send` or
 // `flush`.
 class load {
  public:
-  load(const produce_options& options, producer& to, const outcomes& reported, std::stop_token stop)
+  load(const produce_options& options, producer_set& to, const outcomes& reported, std::stop_token stop)
       : options_(options),
         stop_(std::move(stop)),
         to_(to),
@@ -147,12 +182,13 @@ class load {
           if (keys_.size() != 0) span[index].key = key.next();
           span[index].opaque = now;
         }
+        producer& sender = to_.for_key(span.front().key);  // with several producers, a span has one record
         if (options_.thread_times)
-          send_timed(std::span(span).first(count));
+          send_timed(sender, std::span(span).first(count));
         else if (count == 1)
-          to_.send(span.front(), detached);
+          sender.send(span.front(), detached);
         else
-          to_.send(std::span(span).first(count));
+          sender.send(std::span(span).first(count));
         records -= count;
       }
     } catch (const error& failure) {
@@ -160,9 +196,9 @@ class load {
     }
   }
 
-  void send_timed(std::span<const message> records) {
-    const std::size_t accepted = longest_.time([&] { return to_.try_send(records); });
-    if (accepted < records.size()) to_.send(records.subspan(accepted));
+  void send_timed(producer& sender, std::span<const message> records) {
+    const std::size_t accepted = longest_.time([&] { return sender.try_send(records); });
+    if (accepted < records.size()) sender.send(records.subspan(accepted));
   }
 
   void refuse(const error& why) {
@@ -174,7 +210,7 @@ class load {
 
   const produce_options& options_;
   const std::stop_token stop_;
-  producer& to_;
+  producer_set& to_;
   const outcomes& reported_;
   const payload values_;
   const payload keys_;
@@ -184,7 +220,7 @@ class load {
   std::atomic<bool> stopped_{false};
 };
 
-report run(const produce_options& options, outcomes& reported, producer& sender, const std::stop_token& stop) {
+report run(const produce_options& options, outcomes& reported, producer_set& sender, const std::stop_token& stop) {
   const after_stop closer = close_after_stop(sender, stop, grace_time);
   load work(options, sender, reported, stop);
   reported.begin(nullptr);
@@ -233,14 +269,22 @@ int produce(int argc, char** argv) {
   app.add_flag("--thread-times", options.thread_times,
                "Send with try_send, and also report the CPU time of its longest call and of the busiest thread")
       ->excludes("--threads");
+  app.add_option("--producers", options.producers,
+                 "Divide random keys among this many producers, and pass one record to each send call")
+      ->transform(as_count(1, 1024))
+      ->excludes("--partitions-key", "--span");
   if (const auto code = parse(app, argc, argv)) return *code;
+  if (app.count("--producers") != 0) {
+    options.partitions_key = "random";
+    options.span = 1;
+  }
   options.cluster.select(app, true, false);
 
   outcomes reported(options.first_ack, options.records);
   producer_config config = make_config(options);
   config.on_delivery = [&reported](const delivery_batch& batch) { reported.note(batch); };
   return run_until_signal([&](const stop_signals& signals) {
-    producer sender(std::move(config));
+    producer_set sender(config, options.producers);
     return finish(run(options, reported, sender, signals.token()), options.json);
   });
 }
