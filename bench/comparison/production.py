@@ -15,13 +15,18 @@ from pathlib import Path
 from typing import Any, NamedTuple
 
 from .programs import PATIENCE, embedded_cluster, peers_folder, run_cli
-from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, Figures, Summary, Target, in_turns, summary
+from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, PEERS, Figures, Summary, Target, in_turns, summary
 from .roles import our_library
 
 QUEUE_BYTES, POOL_BYTES, WARM_UP_BYTES, KEY_SIZE = 32 << 20, 8_000_000, 2_000_000, 8
 # How much is sent and read with each codec, so that a run takes about a second.
 MEGABYTES = {"none": (300, 400), "lz4": (200, 400), "snappy": (200, 400), "zstd": (120, 400), "gzip": (40, 150)}
 DEFAULT_WORKERS = {OURS: "0", LIBRARY: "auto"}
+# With large records, TLS limits the IO thread. This column has a client for each broker, as librdkafka has a thread for each.
+BROKERS, LARGE_SIZE = 6, 100_000
+SEVERAL = f"{OURS} x{BROKERS}"
+# franz-go's default level, at which zlib writes about as much. A target checks that, because levels differ between implementations.
+GZIP_LEVEL, SIZE_TOLERANCE = 5, 0.03
 
 
 class Job(NamedTuple):
@@ -41,7 +46,7 @@ class Job(NamedTuple):
 
 
 JOBS = {job.name: job for sends in (True, False) for job in
-        (*(Job(sends, codec, partitions) for partitions in (24, 1) for codec in MEGABYTES), Job(sends, "none", 24, 100_000))}
+        (*(Job(sends, codec, partitions) for partitions in (24, 1) for codec in MEGABYTES), Job(sends, "none", 24, LARGE_SIZE))}
 
 
 class Settings(NamedTuple):
@@ -111,7 +116,12 @@ def client_options(client: str, job: Job, ca: str) -> list[str]:
     options = ["--thread-times", *properties("security.protocol=SSL", f"ssl.ca.location={ca}", "ssl.curves.list=X25519:P-256")]
     if job.sends:
         # Idempotence is each client's default. With it, librdkafka's threads spin when the brokers are behind.
-        options += ["--span", "1", *properties("acks=all", "linger.ms=5", f"compression.type={job.codec}")]
+        options += properties("acks=all", "linger.ms=5", f"compression.type={job.codec}")
+    if client == SEVERAL:
+        memory = properties(f"buffer.memory={QUEUE_BYTES // BROKERS}")
+        return [*options, "--json", *(["--producers", str(BROKERS), *memory] if job.sends else ["--threads", str(BROKERS)])]
+    if job.sends:
+        options += ["--span", "1"]
     if client in (OURS, BASELINE):
         return [*options, "--json", *(["--partitions-key", "random", *properties(f"buffer.memory={QUEUE_BYTES}")] if job.sends else [])]
     if job.sends:
@@ -141,11 +151,7 @@ class Topic:
         self.client_file, self.payload = files / "client.properties", files / "payload"
         self.ca = str(files / "ca.pem")
         self.records = max(1, round(MEGABYTES[job.codec][0 if job.sends else 1] * 1e6 * settings.scale / job.size))
-        self.written = 0
         self.payload.write_bytes(orders(job.size))
-        # A broker that keeps everything spends its time on page faults.
-        retention = ["--config", "retention.bytes=2000000"] if job.sends else []
-        self.cli("topics", "create", job.name, "--partitions", str(job.partitions), *retention)
 
     def cli(self, *arguments: str) -> str:
         return run_cli(self.settings.folder, self.broker, *arguments, "-F", str(self.client_file))
@@ -155,7 +161,7 @@ class Topic:
         client, _, workers = column.partition("/")
         build = self.settings.baseline if self.settings.baseline and client in (BASELINE, BASELINE_LIBRARY) else self.settings.folder
         environment, library = dict(os.environ), None
-        if client in (OURS, BASELINE):
+        if client in (OURS, SEVERAL, BASELINE):
             program = build / "kafka-bench"
         elif client == "franz-go":
             program = peers_folder() / "franz_bench"
@@ -174,19 +180,30 @@ class Topic:
             sys.exit(f"compare: {printed['library']} was loaded instead of {library}")
         return printed
 
-    def send(self, column: str, *options: str) -> Figures:
+    def create_and_write(self, column: str, *options: str) -> Figures:
+        # A broker that keeps everything spends its time on page faults.
+        retention = ["--config", "retention.bytes=2000000"] if self.job.sends else []
+        self.cli("topics", "create", self.job.name, "--partitions", str(self.job.partitions), *retention)
         warm_up = WARM_UP_BYTES // self.job.size if self.job.sends else 0
         printed = self.run(column, self.job._replace(sends=True), "--warm-up", str(warm_up), "--size", str(self.job.size),
                            "--payload", str(self.payload), *options)
-        self.written += warm_up + self.records
+        written = warm_up + self.records
         found = sum(each["newest"] for each in json.loads(self.cli("topics", "describe", self.job.name, "--json"))["partitions"])
-        if (printed["records"], found) != (self.records, self.written):
-            sys.exit(f"compare: {column}: {printed['records']} of {self.records} records acknowledged, {found} of {self.written} written")
+        if (printed["records"], found) != (self.records, written):
+            sys.exit(f"compare: {column}: {printed['records']} of {self.records} records acknowledged, {found} of {written} written")
         return figures_of(printed, self.job.size)
+
+    def send(self, column: str) -> Figures:
+        """Each run has a new topic, so that the topic's size shows how well this client has compressed."""
+        level = properties(f"compression.level={GZIP_LEVEL}") if self.job.codec == "gzip" and column != "franz-go" else []
+        figures = self.create_and_write(column, *level)
+        retained = json.loads(self.cli("topics", "list", "--sizes", "--json"))
+        self.cli("topics", "delete", self.job.name, "--yes")
+        return figures | {"stored_bytes_per_record": retained["bytes"] / retained["offsets"]}
 
     def fill(self) -> None:
         """With full batches only, so that what is read does not depend on the speed of the producer."""
-        self.send(OURS, *properties("linger.ms=10000", "batch.size=262144"))
+        self.create_and_write(OURS, *properties("linger.ms=10000", "batch.size=262144"))
 
     def read(self, column: str) -> Figures:
         printed = self.run(column, self.job)
@@ -199,7 +216,7 @@ class Topic:
 @contextmanager
 def new_topic(settings: Settings, job: Job) -> Iterator[Topic]:
     with tempfile.TemporaryDirectory() as files, \
-            embedded_cluster(settings.folder, "--nodes", "6", "--protocol", "SSL", "--client-files", files) as brokers:
+            embedded_cluster(settings.folder, "--nodes", str(BROKERS), "--protocol", "SSL", "--client-files", files) as brokers:
         yield Topic(settings, job, brokers.split(",")[0], Path(files))
 
 
@@ -213,11 +230,17 @@ def targets(job: Job) -> Iterator[Target]:
         yield Target("cpu_seconds_per_gb", job.name, "<=", 1.1, [with_workers(client, "0")], automatic)
         if job.sends:
             yield Target("longest_send_ms", job.name, "<=", 1.0, client=automatic)
+        if job.sends and job.codec == "gzip":
+            for peer in PEERS:
+                yield Target("stored_bytes_per_record", job.name, "<=", 1 + SIZE_TOLERANCE, [peer], automatic)
+                yield Target("stored_bytes_per_record", job.name, ">=", 1 - SIZE_TOLERANCE, [peer], automatic)
 
 
 def run_job(settings: Settings, job: Job) -> Summary:
+    has_several = job.size == LARGE_SIZE and any(column.partition("/")[0] == OURS for column in settings.clients)
+    columns = [*settings.clients, *([SEVERAL] if has_several else [])]
     with new_topic(settings, job) as topic:
         if not job.sends:
             topic.fill()
-        results = in_turns(job.name, settings.clients, settings.runs, topic.send if job.sends else topic.read)
+        results = in_turns(job.name, columns, settings.runs, topic.send if job.sends else topic.read)
     return summary(job.name, job.about, results, targets(job))

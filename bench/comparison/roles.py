@@ -61,12 +61,17 @@ class Role:
 
 
 class Stage:
-    """One client with a cluster of its own."""
+    """One client on a cluster."""
 
     def __init__(self, folder: Path, client: str, brokers: str, cleanup: ExitStack, baseline: Path | None) -> None:
         self.folder, self.client, self.brokers, self.cleanup = folder, client, brokers, cleanup
+        self.baseline = baseline
         self.build = baseline if baseline and client in (BASELINE, BASELINE_LIBRARY) else folder
         self.bench = self.build / "kafka-bench"
+
+    def of(self, client: str) -> "Stage":
+        """Another client on the same cluster."""
+        return Stage(self.folder, client, self.brokers, self.cleanup, self.baseline)
 
     def cli(self, *arguments: str) -> str:
         return run_cli(self.folder, self.brokers, *arguments)

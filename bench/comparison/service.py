@@ -23,6 +23,9 @@ WARM_UP = 1.0
 FETCH_WAITS_MS = (500, 5000)
 C_CLIENTS = (LIBRARY, BASELINE_LIBRARY, "librdkafka")
 
+# A consumer's cost depends on how the records were batched, so all consumers are measured with this client's producer.
+COMMON_PRODUCER = OURS
+
 
 class Settings(NamedTuple):
     folder: Path  # of kafka-bench and kafka-cli
@@ -100,23 +103,31 @@ def like_baseline(job: str, *figures: str, bound: float = 1.05) -> list[Target]:
             for figure in figures]
 
 
-def both_roles(settings: Settings, client: str, rate: int, delay: int, seconds: float,
+def with_common_producer(measure: Callable[[str, str], Figures], client: str) -> Figures:
+    """Calls measure(consumer's client, producer's client). The consumer's figures come from a run with the common producer."""
+    figures = measure(client, client)
+    if client != COMMON_PRODUCER:
+        figures |= {name: value for name, value in measure(client, COMMON_PRODUCER).items() if name.startswith("consumer_")}
+    return figures
+
+
+def both_roles(settings: Settings, client: str, sender: str, rate: int, delay: int, seconds: float,
                exact: bool) -> tuple[dict[str, Any], dict[str, Any]]:
-    """The figures of a producer and of a member that reads its records. `exact` favors latency over CPU time."""
+    """The figures of the producer of `sender`, and of a member of `client` that reads its records. `exact` favors latency over CPU time."""
     times = {"warm_up": min(WARM_UP, seconds) + 5 * delay / 1000, "seconds": seconds}
     with settings.stage(client, delay) as here:
         consumer = here.start("consumer", **times)
         consumer.line("assigned")
-        flags = ["--poll-thread"] if exact and client in C_CLIENTS else []
-        producer = here.start("producer", *flags, rate=rate, linger_ms=LINGER_MS, tick_us=0 if exact else 1000, **times)
+        flags = ["--poll-thread"] if exact and sender in C_CLIENTS else []
+        producer = here.of(sender).start("producer", *flags, rate=rate, linger_ms=LINGER_MS, tick_us=0 if exact else 1000, **times)
         sent, read = producer.figures(), consumer.figures()
     if read["records"] == 0 or sent["records"] == 0:
         sys.exit(f"compare: {client}: {sent['records']} records were sent and {read['records']} read while measuring")
     return sent, read
 
 
-def measure_steady(settings: Settings, rate: int, client: str) -> Figures:
-    sent, read = both_roles(settings, client, rate, 0, settings.seconds, exact=False)
+def measure_steady(settings: Settings, rate: int, client: str, sender: str) -> Figures:
+    sent, read = both_roles(settings, client, sender, rate, 0, settings.seconds, exact=False)
     figures = {f"{role}_{name}": each[name] for name in ("cpu_us_per_record", "requests_per_second", "wakeups_per_second")
                for role, each in (("producer", sent), ("consumer", read))}
     return figures | {"producer_rss_mib": sent["rss_kib"] / 1024, "consumer_rss_mib": read["rss_kib"] / 1024,
@@ -127,16 +138,17 @@ def steady(settings: Settings) -> Iterator[Summary]:
     for rate in settings.rates:
         job = f"steady-{rate}"
         share = 0.7 if rate < 2000 else 0.6 if rate < 20_000 else 0.5
-        targets = [Target(f"{role}_cpu_us_per_record", job, "<=", share, PEERS) for role in ("producer", "consumer")]
+        targets = [Target("producer_cpu_us_per_record", job, "<=", share, PEERS), Target("consumer_cpu_us_per_record", job, "<=", 0.85, PEERS),
+                   Target("consumer_cpu_us_per_record", job, "<=", 1.0, PEERS, LIBRARY)]
         targets += like_baseline(job, "producer_cpu_us_per_record", "consumer_cpu_us_per_record", "read_p50_ms")
         if rate >= 2000:  # below, most records are alone in their request
             targets.append(Target("producer_requests_per_second", job, "<=", 1.0, PEERS))
-        results = in_turns(job, settings.clients, settings.runs, partial(measure_steady, settings, rate))
+        results = in_turns(job, settings.clients, settings.runs, partial(with_common_producer, partial(measure_steady, settings, rate)))
         yield summary(job, f"{rate:,} records per second", results, targets) | {"rate": rate}
 
 
 def measure_far(settings: Settings, delay: int, client: str) -> Figures:
-    sent, read = both_roles(settings, client, FAR_RATE, delay, settings.seconds / 2, exact=True)
+    sent, read = both_roles(settings, client, client, FAR_RATE, delay, settings.seconds / 2, exact=True)
     return {"acknowledged_p90_ms": sent["latency_us"]["p90"] / 1000, "read_p90_ms": read["latency_us"]["p90"] / 1000,
             "producer_requests_per_second": sent["requests_per_second"]}
 
@@ -172,7 +184,7 @@ def measure_pause(settings: Settings, client: str) -> Figures:
         member = partial(here.start, "consumer", assignor="cooperative-sticky", warm_up=0)
         first = member(seconds=PATIENCE)
         first.line("assigned")
-        here.start("producer", rate=200, warm_up=0, seconds=PATIENCE)
+        here.of(COMMON_PRODUCER).start("producer", rate=200, warm_up=0, seconds=PATIENCE)
         first.line("first_record")
         time.sleep(WARM_UP)
         read = member(seconds=0.5).figures()
@@ -192,11 +204,11 @@ def committed(here: Stage) -> int:
     return sum(each["committed"] or 0 for each in json.loads(here.cli("groups", "lag", TOPIC, "--json"))["partitions"])
 
 
-def measure_memory(settings: Settings, client: str) -> Figures:
+def measure_memory(settings: Settings, client: str, sender: str) -> Figures:
     with settings.stage(client) as here:
         consumer = here.start("consumer", seconds=PATIENCE)
         consumer.line("assigned")
-        producer = here.start("producer", rate=100, warm_up=2 * WARM_UP, burst=settings.burst, seconds=settings.rest_seconds)
+        producer = here.of(sender).start("producer", rate=100, warm_up=2 * WARM_UP, burst=settings.burst, seconds=settings.rest_seconds)
         consumer.line("first_record")
         time.sleep(WARM_UP)
         before = consumer.memory_mib("VmRSS")
@@ -216,7 +228,7 @@ def measure_memory(settings: Settings, client: str) -> Figures:
 
 
 def memory(settings: Settings) -> Iterator[Summary]:
-    results = at_once("memory", settings.clients, 1, partial(measure_memory, settings))
+    results = at_once("memory", settings.clients, 1, partial(with_common_producer, partial(measure_memory, settings)))
     targets = [target for role in ("producer", "consumer") for target in
                (Target(f"{role}_growth_mib", "memory", "<=", 8), Target(f"{role}_after_mib", "memory", "<=", 1.0, PEERS))]
     targets += like_baseline("memory", "producer_peak_mib", "consumer_peak_mib", bound=1.1)  # of a single round
@@ -225,7 +237,7 @@ def memory(settings: Settings) -> Iterator[Summary]:
 
 def measure_idle(settings: Settings, wait: int, client: str) -> Figures:
     with settings.stage(client) as here:
-        here.start("producer", warm_up=0.2, seconds=0).figures()
+        here.of(COMMON_PRODUCER).start("producer", warm_up=0.2, seconds=0).figures()
         # The warm-up covers the first commit, and the start of the other members.
         read = here.start("consumer", fetch_wait_ms=wait, warm_up=settings.idle_seconds / 4, seconds=settings.idle_seconds).figures()
     return {"cpu_ms_per_minute": read["cpu_ms"] / read["seconds"] * 60, "fetches_per_minute": read["requests_per_second"] * 60,

@@ -24,13 +24,13 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
     "Steady": [
         ("steady-", "{}: CPU per record, producer / consumer, µs", each_role("cpu_us_per_record")),
         ("steady-", "{}: Produce / Fetch requests per second", each_role("requests_per_second")),
-        ("steady-", "{}: until read, p50 / p99, ms", ["read_p50_ms", "read_p99_ms"]),
+        ("steady-", "{}: until the same library has read, p50 / p99, ms", ["read_p50_ms", "read_p99_ms"]),
         ("idle-", "{}: CPU per minute, ms", ["cpu_ms_per_minute"]),
         ("pause", "{}: pause of moved partitions, ms", ["pause_ms"]),
     ],
     "Far": [
         ("far-", "{}: until acknowledged, p90, ms", ["acknowledged_p90_ms"]),
-        ("far-", "{}: until read, p90, ms", ["read_p90_ms"]),
+        ("far-", "{}: until the same library has read, p90, ms", ["read_p90_ms"]),
         ("start", "round trips until the first acknowledgement", ["producer_round_trips"]),
         ("start", "round trips until a group's first record, without / with committed offsets",
          ["new_group_round_trips", "known_group_round_trips"]),
@@ -71,6 +71,7 @@ PRODUCTION = {
     "computed_ceiling_mb_per_second": ("computed ceiling, MB/s", "Ceiling computed from the busiest thread, MB/s"),
     "longest_send_ms": ("longest send, ms", "Longest non-blocking send, CPU ms"),
     "peak_rss_mib": ("peak MiB", "Peak memory, MiB"),
+    "stored_bytes_per_record": ("stored B/record", "Stored bytes per record"),
 }
 
 

@@ -127,7 +127,7 @@ static void read_payload(void) {
   if (!values || fread(values, 1, (size_t)size, file) != (size_t)size) die(options.payload, "cannot be read");
   fclose(file);
   value_count = size / options.size;
-  for (size_t i = 0; i < sizeof keys; ++i) keys[i / key_size][i % key_size] = (char)('a' + rand() % 26);
+  for (size_t i = 0; i < sizeof keys; ++i) keys[i / key_size][i % key_size] = (char)rand();
 }
 
 /* Hands `records` over in batches, serving delivery reports between them, and waits for the last report. */

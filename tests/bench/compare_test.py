@@ -7,6 +7,7 @@ Usage: compare_test.py FOLDER_OF_KAFKA_BENCH [unittest's own arguments]
 import json
 import math
 import queue
+import re
 import socket
 import struct
 import subprocess
@@ -19,7 +20,7 @@ from xml.etree import ElementTree
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
-from comparison import crowded_start, links, production, tables  # noqa: E402
+from comparison import crowded_start, links, production, service, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
 from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
@@ -242,8 +243,23 @@ class Production(unittest.TestCase):
         self.assertEqual(done.returncode, 0, done.stderr)
         sent, read = (each["clients"][OURS] for each in json.loads(done.stdout)["results"])
         self.assertEqual(set(sent), set(tables.PRODUCTION))
-        self.assertEqual(set(sent) - set(read), {"longest_send_ms"})
+        self.assertEqual(set(sent) - set(read), {"longest_send_ms", "stored_bytes_per_record"})
         self.assertGreater(min(each["median"] for each in (*sent.values(), *read.values())), 0)
+
+    def test_gzip_misses_a_target_if_a_peer_stores_clearly_more_or_less(self) -> None:
+        job = production.JOBS["send-gzip-24"]
+        for size, is_equal in ((170, False), (184, True), (195, False)):
+            results = {client: [dict.fromkeys(tables.PRODUCTION, value)] for client, value in ((LIBRARY, size), ("franz-go", 182))}
+            verdicts = summary(job.name, job.about, results, production.targets(job))["targets"]
+            self.assertEqual(all(each["met"] for each in verdicts if each["figure"] == "stored_bytes_per_record"), is_equal, size)
+
+    def test_large_records_also_run_on_several_clients_and_their_stored_size_survives_retention(self) -> None:
+        done = compare("--clients", OURS, "--jobs", "*-100k-24", "--workers", "default", "--scale", "0.25", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        sent, read = (each["clients"] for each in json.loads(done.stdout)["results"])
+        for column in (OURS, production.SEVERAL):
+            self.assertAlmostEqual(sent[column]["stored_bytes_per_record"]["median"], 100_050, delta=50)
+        self.assertLess(read[production.SEVERAL]["busiest_thread_percent"]["median"], read[OURS]["busiest_thread_percent"]["median"])
 
 
 class SilentHosts(unittest.TestCase):
@@ -308,15 +324,23 @@ class Runs(unittest.TestCase):
                          [([OURS, BASELINE], [BASELINE, BASELINE])] * 2)
         self.assertIn("| CPU seconds per million records | asio-kafka | baseline |", tables.markdown(run))
 
-    def test_a_baseline_runs_its_own_program_in_the_service_jobs(self):
+    def test_only_the_figures_of_a_consumer_come_from_the_run_with_the_common_producer(self):
+        def measure(client, sender):
+            return dict.fromkeys(("producer_cpu", "consumer_cpu", "read_p50_ms"), f"{sender} to {client}")
+
+        self.assertEqual(service.with_common_producer(measure, "peer"),
+                         {"producer_cpu": "peer to peer", "consumer_cpu": f"{OURS} to peer", "read_p50_ms": "peer to peer"})
+
+    def test_a_baseline_runs_its_own_program_in_the_service_jobs_and_also_reads_the_common_producer(self):
         with tempfile.TemporaryDirectory() as folder:
             program = Path(folder) / "kafka-bench"
-            program.write_text(f'#!/bin/sh\necho "$1" >> "$0.calls"\nexec "{FOLDER}/kafka-bench" "$@"\n', encoding="utf-8")
+            program.write_text(f'#!/bin/sh\necho "$*" >> "$0.calls"\nexec "{FOLDER}/kafka-bench" "$@"\n', encoding="utf-8")
             program.chmod(0o755)
             done = compare("--clients", OURS, "--jobs", "steady", "--rates", "500", "--seconds", "1", "--runs", "1", "--baseline", folder,
                            "--json")
             self.assertEqual(done.returncode, 0, done.stderr)
-            self.assertEqual(program.with_suffix(".calls").read_text(encoding="utf-8").split(), ["steady"] * 3)  # one is --help
+            calls = program.with_suffix(".calls").read_text(encoding="utf-8")
+            self.assertEqual(re.findall(r"--role (\w+)", calls), ["consumer", "producer", "consumer"])
         result, = json.loads(done.stdout)["results"]
         self.assertEqual([target["to"] for target in result["targets"]], [BASELINE] * 3)
 

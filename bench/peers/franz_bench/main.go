@@ -7,6 +7,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"encoding/binary"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -278,7 +279,7 @@ func main() {
 	}
 	r.values, r.valueCount = values, len(values)/r.size
 	for range 4096 {
-		r.keys = append(r.keys, fmt.Appendf(nil, "%08x", rand.Uint32()))
+		r.keys = append(r.keys, binary.LittleEndian.AppendUint64(nil, rand.Uint64()))
 	}
 	r.client = r.options.client()
 	defer r.client.Close()
