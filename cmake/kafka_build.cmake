@@ -48,7 +48,6 @@ if(NOT KAFKA_SMALL AND NOT MSVC)
   set(KAFKA_FAST_LEVEL -O2)  # what every record or request passes
   set(KAFKA_COLD_LEVEL -O1)  # what runs rarely, the embedded cluster and kafka-cli: it compiles more quickly than -Os
   set(KAFKA_SMALL_LEVEL -Os)  # what runs rarely, but is linked into every program
-  set(KAFKA_QUICK_LEVEL -Og)  # what no record passes, in a program that links all other objects before it
 endif()
 
 set(KAFKA_SANITIZE "" CACHE STRING "Sanitizers for the whole build: 'address,undefined', 'thread' or 'fuzzer-no-link,...'")
@@ -122,7 +121,7 @@ function(kafka_write_own_units)
 endfunction()
 cmake_language(DEFER CALL kafka_write_own_units)
 
-# kafka_sources(TARGET GROUP NAME [LEVEL COLD|QUICK] SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are
+# kafka_sources(TARGET GROUP NAME [LEVEL COLD] SOURCE...): adds sources to a target. With KAFKA_UNITY, the sources of a group are
 # compiled as one, so that the templates that they share are compiled once, and LEVEL lowers their optimization. Several folders may
 # add to a group. Names in anonymous namespaces must differ within a group. Groups whose names begin with "async" are left out if
 # Boost is too old for the asynchronous clients.

@@ -181,19 +181,17 @@ foreach(floor IN LISTS kafka_floors)
 endforeach()
 
 # kafka_blocking: all three libraries without the asynchronous clients, so that kafka-cli need not wait for those.
-set(KAFKA_BLOCKING_OBJECTS "")
 if(BUILD_SHARED_LIBS)
   add_library(kafka_blocking INTERFACE IMPORTED GLOBAL)
   target_link_libraries(kafka_blocking INTERFACE asio_kafka_fake asio_kafka_registry)
 else()
-  set(KAFKA_BLOCKING_OBJECTS ${kafka_client_objects} ${kafka_fake_objects} ${kafka_registry_objects})
-  list(FILTER KAFKA_BLOCKING_OBJECTS EXCLUDE REGEX "_async_")
-  add_library(kafka_blocking STATIC EXCLUDE_FROM_ALL ${KAFKA_BLOCKING_OBJECTS})
+  set(blocking_objects ${kafka_client_objects} ${kafka_fake_objects} ${kafka_registry_objects})
+  list(FILTER blocking_objects EXCLUDE REGEX "_async_")
+  add_library(kafka_blocking STATIC EXCLUDE_FROM_ALL ${blocking_objects})
   kafka_ensure_source(kafka_blocking)
   kafka_library(kafka_blocking kafka_blocking)
   target_link_libraries(kafka_blocking PRIVATE ${KAFKA_LINK_TARGETS})
 endif()
-set(KAFKA_BLOCKING_OBJECTS ${KAFKA_BLOCKING_OBJECTS} PARENT_SCOPE)
 
 # The shared twins are linked from the objects of the static libraries: two libraries to install, one compilation.
 if(KAFKA_BOTH_LIBRARIES AND NOT BUILD_SHARED_LIBS)
