@@ -301,6 +301,52 @@ TEST_CASE("a seek to the invalid offset applies the reset policy, although there
   CHECK(next_message(client.get())->offset == 5);
 }
 
+/// The group has committed 3 of 9 messages. The broker is distant, so a seek precedes the response to any lookup.
+struct early_seek {
+  explicit early_seek(const char* policy) : client(quiet_consumer(brokers, {{"auto.offset.reset", policy}})) {
+    brokers.fill(9);
+    REQUIRE(rd_kafka_commit(client.get(), list_of({{0, 3}}).get(), 0) == 0);
+    REQUIRE(rd_kafka_mock_broker_set_rtt(brokers.brokers.get(), 1, 300) == 0);
+  }
+  void seek(std::int64_t offset) const {
+    const auto target = list_of({{0, offset}});
+    REQUIRE(rd_kafka_seek_partitions(client.get(), target.get(), 30'000) == nullptr);
+    CHECK(target->elems->err == RD_KAFKA_RESP_ERR_NO_ERROR);
+  }
+  [[nodiscard]] std::int64_t first_offset_after(std::int64_t assigned, std::int64_t sought) const {
+    REQUIRE(rd_kafka_assign(client.get(), list_of({{0, assigned}}).get()) == 0);
+    seek(sought);
+    return next_message(client.get())->offset;
+  }
+
+  cluster brokers;
+  owned<rd_kafka_t> client;
+};
+
+TEST_CASE("a seek to the invalid offset directly after each assignment leaves the partition at its committed offset") {
+  const early_seek self(GENERATE(as<const char*>(), "earliest", "latest", "error"));
+  CHECK(self.first_offset_after(RD_KAFKA_OFFSET_INVALID, RD_KAFKA_OFFSET_INVALID) == 3);
+  REQUIRE(rd_kafka_commit(self.client.get(), nullptr, 0) == 0);
+  CHECK(self.first_offset_after(RD_KAFKA_OFFSET_STORED, RD_KAFKA_OFFSET_INVALID) == 4);
+}
+
+TEST_CASE("a seek directly after an assignment applies if either of them names a position") {
+  const early_seek self("earliest");
+  CHECK(self.first_offset_after(RD_KAFKA_OFFSET_INVALID, 7) == 7);
+  CHECK(self.first_offset_after(RD_KAFKA_OFFSET_END, RD_KAFKA_OFFSET_INVALID) == 0);
+}
+
+TEST_CASE("a seek to the invalid offset directly after the start of a simple consumer applies the reset policy") {
+  const early_seek self("earliest");
+  const owned<rd_kafka_topic_t> topic(rd_kafka_topic_new(self.client.get(), "t", nullptr));
+  REQUIRE(rd_kafka_consume_start(topic.get(), 0, RD_KAFKA_OFFSET_STORED) == 0);
+  self.seek(RD_KAFKA_OFFSET_INVALID);
+  const owned<rd_kafka_message_t> first(rd_kafka_consume(topic.get(), 0, 30'000));
+  REQUIRE(first);
+  CHECK(first->offset == 0);
+  REQUIRE(rd_kafka_consume_stop(topic.get(), 0) == 0);
+}
+
 constexpr std::int16_t list_offsets_api = 2, metadata_api = 3;
 
 TEST_CASE("a failed look-up of a partition's tail is reported once and repeated") {

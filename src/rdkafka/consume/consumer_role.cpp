@@ -132,9 +132,13 @@ void consumer_role::seek(rd_kafka_topic_partition_list_t& which) {
               : one.offset == RD_KAFKA_OFFSET_STORED ? RD_KAFKA_RESP_ERR__INVALID_ARG
                                                      : RD_KAFKA_RESP_ERR_NO_ERROR;
     if (one.err != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
-    // Only in an assignment does RD_KAFKA_OFFSET_INVALID mean the committed offset.
+    // RD_KAFKA_OFFSET_INVALID applies auto.offset.reset, except while an assignment waits for its committed offset.
+    // Programs seek to the list that they have just assigned, and rely on librdkafka to reject these entries.
     if (one.offset != RD_KAFKA_OFFSET_INVALID) {
       valid.push_back(one);
+    } else if (of->used == consumed_partition::use::assigned && !of->is_placed &&
+               !context_.engine().position_of(where)) {
+      continue;
     } else if (const offset_reset reset = reset_of(of->topic->conf); reset != offset_reset::none) {
       valid.emplace_back(one).offset =
           reset == offset_reset::earliest ? RD_KAFKA_OFFSET_BEGINNING : RD_KAFKA_OFFSET_END;
