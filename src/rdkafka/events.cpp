@@ -200,7 +200,7 @@ rd_kafka_topic_partition_list_t* rd_kafka_event_topic_partition_list(rd_kafka_ev
 }
 rd_kafka_topic_partition_t* rd_kafka_event_topic_partition(rd_kafka_event_t* event) {
   const rd_kafka_message_t* const about = event ? event->only_message() : nullptr;
-  if (!about || !about->rkt || about->partition < 0) return nullptr;
+  if (!about || !about->rkt || about->partition < 0 || message_box::of(about)->is_about_topic) return nullptr;
   auto* const out = static_cast<rd_kafka_topic_partition_t*>(std::calloc(1, sizeof(rd_kafka_topic_partition_t)));
   if (!out) return nullptr;
   out->topic = copy_text(about->rkt->name);

@@ -70,6 +70,22 @@ TEST_CASE("a member gets one error if its topic stays deleted for the propagatio
   CHECK_FALSE(member.poll(2000));
 }
 
+TEST_CASE("the error for a missing topic has partition 0 as a message, and no partition as an event") {
+  const member_of_deleted_topic member("t", {{"topic.metadata.propagation.max.ms", "500"}});
+  SECTION("message") {
+    const auto notice = member.poll(patient_ms);
+    REQUIRE(notice);
+    CHECK(notice->partition == 0);
+  }
+  SECTION("event") {
+    const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(member.client.get()));
+    const owned<rd_kafka_event_t> event(rd_kafka_queue_poll(queue.get(), patient_ms));
+    REQUIRE(event);
+    CHECK(rd_kafka_event_error(event.get()) == RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART);
+    CHECK(rd_kafka_event_topic_partition(event.get()) == nullptr);
+  }
+}
+
 TEST_CASE("a member that moves to a cluster without its offset skips no record, whatever auto.offset.reset says") {
   const std::string protocol = GENERATE("classic", "consumer");
   fake_cluster primary;

@@ -86,8 +86,9 @@ void consumer_context::post(std::function<void()> what) {
 }
 
 void consumer_context::report(rd_kafka_resp_err_t code, const std::string& text, rd_kafka_topic_t* topic) const {
-  messages->push(std::make_unique<consumer_error_op>(
-      make_notice(code, text, topic, RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID)));
+  message_box* const made = make_notice(code, text, topic, topic ? 0 : RD_KAFKA_PARTITION_UA, RD_KAFKA_OFFSET_INVALID);
+  made->is_about_topic = topic != nullptr;
+  messages->push(std::make_unique<consumer_error_op>(made));
 }
 
 void consumer_context::log(int level, const char* facility, const std::string& line) const {

@@ -45,6 +45,8 @@ struct message_box {
   rd_kafka_msg_status_t status = RD_KAFKA_MSG_STATUS_NOT_PERSISTED;
   /// Only for share consumers.
   std::int16_t delivery_count = 0;
+  /// An error about a whole topic. As in librdkafka, its message has partition 0, and its event has no partition.
+  bool is_about_topic = false;
   /// Microseconds from producing it until its report; -1: none.
   std::int64_t latency = -1;
   /// Owned. Null: none, or not decoded yet.
