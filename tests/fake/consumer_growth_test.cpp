@@ -757,5 +757,20 @@ TEST_CASE_METHOD(growth_fixture,
   require_added_record({&successor});
 }
 
+TEST_CASE_METHOD(growth_fixture, "a member with by_duration skips old records if its committed offset 0 is deleted") {
+  with_both_protocols();
+  consumer_config config = settings();
+  config.offset_reset = offset_reset::by_duration;
+  config.offset_reset_duration = 1h;
+  consumer(config).commit(std::vector<group_offset>{{{"t", 0}, 0}});
+  append(0, "old");
+  append_at(std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now().time_since_epoch()), 0,
+            "new");
+  cluster.delete_records_before("t", 0, 1);
+  consumer reader = member(config);
+  REQUIRE(poll_until({&reader}, [&] { return !seen.empty(); }));
+  CHECK(seen == values{"new"});
+}
+
 }  // namespace
 }  // namespace kafka

@@ -125,7 +125,7 @@ fetch_start consumer_engine::add_assigned(const topic_partition& where, assignme
                   .is_stopped = known.cluster != partitions_.failover().cluster_number()};
   // This is committed for an added partition before its oldest offset is known.
   const bool is_beginning = known.offset == 0 && known.leader_epoch < 0 && config_.commit_first_position;
-  if (is_beginning && config_.new_partitions_from_start && skips_records(config_.offset_reset))
+  if (is_beginning && config_.new_partitions_from_start && config_.offset_reset == offset_reset::latest)
     out.otherwise = start_cause::added;
   if (known.offset >= 0) return out;
   const start_settings settings{config_.offset_reset, config_.offset_reset_duration, config_.new_partitions_from_start};
