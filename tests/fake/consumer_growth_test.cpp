@@ -772,5 +772,72 @@ TEST_CASE_METHOD(growth_fixture, "a member with by_duration skips old records if
   CHECK(seen == values{"new"});
 }
 
+/// An earlier run has committed the end of the partition, with metadata. The reader assigns it, without auto_commit.
+struct quiet_partition_fixture : growth_fixture {
+  quiet_partition_fixture() { other.commit(std::vector<group_offset>{{where, 1, -1, "checkpoint"}}); }
+
+  [[nodiscard]] consumer_config manual() const {
+    consumer_config out = settings();
+    out.auto_commit = false;
+    out.auto_commit_interval = 50ms;
+    out.max_poll_interval = 600ms;  // an idle loop wakes three times in this interval
+    return out;
+  }
+  /// Runs a loop, and returns whether it keeps committing.
+  bool loop_renews() {
+    const std::ptrdiff_t before = count(api_key::offset_commit);
+    const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+    return until([&] { return count(api_key::offset_commit) >= before + 3; }, 4s);
+  }
+  [[nodiscard]] std::string metadata() { return other.committed({where}).at(0).metadata; }
+
+  const topic_partition where{"t", 0};
+  consumer other{manual()};
+  consumer reader{manual()};
+};
+
+TEST_CASE_METHOD(quiet_partition_fixture,
+                 "a loop renews the offset and metadata of a partition that is quiet from its start") {
+  const bool looks_up = GENERATE(false, true);
+  reader.assign({{"t", 0, looks_up ? position::at(reader.committed({where}).at(0).offset) : position::stored()}});
+  CHECK(loop_renews());
+  CHECK(stored() == 1);
+  CHECK(metadata() == "checkpoint");
+  append(0, "new");
+  CHECK(loop_renews());
+  CHECK(stored() == 2);
+  CHECK(metadata().empty());
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a loop does not renew progress of run_parallel that it has not checked") {
+  other.commit(std::vector<group_offset>{{where, 1, -1, "asio-kafka:unchecked"}});
+  reader.assign({{"t", 0, position::at(reader.committed({where}).at(0).offset)}});
+  CHECK(loop_renews());
+  CHECK(metadata().empty());
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture,
+                 "a loop does not commit a quiet partition that started apart from its group") {
+  reader.assign({{"t", 0, position::newest()}});
+  CHECK_FALSE(loop_renews());
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture,
+                 "a loop does not rewind another consumer in a partition that it does not read") {
+  const bool is_paused = GENERATE(false, true);
+  if (!is_paused)
+    cluster.control(api_key::fetch, [](auto& one) { return one.fail(broker_errc::not_leader_or_follower); });
+  reader.assign({{"t", 0}});
+  if (is_paused) {
+    REQUIRE(poll_until({&reader}, [&] { return reader.is_at_end(where); }));
+    reader.pause({where});
+    CHECK_FALSE(loop_renews());
+  }
+  append(0, "new");
+  other.commit(std::vector<group_offset>{{where, 2}});
+  CHECK_FALSE(loop_renews());
+  CHECK(stored() == 2);
+}
+
 }  // namespace
 }  // namespace kafka

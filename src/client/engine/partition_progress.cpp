@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "client/engine/partition_table.hpp"
+#include "group/own_metadata.hpp"
 
 namespace kafka::client {
 
@@ -116,13 +117,19 @@ partition_table::positions partition_table::processed(const partitions& which, b
   positions out;
   for (const topic_partition& where : which) {
     const assigned_partition* const one = find(where);
-    if (!one || (only_stored && one->log.stored < 0)) continue;
+    if (!one) continue;
+    const bool is_quiet = only_stored && one->at.start_metadata && one->at.last == position_state::event::assigned;
+    // Before the end of the log, a renewal could rewind another consumer's commit. A pause hides where the end is.
+    const bool starts_renewal = is_quiet && !one->paused && lag_of(*one).value_or(-1) == 0;
+    if (only_stored && one->log.stored < 0 && !starts_renewal) continue;
     const bool has_begun =
         !is_being_chosen(*one) || one->at.last == position_state::event::moved || one->polled_seek_version != 0;
     if (!has_begun && one->at.wanted.is_stored()) continue;
     // Until the leader has responded, the topic may be another one than the stored offset was meant for.
     if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
     add_offset(where, *one, progress_stage::processed, out);
+    if (is_quiet && out.contains(where) && !group::is_own_metadata(*one->at.start_metadata))
+      out[where].metadata = *one->at.start_metadata;
   }
   return out;
 }

@@ -83,6 +83,7 @@ fetch_start partition_table::assign(const topic_partition& where, position from)
   made.at.wanted = from;
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
   made.at.leader_epoch = from.leader_epoch();
+  if (!from.is_stored() && is_group_offset(where, from)) made.at.start_metadata = looked_up_.at(where).metadata;
   return {where, from, made.version};
 }
 
@@ -271,12 +272,13 @@ bool partition_table::admits_seek(const topic_partition& where, assigned_partiti
 }
 
 void partition_table::on_looked_up(const positions& found) {
-  for (const auto& [where, stored] : found) failover_.on_queried(where, looked_up_[where] = stored.offset);
+  for (const auto& [where, stored] : found) failover_.on_queried(where, (looked_up_[where] = stored).offset);
 }
 
 bool partition_table::is_group_offset(const topic_partition& where, position from) const {
   if (from.is_stored()) return !config_.group_id.empty();
-  return from.what() == position::kind::absolute && looked_up_.contains(where) && looked_up_.at(where) == from.value();
+  return from.what() == position::kind::absolute && looked_up_.contains(where) &&
+         looked_up_.at(where).offset == from.value();
 }
 
 std::optional<fetch_start> partition_table::carry_over(const topic_partition& where, assigned_partition& one,
@@ -353,7 +355,8 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
   note_if_at_end(from.partition, one);
-  if (!from.stored_metadata.empty()) {
+  if (from.is_stored) one.at.start_metadata = from.stored_metadata;
+  if (group::is_own_metadata(from.stored_metadata)) {
     one.log.stored = from.from_offset;
     inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
   }

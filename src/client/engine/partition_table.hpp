@@ -73,6 +73,8 @@ struct position_state {
   position wanted = position::stored();
   /// The topic in which this position is known to be valid.
   std::optional<uuid> valid_in = {};
+  /// Set if a manual assignment has started at the group's committed offset: the metadata of that commit.
+  std::optional<std::string> start_metadata = {};
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -399,7 +401,7 @@ class partition_table {
   partition_failover failover_;
   std::map<std::string, uuid> recreated_;
   std::map<topic_partition, uuid> restarted_;
-  std::map<topic_partition, std::int64_t> looked_up_;
+  positions looked_up_;
 };
 
 }  // namespace kafka::client
