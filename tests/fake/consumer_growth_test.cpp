@@ -839,5 +839,122 @@ TEST_CASE_METHOD(quiet_partition_fixture,
   CHECK(stored() == 2);
 }
 
+/// Collects the warnings of a consumer whose group has no offset.
+struct closing_fixture : growth_fixture {
+  closing_fixture() {
+    config.log = [this](log_level level, std::string_view line) {
+      if (level == log_level::warning && line.starts_with("closing without")) warnings.emplace_back(line);
+    };
+  }
+  /// Returns a consumer that knows its position, but has not polled.
+  consumer assigned() {
+    consumer out(config);
+    out.assign({{"t", 0}});
+    REQUIRE(until([&] { return out.position_of({"t", 0}).has_value(); }));
+    return out;
+  }
+  /// Returns a member whose assignment has arrived after its only poll.
+  consumer joined() {
+    cluster.control(api_key::find_coordinator, [](auto& one) { return one.delay(200ms); }, 1);
+    consumer out = member(config);
+    REQUIRE(out.poll(0ms).empty());
+    REQUIRE_FALSE(until([&] { return !out.assigned().empty(); }, 3s));
+    return out;
+  }
+  std::size_t warnings_of(consumer closing) {
+    REQUIRE_FALSE(closing.close());
+    REQUIRE_FALSE(closing.close());
+    return warnings.size();
+  }
+
+  std::vector<std::string> warnings;
+  consumer_config config = latest();
+};
+
+TEST_CASE_METHOD(closing_fixture, "close warns once if an assigned partition is left without a committed offset") {
+  config.auto_commit = GENERATE(false, true);
+  const bool polls = GENERATE(false, true);
+  consumer job = assigned();
+  if (polls) REQUIRE(job.poll(0ms).empty());
+  const bool commits = polls && config.auto_commit;
+  REQUIRE(warnings_of(std::move(job)) == (commits ? 0U : 1U));
+  CHECK(stored() == (commits ? 1 : -1));
+  if (!commits) CHECK(warnings[0].find(to_string(topic_partition{"t", 0}) + ", so") != std::string::npos);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close warns once about all partitions of a first assignment that no poll has seen") {
+  with_both_protocols();
+  const log_handler log = config.log;
+  config = latest();
+  config.log = log;
+  grow();
+  REQUIRE(warnings_of(joined()) == 1);
+  CHECK(warnings[0].find("and other partitions") != std::string::npos);
+  CHECK(stored() == -1);
+}
+
+TEST_CASE_METHOD(closing_fixture,
+                 "close warns about a partition that no poll has seen and that is presumed to be old") {
+  append_at(24h, 0, "processed");
+  consumer earlier = member(latest());
+  REQUIRE(poll_until({&earlier}, [&] { return stored() == 2; }));
+  REQUIRE_FALSE(earlier.close());
+  grow();
+  CHECK(warnings_of(joined()) == 1);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close does not warn about partitions that the member has lost") {
+  config.max_poll_interval = 1s;
+  CHECK(warnings_of(joined()) == 0);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close does not warn if a restart skips nothing or first positions are turned off") {
+  const bool subscribes = GENERATE(false, true);
+  SECTION("the group has an offset, and the other partition was added") {
+    run_first_member(latest());
+    grow();
+  }
+  SECTION("earliest") {
+    config.offset_reset = offset_reset::earliest;
+  }
+  SECTION("no first positions") {
+    config.commit_first_position = false;
+  }
+  CHECK(warnings_of(subscribes ? joined() : assigned()) == 0);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close does not warn if the application takes care of its offsets") {
+  config.auto_commit = false;
+  consumer job = assigned();
+  SECTION("a commit") {
+    job.commit();
+  }
+  SECTION("a saved offset") {
+    job.seek({"t", 0}, position::at(0));
+  }
+  SECTION("transactions") {
+    CHECK(job.group_metadata().group_id == "g");
+  }
+  CHECK(warnings_of(std::move(job)) == 0);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close does not warn about a first position that it commits itself") {
+  consumer job = assigned();
+  job.seek({"t", 0}, position::stored());
+  REQUIRE(until([&] { return job.position_of({"t", 0}).has_value(); }));
+  CHECK(warnings_of(std::move(job)) == 0);
+  CHECK(stored() == 1);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close does not warn about an added partition whose oldest offset is still unknown") {
+  consumer reader = member(config);
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 1; }));
+  cluster.control(api_key::list_offsets, [](auto& one) { return one.fail(broker_errc::leader_not_available); });
+  grow();
+  REQUIRE(poll_until({&reader}, [&] { return reader.assigned().size() == 2; }));
+  CHECK(warnings_of(std::move(reader)) == 0);
+  CHECK(stored(1) == 0);
+}
+
 }  // namespace
 }  // namespace kafka

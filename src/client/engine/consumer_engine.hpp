@@ -303,7 +303,12 @@ class consumer_engine final : public consumer_reader {
   /// `may_store`.
   [[nodiscard]] event::commit_requested remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                steady_time stored_by);
+  /// With the lock held. The partitions that are known to have no committed offset, and that a restart would begin at
+  /// their end. `unapplied`: the group's changes that no poll has seen.
+  [[nodiscard]] std::set<topic_partition> skipped_by_restart(const std::vector<action::change_group>& unapplied) const;
 
+  /// The application has taken the group's metadata, so it may commit offsets in transactions.
+  mutable std::atomic<bool> may_send_offsets_{false};
   bool is_of_processor_ = false;
   pending_poll async_poll_;
   /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.

@@ -32,6 +32,7 @@ error consumer_engine::end_of_membership() const {
 }
 
 group_metadata consumer_engine::metadata_of_group() const {
+  may_send_offsets_ = true;
   return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
 }
 
@@ -225,6 +226,23 @@ void consumer_engine::on_going(assignment_change& news) {
   runtime_->post(event::partitions_given_up{std::move(news.partitions), asked_for, std::move(last), stored_by});
 }
 
+std::set<topic_partition> consumer_engine::skipped_by_restart(
+    const std::vector<action::change_group>& unapplied) const {
+  std::set<topic_partition> out;
+  if (config_.offset_reset != offset_reset::latest || !config_.commit_first_position || may_send_offsets_) return out;
+  for (const auto& [where, one] : partitions_) {
+    const bool lacks_commit = one.log.first != log_state::first_commit::none && !one.log.has_sent_first;
+    if (lacks_commit && one.at.wanted.is_stored()) out.insert(where);
+  }
+  for (const action::change_group& one : unapplied) {
+    if (one.is_loss()) out.clear();  // the next owners may have committed
+    for (const auto& [where, cause] : one.news.causes) {
+      if (cause == start_cause::no_offset || cause == start_cause::presumed_old) out.insert(where);
+    }
+  }
+  return out;
+}
+
 void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   std::vector<action::change_group> changes;
   {
@@ -262,9 +280,17 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   notify(config_.on_rebalance.on_revoked, given);
   leaving_ = false;
   const steady_time stored_by = commits_deadline(deadline);
-  const auto guard = lock();
+  auto guard = lock();
+  std::set<topic_partition> skipped = skipped_by_restart(changes);
   event::commit_requested last = remove(all, true, stored_by);
+  for (const auto& [where, offset] : last.what) skipped.erase(where);
   runtime_->post(event::group_left{std::move(last), stored_by});
+  guard.unlock();
+  if (skipped.empty() || !config_.log) return;
+  config_.log(log_level::warning, "closing without a committed offset for " + to_string(*skipped.begin()) +
+                                      (skipped.size() > 1 ? " and other partitions" : "") +
+                                      ", so the next run skips the records written until then; poll until position_of "
+                                      "is known and commit, or use auto.offset.reset=earliest");
 }
 
 }  // namespace kafka::client

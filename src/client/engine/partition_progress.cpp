@@ -154,6 +154,7 @@ partition_table::positions partition_table::take_first_positions(bool commits_au
     // An added partition has offset 0 until its oldest offset is known.
     const auto [offset, epoch] = progress_of(one, progress_stage::processed).value_or(progress_mark());
     out[where] = {offset, epoch, {}, *one.at.valid_in, failover_.cluster_number()};
+    one.log.has_sent_first = true;
     if (one.at.offset) one.log.first = none;
     if (!one.at.offset) one.at.valid_in.reset();
   }

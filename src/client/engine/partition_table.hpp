@@ -36,6 +36,8 @@ struct log_state {
   /// Whether the first position has yet to be committed. `automatic`: unless the application makes all commits itself.
   enum class first_commit : std::uint8_t { none, automatic, always };
   first_commit first = first_commit::none;
+  /// A first position was sent. For an added partition that is offset 0, and `first` stays set for the exact one.
+  bool has_sent_first = false;
   /// See consumer_engine::is_at_end.
   bool has_denied_end = false;
   /// The group's committed offset; -1: none that is known.
