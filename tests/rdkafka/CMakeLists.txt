@@ -58,6 +58,7 @@ if(NOT KAFKA_SANITIZE)
 endif()
 if(TARGET kafka_test_virtual_time)  # they count round trips by the clock, or set it
   target_sources(rdkafka_functions PRIVATE scanning_test.cpp suspend_test.cpp)
+  target_sources(rdkafka_programs PRIVATE backlog_test.cpp)
 endif()
 
 kafka_add_test(rdkafka_cpp VIRTUAL_TIME SOURCES

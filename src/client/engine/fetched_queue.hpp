@@ -77,6 +77,7 @@ class fetched_queue {
       : partitions_(partitions), unpacker_(std::move(by)), records_min_(records_min) {}
 
   [[nodiscard]] bool is_empty() const noexcept { return sets_.empty(); }
+  [[nodiscard]] const std::deque<fetched_set>& sets() const noexcept { return sets_; }
   [[nodiscard]] std::uint64_t records_waiting() const;
   /// Whether records of this result would come after others that wait, or that a poll is opening.
   [[nodiscard]] bool has_before(const fetched& result) const;

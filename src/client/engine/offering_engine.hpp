@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <memory>
@@ -79,6 +80,10 @@ class offering_engine final : public consumer_reader {
   /// How many fetched records wait to be polled.
   [[nodiscard]] std::uint64_t records_waiting() const {
     return locked([&] { return fetched_.records_waiting(); });
+  }
+  /// Whether a result that waits to be polled matches. `matches` is called under the lock.
+  [[nodiscard]] bool has_fetched(const std::function<bool(const fetched&)>& matches) const {
+    return locked([&] { return std::ranges::any_of(fetched_.sets(), matches, &fetched_set::what); });
   }
   /// Whether fetching has stopped because too many bytes wait.
   [[nodiscard]] bool is_full() const noexcept { return budget_->is_full(); }

@@ -83,7 +83,7 @@ op_ptr queue::remove(const iterator& which) {
   ops_.erase(which);
   weight_ -= out->weight();
   out->has_messages() ? messages_ -= out->message_count() : --others_;
-  if (ops_.empty() && !interrupted_) may_have_some_.store(false, std::memory_order_release);
+  if (ops_.empty() && !interrupted_ && !refill_) may_have_some_.store(false, std::memory_order_release);
   check_room();
   return out;
 }
@@ -92,6 +92,12 @@ void queue::report_room() {
   room_.weight = room_.messages = 0;
   for (const room_callback& call : room_.callbacks) (*call)();
   room_.callbacks.clear();
+}
+
+void queue::clear_refill() {
+  refill_ = nullptr;
+  may_have_some_.store(interrupted_ || !ops_.empty(), std::memory_order_release);
+  filled_.notify_all();
 }
 
 void queue::push(op_ptr what) {
@@ -158,7 +164,9 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
   was_polled_.store(true, std::memory_order_relaxed);
   if (wait.is_none() && !may_have_some_.load(std::memory_order_acquire)) return 0;
   target at(*this);
-  for (bool is_late = wait.is_none();; at.follow()) {
+  call_timeout refill_wait(100);  // the IO thread may be in a callback that waits for this thread
+  for (bool is_late = false;; at.follow()) {
+    if (wait.is_none() && (max == 0 || !at->refill_)) is_late = true;
     at->was_polled_.store(true, std::memory_order_relaxed);
     const bool ends_early = at->interrupted_ && at->messages_ < max;
     const std::size_t count = at->take_now(to, max, is_late || ends_early, other);
@@ -167,7 +175,10 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
     if (++at->waiting_ == 1) at->waiting_since_ = std::chrono::steady_clock::now();
     at->wanted_ += max;
     if (max > 0) at->report_room();
-    if (wait.end() == never) {
+    if (wait.is_none()) {
+      (*at->refill_)();
+      if (at->filled_.wait_until(at.lock, refill_wait.end()) == std::cv_status::timeout) at->refill_ = nullptr;
+    } else if (wait.end() == never) {
       at->filled_.wait(at.lock);
     } else {
       is_late = at->filled_.wait_until(at.lock, wait.end()) == std::cv_status::timeout;
@@ -199,6 +210,7 @@ void queue::forward(const std::shared_ptr<queue>& to) {
   for (const queue* each = to.get(); each; each = each->forward_.get()) {
     if (each == this) return;
   }
+  end_backlog();
   target(*this)->report_room();
   const std::lock_guard lock(mutex_);
   forward_ = to;
@@ -235,6 +247,8 @@ queue::fill queue::fill_level(std::size_t weight_max, std::size_t messages_max, 
   if (at->messages_ < at->wanted_) return {};
   const bool is_full = at->weight_ >= weight_max || at->is_closed_;
   const bool has_enough = at->messages_ >= messages_max;
+  // A signal announces each refill, so no poll has to wait. Its callback may also need a lock that the poller holds.
+  if (is_full && !at->listener_ && !at->write_signal_) at->refill_ = on_room;
   auto& room = at->room_;
   if (is_full) room.weight = std::max(room.weight, weight_max / 2 + 1);
   if (has_enough) room.messages = std::max(room.messages, messages_max);

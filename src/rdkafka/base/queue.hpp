@@ -88,6 +88,7 @@ class queue : public std::enable_shared_from_this<queue> {
   void put_back(op_ptr what);
   /// Waits until `max` messages are there, and takes them all at once; fewer when the time is over, or after
   /// interrupt(). Returns no message if `other` gets an element that is none.
+  /// With a timeout of 0, it waits only for messages that are already fetched; see awaits_backlog().
   /// With `max` 0, messages stay where they are; only an error about no partition is taken, if there is a `to`.
   [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, call_timeout& wait, op_ptr& other);
   /// The oldest element that is no message; null: none came.
@@ -98,6 +99,7 @@ class queue : public std::enable_shared_from_this<queue> {
   /// Elements go to `to` from now on, those that are here, too; null: they stay here. Does nothing if they would go in
   /// a circle.
   void forward(const std::shared_ptr<queue>& to);
+  [[nodiscard]] const queue* destination() { return target(*this).at; }
   [[nodiscard]] std::size_t size();
   void drop_outdated();
   /// Drops what is here, and what comes later. Nothing is signalled afterwards.
@@ -112,6 +114,12 @@ class queue : public std::enable_shared_from_this<queue> {
   /// Whether records of `weight_max` bytes wait, and how many messages. While a call waits for more messages than there
   /// are, the queue counts as empty. If a limit is reached, `on_room` is called once when that may have changed.
   [[nodiscard]] fill fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room);
+  /// Whether a call waits for a backlog: fetched messages that the consumer may hold because the queue was full.
+  [[nodiscard]] bool awaits_backlog() {
+    const target at(*this);
+    return at->refill_ && at->messages_ < at->wanted_;
+  }
+  void end_backlog() { target(*this)->clear_refill(); }
 
   /// When a poll of the application was last noticed. It is noticed by the first of these calls after it, at `now`.
   [[nodiscard]] steady_time last_polled(steady_time now);
@@ -161,6 +169,7 @@ class queue : public std::enable_shared_from_this<queue> {
     if (weight_ < room_.weight || messages_ < room_.messages) report_room();
   }
   void report_room();
+  void clear_refill();
 
   rd_kafka_t* const client_;
   /// False if a poll that does not wait needs no lock.
@@ -180,6 +189,7 @@ class queue : public std::enable_shared_from_this<queue> {
     std::vector<room_callback> callbacks;
     std::size_t weight = 0, messages = 0;
   } room_;
+  room_callback refill_;  // set while there is a backlog
   /// The calls that wait, and how many messages they want together.
   std::size_t waiting_ = 0, wanted_ = 0;
   steady_time polled_at_{};

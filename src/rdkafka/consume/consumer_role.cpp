@@ -43,7 +43,10 @@ void consumer_role::start() {
               });
   context_.start(
       std::move(config), consumer_rules_of(context_.client.conf->texts), running, [this] { group_.advance(); },
-      [this] { feeder_.feed(); });
+      [this] {
+        feeder_.feed();
+        partitions_.end_backlogs();
+      });
 }
 
 void consumer_role::end() {
