@@ -177,11 +177,8 @@ program rdkafka_loop(saved offsets_are) {
       for (int index = 0; index < list.cnt; ++index) client->check(list.elems[index].err);
     };
     client.emplace(at, RD_KAFKA_CONSUMER, properties, offsets_are == saved::nothing ? nullptr : assign);
-    if (how.by == joins::assign) {
-      assign(true, *rdkafka_handle::partitions(std::max(nodes, at.partitions)));
-    } else {
-      client->check(rd_kafka_subscribe(client->get(), rdkafka_handle::partitions(1).get()));
-    }
+    if (how.by == joins::assign) assign(true, *rdkafka_handle::partitions(std::max(nodes, at.partitions)));
+    if (how.by != joins::assign) client->check(rd_kafka_subscribe(client->get(), rdkafka_handle::partitions(1).get()));
     while (!stop.stop_requested()) consume(at, *client, rd_kafka_consumer_poll(client->get(), poll_time.count()));
     client->check(rd_kafka_consumer_close(client->get()));
   };
@@ -251,10 +248,7 @@ void live_periodically(scene& at, const reading& how, const program& body) {
     });
   };
   run();
-  bool has_run = false;
-  at.live_through([&] {
-    if (!std::exchange(has_run, true)) at.write(1), run();
-  });
+  at.live_through([&] { at.write(1), run(); }, true);
   at.setting.while_stopped(at);
   for (int count = 0; count < 2; ++count) at.write(3), run();
 }

@@ -28,10 +28,7 @@ void observe(scene& at, const std::function<void()>& work) {
   at.wanted_age = 0ms;
   at.write(log_end, 1h);
   work();
-  bool has_worked = false;
-  at.live_through([&] {
-    if (at.is_troubled && !std::exchange(has_worked, true)) work();
-  });
+  at.live_through(work, true);
   if (at.setting.trouble) work();
 }
 
@@ -60,9 +57,8 @@ void administer(scene& at) {
   int created = 0;
   observe(at, [&] {
     ask(at, [&] { return checked(client.describe_topics({topic})).partitions.size() == nodes; });
-    ask(at, [&] {
-      return checked(client.list_offsets({{topic, 0, position::newest()}})).offset == at.cluster.end_offset(topic, 0);
-    });
+    const std::int64_t end = at.partitions == 0 ? -1 : at.cluster.end_offset(topic, 0);
+    ask(at, [&] { return checked(client.list_offsets({{topic, 0, position::newest()}})).offset == end; });
     ask(at, [&] { return checked(client.list_group_offsets({{group}})).offsets.empty(); });
     const new_topic added{.name = text("new", ++created), .replicas = {{2}}};
     ask(at, [&] { return at.cluster.topic_id(checked(client.create_topics({added})).name).has_value(); });
@@ -81,12 +77,9 @@ void fail_fast(scene& at) {
 void query_watermarks(scene& at) {
   rdkafka_handle client(at, RD_KAFKA_CONSUMER, {});
   std::int64_t low = 0, high = 0;
-  observe(at, [&] {
-    ask(at, [&] {
-      return client.check(rd_kafka_query_watermark_offsets(client.get(), topic, 0, &low, &high, 8000)) &&
-             high == at.cluster.end_offset(topic, 0);
-    });
-  });
+  const auto query = [&] { return rd_kafka_query_watermark_offsets(client.get(), topic, 0, &low, &high, 8000); };
+  const auto is_right = [&] { return client.check(query()) && high == at.cluster.end_offset(topic, 0); };
+  observe(at, [&] { ask(at, is_right); });
 }
 
 /// Each of many producers that never send must show a broker as UP. Which broker they use is random.

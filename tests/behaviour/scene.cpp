@@ -56,9 +56,10 @@ void scene::write(int count, millis age, std::size_t bytes) {
   }
 }
 
-void scene::live_through(const std::function<void()>& work) {
+void scene::live_through(const std::function<void()>& work, bool only_once) {
   if (!setting.trouble) return;
-  for (const millis end = elapsed() + setting.age; elapsed() < end; pass(1min)) work();
+  for (const millis end = elapsed() + setting.age; elapsed() < end; pass(1min))
+    if (!only_once) work();
   pass(1200ms);
   is_troubled = true;
   std::thread([this] {
@@ -69,7 +70,8 @@ void scene::live_through(const std::function<void()>& work) {
   }).detach();
   // Troubles act at whole seconds, so they do not race with the work.
   const millis begin = elapsed() + 300ms;
-  for (pass(300ms); is_troubled; pass(2s - (elapsed() - begin) % 2s)) work();
+  for (pass(300ms); is_troubled; pass(2s - (elapsed() - begin) % 2s))
+    if (!only_once || elapsed() < begin + 1s) work();
 }
 
 std::size_t scene::begin_item() {

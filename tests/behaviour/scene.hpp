@@ -2,13 +2,9 @@
 // A row of results.txt is one job in one situation. Threads switch only when they wait, so nothing here needs a lock.
 #pragma once
 
-#include <functional>
 #include <set>
-#include <string>
-#include <vector>
 
 #include <kafka/config.hpp>
-#include <kafka/fake_cluster.hpp>
 
 #include "behaviour/network.hpp"
 #include "guarantees/cell.hpp"
@@ -81,9 +77,9 @@ class scene {
   void delete_topic();
   /// Appends records with this age to each partition, except a quiet one.
   void write(int count, millis age = {}, std::size_t bytes = 0);
-  /// Lets the situation's age and trouble pass. Calls `work` once a minute before the trouble, and every two seconds in
-  /// it.
-  void live_through(const std::function<void()>& work);
+  /// Lets the situation's age and trouble pass. Calls `work` every minute before the trouble and every two seconds
+  /// during it, or `only_once`, when the trouble has begun.
+  void live_through(const std::function<void()>& work, bool only_once = false);
 
   /// Begins an item: a record that the job sends, or a question that it asks. A record's value is the returned id.
   [[nodiscard]] std::size_t begin_item();
