@@ -44,4 +44,6 @@ def difference(old, new):
     if not old or not new:
         return CHANGED, "new row" if new else "removed row"
     ranks = {column: rank for column in COLUMNS if (rank := rank_of(column, old[column], new[column]))}
+    if any(ranks.get(column) == BETTER for column in RECORDS):  # records that now arrive take time and requests
+        ranks = {column: CHANGED if rank == COSTLIER else rank for column, rank in ranks.items()}
     return (min(ranks.values(), key=RANKS.index), "; ".join(f"{one} {old[one]} -> {new[one]}" for one in ranks)) if ranks else None

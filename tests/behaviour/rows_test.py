@@ -9,7 +9,7 @@ ROW = dict(zip(COLUMNS, "100 0 0 0 0 end,-1 10.0 30.0 100 5 8 0 1 timed_out".spl
 class Rows(unittest.TestCase):
     def test_a_changed_row_has_the_rank_of_its_worst_change(self):
         for change, rank in (({"delivered": "99", "wait": "1.0"}, WORSE), ({"repeated": "1"}, WORSE), ({"committed": "end,none"}, WORSE),
-                             ({"events": "closed"}, WORSE), ({"events": "-"}, CHANGED), ({"wait": "13.0"}, COSTLIER),
+                             ({"events": "closed"}, WORSE), ({"delivered": "101", "wait": "13.0"}, CHANGED), ({"wait": "13.0"}, COSTLIER),
                              ({"warnings": "1"}, COSTLIER), ({"committed": "end,end"}, BETTER), ({"requests": "70"}, BETTER)):
             self.assertEqual(difference(ROW, ROW | change)[0], rank, change)
 
