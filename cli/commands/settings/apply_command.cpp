@@ -41,23 +41,6 @@ void show_plan(const change_plan& plan, output& out) {
            " marked with ?, which --prune would remove");
 }
 
-/// Brokers learn of a change after the controller has confirmed it, and the next command should find it.
-void await_changes(const std::function<change_plan()>& compare, std::chrono::milliseconds timeout,
-                   const interrupts& interrupted) {
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
-  try {
-    while (const std::size_t missing = compare().changes) {
-      const auto now = std::chrono::steady_clock::now();
-      if (now >= deadline)
-        return print_warning("apply",
-                             "the brokers do not show " + counted(missing, "change") + " yet; check with --dry-run");
-      interrupted.wait_until(now + std::chrono::milliseconds(250));
-    }
-  } catch (const error& failure) {
-    if (!interrupted) print_warning("apply", "all changes were made, but cannot be read back: " + failure.message());
-  }
-}
-
 void apply_files(const apply_options& options, context& work) {
   const std::vector<std::string> files = expand_directories(options.files);
   const resources wanted = read_files(files, work.interrupted);

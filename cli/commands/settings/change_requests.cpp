@@ -241,4 +241,20 @@ void execute_changes(admin& client, const change_plan& plan, const interrupts& i
   if (sent.done.size() < plan.changes) sent.report(plan.changes, static_cast<bool>(interrupted));
 }
 
+void await_changes(const std::function<change_plan()>& compare, std::chrono::milliseconds timeout,
+                   const interrupts& interrupted) {
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  try {
+    while (const std::size_t missing = compare().changes) {
+      const auto now = std::chrono::steady_clock::now();
+      if (now >= deadline)
+        return print_warning("apply",
+                             "the brokers do not show " + counted(missing, "change") + " yet; check with --dry-run");
+      interrupted.wait_until(now + std::chrono::milliseconds(250));
+    }
+  } catch (const error& failure) {
+    if (!interrupted) print_warning("apply", "all changes were made, but cannot be read back: " + failure.message());
+  }
+}
+
 }  // namespace kafka::cli::settings

@@ -13,4 +13,8 @@ void validate_changes(admin& client, const change_plan& plan, bool is_dry_run);
 /// Unless all changes succeed, prints what was done, and then throws.
 void execute_changes(admin& client, const change_plan& plan, const interrupts& interrupted);
 
+/// Brokers learn of a change after the controller has confirmed it, and the next command should find it.
+void await_changes(const std::function<change_plan()>& compare, std::chrono::milliseconds timeout,
+                   const interrupts& interrupted);
+
 }  // namespace kafka::cli::settings
