@@ -153,6 +153,14 @@ kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/unlisted_records.cpp
   commands/copy/way_back.cpp
   commands/copy/writer_set.cpp)
+kafka_sources(kafka_cli_parts GROUP backup
+  commands/backup/backup_command.cpp
+  commands/backup/backup_reading.cpp
+  commands/backup/backup_writer.cpp
+  commands/backup/restore_command.cpp
+  commands/backup/restore_settings.cpp
+  commands/backup/saved_topic.cpp
+  text/gzip_member.cpp)
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
@@ -166,7 +174,7 @@ target_compile_options(kafka_cli_parts PRIVATE
   $<$<CONFIG:Release>:${KAFKA_COLD_LEVEL}> $<TARGET_PROPERTY:asio_kafka_internal,INTERFACE_COMPILE_OPTIONS>)
 target_link_libraries(kafka_cli_parts PUBLIC kafka_tool_parts PRIVATE kafka_boost_json CLI11::CLI11)
 set_target_properties(kafka_cli_parts PROPERTIES CXX_EXTENSIONS OFF)
-# For reading packed files.
+# For reading and writing compressed files.
 target_compile_definitions(kafka_cli_parts PRIVATE KAFKA_CLI_GZIP=${KAFKA_HAVE_ZLIB} KAFKA_CLI_ZSTD=${KAFKA_HAVE_ZSTD})
 target_link_libraries(kafka_cli_parts PRIVATE
   $<$<BOOL:${KAFKA_HAVE_ZLIB}>:ZLIB::ZLIB> $<$<BOOL:${KAFKA_HAVE_ZSTD}>:zstd::libzstd>)

@@ -26,6 +26,8 @@ void declare_users(command_set& program);
 void declare_quotas(command_set& program);
 void declare_export(command_set& program);
 void declare_apply(command_set& program);
+void declare_backup(command_set& program);
+void declare_restore(command_set& program);
 void declare_transactions(command_set& program);
 void declare_produce(command_set& program);
 void declare_consume(command_set& program);
@@ -58,9 +60,10 @@ inline void declare_commands(command_set& program) {
        declare_topics_alter, declare_topics_add_partitions, declare_topics_delete, declare_topics_rate,
        declare_topics_analyze, declare_groups_list, declare_groups_lag, declare_groups_delete, declare_groups_reset,
        declare_offsets, declare_copy, declare_configs, declare_schemas, declare_doctor});
-  declare_group("Cluster administration",
-                {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete,
-                 declare_transactions, declare_acls, declare_users, declare_quotas, declare_export, declare_apply});
+  declare_group(
+      "Cluster administration",
+      {declare_cluster, declare_cluster_features, declare_reassign, declare_records_delete, declare_transactions,
+       declare_acls, declare_users, declare_quotas, declare_export, declare_apply, declare_backup, declare_restore});
   declare_group("Setup and local testing",
                 {declare_profiles, declare_completion, declare_fake, declare_demo, declare_config_page});
   declare_group("Tools for Kafka's system tests",

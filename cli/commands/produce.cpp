@@ -25,6 +25,7 @@
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 #include "cli/text/value_program.hpp"
+#include "client/facade/gapless_producer.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -175,7 +176,7 @@ class production {
         work_(work),
         encoder_(encoder_of(options, work)),
         config_(config_of(options, reads_files, count_, lost_bytes_, warnings_, work.interrupted)),
-        to_(config_),
+        to_(options.is_gapless ? client::gapless_producer::make(config_) : producer(config_)),
         window_(config_.delivery_timeout),
         retention_(options.cluster, options.topic, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {
@@ -360,6 +361,7 @@ class production {
       const message* record = input.next();
       if (record && encoder_) record = encoded(*record, input);
       if (!record) return;
+      if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
       if (!send(*record)) {
         failed_at_ = input.place_of(record->opaque);

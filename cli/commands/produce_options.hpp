@@ -2,12 +2,14 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <optional>
 #include <string>
 #include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
+#include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
 #include "cli/commands/command.hpp"
@@ -46,6 +48,10 @@ struct produce_options {
   /// Each file is one record.
   bool whole_files = false;
   schema_options schemas;
+  /// For `restore`: is called for each record of the input, in order, and returns whether to omit it. May be null.
+  std::function<bool(const message&)> omits;
+  /// For `restore`: a partition gets no record after one that has failed, so that another run can continue there.
+  bool is_gapless = false;
 };
 
 /// Lets the brokers judge how large a record may be, unless the user set a limit. Brokers take requests of at most 100

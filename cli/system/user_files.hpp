@@ -35,6 +35,10 @@ void close_descriptor(int descriptor) noexcept;
 
 /// Creates a file that only this user can read. Throws std::system_error with the path, also if the file exists.
 void create_private_file(const std::string& path, std::string_view text);
+/// The same for a directory.
+void create_private_directory(const std::string& path);
+/// Waits until a file, or the entries of a directory, are on the disk. Throws std::system_error with the path.
+void sync_to_disk(const std::string& path);
 [[nodiscard]] bool others_can_read(const std::string& path);
 /// Tells the user how to make a file private, such as "run chmod go= FILE".
 [[nodiscard]] std::string how_to_make_private(const std::string& path);

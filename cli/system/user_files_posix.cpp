@@ -64,6 +64,18 @@ void create_private_file(const std::string& path, std::string_view text) {
   if (failure != 0) throw std::system_error(failure, std::generic_category(), path);
 }
 
+void create_private_directory(const std::string& path) {
+  if (::mkdir(path.c_str(), 0700) != 0) throw std::system_error(errno, std::generic_category(), path);
+}
+
+void sync_to_disk(const std::string& path) {
+  const int descriptor = open_for_reading(path);
+  const int failure = ::fsync(descriptor) == 0 ? 0 : errno;
+  ::close(descriptor);
+  // Some network file systems cannot synchronize a directory.
+  if (failure != 0 && failure != EINVAL) throw std::system_error(failure, std::generic_category(), path);
+}
+
 bool others_can_read(const std::string& path) {
   struct ::stat status{};
   return ::stat(path.c_str(), &status) == 0 && (status.st_mode & (S_IRGRP | S_IROTH)) != 0;

@@ -30,7 +30,8 @@ bool is_directory(const std::string& path) {
 }
 
 /// A security descriptor that gives this user full access, and inherits nothing from the directory.
-local_memory<void> private_access(const std::string& path) {
+/// `inheritance`: the SDDL flags with which a directory passes that access on.
+local_memory<void> private_access(const std::string& path, const std::wstring& inheritance = {}) {
   HANDLE token = nullptr;
   if (::OpenProcessToken(::GetCurrentProcess(), TOKEN_QUERY, &token) == 0) throw_last_error(path);
   const owned_handle closes_token(token);
@@ -44,7 +45,7 @@ local_memory<void> private_access(const std::string& path) {
       ::ConvertSidToStringSidW(found.user.User.Sid, &user) == 0)
     throw_last_error(path);
   const local_memory<wchar_t> frees_user(user);
-  const std::wstring rule = L"D:P(A;;FA;;;" + std::wstring(user) + L")";
+  const std::wstring rule = L"D:P(A;" + inheritance + L";FA;;;" + std::wstring(user) + L")";
   PSECURITY_DESCRIPTOR access = nullptr;
   if (::ConvertStringSecurityDescriptorToSecurityDescriptorW(rule.c_str(), SDDL_REVISION_1, &access, nullptr) == 0)
     throw_last_error(path);
@@ -108,6 +109,21 @@ void create_private_file(const std::string& path, std::string_view text) {
       throw_last_error(path);
     text.remove_prefix(count);
   }
+}
+
+void create_private_directory(const std::string& path) {
+  const local_memory<void> access = private_access(path, L"OICI");
+  SECURITY_ATTRIBUTES attributes{sizeof attributes, access.get(), FALSE};
+  const std::wstring wide_path = to_utf16(path);
+  if (::CreateDirectoryW(wide_path.c_str(), &attributes) == 0) throw_last_error(path);
+}
+
+void sync_to_disk(const std::string& path) {
+  if (is_directory(path)) return;  // NTFS journals its entries
+  const std::wstring wide_path = to_utf16(path);
+  const owned_handle file(::CreateFileW(wide_path.c_str(), GENERIC_WRITE, FILE_SHARE_READ | FILE_SHARE_WRITE, nullptr,
+                                        OPEN_EXISTING, FILE_ATTRIBUTE_NORMAL, nullptr));
+  if (file.get() == INVALID_HANDLE_VALUE || ::FlushFileBuffers(file.get()) == 0) throw_last_error(path);
 }
 
 bool others_can_read(const std::string& path) {

@@ -1,25 +1,31 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The scripts of docs/backup.md on the embedded cluster.
+"""kafka-cli backup and restore, and their wrapper scripts, on the embedded cluster.
 
 Usage: cli_backup_test.py KAFKA_CLI [unittest's own arguments]
 """
 
 import gzip
+import json
 import os
 import random
+import resource
+import shutil
+import signal
 import subprocess
 import tempfile
 from pathlib import Path
 
 import cli_test
-from cli_apply_test import SAMPLE, SUPER_USER, ApplyTest, acl, principal, topic
+from cli_apply_test import OPEN, SAMPLE, SUPER_USER, ApplyTest, acl, principal, quota, topic
 from cli_test import PATIENCE, unused_port
 from schema_test_case import main
 
 EXAMPLES = Path(__file__).resolve().parents[2] / "examples"
+OLD_RECORD = b'{"value":"old","timestamp":1000}\n'
+KEEPS_FOR_EVER = ("--config", "log.retention.ms=-1")
 
 
-class Backups(ApplyTest):
+class BackupTest(ApplyTest):
     def setUp(self):
         super().setUp()
         self.backup = Path(self.enterContext(tempfile.TemporaryDirectory())) / "last monday"
@@ -37,13 +43,21 @@ class Backups(ApplyTest):
         self.assertEqual(process.returncode, code, told)
         return told
 
-    def save(self, lines, *configs):
+    def save(self, lines, *configs, options=(), partitions=1):
         """Backs up the topic t, and continues on an empty cluster."""
-        self.apply(topic("t", *configs))
-        self.run_cli("produce", "t", "-z", "zstd", stdin=lines)
+        self.apply(topic("t", *configs, partitions=partitions))
+        self.run_cli("produce", "t", "-z", "zstd", *options, stdin=lines)
         self.script("backup")
         self.new_cluster(*SUPER_USER)
 
+    def saved_lines(self, name="t"):
+        return gzip.decompress((self.backup / f"{name}.gz").read_bytes()).splitlines(keepends=True)
+
+    def lose_cluster_permissions(self):
+        self.apply(principal("ANONYMOUS", acl("t", "ALL"), acl("kafka-cluster", "IDEMPOTENT_WRITE", kind="cluster")), "--force")
+
+
+class Backups(BackupTest):
     def test_a_restore_has_the_settings_and_records_once_however_often_it_runs(self):
         self.apply(SAMPLE + topic("'-x'") + topic("'.y'") + principal("other", acl("no", permission="DENY")), "--force")
         for name, partition in (("no", "0"), ("no", "2"), ("-x", "0"), (".y", "0")):
@@ -115,7 +129,7 @@ class Backups(ApplyTest):
         self.assertIn(b"retention.ms\t-1", self.out("configs", "get", "t"))
         (self.backup / "cluster.yaml").write_text(topic("t", "retention.ms: 3600000"))
         self.new_cluster(*SUPER_USER)
-        self.assertIn("1 records of t are older", self.script("restore").splitlines()[-1])
+        self.assertIn("retention.ms deletes the overdue ones", self.script("restore").splitlines()[-1])
 
     def test_a_restored_topic_is_recognized_by_its_offsets_and_last_record(self):
         self.save(b"a\nb\n")
@@ -146,6 +160,214 @@ class Backups(ApplyTest):
             (self.backup / name).write_bytes(content)
         self.script("restore")
         self.assertEqual(self.out("consume", "t", "-e", "--json"), line)
+
+
+class LiveBackups(BackupTest):
+    def start_slow_backup(self, *configs):
+        """Returns a backup that has looked up the ends of t and u, and needs 20 more slow fetches for t."""
+        self.new_cluster(*SUPER_USER, "--service-time", "Fetch=100ms")
+        self.apply(topic("t", *configs) + topic("u"))
+        self.out("produce", "u", "-v", "kept")
+        self.out("produce", "t", "-k", "k", "-X", "batch.size=1000", stdin=(b"x" * 1000 + b"\n") * 20)
+        running = self.start_script("backup", "-X", "max.partition.fetch.bytes=1200")
+        self.assertTrue(any("brokers list only" in line for line in running.stdout))
+        running.send_signal(signal.SIGSTOP)
+        return running
+
+    def finish(self, running, code=0):
+        running.send_signal(signal.SIGCONT)
+        told = running.communicate(timeout=PATIENCE)[0]
+        self.assertEqual(running.returncode, code, told)
+        return told
+
+    def test_records_that_are_deleted_meanwhile_are_counted_and_the_others_saved(self):
+        running = self.start_slow_backup()
+        self.out("records", "delete", "t", "--before", "18", "--yes")
+        self.out("produce", "t", "-v", "after the end")
+        told = self.finish(running)
+        offsets = [json.loads(line)["offset"] for line in self.saved_lines()]
+        self.assertEqual(offsets, [*range(len(offsets) - 2), 18, 19])
+        self.assertIn(f"up to {20 - len(offsets)} records of t were deleted", told)
+
+    def test_a_topic_that_is_deleted_or_recreated_meanwhile_is_named_and_omitted(self):
+        for is_recreated in (False, True):
+            running = self.start_slow_backup()
+            self.out("topics", "delete", "t", "--yes")
+            if is_recreated:
+                self.apply(topic("t"))
+            self.assertIn("topic t was deleted", self.finish(running))
+            self.assertEqual(sorted(os.listdir(self.backup)), ["cluster.yaml", "counts", "u.cfg", "u.gz"])
+            self.assertEqual((self.backup / "counts").read_text(), "u 1\n")
+            self.assertEqual((self.backup / "cluster.yaml").read_text(), self.export("u"))
+            shutil.rmtree(self.backup)
+
+    def test_a_compacted_topic_includes_the_records_that_may_have_replaced_unread_ones(self):
+        running = self.start_slow_backup("cleanup.policy: compact")
+        self.out("produce", "t", "-k", "k", "-v", "newer")
+        self.finish(running)
+        self.assertIn(b"newer", self.saved_lines()[-1])
+
+    def test_an_interrupted_backup_leaves_nothing_and_a_killed_one_is_not_restored(self):
+        running = self.start_slow_backup()
+        running.terminate()
+        self.assertIn("run the command again", self.finish(running, 143))
+        self.assertEqual(list(self.backup.parent.iterdir()), [])
+        self.put_away(self.start_slow_backup())
+        self.assertFalse(self.backup.exists())
+        self.assertIn("not a complete backup", self.run_cli("restore", *self.backup.parent.iterdir(), code=1)[1])
+
+    def test_a_failed_write_names_its_cause_and_leaves_nothing(self):
+        self.apply(topic("t"))
+        self.out("produce", "t", stdin=random.Random(1).randbytes(100_000))
+        # SIGXFSZ stays ignored, as in Python, so that the write fails like one to a full disk.
+        running = self.start("backup", self.backup, restore_signals=False,
+                             preexec_fn=lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (50_000, 50_000)))
+        self.assertIn(b"File too large", running.communicate(timeout=PATIENCE)[1])
+        self.assertEqual((running.returncode, list(self.backup.parent.iterdir())), (1, []))
+
+    def test_a_file_has_the_lines_of_consume_by_partition_in_a_private_directory(self):
+        self.apply(topic("t", partitions=3))
+        self.out("produce", "t", "-K", ":", "-X", "batch.size=10000", stdin=b"".join(b"%d:v\n" % key for key in range(40_000)))
+        running = self.start("backup", f"{self.backup}/", "t", "t", "-X", "max.partition.fetch.bytes=10000", umask=0o027)
+        self.assertEqual(running.wait(PATIENCE), 0)
+        self.assertEqual(b"".join(self.saved_lines()), b"".join(self.out("consume", "t", "-p", each, "-e", "--json") for each in "012"))
+        self.assertEqual(self.backup.stat().st_mode & 0o777, 0o700)
+        self.assertEqual({file.stat().st_mode & 0o777 for file in self.backup.iterdir()}, {0o640})
+
+    def test_a_user_without_cluster_permissions_saves_and_restores_named_topics(self):
+        self.new_cluster(*OPEN, *KEEPS_FOR_EVER)
+        self.apply(topic("t"))
+        self.out("produce", "t", "--json", stdin=OLD_RECORD)
+        self.lose_cluster_permissions()
+        self.assertIn("named topics", self.script("backup", code=1))
+        self.assertIn("absent", self.script("backup", "t", "absent", code=1))
+        self.script("backup", "t")
+        self.new_cluster(*OPEN)
+        self.lose_cluster_permissions()
+        self.assertIn("has all 1", self.script("restore"))
+        self.assertIn(b"retention.ms\t-1", self.out("configs", "get", "t"))
+
+    def test_a_topic_that_the_user_cannot_read_fails_the_backup(self):
+        self.new_cluster(*OPEN)
+        self.apply(topic("t"))
+        self.out("produce", "t", "-v", "secret")
+        self.apply(principal("ANONYMOUS", acl("t", "DESCRIBE, DESCRIBE_CONFIGS")), "--force")
+        self.assertIn("TOPIC_AUTHORIZATION_FAILED", self.script("backup", code=1))
+
+    def test_the_scripts_find_the_program_beside_them_and_save_an_empty_cluster(self):
+        folder = self.backup.parent
+        (folder / "kafka-cli").symlink_to(cli_test.CLI)
+        for name in ("backup", "restore"):
+            script = shutil.copy(EXAMPLES / f"kafka-{name}.sh", folder)
+            subprocess.run([script, "backup", "-q"], cwd=folder, env=dict(self.environment(), PATH=os.defpath), timeout=PATIENCE, check=True)
+        self.assertEqual((folder / "backup" / "counts").read_text(), "")
+
+
+class Restores(BackupTest):
+    def test_a_selection_restores_no_other_topic_and_no_acl_or_quota(self):
+        self.apply(topic("u", "retention.ms: 1000") + principal("revoked", acl("t")) + quota("bob", "producerByteRate: 5"), "--force")
+        self.save(b"a\n")
+        self.apply(topic("u"))
+        self.out("produce", "u", "-v", "in use")
+        before = self.export()
+        self.assertNotIn("delete", self.script("restore", code=1))
+        self.assertIn("has no topic v", self.script("restore", "t", "v", code=1))
+        (self.backup / "u.gz").unlink()
+        for selection in (["t"], ["--pattern", "[st]"]):
+            self.script("restore", *selection)
+            self.assertEqual(self.out("consume", "t", "-e"), b"a\n")
+            self.out("topics", "delete", "t", "--yes")
+            self.assertEqual(self.export(), before)
+
+    def test_a_dry_run_shows_the_plan_and_its_warnings_and_changes_nothing(self):
+        self.save(OLD_RECORD, options=["--json"])
+        out, told = self.run_cli("restore", self.backup, "--dry-run")
+        self.assertRegex(out, rb"(?s)^\+ topic t\n.*t: 1 of 1 records to write\n$")
+        self.assertRegex(told, "retention.ms of 604800000.*--keep-records")
+        self.assertEqual(self.out("topics", "list"), b"")
+
+    def test_an_inherited_retention_is_imposed_only_if_it_keeps_the_records(self):
+        self.apply(topic("young"))
+        self.out("produce", "young", "-v", "a")
+        self.save(OLD_RECORD, options=["--json"])
+        self.new_cluster(*KEEPS_FOR_EVER)
+        self.assertIn("t does not get its inherited retention.ms", self.script("restore"))
+        self.assertNotIn("retention.ms", self.export("t"))
+        self.assertIn('retention.ms: "604800000"', self.export("young"))
+
+    def test_keep_records_lifts_only_exceeded_limits_and_a_second_run_leaves_them(self):
+        self.save(OLD_RECORD, "retention.ms: 5000", "retention.bytes: 7000000", options=["--json"])
+        for options in (["--keep-records"], []):
+            self.assertNotIn("warning", self.script("restore", *options))
+            self.assertRegex(self.export("t"), r'retention.bytes: "7000000"\s+retention.ms: "-1"')
+
+    def test_a_retention_size_that_the_records_exceed_is_found_and_can_be_lifted(self):
+        self.save(random.Random(1).randbytes(3_000_000))
+        (self.backup / "cluster.yaml").write_text(topic("t", "retention.bytes: 1048576", "segment.bytes: 1048576"))
+        self.assertIn("may exceed its retention.bytes", self.script("restore", "--dry-run"))
+        self.assertIn("has all", self.script("restore", "--keep-records"))
+
+    def test_a_timestamp_limit_stops_a_restore_before_any_change_unless_it_is_lifted(self):
+        self.save(OLD_RECORD, options=["--json"])
+        self.new_cluster("--config", "log.message.timestamp.before.max.ms=60000")
+        self.assertRegex(self.script("restore", code=1), "message.timestamp.before.max.ms of 60000; --keep-records")
+        self.assertEqual(self.out("topics", "list"), b"")
+        self.assertIn("has all 1", self.script("restore", "--keep-records"))
+
+    def test_counts_may_lack_its_last_line_feed_but_no_topic_or_number(self):
+        self.save(b"a\n")
+        for text in ("", "t", "t 1\nt 1\n", "t 1\n../t 1\n"):
+            (self.backup / "counts").write_text(text)
+            self.assertIn("counts", self.script("restore", code=1))
+        self.assertEqual(self.out("topics", "list"), b"")
+        (self.backup / "counts").write_text("t 1")
+        self.assertIn("has all 1", self.script("restore"))
+
+    def test_an_interrupted_or_killed_restore_continues_without_loss_or_repeats(self):
+        self.save(b"".join(b"%d:%s\n" % (key, b"v" * 99) for key in range(2000)), options=["-K", ":"], partitions=3)
+        for number in (signal.SIGTERM, signal.SIGKILL):
+            self.new_cluster("--service-time", "Produce=50ms")
+            self.apply(topic("t", partitions=3))
+            running = self.start_script("restore", "-X", "batch.size=200")
+            self.out("consume", "t", "-n", "1")
+            self.assertIn("is being written to", self.script("restore", code=1))
+            running.send_signal(number)
+            self.assertEqual("run the command again" in running.communicate(timeout=PATIENCE)[0], number == signal.SIGTERM)
+            self.out("consume", "t", "--idle-timeout", "500ms")  # requests may still be queued
+            self.assertRegex(self.script("restore"), r"t: 1?\d{1,3} of 2000 records to write")
+            self.assertEqual(sorted(self.out("consume", "t", "-e", "--json").splitlines(keepends=True)), sorted(self.saved_lines()))
+
+    def test_a_restore_continues_at_a_record_that_brokers_have_rejected(self):
+        lines = b"first\n" + random.Random(1).randbytes(20_000).hex().encode() + b"".join(b"\n%d" % each for each in range(500)) + b"\n"
+        self.save(lines)
+        self.apply(topic("t", "max.message.bytes: 5000"))
+        self.assertRegex(self.script("restore", "-X", "batch.size=1000", code=1), "(?s)run the command again.*MESSAGE_TOO_LARGE")
+        self.out("configs", "unset", "t", "max.message.bytes")
+        self.script("restore", "-X", "transactional.id=of-the-profile")
+        self.assertEqual(self.out("consume", "t", "-e"), lines)
+
+    def test_a_restore_into_an_emptied_topic_continues_too(self):
+        self.save(b"a\nb\nc\n")
+        self.apply(topic("t"))
+        self.out("produce", "t", "--json", stdin=OLD_RECORD + self.saved_lines()[0])
+        self.out("records", "delete", "t", "--before", "1", "--yes")
+        self.script("restore")
+        self.assertEqual(self.out("consume", "t", "-e"), b"a\nb\nc\n")
+
+    def test_the_original_topic_gets_no_record_again_after_retention_has_shortened_it(self):
+        self.apply(topic("t", "retention.ms: -1"))
+        self.out("produce", "t", "--json", stdin=OLD_RECORD * 5)
+        self.out("records", "delete", "t", "--before", "1", "--yes")
+        self.script("backup")
+        self.out("records", "delete", "t", "--before", "3", "--yes")
+        self.script("restore", code=1)
+        self.assertEqual(len(self.records("t")), 2)
+
+    def test_a_restored_topic_whose_overdue_records_were_deleted_blocks_no_second_run(self):
+        self.save(OLD_RECORD + b'{"value":"new"}\n', options=["--json"])
+        self.script("restore")
+        self.out("records", "delete", "t", "--before", "1", "--yes")
+        self.assertIn("warning: topic t has 1 of 2 records", self.script("restore"))
 
 
 if __name__ == "__main__":

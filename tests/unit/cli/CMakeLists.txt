@@ -79,7 +79,7 @@ if(TARGET kafka_cli_parts)
 
   # The same source as it is built without the libraries.
   kafka_add_test(unit_cli_without_codecs
-    SOURCES without_codecs_test.cpp "${PROJECT_SOURCE_DIR}/cli/text/unpacking_source.cpp"
+    SOURCES without_codecs_test.cpp "${PROJECT_SOURCE_DIR}/cli/text/unpacking_source.cpp" "${PROJECT_SOURCE_DIR}/cli/text/gzip_member.cpp"
     DEFINITIONS KAFKA_CLI_GZIP=0 KAFKA_CLI_ZSTD=0)
   target_include_directories(unit_cli_without_codecs PRIVATE "${PROJECT_SOURCE_DIR}")
 endif()

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "cli/text/gzip_member.hpp"
 #include "cli/text/unpacking_source.hpp"
 #include "support/catch.hpp"
 
@@ -35,4 +36,14 @@ TEST_CASE("a program built without a codec says so instead of sending packed byt
   CHECK_THROWS_WITH(read_all("\x28\xB5\x2F\xFD"),
                     Contains("orders.gz: is compressed with zstd") && Contains("KAFKA_WITH_ZSTD"));
   CHECK(read_all("plain\n") == "plain\n");
+}
+
+TEST_CASE("a program built without zlib writes gzip members of stored blocks") {
+  using namespace std::string_literals;
+  // 0xCBF43926 is the published check value of CRC-32.
+  CHECK(gzip_member("123456789") ==
+        "\x1F\x8B\x08\0\0\0\0\0\0\xFF\x01\x09\0\xF6\xFF"s + "123456789\x26\x39\xF4\xCB\x09\0\0\0"s);
+  const std::string two_blocks = gzip_member(std::string(0x10000, 'x'));
+  CHECK(two_blocks.substr(10, 5) == "\0\xFF\xFF\0\0"s);
+  CHECK(two_blocks.substr(15 + 0xFFFF, 6) == "\x01\x01\0\xFE\xFFx"s);
 }

@@ -1,0 +1,105 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/backup/backup_reading.hpp"
+#include "cli/commands/commands.hpp"
+#include "cli/commands/copy/copy_options.hpp"
+#include "cli/commands/settings/cluster_reader.hpp"
+#include "cli/commands/settings/file_writer.hpp"
+#include "cli/commands/settings/yaml_tree.hpp"
+#include "cli/text/notice.hpp"
+
+namespace kafka::cli {
+namespace backups {
+namespace {
+
+constexpr const char* copy_progress = copying::default_progress_topic;
+
+void read_access(settings::cluster_reader& cluster) {
+  auto quotas = std::async(std::launch::async, [&cluster] { return cluster.read_quotas(); });
+  const error acls = cluster.read_acls();
+  if (const error failure = acls && acls != broker_errc::security_disabled ? acls : quotas.get())
+    throw failure.with_context("cannot save ACLs and quotas, which a backup of named topics omits");
+  if (!acls) notice("brokers list only the topics that this user may describe");
+}
+
+/// cluster.yaml has only a topic's own settings, and another cluster may have other defaults.
+std::string inherited_limits(settings::cluster_reader& cluster, const std::string& topic) {
+  std::string lines;
+  for (const char* key :
+       {"cleanup.policy", "max.message.bytes", "message.timestamp.after.max.ms", "retention.bytes", "retention.ms"}) {
+    if (cluster.state.topics.at(topic).configs.contains(key)) continue;
+    if (const auto value = cluster.default_of(key)) lines.append(key).append("=").append(*value) += '\n';
+  }
+  return lines;
+}
+
+void save(const backup_options& options, backup_writer& writer, context& work) {
+  admin_session admin(options.cluster, work.interrupted);
+  const std::vector<std::string> names =
+      options.selects_topics() ? named_or_matching(admin, options.topics, options.pattern) : admin->list_topics();
+  std::vector<std::string> with_records = names;
+  if (std::erase(with_records, copy_progress) > 0)
+    notice(copy_progress + std::string(": its records are left out, because they apply only to this cluster"));
+  backup_reading reading(options, admin, with_records);
+
+  settings::cluster_reader cluster(admin, options.cluster.timeout, work.interrupted);
+  if (!options.selects_topics()) read_access(cluster);
+  cluster.read_topics(names, [&reading](const std::string& name, const error& why) {
+    if (why != broker_errc::unknown_topic_or_partition) throw error(why);
+    reading.drop(name);
+  });
+  for (auto& [name, topic] : reading.topics) {
+    const auto& own = cluster.state.topics.at(name).configs;
+    topic.is_compacted = (own.contains("cleanup.policy") ? own.at("cleanup.policy").value
+                                                         : cluster.default_of("cleanup.policy")) != "delete";
+  }
+  reading.run(writer, work.interrupted);
+
+  std::erase_if(cluster.state.topics,
+                [&](const auto& each) { return each.first != copy_progress && !reading.topics.contains(each.first); });
+  if (options.selects_topics() && cluster.state.topics.empty()) throw std::runtime_error("no selected topic is left");
+  std::string counts;
+  for (const auto& [name, topic] : reading.topics) {
+    writer.join(name + ".gz", topic.first_part, topic.partitions);
+    writer.write(name + ".cfg", inherited_limits(cluster, name));
+    counts += name + ' ' + std::to_string(topic.records) + '\n';
+  }
+  const std::string yaml = settings::to_yaml(cluster.state);
+  if (yaml.size() > settings::file_bytes_max)
+    print_warning("backup", "cluster.yaml exceeds the 32 MiB that restore reads; save fewer topics in each backup");
+  writer.write("cluster.yaml", yaml);
+  writer.write("counts", counts);
+  writer.commit();
+  for (const auto& [name, topic] : reading.topics) {
+    notice(name + ": saved " + std::to_string(topic.records) + " records");
+    if (topic.missed > 0)
+      print_warning("backup", "up to " + std::to_string(topic.missed) + " records of " + name +
+                                  " were deleted before they could be saved");
+  }
+}
+
+void back_up(const backup_options& options, context& work) {
+  backup_writer writer(options.directory, work.interrupted);
+  try {
+    save(options, writer, work);
+  } catch (...) {
+    print_warning(work.interrupted ? "kafka-cli: backup: interrupted; nothing was saved, so run the command again"
+                                   : "kafka-cli: backup: nothing was saved; resolve this error, and run it again:");
+    throw;
+  }
+}
+
+}  // namespace
+}  // namespace backups
+
+void declare_backup(command_set& program) {
+  const shared_options<backups::backup_options> options;
+  const command backup = program.add("backup", "Save topics with their records, ACLs and quotas in a new directory",
+                                     "Examples:\n"
+                                     "  kafka-cli backup monday\n"
+                                     "  kafka-cli backup shop orders returns\n"
+                                     "The command waits 90 seconds, or --timeout, for an open transaction.\n");
+  backups::declare_selection(backup, *options);
+  backup.runs(backups::back_up, options, client_kind::consumer, backups::check_options);
+}
+
+}  // namespace kafka::cli

@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "cli/commands/backup/backup_options.hpp"
+#include "cli/commands/backup/backup_writer.hpp"
+#include "cli/session/broker_watch.hpp"
+#include "cli/session/progress.hpp"
+
+namespace kafka::cli::backups {
+
+struct source_topic {
+  uuid id = {};
+  /// The number of partition 0 for backup_writer.
+  std::size_t first_part = 0;
+  std::size_t partitions = 0;
+  bool is_compacted = false;
+  std::uint64_t records = 0;
+  /// The offsets that were deleted before they could be read.
+  std::int64_t missed = 0;
+};
+
+/// Reads the committed records of topics up to their present ends, while records and topics may be deleted.
+class backup_reading {
+ public:
+  /// Looks up the ends, and starts fetching. Like run(), throws kafka::error.
+  backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names);
+  void run(backup_writer& writer, const interrupts& interrupted);
+  /// Omits a deleted topic, with a warning.
+  void drop(const std::string& topic);
+
+  std::map<std::string, source_topic> topics;
+
+ private:
+  struct unread {
+    std::int64_t next = 0;
+    std::int64_t end = 0;
+    bool was_extended = false;
+  };
+  void find_ends();
+  void take(const records& batch, backup_writer& writer);
+  /// Notes a position, and returns whether it is before the partition's end. Otherwise, the partition is finished.
+  bool advance(const topic_partition& where, unread& rest, std::int64_t position);
+  void handle(const error& failure);
+  /// Returns whether any topic with unread partitions was deleted.
+  bool drop_deleted_topics();
+  void skip_deleted_records();
+
+  cluster_options cluster_;
+  admin_session& admin_;
+  warning_log warnings_;
+  consumer reader_;
+  std::map<topic_partition, unread> open_;
+  /// The partitions whose position or end seems to be outside their log.
+  std::set<topic_partition> doubtful_;
+  work_done done_;
+  double offsets_total_ = 0, offsets_read_ = 0;
+};
+
+}  // namespace kafka::cli::backups

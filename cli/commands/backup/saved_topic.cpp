@@ -1,0 +1,164 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/backup/saved_topic.hpp"
+
+#include "cli/system/user_files.hpp"
+#include "cli/text/input_file.hpp"
+#include "cli/text/integer.hpp"
+#include "cli/text/json_text.hpp"
+#include "cli/text/line_reader.hpp"
+#include "cli/text/records/json_record.hpp"
+
+namespace kafka::cli::backups {
+namespace {
+
+[[noreturn]] void refuse(const std::string& damage) {
+  throw std::runtime_error(damage + "; nothing was changed; use an intact backup, or name the topics that are intact");
+}
+
+/// `take` throws std::runtime_error for a wrong line. Returns the size of the file.
+std::uint64_t read_lines(const std::string& path, const interrupts& interrupted,
+                         const std::function<void(std::string_view)>& take) try {
+  input_file file(path, interrupted.stop());
+  line_reader lines(file);
+  lines.set_limit(1U << 30U);
+  for (std::uint64_t number = 1; const auto line = lines.next(); ++number) {
+    try {
+      take(*line);
+    } catch (const std::runtime_error& wrong) {
+      throw std::runtime_error(path + ": line " + std::to_string(number) + ": " + wrong.what());
+    }
+  }
+  if (interrupted) throw error(client_errc::closed);
+  return file.taken();
+} catch (const line_too_long&) {
+  refuse(path + " has a line of more than 1 GiB");
+} catch (const std::runtime_error& wrong) {
+  if (interrupted) throw error(client_errc::closed);
+  refuse(wrong.what());
+}
+
+template <class Headers>
+std::size_t hash_of(bytes_view key, bytes_view value, const Headers& headers) {
+  std::string text;
+  for (const bytes_view part : {key, value}) append_json(text, part);
+  for (const header& each : headers) {
+    for (const bytes_view part : {bytes_view(each.key), each.value}) append_json(text, part);
+  }
+  return std::hash<std::string>()(text);
+}
+
+void add_record(saved_topic& topic, const json_record& record, std::int64_t line_bytes) {
+  if (!record.partition) throw std::runtime_error("the record has no partition");
+  if (record.timestamp >= 0) topic.earliest = std::min(topic.earliest, record.timestamp);
+  topic.latest = std::max(topic.latest, record.timestamp);
+  saved_partition& part = topic.partitions[*record.partition];
+  part.line_bytes += line_bytes;
+  const std::int64_t number = ++part.records;
+  // If the log's start was deleted, the later records show whether a match is ambiguous.
+  const std::int64_t size = part.log.to - part.log.from;
+  if (!part.last_hash || number < size || (number > size && part.log.from == 0)) return;
+  if (part.last_hash != hash_of(record.key.value_or(bytes_view()), record.value, record.headers)) return;
+  const bool has_time = record.timestamp == part.last_timestamp || std::min(record.timestamp, part.last_timestamp) < 0;
+  if (number == size || number == part.log.to) part.matches[number] = has_time;
+  if (number > size && has_time) part.matches_later = true;
+}
+
+/// Whether a restore explains the target, if it began at offset 0, or else at the present start of each log.
+bool fits_restore(saved_topic& topic, bool from_zero) {
+  topic.missing = topic.records;
+  bool has_timestamps = true, ends_within_partition = false;
+  for (auto& [id, part] : topic.partitions) {
+    part.restored = part.log.to - (from_zero ? 0 : part.log.from);
+    topic.missing -= part.restored;
+    if (part.restored > part.records) return false;
+    if (part.log.from == part.log.to) continue;
+    if (!part.matches.contains(part.restored)) return false;
+    has_timestamps = has_timestamps && part.matches.at(part.restored);
+    ends_within_partition = ends_within_partition || (part.restored < part.records && !part.matches_later);
+  }
+  // Appending needs more evidence than skipping: retention may have shortened or emptied the original's partitions.
+  return topic.missing == 0 || (has_timestamps && (from_zero || ends_within_partition));
+}
+
+}  // namespace
+
+saved_topics read_counts(const std::string& directory, const interrupts& interrupted) {
+  saved_topics topics;
+  if (!std::filesystem::exists(path_of_text(directory + "/counts")))
+    throw std::runtime_error(directory + " is not a complete backup, because it has no file counts");
+  read_lines(directory + "/counts", interrupted, [&](std::string_view line) {
+    const std::string name(line.substr(0, line.find(' ')));
+    const auto count = parse_count(line.substr(std::min(name.size() + 1, line.size())));
+    if (!count || name.find_first_of(path_characters) != std::string::npos || topics.contains(name))
+      throw std::runtime_error("expected a new topic and its number of records");
+    topics[name] = {.path = directory + '/' + name, .records = *count};
+  });
+  return topics;
+}
+
+void select(const backup_options& options, saved_topics& topics, settings::resources& declared) {
+  for (const auto& [name, topic] : declared.topics) topics.try_emplace(name);
+  const name_filter filter("--pattern", options.pattern);
+  std::erase_if(topics, [&](const auto& each) {
+    return options.topics.empty() ? !filter.passes(each.first) : std::ranges::count(options.topics, each.first) == 0;
+  });
+  for (const std::string& name : options.topics) {
+    if (!topics.contains(name)) throw std::runtime_error("the backup has no topic " + name);
+  }
+  if (options.pattern && topics.empty()) throw std::runtime_error("no topic of the backup matches " + *options.pattern);
+  for (const auto& [name, topic] : topics) {
+    if (topic.path.empty() && std::filesystem::exists(path_of_text(options.directory + '/' + name + ".gz")))
+      refuse(options.directory + "/counts lacks the topic " + name);
+  }
+  std::erase_if(declared.topics, [&](const auto& each) { return !topics.contains(each.first); });
+  if (options.selects_topics()) declared = {std::move(declared.topics), {}, {}, {}};
+}
+
+void check_files(saved_topics& topics, const interrupts& interrupted) {
+  progress_meter meter(true);
+  work_done done{.records_total = 0};
+  for (const auto& [name, topic] : topics) *done.records_total += static_cast<std::uint64_t>(topic.records);
+  json_record_reader json;
+  for (auto& each : topics) {
+    saved_topic& topic = each.second;
+    if (topic.path.empty()) continue;
+    read_lines(topic.path + ".cfg", interrupted, [&](std::string_view line) {
+      const std::size_t equals = line.find('=');
+      if (equals == std::string_view::npos && !line.empty()) throw std::runtime_error("expected key=value");
+      if (!line.empty()) topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
+    });
+    const work_done before = done;
+    const std::uint64_t size = read_lines(topic.path + ".gz", interrupted, [&](std::string_view line) {
+      add_record(topic, json.read(line), std::ssize(line));
+      done.bytes += line.size();
+      if (++done.records % 1024 == 0 || done.records == done.records_total) meter.update(done);
+    });
+    if (const std::uint64_t found = done.records - before.records; std::cmp_not_equal(found, topic.records))
+      refuse(topic.path + ".gz has " + std::to_string(found) + " of " + std::to_string(topic.records) + " records");
+    topic.compression_ratio = static_cast<double>(size) / static_cast<double>(done.bytes - before.bytes + 1);
+  }
+}
+
+// Compaction keeps the last record of a partition, and its offsets.
+void read_last_records(copying::copy_cluster& target, saved_topics& topics) {
+  copying::partition_spans last;
+  for (const auto& [name, topic] : topics) {
+    if (topic.existing_records > topic.records) continue;
+    for (const auto& [id, part] : topic.partitions)
+      last[{name, id}] = {std::max(part.log.from, part.log.to - 1), part.log.to};
+  }
+  const auto note = [&topics](const topic_partition& where, const record_view& record) {
+    saved_partition& part = topics.at(where.topic).partitions.at(where.partition);
+    part.last_hash = hash_of(record.key(), record.value(), record.headers());
+    if (record.timestamp_type() == timestamp_type::create_time) part.last_timestamp = record.timestamp();
+    return false;
+  };
+  target.scan(last, note, nullptr, copying::copy_cluster::up_to::high_watermark);
+}
+
+bool find_progress(saved_topic& topic) {
+  topic.missing = topic.records;
+  return topic.path.empty() || topic.existing_records == 0 || fits_restore(topic, true) || fits_restore(topic, false);
+}
+
+}  // namespace kafka::cli::backups

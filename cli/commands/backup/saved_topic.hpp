@@ -1,0 +1,59 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include "cli/commands/backup/backup_options.hpp"
+#include "cli/commands/copy/copy_cluster.hpp"
+#include "cli/commands/settings/resources.hpp"
+#include "cli/session/progress.hpp"
+
+namespace kafka::cli::backups {
+
+struct saved_partition {
+  std::int64_t records = 0;
+  std::int64_t line_bytes = 0;
+  /// The partition in the target before the restore, and its last record.
+  copying::offset_span log = {};
+  std::optional<std::size_t> last_hash = {};
+  /// -1 if the broker has set it.
+  timestamp_ms last_timestamp = -1;
+  /// The numbers of the saved records, from 1, that equal that last record, and whether their timestamps do too. Only
+  /// the numbers that the offsets suggest are compared.
+  std::map<std::int64_t, bool> matches = {};
+  /// Whether that record also equals a later saved one than the size of the log suggests.
+  bool matches_later = false;
+  /// How many records an earlier restore has written.
+  std::int64_t restored = 0;
+};
+
+/// A topic of a backup, and what the target has of it.
+struct saved_topic {
+  /// Of its files, without their extensions. Empty if only cluster.yaml has the topic.
+  std::string path = {};
+  std::int64_t records = 0;
+  copying::topic_settings inherited = {};
+  std::map<std::int32_t, saved_partition> partitions = {};
+  timestamp_ms earliest = INT64_MAX;
+  timestamp_ms latest = 0;
+  /// The size of the file, relative to that of its lines.
+  double compression_ratio = 1;
+  /// In the target before the restore: its partitions, its offsets, and how many saved records are still to be written.
+  std::int32_t existing_partitions = 0;
+  std::int64_t existing_records = 0;
+  std::int64_t missing = 0;
+  /// Whether the user was warned that retention.ms deletes records.
+  bool is_overdue = false;
+};
+using saved_topics = std::map<std::string, saved_topic>;
+
+/// These three throw std::runtime_error for a damaged backup.
+[[nodiscard]] saved_topics read_counts(const std::string& directory, const interrupts& interrupted);
+/// Adds the topics that only `declared` has, and removes from both what is not selected.
+void select(const backup_options& options, saved_topics& topics, settings::resources& declared);
+/// Reads the files of the topics, and compares their records with the last ones of the target.
+void check_files(saved_topics& topics, const interrupts& interrupted);
+
+void read_last_records(copying::copy_cluster& target, saved_topics& topics);
+/// Sets `restored` and `missing`. Returns false if the target has records that no restore of this backup has written.
+[[nodiscard]] bool find_progress(saved_topic& topic);
+
+}  // namespace kafka::cli::backups

@@ -1,0 +1,13 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <string>
+#include <string_view>
+
+namespace kafka::cli {
+
+/// Compresses less than 4 GiB. A gzip file is any sequence of such members. In a build without zlib, the member is
+/// valid, but not compressed.
+[[nodiscard]] std::string gzip_member(std::string_view text);
+
+}  // namespace kafka::cli
