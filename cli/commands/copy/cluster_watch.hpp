@@ -13,15 +13,15 @@
 
 namespace kafka::cli::copying {
 
-/// What a run looks at every few seconds. A thread of its own asks the clusters, because with many topics that takes as
-/// long as a transaction.
+/// Checks both clusters for changes every few seconds during a copy. A separate thread sends the requests, because with
+/// many topics they take as long as a transaction.
 class cluster_watch {
  public:
   /// The arguments must outlive this.
   cluster_watch(copy_job& job, group_mover& groups) : job_(job), groups_(groups) {}
   cluster_watch(const cluster_watch&) = delete;
   cluster_watch& operator=(const cluster_watch&) = delete;
-  /// Closes the job's admin clients if the thread still waits for them.
+  /// Closes the job's admin clients if a lookup is outstanding, so that the lookup thread does not wait for a response.
   ~cluster_watch();
 
   /// Call it after a commit. If the clusters have responded, checks the topics and, when following, the lag and other
@@ -29,7 +29,7 @@ class cluster_watch {
   [[nodiscard]] bool check();
   /// Selects the new topics that match the pattern, or warns about them. Returns whether it has selected any.
   bool find_new_topics();
-  /// The matching topics that are not copied.
+  /// The topics that match --pattern but are not copied, because they were created after the run had started.
   [[nodiscard]] const std::set<std::string>& left_out() const noexcept { return left_out_; }
 
  private:
@@ -38,7 +38,7 @@ class cluster_watch {
   struct side_view {
     std::vector<topic_description> topics = {};
     topic_failures failed = {};
-    /// When following, of the partitions that have a leader.
+    /// The end offsets of the partitions that have a leader. Empty without --follow.
     std::map<topic_partition, std::int64_t> ends = {};
   };
   struct cluster_view {
@@ -48,10 +48,11 @@ class cluster_watch {
     clock::duration took = {};
   };
 
-  /// On the thread.
+  /// Describes the named topics and, with --follow, looks up their end offsets. Runs on the lookup thread.
   [[nodiscard]] side_view look_at(copy_cluster& cluster, const std::vector<std::string>& names) const;
   [[nodiscard]] bool apply(cluster_view view);
-  /// A topic that has ended is not selected again.
+  /// Warns if the source of an ended topic was missing and is `listed` again, because a run never selects a topic
+  /// twice.
   void warn_about_recreated(const std::vector<std::string>& listed);
   bool note_new_topics(std::vector<std::string> listed);
   void drop_unplanned(const copy_cluster& cluster, std::map<topic_partition, std::int64_t>& ends);

@@ -23,7 +23,7 @@ void codec_tally::apply(const std::function<void()>& commit) {
     }
     topic->doubts_codec = false;
     if (codec == std::exchange(topic->codec, codec)) continue;
-    // The next producer's records may precede the marker of the last one.
+    // Each codec has its own producer. The new producer's records may precede the old producer's transaction marker.
     for (auto& [number, part] : topic->partitions) part.watch.awaits_marker = false;
   }
 }

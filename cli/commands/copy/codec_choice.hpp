@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Gives each target the codec of its source.
+// Compresses each target topic with the codec that its source topic uses.
 #pragma once
 
 #include <cstdint>
@@ -12,28 +12,32 @@
 namespace kafka::cli::copying {
 
 /// Finds the codec in which most of a topic's data is compressed. Uncompressed batches do not count, because producers
-/// leave small ones as they are. So a topic is looked at until it has a codec, and again if it doubts it.
+/// leave small batches uncompressed. A topic's records are counted until the topic has a codec, and again whenever
+/// `topic_copy::doubts_codec` is set.
 class codec_tally {
  public:
   void add(const copy_job& job, topic_copy& topic, const record_view& record);
-  /// Calls `commit` before it changes the codec of a topic that has open records.
+  /// Gives each counted topic its most used codec. If that changes the codec of a topic with uncommitted records, calls
+  /// `commit` first, or keeps the old codec if too few bytes were counted to justify a commit.
   void apply(const std::function<void()>& commit = {});
 
  private:
   std::map<topic_copy*, std::map<compression, std::uint64_t>> bytes_;
 };
 
-/// Does so for the records of a poll, before they are copied.
+/// Updates the topics' codecs from the records of a poll, with a `codec_tally`. Call it before copying the records.
 void choose_codecs(copy_job& job, const records& polled, const std::function<void()>& commit);
 
 /// Notices that a target takes more space than its source, as when the source's producers have changed their codec.
 class size_comparison {
  public:
-  /// Makes such topics doubt their codec, and warns if that has not helped. Both counts begin with this object.
+  /// Sets `doubts_codec` for each topic whose target has grown clearly more than its source. Warns if the target has
+  /// retention.bytes and its codec is fixed or was chosen again before. `read` and `written` must count from the
+  /// creation of this object.
   void compare(copy_job& job, const consumer_metrics& read, const std::map<std::string, std::uint64_t>& written);
 
  private:
-  /// By source topic, the excess in bytes at which it is next looked at.
+  /// By source topic: by how many bytes the target must exceed the tolerated size before its codec is chosen again.
   std::map<std::string, std::uint64_t> limits_;
 };
 

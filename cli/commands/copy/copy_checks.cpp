@@ -142,7 +142,8 @@ progress_page resume(const std::optional<progress_page>& stored, const progress_
     page = *stored;
     page.version = format_version;
     page.is_appended = page.is_appended || fresh.is_appended;
-    // Otherwise a partition that gets no more records would keep the flag, and never be searched for other records.
+    // The target has nothing after the records that the page lists, so clear `may_repeat`. Otherwise a partition that
+    // gets no more records would keep the flag, and never be searched for records of other writers.
     if (logs.target_end == page.target_end()) page.may_repeat = false;
     check_ends(page, logs, found);
     if (page.range != fresh.range) change_range(page, fresh, logs, found);

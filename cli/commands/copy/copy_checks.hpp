@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What would go wrong in a copy. Pure.
+// Finds problems of a copy in the topics' settings, offsets and stored progress. Does no IO.
 #pragma once
 
 #include <array>
@@ -14,7 +14,7 @@
 namespace kafka::cli::copying {
 
 struct finding {
-  /// What lets the copy go ahead.
+  /// What the user must do for the copy to proceed: nothing, pass --append, pass --force, or repair the cause.
   enum class needs : std::uint8_t { nothing, append, force, repair };
   needs remedy = needs::nothing;
   std::string text;
@@ -25,27 +25,30 @@ using findings = std::vector<finding>;
 using topic_settings = std::map<std::string, std::string>;
 
 [[nodiscard]] std::string setting_of(const topic_settings& settings, const std::string& key);
-/// The largest number if the setting is missing or negative.
+/// The numeric value of a setting. INT64_MAX, which means no limit, if the setting is missing or negative.
 [[nodiscard]] std::int64_t limit_of(const topic_settings& settings, const std::string& key);
 [[nodiscard]] bool has_policy(const topic_settings& settings, const char* policy);
 inline constexpr const char* future_limit_key = "message.timestamp.after.max.ms";
-/// Like limit_of, for that setting or its counterpart for the past. Before Kafka 3.6, one setting has both limits.
+/// The limit that `key` sets, which is message.timestamp.after.max.ms or message.timestamp.before.max.ms. Falls back to
+/// message.timestamp.difference.max.ms, which sets both limits before Kafka 3.6. INT64_MAX: no limit.
 [[nodiscard]] std::int64_t timestamp_limit(const topic_settings& settings, const std::string& key);
-/// How long compaction spares overwritten records and tombstones.
+/// The settings that determine how long compaction keeps overwritten records and tombstones.
 inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.retention.ms"};
 
-/// `age`: in milliseconds, of the oldest record that is known to be copied; 0 if there is none.
+/// Adds a finding for each setting with which the target may reject, change or delete copied records. `age` is that of
+/// the oldest record that is known to need copying, in milliseconds; 0 if there is no such record.
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
                     std::int64_t age, findings& found);
 
 /// The settings with which the target is more likely to lose or reject records than the source, or takes more space.
-/// Each text continues "the target NAME".
+/// Each text is the rest of a sentence that begins with "the target NAME".
 [[nodiscard]] std::vector<std::string> weaker_settings(const topic_settings& source, const topic_settings& target);
 
-/// Why the target will one day delete records that the source keeps, in the same form. Empty if it will not.
+/// Why the target will one day delete records that the source keeps, as the rest of a sentence that begins with "the
+/// target NAME". Empty if the target keeps records long enough, or if the settings are unknown.
 [[nodiscard]] std::string earlier_deletion(const topic_settings& source, const topic_settings& target);
 
-/// False if either is unknown, as before Kafka 2.8.
+/// Whether two topic ids differ. False if either id is unknown, as before Kafka 2.8.
 [[nodiscard]] inline bool ids_differ(const uuid& one, const uuid& other) noexcept {
   return !one.is_zero() && !other.is_zero() && one != other;
 }
@@ -58,7 +61,8 @@ struct partition_logs {
   std::int64_t target_end = 0;
 };
 
-/// The state with which a run starts if all findings are accepted. `fresh` is that of a first run with today's options.
+/// Returns the page with which a run starts if the user accepts all findings, which are added to `found`. `stored` is
+/// the partition's last stored page, and `fresh` is the page that a first run with the current options would have.
 [[nodiscard]] progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh,
                                    const partition_logs& logs, findings& found);
 

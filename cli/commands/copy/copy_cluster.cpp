@@ -147,7 +147,7 @@ void copy_cluster::scan(const partition_spans& spans, const record_visitor& visi
 
 bool copy_cluster::has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where,
                               offset_span wanted) {
-  // A new leader may report an earlier end to a fetch, but not to a lookup.
+  // A new leader may report a stale end offset in a Fetch response, so confirm the end with ListOffsets.
   if (!reader.is_at_end(where) || logs_of({where}, up_to::high_watermark, failed)[where].to >= wanted.to) return false;
   return !passes({client_errc::no_such_offset, to_string(where) + " was truncated or recreated while it was read"},
                  where.topic, failed);

@@ -19,11 +19,12 @@ struct offset_span {
   std::int64_t to = 0;
 };
 using partition_spans = std::map<topic_partition, offset_span>;
-/// By topic, the errors that waiting does not resolve.
+/// By topic name, the errors that a retry would not resolve.
 using topic_failures = std::map<std::string, error>;
 
-/// The source or the target cluster. Calls throw kafka::error, with client_errc::closed after a signal. If they get
-/// `failed`, they add the lasting errors of single topics to it instead, and have no results for those partitions.
+/// The source or the target cluster. Calls throw kafka::error, with client_errc::closed after a signal. A call that
+/// gets a `failed` map adds the permanent errors of single topics to that map instead of throwing, and returns no
+/// results for the affected partitions.
 class copy_cluster {
  public:
   using record_visitor = std::function<bool(const topic_partition& where, const record_view& record)>;
@@ -31,24 +32,25 @@ class copy_cluster {
 
   /// `name` becomes `role`, which names the cluster in errors. The arguments must outlive this.
   copy_cluster(const char* name, const cluster_options& selected, interrupts& interrupted);
-  /// Sets `description`.
+  /// Describes the cluster, and stores the result in `description`.
   void connect();
 
-  /// In the order of the names. A topic that does not exist has no partitions.
+  /// Returns a description for each name, in the same order. A topic that does not exist has no partitions.
   [[nodiscard]] std::vector<topic_description> describe(const std::vector<std::string>& names,
                                                         topic_failures* failed = nullptr);
-  /// In the order of the names. Without the permission to describe them, a topic has no entries.
+  /// Returns the configuration of each topic, in the order of `names`. Without the DescribeConfigs permission, a
+  /// topic's result has no entries.
   [[nodiscard]] std::vector<config_description> configs_of(const std::vector<std::string>& names,
                                                            topic_failures* failed = nullptr);
 
   [[nodiscard]] partition_spans logs_of(const std::vector<topic_partition>& partitions, up_to end,
                                         topic_failures* failed = nullptr);
 
-  /// For a consumer of committed records that has no group and never moves its position by itself.
+  /// The configuration of a read_committed consumer that has no group and never resets its position by itself.
   [[nodiscard]] consumer_config reader_config() const;
-  /// Passes the records of each span to `visit`, until that returns false for the partition. Skips records that are
-  /// deleted meanwhile. With `high_watermark`, includes those of open and aborted transactions. `kept` holds the
-  /// consumer for the next such scan, which then needs no new connections.
+  /// Passes the records of each span to `visit`, until `visit` returns false for that partition. Skips records that are
+  /// deleted meanwhile. With `up_to::high_watermark`, includes the records of open and aborted transactions. If `kept`
+  /// is given, the consumer is stored there, so that the next scan with the same `kept` needs no new connections.
   void scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed = nullptr,
             up_to end = up_to::last_stable, std::optional<consumer>* kept = nullptr);
   /// The offset of the first committed record of each span that has one.
@@ -57,11 +59,12 @@ class copy_cluster {
 
   /// Throws client_errc::timed_out if a partition could not be read for --timeout.
   void check_stalls(const consumer& reader) const;
-  /// Waits a moment before something is asked again.
+  /// Waits 100 ms, as a backoff before a request is repeated.
   void pause() const;
-  /// Throws `failure`, if it is one, with the cluster's role.
+  /// If `failure` is set, throws it with the cluster's role as its context.
   void check(const error& failure) const;
-  /// The same for an error of this topic. Returns whether there is none.
+  /// Returns true if `failure` is not set. Otherwise adds it to `failed` under `topic` and returns false. Throws like
+  /// check() instead if `failed` is null, or if the error is transient or client_errc::closed.
   bool passes(const error& failure, const std::string& topic, topic_failures* failed) const;
 
   const std::string role;
@@ -70,9 +73,10 @@ class copy_cluster {
   cluster_description description;
 
  private:
-  /// Moves a reader whose position was deleted to the oldest record. Returns false if that is not the problem.
+  /// If the records at the reader's position were deleted, seeks to the log start offset. Returns whether it did.
   [[nodiscard]] bool skip_deleted(consumer& reader, const topic_partition& where);
-  /// Reports a log that now ends before the span does, so that its scan would never end.
+  /// Returns whether the log now ends before `wanted` does, so that a scan would never finish. Reports that as an error
+  /// of the topic, through passes().
   bool has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where, offset_span wanted);
 
   interrupts& interrupted_;
@@ -80,7 +84,7 @@ class copy_cluster {
 
 [[nodiscard]] topic_settings settings_in(const config_description& configs);
 
-/// Whether a consumer gets over this error of a poll by itself.
+/// Whether this error may go away by itself, so that it is worth waiting or retrying.
 [[nodiscard]] bool is_transient(const error& failure) noexcept;
 
 }  // namespace kafka::cli::copying

@@ -44,7 +44,8 @@ class copy_run {
     progress_meter meter(true);
     try {
       copy_all(meter);
-      // Before any output, because a closed pipe ends the command with success.
+      // Move the groups and check the cut-over before printing the summary, because a closed output pipe ends the
+      // command with exit code 0.
       if (!job_.interrupted && !job_.active().empty()) finish();
     } catch (...) {
       claims_.release_all();
@@ -61,7 +62,9 @@ class copy_run {
  private:
   static constexpr const char* not_ready = "not ready for the cut-over; nothing was changed";
 
-  /// An application moves after its groups, so records that are hidden now would stay in the source.
+  /// Before groups are moved, waits for the source's open transactions. The application switches to the target after
+  /// its groups, so records that a transaction hides now would never be copied. For a cut-over, also notes the source's
+  /// end offsets and the groups' offsets, to detect later changes.
   void await_source() {
     if (!options_.cuts_over && (options_.groups.empty() || options_.follows || options_.dry_run)) return;
     find_pairs(job_);
@@ -80,7 +83,8 @@ class copy_run {
     if (!watch_.left_out().empty()) found_.push_back({finding::needs::repair, "new topics match the pattern"});
   }
 
-  /// Throws if a topic has ended or a finding is not accepted. The error of a cut-over is `consequence`.
+  /// Throws if a topic has ended or the options do not accept a finding. In a cut-over, the cause is printed, and the
+  /// exception has the text `consequence`.
   void conclude(const char* consequence) {
     try {
       job_.conclude(std::exchange(found_, {}));
@@ -93,8 +97,8 @@ class copy_run {
 
   [[nodiscard]] topic_list selected() { return job_.in_stage(topic_stage::selected); }
 
-  /// Plans and checks the topics that are not admitted yet. Changes nothing in
-  /// either cluster, so a topic that fails here stays with the run that has it.
+  /// Plans and checks the topics that are not admitted yet. Changes nothing in either cluster, so if a topic fails
+  /// here, an earlier run that is copying the topic is not disturbed.
   void check_selected() {
     if (selected().empty()) return;
     find_pairs(job_);
@@ -117,7 +121,8 @@ class copy_run {
     job_.advance(selected(), topic_stage::admitted);
   }
 
-  /// Starts sessions until one reaches the end, or no topic is left. Only an outage is waited for without limit.
+  /// Starts sessions until a session reaches the end of the range, or no topic is left. Timeouts are retried without
+  /// limit unless --timeout is given. Other transient errors end the run after five failures without progress.
   void copy_all(progress_meter& meter) {
     constexpr int failures_max = 5;
     meter.show_time_left();
@@ -165,13 +170,13 @@ class copy_run {
       job_.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
   }
 
-  /// An error that names no topic may still be about one, which was deleted or taken over.
+  /// Ends the topics that were deleted or taken over, either of which can cause an error that names no topic.
   void look_for_ended_topics() {
     try {
       claims_.verify();
       refresh_topics(job_);
     } catch (const error&) {
-      return;  // the first error says more
+      return;  // the session's own error is more informative
     }
   }
 
@@ -188,7 +193,7 @@ class copy_run {
   schema_comparison schemas_;
   group_mover groups_;
   cluster_watch watch_;
-  /// Those that end no topic, but decide the exit code.
+  /// The findings that end no topic, but can make the command fail.
   findings found_;
   partition_spans observed_;
   bool is_done_ = false;

@@ -16,7 +16,8 @@ namespace {
 
 std::optional<compression> codec_given(const copy_options& options) {
   if (options.codec) return parse_compression(*options.codec);
-  // A property, even `none`, overrides both defaults.
+  // Build the configuration with two different default codecs. The results are equal only if a property sets the codec,
+  // even to `none`.
   const auto with_default = [&options](compression codec) {
     return make_config(options.target, producer_config{.compression = codec}).compression;
   };

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the steps of a copy share.
+// The state that all steps of a run share: the options, both clusters, the progress topic and the copied topics.
 #pragma once
 
 #include <atomic>
@@ -25,7 +25,7 @@ class copy_job {
   /// Connects to both clusters. The arguments must outlive this.
   copy_job(const copy_options& given, interrupts& signals);
 
-  /// Adds a topic, unless it is there.
+  /// Returns the topic with this source name, after adding it to `topics` if it is missing.
   topic_copy& add(const std::string& source_name);
   /// The topics that have reached the stage `from`, and have not ended.
   [[nodiscard]] topic_list active(topic_stage from = topic_stage::selected);
@@ -35,28 +35,30 @@ class copy_job {
   [[nodiscard]] std::vector<topic_partition> selected(const topic_copy& topic) const;
   [[nodiscard]] bool is_selected(std::int32_t partition) const;
 
-  /// The only way to change a stage.
+  /// Moves the topics to a later stage. No other function changes a topic's stage.
   void advance(const topic_list& moved, topic_stage stage);
-  /// Gives up a topic. The others continue.
+  /// Stops copying a topic because of `cause`. The run continues with its other topics.
   void end(topic_copy& topic, const std::string& cause, topic_stage stage = topic_stage::failed);
-  /// The same for topics of `cluster`, which is `source` or `target`.
+  /// Ends each topic in `failed`, whose keys are topic names in `cluster`. `cluster` is `source` or `target`.
   void end(const copy_cluster& cluster, const topic_failures& failed);
   [[nodiscard]] std::size_t ended_count() const noexcept { return ended_count_; }
-  /// Whether the run is about one topic, whose error is then that of the command.
+  /// Whether the run copies only one topic. That topic's error then becomes the error of the command.
   [[nodiscard]] bool is_single() const noexcept { return topics.size() == 1 && !options.follows_new; }
   /// Throws std::runtime_error if a topic has ended, or if there are findings that the options do not accept.
   void conclude(const findings& found = {});
 
   /// Prints the topic's findings, and ends it if the options do not accept all of them.
   void report(topic_copy& topic);
-  /// Prints each text once, even with --quiet.
+  /// Prints a warning, even with --quiet, unless the run has printed the same text before.
   void warn(const std::string& text);
-  /// Prints each text once, as a notice.
+  /// Prints a notice, unless the run has printed the same text before.
   void inform(const std::string& text);
-  /// Collects a warning that continues "the target NAME", so that print_target_warnings needs one line for many topics.
+  /// Collects a warning for print_target_warnings, which prints one line for all topics with the same text. `text` is
+  /// the rest of a sentence that begins with "the target NAME".
   void warn_about_target(const topic_copy& topic, const std::string& text);
   void print_target_warnings();
-  /// For a record of this age, in milliseconds, that is written in a transaction.
+  /// Warns once that transaction markers get the time of the copy, if `age` is above a minute. `age` is that of a
+  /// record that is copied in a transaction, in milliseconds.
   void warn_about_markers(std::int64_t age);
 
   const copy_options& options;
@@ -64,26 +66,29 @@ class copy_job {
   copy_cluster source;
   copy_cluster target;
   progress_topic progress;
-  /// By the name of the source.
+  /// The topics of this run, including the ended ones, by the name of the source topic.
   std::map<std::string, topic_copy, std::less<>> topics;
-  /// From -z or the target's properties.
+  /// The codec that -z or the target's properties select for all topics. Unset: each topic keeps its source's codec.
   const std::optional<compression> fixed_codec;
-  /// See run_claim::run.
+  /// The random id of this run; see run_claim::run.
   const std::string run;
-  /// Unknown until the first producer has started.
+  /// Whether the run writes in transactions. Unset until the first producer for records has started.
   std::optional<bool> uses_transactions;
   bool gets_producer_ids = true;
-  /// Whether the only topic has the transactional id of 0.6.0, because the target allows no other.
+  /// Whether the run uses the transactional id of release 0.6.0, `PROGRESS_TOPIC:COPY`, because the target's ACLs
+  /// reject the usual ids. Only a run with a single topic can do so.
   bool uses_copy_id = false;
   /// The codecs whose producers may have left a transaction open, or requests without a response.
   std::set<compression> unsettled;
-  /// Whether the target is slow to respond to records outside transactions, and so may append them long after a kill.
+  /// Whether the target is slow to respond to a run without transactions. The target may then append the pending
+  /// records long after this process has been killed, so heartbeats report this flag.
   std::atomic<bool> is_stalled = false;
-  /// The committed records, and the size of their keys and values.
+  /// The number of committed records, and the size of their keys and values.
   work_done done;
 
  private:
-  /// Prints all findings but the last that the options do not accept, and returns that one.
+  /// Returns the text of the last finding that the options do not accept, or an empty string. Prints all other
+  /// findings.
   [[nodiscard]] std::string refusal_in(const findings& found);
 
   interrupts::guard closing_;
@@ -93,7 +98,8 @@ class copy_job {
   bool has_warned_about_markers_ = false;
 };
 
-/// Differs for each run, so that runs with different topics do not fence each other; see topic_claims.
+/// The transactional id of a run's producer for `codec`. It contains the run's id, so that runs with different topics
+/// do not fence each other; see topic_claims.
 [[nodiscard]] std::string transactional_id(const copy_options& options, const std::string& run, compression codec);
 
 }  // namespace kafka::cli::copying

@@ -23,7 +23,7 @@ constexpr const char* copy_examples =
     "Columns: topic, target, partition, the source offsets from and to, the records read and written, and the total "
     "of all runs. With --status: topic, target, state, lag and total.\n";
 
-/// Unlike the members of cluster_options, these tell an empty value from none.
+/// The options that select the target cluster. Unlike in cluster_options, an empty value differs from a missing option.
 struct target_words {
   std::optional<std::string> brokers;
   std::optional<std::string> file;
@@ -63,7 +63,7 @@ bool is_reversed(const reading_range& range) {
 
 void finish_copy(copy_options& options, const target_words& given) {
   if (options.topics.empty() == !options.pattern) throw usage_error("copy requires either topics or --pattern");
-  (void)name_filter("--pattern", options.pattern);  // throws if it is none
+  (void)name_filter("--pattern", options.pattern);  // throws if the pattern is not a valid regular expression
   if (options.target_topic && options.topics.size() != 1) throw usage_error("--to-topic requires exactly one topic");
   if (std::ranges::count(options.groups, std::string()) > 0) throw usage_error("--groups: a name is empty");
   options.follows = options.follows || options.follows_new;

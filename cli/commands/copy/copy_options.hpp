@@ -15,9 +15,9 @@ namespace kafka::cli::copying {
 inline constexpr const char* default_progress_topic = "_kafka-cli-copy";
 
 struct copy_options {
-  /// The source.
+  /// The source cluster.
   cluster_options cluster;
-  /// Equal to `cluster` unless `has_own_target`. Otherwise it has none of the source's properties.
+  /// The target cluster. With `has_own_target`, it has none of the source's properties; without, it equals `cluster`.
   cluster_options target;
   bool has_own_target = false;
   registry_options source_registry;
@@ -26,7 +26,7 @@ struct copy_options {
   std::vector<std::string> topics;
   std::optional<std::string> pattern;
   std::optional<std::string> target_topic;
-  /// Of each topic; empty: all.
+  /// The partitions to copy from each topic. Empty: all partitions.
   std::vector<std::int32_t> partitions;
   std::string range_text = "oldest";
   reading_range range;
@@ -34,9 +34,9 @@ struct copy_options {
 
   std::string progress_topic = default_progress_topic;
   std::optional<std::string> codec;
-  /// Of new targets; -1: that of the source.
+  /// The replication factor of the target topics that the run creates. -1: the same as the source topic's.
   std::int16_t replication_factor = -1;
-  /// Records per second.
+  /// The most records to copy per second. Unset: no limit.
   std::optional<double> rate;
   bool follows = false;
   bool follows_new = false;
@@ -50,7 +50,7 @@ struct copy_options {
   watch_options watch;
 };
 
-/// The work of the command `copy`.
+/// Runs `kafka-cli copy`.
 void copy_topics(const copy_options& options, context& work);
 
 }  // namespace kafka::cli::copying

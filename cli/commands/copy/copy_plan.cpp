@@ -55,7 +55,7 @@ class planner {
     std::map<std::int32_t, unlisted_tail> tails;
     findings found;
     std::size_t too_short = 0;
-    /// The findings of partitions that would get none of the records that they lack.
+    /// Indexes into `found`: the findings of partitions in which this run would copy none of the missing records.
     std::vector<std::size_t> futile;
   };
 
@@ -66,8 +66,9 @@ class planner {
     return stage_ == plan_stage::preview ? job_.in_stage(topic_stage::selected) : job_.active(topic_stage::held);
   }
 
-  /// The order matters while another run is writing: the progress covers all its records in `target_stable_`, and is
-  /// not ahead of the logs that are looked up after it. Otherwise the lookups share their round trips.
+  /// Looks up the offsets of both sides, and reads the progress. In a preview, another run may be writing, so the order
+  /// matters: the progress is read after `target_stable_`, so that it covers all of that run's records there, and
+  /// before the other offsets, so that it is not ahead of them. After fencing, the lookups run concurrently.
   void look_up_logs() {
     const auto sources = source_partitions(job_, topics()), targets = target_partitions(job_, topics());
     topic_failures in_source, in_target;
@@ -87,7 +88,8 @@ class planner {
     if (is_final) job_.progress.read_all();
     target.get();
     const auto is_open = [this](const auto& log) { return target_stable_[log.first].to < log.second.to; };
-    // Markers follow shortly after a transaction has ended. Until then, its records look like another writer's.
+    // The coordinator writes markers shortly after a transaction has ended. Until then, the transaction's records would
+    // look like another writer's, so retry for about a second.
     for (int attempt = 0; is_final && attempt <= 10 && std::ranges::any_of(target_logs_, is_open); ++attempt) {
       if (attempt > 0) job_.target.pause();
       look_up_stable();
@@ -110,7 +112,9 @@ class planner {
     }
   }
 
-  /// Other ranges, and copies to another name, may restore or replay those records on purpose.
+  /// On the way back (`--append -o newest`), finds the records that came from the target, so that they are skipped.
+  /// Other ranges, and copies to another topic name, skip nothing, because they may restore or replay records on
+  /// purpose.
   void skip_forwarded() {
     if (!job_.options.appends || job_.options.target_topic || job_.options.range.from.what != start_kind::newest)
       return;
@@ -119,10 +123,14 @@ class planner {
     find_forwarded(job_, continued, target_logs_);
   }
 
-  /// The way back with -o @TIME, and going forward after a way back, look like replays, so the user decides.
+  /// Adds a finding if the range has records that came from the target and are still there. That happens on the way
+  /// back with `-o @TIME`, and when copying forward again after a way back. Both look like a deliberate replay, so the
+  /// user decides with --force.
   void refuse_forwarded() {
     const copy_options& options = job_.options;
     const start_kind from = options.range.from.what;
+    // With `-o newest`, skip_forwarded() handles these records. A copy to another topic name, or of a range that ends
+    // with a time, is not checked.
     if (!options.appends || options.target_topic || from == start_kind::newest || ends_by_time()) return;
     topic_list checked = topics();
     if (!options.range_text.starts_with('@'))
@@ -132,6 +140,8 @@ class planner {
       std::map<std::int32_t, std::int64_t> ends;
       for (const auto& [key, run] : std::exchange(topic->forwarded, {}).runs) {
         const auto part = topic->partitions.find(key.first);
+        // A sequence of copies would create duplicates only if it overlaps the offsets that remain to be copied, and if
+        // retention has not deleted all its originals from the target.
         if (part != topic->partitions.end() && part->second.page.next < key.second && run.target < part->second.end &&
             target_logs_[{topic->target.name, key.first}].from < run.source + run.count)
           ends[key.first] = key.second;
@@ -152,6 +162,8 @@ class planner {
       for (const auto& [number, page] : plans_.at(topic).stored) {
         const auto source = source_stable_.find({topic->source.name, number});
         const offset_span target = target_stable_[{topic->target.name, number}];
+        // There can be unlisted records only if a run without transactions is unfinished, and the target ends after the
+        // page's last record.
         if (!page.may_repeat || source == source_stable_.end() || target.to <= page.target_end()) continue;
         const offset_bounds& log = source->second.bounds;
         if (page.next < log.newest) tails.push_back({topic, {log.oldest, log.newest}, target, {.page = page}});
@@ -196,6 +208,8 @@ class planner {
           starts_[where] = stored->second.begin;
         } else if (from.what == start_kind::oldest || topic->is_new ||
                    (is_added(plan, where.partition) && (is_from_end || job_.options.follows))) {
+          // A topic or partition that was created after the copy began is read from its start too. Starting near its
+          // end would skip the records that were written before this run noticed it.
           starts_[where] = log.bounds.oldest;
         } else if (from.what == start_kind::newest || from.what == start_kind::absolute) {
           starts_[where] = begin_of(from, log.bounds).value();
@@ -231,7 +245,8 @@ class planner {
     const std::vector<topic_partition> sources = job_.selected(topic);
     check_partition_count(topic, plan, sources.back().partition);
     for (const topic_partition& where : sources) plan_partition(topic, plan, where, sources.size());
-    // With --force, the command would succeed although it copies nothing that was asked for.
+    // If there is nothing to copy, --force must not accept the `futile` findings. The command would otherwise succeed
+    // without copying any of the requested records.
     if (job_.options.follows || topic.lag() > 0) return;
     for (const std::size_t index : plan.futile) {
       plan.found[index].remedy = finding::needs::repair;
@@ -247,6 +262,8 @@ class planner {
     if (has > wanted)
       job_.warn("the target " + topic.target.name + " has more" + counts +
                 ", so producers will send keys to other partitions than their copies");
+    // A missing target is created later. Partitions that the source has gained since the copy began are added to the
+    // target later too, but not with --append.
     if (has == 0 || last_selected < has || (is_added(plan, has) && !job_.options.appends)) return;
     plan.found.push_back({finding::needs::repair, "the target " + topic.target.name + " has fewer" + counts +
                                                       "; use kafka-cli topics add-partitions"});
@@ -312,7 +329,8 @@ class planner {
     const std::int64_t wanted_end = end_of(plan.range.until, stable, true).value_or(0);
     part.likely_end = std::max(part.page.next, wanted_end);
     part.end = ends_by_time() ? stable.bounds.newest : part.likely_end;
-    // The epoch lets the consumer detect a truncation, but is valid only directly after its record.
+    // The leader epoch lets the consumer detect a truncation, but is valid only for the offset directly after the last
+    // copied record.
     const std::int64_t after_last = part.page.source_end();
     const bool has_epoch =
         part.page.leader_epoch >= 0 && after_last > std::max(part.page.complete_from, logs.source_oldest);
@@ -327,13 +345,15 @@ class planner {
                 "; run the command again when it has ended");
   }
 
-  /// Whether another run may have written its first records since the progress was read. The final plan then decides.
+  /// Whether another run has a claim on the topic, and so may have written its first records since the progress was
+  /// read. Only a preview has this doubt; the plan after fencing resolves it.
   [[nodiscard]] bool may_be_starting(const topic_copy& topic) const {
     return stage_ == plan_stage::preview &&
            !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
   }
 
-  /// Whether a run has started between the lookups, so that its first records look like an open transaction.
+  /// Whether another run has claimed a topic during the lookups. Its first records then look like an open transaction
+  /// of another writer, so the lookups must be repeated.
   [[nodiscard]] bool is_overtaken() {
     if (stage_ != plan_stage::preview || job_.options.appends) return false;
     std::map<std::string, std::vector<run_claim>> claims;
@@ -351,7 +371,8 @@ class planner {
                                [this](const auto& each) { return job_.progress.claims_of(each.first) != each.second; });
   }
 
-  /// Offsets alone do not show them, because markers and the aborted records of a killed run have offsets too.
+  /// Reads the targets to find records of other writers. End offsets alone do not prove that there are any, because
+  /// transaction markers and the aborted records of a killed run have offsets too.
   void check_other_records() {
     partition_spans unknown;
     for (topic_copy* topic : topics()) {
@@ -390,11 +411,14 @@ class planner {
     std::vector<topic_partition> refused;
     for (const auto& [number, part] : topic.partitions) {
       if (part.watch.first_other < 0) continue;
-      // Applications may have moved to a target that is complete.
+      // If the partition is completely copied, the other records may be from an application that has moved to the
+      // target.
       const bool is_cut_over = part.stored && part.page.next >= part.end;
       const auto tail = plan.tails.find(number);
       const bool is_doubtful = tail != plan.tails.end() && tail->second.may_lack_originals;
       if (is_cut_over) announce_other_writer(job_, topic);
+      // Require --append only if the other records are unexplained. They are tolerated if they may be copies of removed
+      // originals, if the page already notes another writer, or if this run has already started the topic.
       if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage() != topic_stage::started)
         refused.push_back({topic.target.name, number});
     }
@@ -410,7 +434,8 @@ class planner {
   partition_spans source_logs_;
   std::map<topic_partition, range_bounds> source_stable_;
   std::map<topic_partition, std::int64_t> starts_;
-  /// The logs of partitions that do not exist count as empty.
+  /// The targets' offsets up to the high watermark, and up to the last stable offset. A partition that does not exist
+  /// counts as empty.
   partition_spans target_logs_;
   partition_spans target_stable_;
 };
@@ -434,6 +459,7 @@ progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const p
   std::erase_if(pages, [&](const auto& each) {
     const progress_page& page = each.second;
     if (topic.target.partitions.empty() || ids_differ(page.target_id, topic.target.id)) return true;
+    // Without topic ids, a recreated target shows only in being empty although the page lists records.
     if (page.target_id.is_zero() && is_empty && page.target_end() > 0) return true;
     if (!ids_differ(page.source_id, topic.source.id)) return false;
     job.warn("the source " + topic.source.name + " was recreated since the last run, whose progress no longer applies");

@@ -13,9 +13,9 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Sets the partitions from the stored progress, and adds a finding for each loss. The targets are looked up first and
-/// the sources last, so if the progress has reached the end of a source, it lists all copied records in the target's
-/// log.
+/// Sets the topics' partitions from the stored progress, and adds a finding for each loss of records. The targets' last
+/// stable offsets are looked up before the progress is read, and the sources' ends after it. So if a page has reached
+/// the end of its source, it lists every copied record below that last stable offset.
 void look_up_progress(copy_job& job) {
   using up_to = copy_cluster::up_to;
   topic_failures in_source, in_target;
@@ -50,7 +50,7 @@ void look_up_progress(copy_job& job) {
       job.with_target(where.topic).partitions.at(where.partition).watch.first_other = record.offset();
     return false;
   };
-  topic_failures unreadable;  // the lag is known without the Read permission
+  topic_failures unreadable;  // ignored, because the lag can be shown without the Read permission
   job.target.scan(unlisted, note_first, &unreadable);
 }
 

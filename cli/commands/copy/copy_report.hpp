@@ -11,10 +11,11 @@
 namespace kafka::cli::copying {
 
 void print_plan(const copy_job& job, output& out);
-/// `left_out`: the topics that match the pattern, but came too late.
+/// `left_out`: the topics that match --pattern, but were created too late to be copied.
 void print_summary(copy_job& job, const std::set<std::string>& left_out, std::chrono::duration<double> elapsed,
                    output& out);
-/// The work of `copy --status`. It only reads the clusters, so it shows any run, and disturbs none.
+/// Runs `kafka-cli copy --status`. It only reads from the clusters, so it can show the progress of any run without
+/// disturbing that run.
 void show_status(const copy_options& options, context& work);
 
 }  // namespace kafka::cli::copying

@@ -38,7 +38,8 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
   claims.take_over();
   refresh_topics(job);
   plan_partitions(job, plan_stage::fenced);
-  // The records of a run that has taken over meanwhile look like another writer's.
+  // If another run has taken over meanwhile, its records look like another writer's. So check the claims before
+  // reporting any finding, in order to name the real cause.
   const auto has_findings = [](const topic_copy* topic) { return !topic->found.empty(); };
   if (std::ranges::any_of(job.active(topic_stage::held), has_findings)) claims.verify();
   job.print_target_warnings();
@@ -67,9 +68,11 @@ void copy_session::assign() {
 }
 
 bool copy_session::run() {
+  // If any topic ends, the session ends too, and the next session plans the remaining topics again.
   while (!is_finished() && !needs_plan_ && job_.ended_count() == ended_count_ && !job_.interrupted) {
     read();
-    // The clusters are checked directly after a commit, and make_room commits too.
+    // The clusters may be checked only directly after a commit. make_room() also commits, which postpones the commit
+    // here, so the second condition keeps a busy copy from never checking them.
     if (!is_commit_due() && clock::now() < checked_at_ + 2 * busy_interval_) continue;
     note_positions();
     commit();
@@ -86,7 +89,8 @@ bool copy_session::run() {
 }
 
 void copy_session::read() {
-  // Offsets without a record do not end a poll, and may be the last ones of a range.
+  // A range may end with offsets that have no record, such as markers. A poll does not return early for those, so a
+  // short timeout is needed to notice the end soon.
   const std::chrono::milliseconds timeout(job_.options.follows ? 200 : 20);
   if (clock::now() < read_at_) return job_.interrupted.wait_until(std::min(read_at_, clock::now() + timeout));
   error failure;
@@ -96,7 +100,8 @@ void copy_session::read() {
   if (failure) handle(failure);
   if (batch.empty() && !job_.options.follows) note_positions();
   if (!job_.options.rate) return;
-  // The time of a commit is made up for, but not that of a longer pause.
+  // --rate lets the copy catch up by at most half a commit interval. That makes up for a commit, but allows no burst
+  // after a longer pause.
   read_at_ = std::max(read_at_, clock::now() - commit_interval / 2) +
              std::chrono::duration_cast<clock::duration>(
                  std::chrono::duration<double>(static_cast<double>(batch.size()) / *job_.options.rate));
@@ -106,7 +111,8 @@ void copy_session::handle(const error& failure) {
   if (is_transient(failure)) return notice("kafka-cli: copy: waiting for the source: " + failure.message());
   if (!failure.partition()) job_.source.check(failure);
   topic_copy& topic = job_.topics.at(failure.partition()->topic);
-  // Retention has overtaken the copy. The next plan says which records are lost, and goes on with --force.
+  // Retention has probably deleted records before they were copied. The next plan reports which ones, and continues
+  // after them only with --force.
   if (failure == client_errc::no_such_offset && ++topic.lost_positions <= 5) {
     needs_plan_ = true;
     return;
@@ -140,7 +146,8 @@ copy_session::destination copy_session::destination_of(const topic_partition& wh
   partition_copy& part = topic.partitions.at(where.partition);
   if (!topic.has_ended() && ids_differ(reader_.topic_id_of(where), part.page.source_id))
     give_up(topic, "the source " + where.topic + " was recreated during the copy");
-  // A successor must know a producer before its first unlisted record.
+  // Without transactions, a producer must write a page before its first record. A later run recognizes unlisted records
+  // by the producer ids of the pages.
   if (!*job_.uses_transactions && !topic.has_ended() && topic.pages_codec != topic.codec) commit();
   if (job_.options.follows) return {&topic, &part};
   const auto limits = limits_.find(where.topic);
@@ -162,7 +169,8 @@ void copy_session::copy(const record_view& record, const destination& to) {
   if (to.topic->forwarded.contains(record, to.topic->forwarded.oldest_original(record.partition()))) {
     if (!std::exchange(part.has_skipped_forwarded, true))
       job_.warn("skipping the records of " + to.topic->source.name + " that were copied there from the target");
-    part.page.leader_epoch = -1;  // so that the next run continues after them
+    // Without an epoch, the next run starts at `page.next`, after the skipped records.
+    part.page.leader_epoch = -1;
     return;
   }
   schemas_.check(*to.topic, record, to.topic->found);
@@ -187,7 +195,7 @@ void copy_session::make_room() {
     full_at_ = open_memory_ - pending + window_.limit();
     if (pending < window_.limit() / 8 * 7) return;
     backlog_at_ = clock::now();
-    // A small window may not fill a batch.
+    // A small window may not fill a batch, which would then wait for the linger time.
     if (window_.limit() < send_window::most && !std::exchange(is_pushed, true)) writers_.push();
     job_.interrupted.wait_until(clock::now() + std::chrono::milliseconds(5));
   }
@@ -236,7 +244,7 @@ void copy_session::commit() {
   open_records_ = 0;
   if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
   on_commit_();
-  // A run that takes over now finds every record listed.
+  // Check for a takeover now, when the pages list every record, so that the successor has nothing to compare.
   if (!job_.interrupted) claims_.renew(commit_interval / 2);
 }
 

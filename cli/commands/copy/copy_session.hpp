@@ -16,8 +16,8 @@
 
 namespace kafka::cli::copying {
 
-/// Copies the active topics, from their stored progress on, for as long as they and their partitions stay the same.
-/// After that, or after an exception, a new session continues as a new run would.
+/// Copies the active topics, starting at their stored progress, until the set of topics or partitions changes. After
+/// such a change, or after an exception, the run creates a new session, which continues as a new run would.
 class copy_session {
  public:
   /// Takes over from earlier runs, and stores the plan. The arguments must outlive this.
@@ -30,12 +30,12 @@ class copy_session {
  private:
   using clock = std::chrono::steady_clock;
 
-  /// The records of one partition in a poll.
+  /// Where the polled records of one source partition go.
   struct destination {
     /// Null if the records are dropped.
     topic_copy* topic = nullptr;
     partition_copy* part = nullptr;
-    /// Null when following.
+    /// The ends of the topic's range. Null with --follow.
     reading_limits* limits = nullptr;
   };
 
@@ -46,13 +46,15 @@ class copy_session {
   void copy(const records& batch);
   [[nodiscard]] destination destination_of(const topic_partition& where);
   void copy(const record_view& record, const destination& to);
-  /// Commits what was read of the topic before it ends.
+  /// Commits the records that were read so far, and then ends the topic.
   void give_up(topic_copy& topic, const std::string& cause);
-  /// Moves the progress over offsets without a committed record. All polled records must have been copied.
+  /// Advances each page to the consumer's position, past offsets without a committed record. All polled records must
+  /// have been copied.
   void note_positions();
   /// Stops fetching the partitions that have reached their ends, and drops the topic's limits if all have.
   void pause_finished(const std::string& topic);
-  /// Waits until the window has room, or commits.
+  /// Waits until `window_` allows more unacknowledged bytes. Commits instead if a commit becomes due or a signal
+  /// arrives.
   void make_room();
   [[nodiscard]] bool is_commit_due() const;
   void commit();
@@ -65,17 +67,17 @@ class copy_session {
   const std::function<void()> on_commit_;
   writer_set writers_;
   consumer reader_;
-  /// By source topic, for those that are not finished. Empty when following.
+  /// The ends of the range, for each source topic that is not finished. Empty with --follow.
   std::map<std::string, reading_limits> limits_;
   send_window window_;
   size_comparison sizes_;
   std::size_t ended_count_ = 0;
   bool needs_plan_ = false;
 
-  /// Of the records that were added since the last commit.
+  /// The approximate size in bytes, and the number, of the records that were added since the last commit.
   std::uint64_t open_memory_ = 0;
   std::uint64_t open_records_ = 0;
-  /// The `open_memory_` at which the window may be full.
+  /// When `open_memory_` reaches this value, the send window may be full, and make_room() is called.
   std::uint64_t full_at_ = send_window::least;
   /// When records last came faster than they could be sent.
   clock::time_point backlog_at_ = {};

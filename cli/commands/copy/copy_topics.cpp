@@ -22,6 +22,7 @@ std::string obstacle_to_pair(const copy_job& job, const topic_copy& topic) {
       return "topic " + name + " has no partition " + std::to_string(wanted);
   }
   const bool has_same_name = name == topic.target.name;
+  // Different topic ids prove that these are two topics, even if both clusters report the same cluster id.
   if (has_same_name && !topic.target.partitions.empty() &&
       job.source.description.cluster_id == job.target.description.cluster_id &&
       !ids_differ(topic.source.id, topic.target.id))

@@ -9,30 +9,32 @@
 
 namespace kafka::cli::copying {
 
-/// Fills job.topics. Throws if the pattern matches nothing.
+/// Adds the named or matching topics to `job.topics`. Throws if the pattern matches nothing, except with --follow-new.
 void select_topics(copy_job& job);
-/// The source's topics; none without a pattern. Thread-safe.
+/// The names of the source cluster's topics. Empty without --pattern. Thread-safe.
 [[nodiscard]] std::vector<std::string> listed_topics(copy_job& job);
-/// Those that match the pattern, and are not in job.topics.
+/// Returns the `names` that match --pattern and are not in `job.topics`, except for the progress topic.
 [[nodiscard]] std::vector<std::string> unselected_among(const copy_job& job, std::vector<std::string> names);
 
-/// Describes both sides of the selected topics, and ends those that cannot be copied at all.
+/// Describes the source and the target of each selected topic, and ends the topics that cannot be copied at all.
 void find_pairs(copy_job& job);
 
 struct topic_news {
   bool has_grown = false;
-  /// A broker may not know a topic yet, so only a later description ends a missing one.
+  /// Whether a topic was missing, but has not been ended. A broker may not know a new topic yet, so a topic counts as
+  /// deleted only if it stays missing for some time.
   bool has_missing = false;
 };
 
 /// The names in `cluster` of the topics that were admitted and have not ended.
 [[nodiscard]] std::vector<std::string> watched_names(copy_job& job, const copy_cluster& cluster);
-/// Takes over their descriptions, and ends the topics that were deleted or recreated.
+/// Stores the `described` topics of `cluster` in the job. Ends the topics that were deleted or recreated, or are in
+/// `failed`.
 topic_news note_topics(copy_job& job, const copy_cluster& cluster, std::vector<topic_description> described,
                        const topic_failures& failed);
-/// Describes them, and does the same.
+/// Describes the topics that watched_names() returns, and passes the result to note_topics().
 topic_news refresh_side(copy_job& job, copy_cluster& cluster);
-/// Does so for both clusters, until no topic is missing.
+/// Like refresh_side() for both clusters. Repeats until each missing topic has appeared or counts as deleted.
 void refresh_topics(copy_job& job);
 
 }  // namespace kafka::cli::copying

@@ -25,7 +25,7 @@ bool needs_new_producer(const error& failure) {
          failure == broker_errc::transaction_abortable || failure == broker_errc::invalid_txn_state;
 }
 
-/// Nothing if the error would hit other topics too.
+/// If the error concerns only one topic, the advice to append to its message, which may be empty. Otherwise nullopt.
 std::optional<const char*> advice_for_topic(const error& failure) {
   if (failure == broker_errc::message_too_large || failure == broker_errc::record_list_too_large)
     return "; raise the target's max.message.bytes, or compress more with -z";
@@ -56,7 +56,8 @@ copy_writer::~copy_writer() {
   if (is_transactional_) {
     producer_->abort(failure, job_.interrupted.closing_time());
   } else {
-    // The next writer must find these records in the target, and not get them between its own.
+    // Wait for the requests in flight. The next writer must find their records in the target, and they must not be
+    // appended between its own records.
     const auto drain = [this](std::chrono::milliseconds timeout) {
       producer_->purge(purge::queued);
       return producer_->flush(timeout);
@@ -68,7 +69,8 @@ copy_writer::~copy_writer() {
 
 producer_config writer_config(const copy_job& job, std::optional<compression> codec, const std::string& id) {
   const cluster_options& options = job.target.options;
-  // The buffer has room for the largest record that a consumer reads. send_window limits its use.
+  // The buffer has room for the largest record that a consumer reads. send_window limits how much of the buffer is
+  // used.
   producer_config config = make_config(options, producer_config{.client_id = options.program,
                                                                 .linger = std::chrono::milliseconds(100),
                                                                 .buffer_memory = 256U << 20U,
@@ -79,14 +81,16 @@ producer_config writer_config(const copy_job& job, std::optional<compression> co
   config.compression = codec.value_or(compression::none);
   if (codec != job.fixed_codec) config.compression_level.reset();
   lift_size_limit(config);
-  // The properties may be an application's. They must neither weaken the guarantees nor fence its producers.
+  // The user's properties may come from an application's configuration file. They must neither weaken the copy's
+  // guarantees nor fence that application's producers.
   config.acks = acks::all;
   config.allow_auto_create_topics = false;
   config.retries = producer_config().retries;
   config.transactional_id = id;
   config.transactions_optional = false;
   if (!id.empty()) config.idempotence = idempotence::on;
-  // A claim may be written twice. Before Kafka 2.8, idempotence needs a permission that transactions do not.
+  // The producer for claims needs no idempotence, because a duplicate claim is harmless. Before Kafka 2.8, idempotence
+  // would require a permission that transactions do not.
   if (!job.gets_producer_ids || !codec) config.idempotence = idempotence::off;
   config.in_flight_max = std::min(config.in_flight_max, config.idempotence == idempotence::off ? 1 : 5);
   if (!codec) config.linger = std::min(config.linger, std::chrono::milliseconds(100));
@@ -96,7 +100,8 @@ producer_config writer_config(const copy_job& job, std::optional<compression> co
 void copy_writer::start(const std::string& id) {
   producer_config config = writer_config(job_, codec_, id);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
-  // Without a transaction to abort, records that follow a failed one would stay in the target.
+  // Without a transaction to abort, records that follow a failed record would stay in the target. The gapless producer
+  // sends nothing more to such a partition.
   producer_ = codec_ && id.empty() ? client::gapless_producer::make(std::move(config)) : producer(std::move(config));
 }
 
@@ -112,7 +117,7 @@ bool copy_writer::init_transactions() {
   const bool is_first = !job_.uses_transactions.has_value();
   if (is_first && denies_transactions(failure)) {
     job_.gets_producer_ids = failure == broker_errc::transactional_id_authorization_failed;
-    // An ACL may name exactly the id that 0.6.0 used.
+    // An ACL may allow only the transactional id that release 0.6.0 used, so try that id once.
     job_.uses_copy_id = job_.gets_producer_ids && job_.is_single() && !job_.uses_copy_id;
     if (job_.uses_copy_id) return init_transactions();
     job_.warn("the target allows no transactions, so the copy works as with --no-transactions: " + failure.message() +
@@ -228,7 +233,7 @@ void copy_writer::look_for_deleted_targets() {
   try {
     refresh_side(job_, job_.target);
   } catch (const error&) {
-    return;  // the flush reports an outage
+    return;  // if the target is down, the flush reports that
   }
   if (job_.ended_count() != ended) throw session_void();
 }
@@ -270,7 +275,8 @@ void copy_writer::check(const error& failure) {
   if (failure) causes.push_back(failure);
   if (causes.empty()) return;
   if (is_transactional_ && is_open_ && causes.front().severity() == error_class::abortable) {
-    // The records of all topics fail with the same error. This call sends nothing, but names the partition at fault.
+    // In a failed transaction, the records of all topics get the same error. send_offsets() without offsets sends
+    // nothing, but returns an error that names the partition at fault.
     error reason;
     producer_->send_offsets({}, {.group_id = job_.run}, reason, std::chrono::milliseconds(500));
     if (reason.code() == causes.front().code() && reason.partition()) causes.front() = reason;
@@ -280,7 +286,8 @@ void copy_writer::check(const error& failure) {
       if (is_transactional_) throw session_void();
       continue;
     }
-    // Either another run has taken over a topic, or the transaction was too old. The claims tell which.
+    // Either another run has taken over a topic, or the transaction has timed out. The run finds out which by reading
+    // the claims.
     if (cause == broker_errc::producer_fenced || cause == broker_errc::invalid_producer_epoch)
       throw session_void{cause.with_context(job_.target.role)};
     job_.target.check(needs_new_producer(cause) ? cause.with_severity(error_class::retriable) : cause);
@@ -291,7 +298,7 @@ bool copy_writer::end_rejected_topic(const error& failure) {
   if (!failure.partition() || failure.partition()->topic == job_.options.progress_topic) return false;
   topic_copy& topic = job_.with_target(failure.partition()->topic);
   const auto advice = advice_for_topic(failure);
-  // The producer cancels the records after a rejected one.
+  // The producer cancels the records that follow a rejected record, whose error has already ended the topic.
   if (!advice) return failure == client_errc::cancelled && topic.has_ended();
   job_.end(topic, failure.with_context(job_.target.role).message() + *advice);
   return true;

@@ -19,47 +19,53 @@
 
 namespace kafka::cli::copying {
 
-/// Thrown if what is being written cannot be committed, because a topic has ended or the run was fenced. The other
-/// topics continue from their stored progress.
+/// Thrown if the records since the last commit cannot be committed, because a topic has ended or the run was fenced. A
+/// new session continues the remaining topics from their stored progress.
 struct session_void {
-  /// No error if a topic has ended.
+  /// The fencing error. Not set if the reason is that a topic has ended.
   error cause = {};
 };
 
-/// Without a codec, it is for claims and heartbeats.
+/// The configuration of a producer for the target, with the transactional id `id`, if any. Without a codec, the
+/// producer is for claims and heartbeats.
 [[nodiscard]] producer_config writer_config(const copy_job& job, std::optional<compression> codec,
                                             const std::string& id = {});
 
-/// A producer for the target, and its open transaction. It ends a topic whose records the target rejects. After an
-/// exception, which is session_void or kafka::error, all its topics need a new writer and a new plan.
+/// A producer for the target cluster, and its open transaction. If the target rejects a topic's records, the writer
+/// ends that topic. After a call has thrown session_void or kafka::error, all the writer's topics need a new writer and
+/// a new plan.
 class copy_writer {
  public:
-  /// Without a codec, it is for claims, and has no transactions. With one, it ends the transaction of this run's last
-  /// writer for that codec. `job` must outlive this.
+  /// Without a codec, the writer is for claims, and uses no transactions. With a codec, the constructor ends any
+  /// transaction that this run's previous writer for that codec has left open. `job` must outlive this.
   copy_writer(copy_job& job, std::optional<compression> codec);
   copy_writer(const copy_writer&) = delete;
   copy_writer& operator=(const copy_writer&) = delete;
-  /// Aborts an open transaction, which would hold up the target's readers, or waits for the last responses.
+  /// Aborts an open transaction, which would block the target's read_committed consumers. Without transactions, drops
+  /// the queued records and waits for the responses to the requests in flight.
   ~copy_writer();
 
-  /// Looks the topics up together. Otherwise the first record of each waits for a request of its own.
+  /// Fetches the metadata of all these topics at once. Otherwise each topic's first record would wait for its own
+  /// Metadata request.
   [[nodiscard]] error await_topics(std::vector<std::string> names, std::chrono::milliseconds timeout);
 
-  /// Records of one partition, with their source offsets as `opaque`. `bytes` is their size.
+  /// Sends records that all go to one partition, and have their source offsets as `opaque`. `bytes` is their total
+  /// size.
   void send(std::span<const message> records, std::uint64_t bytes);
-  /// About the size of the records that have no response yet.
+  /// The approximate size of the records that have no response yet.
   [[nodiscard]] std::uint64_t pending_bytes() const noexcept { return pending_bytes_; }
   void send_progress(const std::string& key, bytes_view value);
-  /// Sends the open batches without waiting for them.
+  /// Sends the batches that are still lingering, without waiting for the responses.
   void push();
-  /// `patience`: see wait_for. Calls `on_delay` after every half second of waiting.
+  /// Waits for the responses to all records. `patience` is a timeout; see wait_for(). Calls `on_delay` after every half
+  /// second of waiting.
   void flush(std::optional<std::chrono::milliseconds> patience = {}, const std::function<void()>& on_delay = {});
-  /// Drops the records that are not sent yet. After that, flush() only waits for the others, and nothing may be
-  /// committed.
+  /// Drops the records that are not sent yet. Afterwards, flush() only waits for the requests in flight, and commit()
+  /// must not be called.
   void drop_queued();
-  /// Moves what was acknowledged since the last call.
+  /// Moves the source and target offsets of the records that were acknowledged since the last call into `runs`.
   void take_acknowledged(acknowledged_runs& runs);
-  /// Call flush() first.
+  /// Commits the open transaction, if there is one. Call flush() first.
   void commit();
 
   [[nodiscard]] producer_metrics metrics() const { return producer_->metrics(); }
@@ -71,15 +77,18 @@ class copy_writer {
   [[nodiscard]] bool init_transactions();
   void begin();
   void note_delivery(const delivery_batch& batch);
-  /// Repeats a call while it times out, but for at most `patience` without an acknowledgement.
+  /// Repeats `call` while it times out. Gives up once no delivery has been reported for `patience`; unset: no limit. A
+  /// given --timeout replaces `patience`, unless this is the writer for claims and `patience` is set.
   error wait_for(const std::function<error(std::chrono::milliseconds)>& call,
                  std::optional<std::chrono::milliseconds> patience = {});
-  /// A deleted target would hold up the other topics until its records time out.
+  /// Throws session_void if a target topic was deleted. Its records would otherwise block the flush, and with it the
+  /// other topics, until they time out.
   void look_for_deleted_targets();
-  /// Handles the failed deliveries, and `failure` if it is one. A kafka::error is retriable if a new writer may
-  /// succeed.
+  /// Handles the failed deliveries, and `failure` if it is set: ends the rejected topics, or throws. A thrown
+  /// kafka::error is retriable if a new writer may succeed.
   void check(const error& failure);
-  /// Returns false if the error is not about the records of one topic.
+  /// Ends the topic whose records were rejected with `failure`. Returns false if the error does not concern just one
+  /// topic.
   [[nodiscard]] bool end_rejected_topic(const error& failure);
 
   copy_job& job_;
@@ -89,14 +98,14 @@ class copy_writer {
   bool is_void_ = false;
   bool has_timed_out_ = false;
 
-  /// Guards the next three, which the producer's thread sets.
+  /// Guards `acknowledged_`, `pending_` and `delivery_failures_`, which the producer's thread changes.
   std::mutex mutex_;
   acknowledged_runs acknowledged_;
   std::map<topic_partition, work_done> pending_;
   std::vector<error> delivery_failures_;
   std::atomic<std::uint64_t> pending_bytes_ = 0;
   std::atomic<clock::time_point> acknowledged_at_{};
-  /// The last member, because its thread uses the others.
+  /// Declared last, so that the producer's thread stops before the other members, which it uses, are destroyed.
   std::optional<producer> producer_;
 };
 

@@ -17,7 +17,7 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Ends the topics whose logs cannot be looked up.
+/// Looks up the start and end offsets of the active topics in `cluster`. Ends the topics whose lookup fails.
 partition_spans active_logs(copy_job& job, copy_cluster& cluster,
                             copy_cluster::up_to end = copy_cluster::up_to::high_watermark) {
   topic_failures failed;
@@ -27,7 +27,8 @@ partition_spans active_logs(copy_job& job, copy_cluster& cluster,
   return logs;
 }
 
-/// Records that are overdue in the source do not count, because each side deletes whole segments of its own.
+/// Adds a finding if the target has deleted copies of records that the source keeps. Records older than the source's
+/// retention.ms do not count, because brokers delete whole segments, and the two logs have different segments.
 void check_deleted(copy_job& job, findings& found) {
   partition_spans targets = active_logs(job, job.target);
   std::erase_if(targets, [](const auto& each) { return each.second.from == 0; });
@@ -56,7 +57,8 @@ void check_deleted(copy_job& job, findings& found) {
   }
 }
 
-/// Records that runs have left out get only a warning once both logs begin after them.
+/// Adds a finding for each partition in which runs have left out records. The finding is only a warning if both logs
+/// now begin after the gap.
 void check_omitted(copy_job& job, findings& found) {
   partition_offsets gap_ends;
   for (const topic_copy* topic : job.active()) {
@@ -82,7 +84,8 @@ void check_omitted(copy_job& job, findings& found) {
   }
 }
 
-/// The target may have appended the last requests of a killed run after its successor had copied the same records.
+/// Searches the targets for duplicates from a killed run without transactions. A broker may have appended that run's
+/// last requests after its successor had copied the same records.
 void check_late_records(copy_job& job) {
   const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
   if (std::ranges::none_of(job.active(), has_killed_run)) return;
@@ -102,7 +105,8 @@ void check_late_records(copy_job& job) {
     has_other_writer = has_other_writer || !job.progress.is_from_run(job.with_target(where.topic).name, record);
     return false;
   };
-  // If the application has started already, one partition shows that, and the others need not be fetched.
+  // Read the partition with the most unlisted offsets first. If it shows that the application already writes to the
+  // target, the other partitions need not be fetched.
   const auto length = [](const auto& each) { return each.second.to - each.second.from; };
   topic_failures failed;
   const auto longest = unlisted.extract(std::ranges::max_element(unlisted, {}, length));
@@ -124,7 +128,8 @@ void find_other_groups(copy_job& job, std::chrono::steady_clock::time_point dead
   failures wrong;
   admin_session admin = job.source.admin.for_details();
   std::optional partitions = source_partitions(job, job.active());
-  if (partitions->size() > 100) partitions.reset();  // most groups have fewer offsets
+  // With many partitions, request all offsets of each group instead, because most groups have fewer than that.
+  if (partitions->size() > 100) partitions.reset();
   const std::vector<std::string> names = names_or_all(admin, {}, wrong);
   for (auto next = names.begin(); next != names.end();) {
     if (next != names.begin() && !job.options.dry_run && std::chrono::steady_clock::now() >= deadline)
@@ -168,7 +173,8 @@ void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
     }
   }
   for (const auto began = std::chrono::steady_clock::now();; cluster.pause()) {
-    // A log that is truncated or recreated meanwhile may never reach its first end again.
+    // Lower the awaited offset if the log has shrunk. A truncated or recreated log may never reach its earlier end
+    // again.
     for (const auto& [where, log] : active_logs(job, cluster)) {
       std::int64_t& end = ends.try_emplace(where, limit).first->second;
       end = std::min(end, log.to);
@@ -188,7 +194,8 @@ void await_transactions(copy_job& job, copy_cluster& cluster, findings& found) {
 }
 
 partition_spans observe_source(copy_job& job, output& out) {
-  // So a transaction that is open now differs from the end, even if it gets no more records.
+  // Note the last stable offsets. check_cut_over() compares them with the high watermarks, and so notices a transaction
+  // that is open now, even if it gets no more records.
   partition_spans logs = active_logs(job, job.source, copy_cluster::up_to::last_stable);
   notice("checking for five seconds that the source gets no records");
   const auto deadline = std::chrono::steady_clock::now() + std::chrono::seconds(5);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What must hold before an application moves to the target. group_mover has the conditions for groups, and
-// check_targets those for settings.
+// The conditions that must hold before an application moves to the target. group_mover checks the conditions for
+// groups, and check_targets() checks the topics' settings.
 #pragma once
 
 #include "cli/commands/copy/copy_job.hpp"
@@ -11,10 +11,12 @@ namespace kafka::cli::copying {
 /// Adds a finding if --timeout is given and expires.
 void await_transactions(copy_job& job, copy_cluster& cluster, findings& found);
 
-/// Looks up the source's logs, and then gives producers that are still running the time to change them.
-/// Meanwhile, warns about each group that has offsets or members for the topics, and is not named.
+/// Looks up the source's offsets, and returns them five seconds later, so that running producers have had time to
+/// change the end offsets. Meanwhile, warns about each group that has offsets or members for the topics, but is not
+/// named in --groups.
 [[nodiscard]] partition_spans observe_source(copy_job& job, output& out);
-/// Checks the planned topics: the source still ends as it was `observed`, and the target lacks nothing that was copied.
+/// Adds findings if the source's end offsets differ from those that observe_source() has returned as `observed`, or if
+/// a target is not an exact copy.
 void check_cut_over(copy_job& job, const partition_spans& observed, findings& found);
 
 }  // namespace kafka::cli::copying

@@ -39,7 +39,8 @@ partition_offsets offsets_in(copy_cluster& cluster, const std::string& group,
   return offsets;
 }
 
-/// What `step` throws, so that one group does not stop the others. Empty if it succeeds.
+/// Runs `step`, and returns the message of its exception, so that one group's failure does not stop the other groups.
+/// Empty if `step` succeeds.
 std::string obstacle_of(const std::function<void()>& step) {
   try {
     step();
@@ -222,7 +223,8 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
   return positions;
 }
 
-/// An offset outside the copied range is as good as the nearest one inside, if there are no records between them.
+/// Throws if the group's offset in a partition is outside the copied range. Such an offset is accepted if no records
+/// lie between it and the range.
 void group_mover::check_copied(const group_positions& positions, bool is_preview) {
   const auto ahead = [](const topic_partition& where) {
     return std::runtime_error("it is ahead of the copy in " + to_string(where));
@@ -237,7 +239,7 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
     if (each.part->page.complete_from > log.to)
       throw std::runtime_error("an open transaction precedes the range in " + to_string(where));
     before[where] = {std::max(each.source.offset, log.from), each.part->page.complete_from};
-    // A run that follows catches up with any group.
+    // With --follow, the copy will catch up with any group, so a preview does not check whether the group is ahead.
     if (is_preview && job_.options.follows) continue;
     after[where] = {std::max(is_preview ? each.part->likely_end : each.part->page.next, log.from), each.source.offset};
   }
@@ -247,7 +249,8 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
   if (const auto uncopied = job_.source.first_records(after); !uncopied.empty()) throw ahead(uncopied.begin()->first);
 }
 
-/// In these partitions, a move leaves the start to the consumers' reset policy, or to an offset from a rehearsal.
+/// Checks the partitions in which the group has no offset in the source. Nothing is committed for them, so consumers
+/// would start where auto.offset.reset says, or at an offset that an earlier trial has left in the target.
 void group_mover::check_uncommitted(const std::string& group, const partition_offsets& committed) {
   std::vector<topic_partition> targets;
   std::vector<std::string> unread;
@@ -286,7 +289,8 @@ void group_mover::translate(group_positions& positions) {
   }
 }
 
-/// A group beyond the end of its target would skip the records that are copied there later.
+/// Throws if a translated offset is beyond the end of the target, which must then have been truncated or recreated. The
+/// group would skip the records that are copied there later.
 void group_mover::check_ends(const group_positions& positions, const partition_spans& stable) {
   group_positions beyond = positions;
   std::erase_if(beyond, [&](const auto& each) { return each.target.offset <= stable.at(each.target.partition).to; });
@@ -299,7 +303,8 @@ void group_mover::check_ends(const group_positions& positions, const partition_s
   }
 }
 
-/// Markers and aborted records would count as lag, and a deleted offset would make the group apply its reset policy.
+/// Advances each target offset to the next committed record that exists. Otherwise markers and aborted records would
+/// count as lag, and a deleted offset would make the group apply auto.offset.reset.
 void group_mover::skip_to_records(const std::string& group, group_positions& positions) {
   partition_spans rest =
       job_.target.logs_of(partitions_in(positions, &group_position::target), copy_cluster::up_to::last_stable);

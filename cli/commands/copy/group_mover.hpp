@@ -13,8 +13,8 @@ namespace kafka::cli::copying {
 
 using partition_offsets = std::map<topic_partition, std::int64_t>;
 
-/// Replaces the source offsets of planned partitions with those at which a reader continues in the target, or with -1
-/// if the progress topic has lost them.
+/// Translates source offsets of planned partitions into the offsets at which a consumer continues in the target. The
+/// keys remain the source partitions. An offset becomes -1 if the progress topic has lost its page.
 [[nodiscard]] partition_offsets translated(copy_job& job, const partition_offsets& offsets);
 
 /// Commits the translated offsets of the named groups in the target cluster. A group is moved in all its copied
@@ -24,14 +24,15 @@ class group_mover {
   /// `job` must outlive this.
   explicit group_mover(copy_job& job) : job_(job) {}
 
-  /// For a cut-over: a group whose offsets change from now on is not moved. Consumers that assign partitions themselves
-  /// commit without being members.
+  /// Notes the groups' offsets for a cut-over, which does not move a group whose offsets change afterwards. Checking
+  /// for members is not enough, because consumers that assign partitions themselves commit without joining the group.
   void observe();
-  /// Says before the copy which groups could not be moved as they are now. For a cut-over, these are findings.
+  /// Warns, before the copy starts, about each group that could not be moved in its current state. For a cut-over, adds
+  /// findings to `found` instead.
   void preview(findings& found);
   /// Moves the groups whose offsets have changed since the last call. All pages must be committed. Returns a finding
-  /// for each group that cannot be moved. A run that follows stops after a moment, and the next call continues with the
-  /// other groups.
+  /// for each group that cannot be moved. With --follow, a call stops after about a second, and the next call continues
+  /// with the remaining groups.
   [[nodiscard]] findings move();
 
  private:
@@ -48,26 +49,27 @@ class group_mover {
     std::string name;
     group_description in_source = {};
     group_description in_target = {};
-    /// In the source. Only looked up if the group has no members there.
+    /// The group's committed offsets in the source. Only looked up if the group has no members there.
     group_offsets offsets = {};
   };
 
-  /// Asks for all groups at once.
+  /// Describes all named groups in both clusters, and fetches their source offsets, in batched requests.
   [[nodiscard]] std::vector<group_view> look_up();
 
-  /// Whether the group's offsets for the copied topics differ from those of the first call.
+  /// Whether the group's offsets for the copied topics differ from the offsets that the first call for this group has
+  /// seen.
   bool has_committed(const group_view& group);
 
-  // These throw std::runtime_error or kafka::error with the reason why the group stays as it is.
+  // The following functions throw std::runtime_error or kafka::error with the reason why the group is not moved.
   [[nodiscard]] group_positions positions_of(const group_view& group);
   void check_copied(const group_positions& positions, bool is_preview);
   void check_uncommitted(const std::string& group, const partition_offsets& committed);
   void translate(group_positions& positions);
   void check_ends(const group_positions& positions, const partition_spans& stable);
   void skip_to_records(const std::string& group, group_positions& positions);
-  /// Drops the positions that the group already has in the target.
+  /// Drops the positions that the group has already reached or passed in the target.
   void drop_reached(const std::string& group, group_positions& positions);
-  /// Warns that a group will skip records, which a cut-over accepts only with --force.
+  /// Warns that a group will skip records. In a cut-over without --force, throws instead.
   void allow_skipping(const std::string& text);
   void commit(const std::string& group, const group_positions& positions);
   void move(const group_view& group);
@@ -76,7 +78,7 @@ class group_mover {
   std::map<std::string, partition_offsets> observed_;
   /// The source offsets with which each group was last moved.
   std::map<std::string, partition_offsets> moved_;
-  /// The index of the group with which the next call begins.
+  /// The index of the group with which the next call of move() begins.
   std::size_t next_ = 0;
 };
 

@@ -8,15 +8,16 @@
 
 namespace kafka::cli::copying {
 
-/// Tells a copy that cannot keep up from one that has met a burst. Pure.
+/// Detects a copy that cannot keep up with its source, and ignores short bursts of records. Does no IO.
 class lag_trend {
  public:
   using time_point = std::chrono::steady_clock::time_point;
   static constexpr std::chrono::seconds step{5};
   static constexpr std::chrono::seconds quiet_time{60};
 
-  /// `end` is the sum of the source's end offsets. Returns true if the lag has grown in three steps in a row, each time
-  /// by more than a tenth of the new offsets, and then not again for quiet_time.
+  /// `end` is the sum of the source's end offsets. Takes at most one sample per `step`. Returns true if the lag has
+  /// grown in three consecutive samples, each time by more than a tenth of the new offsets. After that, returns false
+  /// for `quiet_time`.
   [[nodiscard]] bool grows(std::int64_t lag, std::int64_t end, time_point now) noexcept {
     if (last_ && now < last_->at + step) return false;
     rises_ = last_ && lag - last_->lag > std::max<std::int64_t>((end - last_->end) / 10, 0) ? rises_ + 1 : 0;

@@ -28,7 +28,8 @@ std::string describe_late(const topic_partition& target, std::int64_t offset) {
          " on, because it appended those of an earlier run late";
 }
 
-/// Includes open transactions. A span that cannot be read counts as another writer's.
+/// Reads the spans of the target, including open transactions, and notes each partition's first record that is not in
+/// `own`. A span that cannot be read counts as another writer's.
 void search_for_others(copy_job& job, const partition_spans& spans, const acknowledged_runs& own) {
   const auto note = [&](const topic_partition& where, const record_view& record) {
     const auto runs = own.find(where);
@@ -96,7 +97,8 @@ void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64
     const partition_copy& part = part_at(job, where);
     if (is_watched(part) && end > expected_end(part.watch)) spans[where] = {part.watch.checked_to, end};
   }
-  // A successor deletes this run's claim before it writes.
+  // The new records may be from a run that has taken over. Such a run deletes this run's claim before it writes, so the
+  // claims show whether that has happened.
   if (!spans.empty()) job.progress.read_claims();
   search_for_others(job, spans, {});
   for (const auto& [where, span] : spans) {

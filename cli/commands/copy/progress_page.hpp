@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored progress of a copy; see README.md. Every later release must read it. Pure.
+// The format of the records in the progress topic; see README.md. Every later release must be able to read this format.
+// Does no IO.
 #pragma once
 
 #include <cstddef>
@@ -13,7 +14,8 @@
 
 namespace kafka::cli::copying {
 
-/// What this release writes. 0.6.0 rejects it, and must: it would copy a topic that a run has claimed.
+/// The version that this release writes. Release 0.6.0 rejects it, as intended: 0.6.0 knows no claims, and would copy a
+/// topic that another run has claimed.
 inline constexpr std::int64_t format_version = 2;
 
 /// Records that have consecutive offsets in both the source and the target.
@@ -28,9 +30,10 @@ struct offset_run {
   friend bool operator==(const offset_run&, const offset_run&) = default;
 };
 
-/// Where the records of a part of a partition went. A partition's last page is also the state of its copy.
+/// Maps a range of a partition's source offsets to the offsets of their copies. A partition's last page also holds the
+/// state from which the copy continues.
 ///
-/// Offsets are noted when they are acknowledged, because after compaction or retention on either side, counting
+/// Target offsets are taken from the Produce responses, because after compaction or retention on either side, counting
 /// records would give other results. The last page is rewritten under the same key until it is full, so that the
 /// compacted topic keeps only a few bytes per transaction.
 struct progress_page {
@@ -38,63 +41,70 @@ struct progress_page {
 
   std::int32_t partition = 0;
   std::int64_t number = 0;
-  /// Tells the pages of this copy from those of an earlier one between topics of the same names.
+  /// When the copy began. Distinguishes its pages from those of an earlier copy between topics of the same names.
   timestamp_ms started = 0;
   uuid source_id = {};
   uuid target_id = {};
   /// How many partitions the source had at the start.
   std::int64_t partitions = 0;
-  /// The text of --from. If it ends with a time, the timestamps that it meant at first; otherwise `time_to` is -1.
+  /// The text of --from. If the range ends with a time, `time_from` and `time_to` are the timestamps that it meant in
+  /// the first run; otherwise both are -1. `time_from` is also -1 if the range does not begin with a time.
   std::string range = {};
   timestamp_ms time_from = -1;
   timestamp_ms time_to = -1;
-  /// The source offsets at which the copy began, and from which it has left out no record.
+  /// `begin` is the source offset at which the copy began. From the source offset `complete_from` on, no record was
+  /// left out.
   std::int64_t begin = 0;
   std::int64_t complete_from = 0;
   /// The page covers the source offsets from `from` up to, not including, `next`.
   std::int64_t from = 0;
   std::int64_t next = 0;
   std::int64_t target_from = 0;
-  /// Of the last copied record in the source; -1: unknown.
+  /// The leader epoch that the last copied record has in the source; -1: unknown.
   std::int32_t leader_epoch = -1;
-  /// Of this page and all earlier ones.
+  /// The number of records that this page and all earlier pages of the partition list.
   std::int64_t records = 0;
   bool is_appended = false;
   /// Whether a run without transactions may have written records that no page lists.
   bool may_repeat = false;
   std::vector<offset_run> runs = {};
-  /// The target offset of the first record of another writer that copied records follow; -1: there is none.
+  /// The target offset of another writer's first record, once copied records have been written after it; otherwise -1.
   std::int64_t others_from = -1;
-  /// The target offset after the last record of a failed run that the copy writes a second time; 0: there is none.
+  /// The target offset after the last surplus record: a record that a failed run has written and that the copy writes a
+  /// second time. 0: there is no such record.
   std::int64_t repeats_end = 0;
-  /// The last run without transactions has skipped the copies of the target's records from this offset on.
+  /// Set on the way back: the last run without transactions has skipped the source records that are copies of target
+  /// records at or after this target offset.
   std::optional<std::int64_t> skips_from = {};
-  /// Of the text that it was read from.
+  /// The format version of the text from which the page was decoded.
   std::int64_t version = format_version;
 
-  /// The offsets after the last copied record.
+  /// The offsets after the last copied record, in the source and in the target.
   [[nodiscard]] std::int64_t source_end() const noexcept {
     return runs.empty() ? from : runs.back().source + runs.back().count;
   }
   [[nodiscard]] std::int64_t target_end() const noexcept {
     return runs.empty() ? target_from : runs.back().target + runs.back().count;
   }
-  /// Whether runs have left out records. A range of time does so by design.
+  /// Whether runs have left out records. False for a range that ends with a time, which leaves out records by design.
   [[nodiscard]] bool lacks_records() const noexcept { return complete_from != begin && time_to < 0; }
 
-  /// Adds records that follow the earlier ones. If the page is full, returns it and becomes the next one.
+  /// Adds records that follow the listed ones. If they do not fit, returns the full page, and this object becomes the
+  /// next page.
   [[nodiscard]] std::optional<progress_page> add(const offset_run& run);
-  /// The target offset for a reader that is at this source offset. Nothing if the page does not cover it.
+  /// The target offset for a reader that is at this source offset. Nothing if the page does not cover the offset.
   [[nodiscard]] std::optional<std::int64_t> translate(std::int64_t offset) const noexcept;
 
   friend bool operator==(const progress_page&, const progress_page&) = default;
 };
 
-/// A run's statement that it copies a topic. Of the claims that have not ended, the one with the highest rank holds.
+/// A record in the progress topic by which a run announces that it copies a topic. Of the claims that have not ended,
+/// the one that outranks() the others may copy the topic.
 struct run_claim {
-  /// Random. It is part of the run's transactional ids.
+  /// The run's random id, which is also part of its transactional ids.
   std::string run = {};
-  /// The offset up to which the run had read the progress topic, so a later run has a higher one.
+  /// The offset up to which the run had read the progress topic when it made the claim. A later run has a higher
+  /// offset, so this ranks the claims.
   std::int64_t turn = 0;
   bool follows = false;
   bool has_transactions = false;
@@ -111,7 +121,7 @@ struct run_claim {
   friend bool operator==(const run_claim&, const run_claim&) = default;
 };
 
-/// A heartbeat has the key of a claim for this name, which no copy has. So releases without heartbeats ignore it.
+/// A heartbeat's key is `claim_key(heartbeats, run)`. No copy has this name, so older releases ignore heartbeats.
 inline constexpr const char* heartbeats = "heartbeat";
 
 /// Identifies a copy within its target cluster.
@@ -120,9 +130,9 @@ inline constexpr const char* heartbeats = "heartbeat";
 [[nodiscard]] std::string page_key(const std::string& copy, const progress_page& page);
 [[nodiscard]] std::string claim_key(const std::string& copy, std::string_view run);
 [[nodiscard]] std::string_view copy_name_in(std::string_view key) noexcept;
-/// The text of the partition in the key of a page.
+/// The partition number in a page's key, as text.
 [[nodiscard]] std::string_view partition_in(std::string_view key) noexcept;
-/// Nothing if it is not the key of a claim.
+/// The run's id in the key of a claim or a heartbeat. Nothing for any other key.
 [[nodiscard]] std::optional<std::string_view> run_in(std::string_view key) noexcept;
 
 [[nodiscard]] std::string encode_page(const progress_page& page);

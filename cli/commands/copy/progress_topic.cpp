@@ -15,7 +15,7 @@ bool may_still_write(std::string_view claim_text) {
     const run_claim claim = decode_claim(claim_text);
     return !claim.has_ended && !claim.has_transactions;
   } catch (const std::runtime_error&) {
-    return false;  // a deleted claim must not stop any copy
+    return false;  // an unreadable claim that is being deleted must not stop any copy
   }
 }
 
@@ -39,7 +39,7 @@ void progress_topic::check() {
 }
 
 void progress_topic::create(bool validate_only) {
-  // Each run reads the active segment, which is never compacted.
+  // Segments are small, because each run reads the whole topic, and the active segment is never compacted.
   const new_topic wanted{
       .name = place_.topic,
       .partitions = 1,
@@ -124,7 +124,8 @@ void progress_topic::note_claim(std::string_view key, bytes_view value, std::int
 }
 
 void progress_topic::note_written(offset_span span, bool has_pages) {
-  constexpr std::size_t spans_max = 1000;  // a run with transactions may not read again for months
+  // Only reading empties `written_`, and a run with transactions may not read the topic again for months.
+  constexpr std::size_t spans_max = 1000;
   const std::lock_guard lock(written_mutex_);
   if (written_.size() < spans_max) written_[span.from] = {span.to, has_pages};
 }

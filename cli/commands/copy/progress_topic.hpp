@@ -16,8 +16,9 @@
 
 namespace kafka::cli::copying {
 
-/// Reads the topic in which all copies to a cluster store their pages and claims. Unlike a group's offsets, it never
-/// expires. A record is decoded only when it is asked for, which throws std::runtime_error if it is damaged or newer.
+/// Reads the topic in which all copies to a cluster store their pages and claims. Unlike a group's offsets, its records
+/// never expire. Records are decoded only by the functions that return them, which throw std::runtime_error if a record
+/// is damaged or has a newer format.
 class progress_topic {
  public:
   using last_pages = std::map<std::int32_t, progress_page>;
@@ -26,20 +27,20 @@ class progress_topic {
   /// `cluster` must outlive this.
   progress_topic(copy_cluster& cluster, const std::string& name) : cluster_(cluster), place_{name, 0} {}
 
-  /// Throws if the topic is unfit, or is missing and cannot be created.
+  /// Throws if the topic's cleanup.policy is not `compact`, or if the topic is missing and cannot be created.
   void check();
   void create_if_missing();
   /// Whether this run has created the topic, and has read nothing from it.
   [[nodiscard]] bool is_new() const noexcept { return is_new_ && claims_end_ == 0; }
 
-  /// Reads the new pages, after waiting at most this long for the transactions that are open now.
+  /// Reads the new pages and claims, after waiting at most `timeout` for the transactions that are open now.
   void read_available(std::chrono::milliseconds timeout = {});
   void read_all() { read_available(std::chrono::milliseconds::max()); }
-  /// False if an open transaction may have hidden some.
+  /// False if an open transaction may have hidden pages from the last read.
   [[nodiscard]] bool is_current() const noexcept { return is_current_; }
   [[nodiscard]] bool knows(const std::string& copy) const { return copies_.contains(copy); }
   [[nodiscard]] last_pages pages_of(const std::string& copy) const;
-  /// When the last of them was written.
+  /// The timestamp of the copy's most recent page.
   [[nodiscard]] timestamp_ms written_at(const std::string& copy) const { return stored(copy).written_at; }
   /// Whether the record's producer has also written pages of the copy, and therefore belongs to one of its runs.
   [[nodiscard]] bool is_from_run(const std::string& copy, const record_view& record) const {
@@ -49,10 +50,11 @@ class progress_topic {
   /// Reads the pages of these copies again, including versions that compaction has not removed yet.
   void for_each_page(const std::set<std::string_view>& copies, const page_visitor& visit);
 
-  /// Reads the new claims. They are written outside transactions, so this does not wait for any.
-  /// `is_regular`: it is called again within seconds.
+  /// Reads the new claims and heartbeats. They are written outside transactions, so this does not wait for open
+  /// transactions. `is_regular`: the caller reads again within seconds, so the consumer is kept for reuse.
   void read_claims(bool is_regular = false);
-  /// Spares read_claims what this run has written. Thread-safe. Claims must also be passed to note_claim.
+  /// Notes offsets that this run has written, so that read_claims() need not fetch them. Thread-safe. The caller must
+  /// also pass each written claim to note_claim().
   void note_written(offset_span span, bool has_pages);
   void note_claim(std::string_view key, bytes_view value, std::int64_t offset = -1);
   /// The offset of a run's last heartbeat, or -1, and whether the run was stalled.
@@ -73,7 +75,7 @@ class progress_topic {
     std::string text;
   };
   struct stored_copy {
-    /// The last one of each partition, and of each run.
+    /// The last page of each partition, and the last claim of each run.
     std::map<std::string, stored_record> pages;
     std::map<std::string, stored_record> claims;
     timestamp_ms written_at = 0;
@@ -96,14 +98,16 @@ class progress_topic {
   bool is_new_ = false;
   bool is_current_ = true;
   std::int64_t pages_end_ = 0;
-  /// At least `pages_end_`.
+  /// The offset up to which claims were read. Never below `pages_end_`, the offset up to which pages were read.
   std::int64_t claims_end_ = 0;
   std::map<std::string, stored_copy> copies_;
-  /// Kept while other runs write, because each of their heartbeats would otherwise cost a login.
+  /// The consumer of read_claims(). It is kept while other runs write, because reading each of their heartbeats would
+  /// otherwise need a new connection and authentication.
   std::optional<consumer> claims_reader_;
   std::chrono::steady_clock::time_point others_wrote_at_;
   std::mutex written_mutex_;
-  /// By first offset: the end, and whether these are pages.
+  /// The offset ranges from note_written(). Maps the first offset to the end offset, and to whether the records are
+  /// pages.
   std::map<std::int64_t, std::pair<std::int64_t, bool>> written_;
 };
 

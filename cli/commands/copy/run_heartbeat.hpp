@@ -9,7 +9,8 @@
 
 namespace kafka::cli::copying {
 
-/// Tells other runs that this one is alive. It has a thread of its own, because the run may wait long for a broker.
+/// Writes heartbeats to the progress topic, which tell other runs that this run is alive. Uses a separate thread,
+/// because the main thread may wait a long time for a broker.
 class run_heartbeat {
  public:
   using clock = std::chrono::steady_clock;
@@ -20,7 +21,7 @@ class run_heartbeat {
       : job_(job), config_(writer_config(job, std::nullopt)), thread_([this, write_time] { run(write_time); }) {}
   ~run_heartbeat() { stop(); }
 
-  /// Returns whether it has sent any.
+  /// Stops the thread. Returns whether any heartbeat was sent.
   bool stop() {
     std::unique_lock lock(mutex_);
     is_stopped_ = true;
@@ -30,9 +31,9 @@ class run_heartbeat {
     return has_sent_;
   }
 
-  /// From this time on, a successor may be waiting, and gets a heartbeat every second.
+  /// From this time on, a heartbeat is sent every second, because a successor may be waiting for this run to stop.
   std::atomic<clock::time_point> urgent_from = clock::time_point::max();
-  /// Is set after a silence that another run may have taken for this one's death.
+  /// Set when two stored heartbeats were so far apart that another run may have considered this run dead.
   std::atomic<bool> has_lapsed = false;
 
  private:
@@ -50,7 +51,8 @@ class run_heartbeat {
       const bool is_urgent = clock::now() >= urgent_from.load() || job_.is_stalled;
       const bool is_pending = stored_at.load() < sent_at;
       if (clock::now() < sent_at + (is_urgent ? interval / 5 : interval) + (is_pending ? 2 : 0) * write_time) continue;
-      // Under a quota, brokers mute a connection after each response, but not a new one.
+      // Replace the producer if its last heartbeat has no response yet, or if it is throttled and the heartbeat is
+      // urgent. Under a quota, a broker mutes a connection after each response, but still reads from a new connection.
       error ignored;
       const auto is_muted = [](const auto& broker) { return broker.second.throttled; };
       if (!writer || is_pending || (is_urgent && std::ranges::any_of(writer->metrics().brokers, is_muted)))

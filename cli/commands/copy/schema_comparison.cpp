@@ -6,7 +6,8 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Binary data that only looks like frames could have another id in each record.
+/// The comparison of a subject stops after this many ids that the source's registry lacks. Binary data that only seems
+/// to begin with a schema id could have a different id in each record.
 constexpr int unregistered_max = 100;
 
 /// Null if the registry does not have the id.
@@ -21,7 +22,7 @@ registry::schema_ptr schema_in(registry_session& session, const std::string& sub
   }
 }
 
-/// Registries differ in how they lay out a schema.
+/// The schema and its references without white space, because registries format the same schema differently.
 std::string content_of(const registry::registered_schema& schema) {
   std::string text = std::string(to_string(schema.schema.type)) + schema.schema.text;
   for (const registry::resolved_reference& each : schema.dependencies) text += each.schema.text;
@@ -49,7 +50,7 @@ void schema_comparison::check_record(const topic_copy& topic, const record_view&
   const auto value = frame_of(record.value(), registry::value_schema_header);
   if (!key && !value) return;
   if (!source_.exists() || !target_.exists()) {
-    // Keys are often integers, which look like frames.
+    // A key alone causes no warning, because keys are often integers, which seem to begin with a schema id.
     if (!value) return;
     found.push_back({finding::needs::nothing, "the values of " + topic.source.name +
                                                   " seem to have schema IDs; to check that they mean the same in the "
@@ -64,7 +65,8 @@ void schema_comparison::check_record(const topic_copy& topic, const record_view&
     if (failure == client_errc::closed) throw;
     found.push_back(
         {finding::needs::force, "cannot compare the schemas of " + topic.source.name + ": " + failure.cause()});
-    // Without --force, this topic ends, and the others are still checked.
+    // Without --force, the finding ends this topic, and the other topics are still checked. With --force, all checks
+    // stop.
     is_active_ = !forces_;
     if (const auto now = std::chrono::steady_clock::now(); now >= failure_until_) {
       failure_ = failure;

@@ -18,15 +18,16 @@ class schema_comparison {
   /// `job` must outlive this.
   explicit schema_comparison(copy_job& job);
 
-  /// Asks the registries once for each topic and id.
+  /// Adds a finding if a schema id of the record is missing or different in the target's registry. Each id is looked up
+  /// once for a topic's keys, and once for its values.
   void check(const topic_copy& topic, const record_view& record, findings& found) {
     if (is_active_) check_record(topic, record, found);
   }
-  /// For a topic whose findings were discarded.
+  /// Forgets which ids of the topic were checked. Call it if the topic's findings were discarded, to get them again.
   void forget(const topic_copy& topic);
 
  private:
-  /// Of a topic's keys, or its values.
+  /// The schema ids that were seen in a topic's keys, or in its values.
   struct seen_ids {
     std::set<registry::schema_id> all;
     int unregistered = 0;
@@ -39,7 +40,8 @@ class schema_comparison {
   registry_session target_;
   bool is_active_;
   const bool forces_;
-  /// The last error of a registry. It also stands for the next lookups, so that not every topic waits for its own.
+  /// The last error of a registry. Until `failure_until_`, lookups fail with it at once, so that not every topic waits
+  /// for a timeout.
   error failure_;
   std::chrono::steady_clock::time_point failure_until_;
   std::map<std::pair<const topic_copy*, std::string_view>, seen_ids> seen_;

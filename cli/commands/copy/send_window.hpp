@@ -7,20 +7,21 @@
 
 namespace kafka::cli::copying {
 
-/// How many bytes may wait for a response. That limits memory, and lets a transaction end long before its timeout on a
-/// slow link. The limit grows only with what was acknowledged, because a quota allows a burst before it throttles.
-/// Pure.
+/// Limits how many bytes may wait for a Produce response. That bounds memory, and lets a transaction end long before
+/// its timeout on a slow link. The limit grows only with the acknowledged bytes, because a quota allows a burst before
+/// it throttles. Does no IO.
 class send_window {
  public:
   static constexpr std::uint64_t least = 128U << 10U;
   static constexpr std::uint64_t most = 32U << 20U;
 
-  /// Leaves room in the producer's buffer, because a send that blocks fails during an outage.
+  /// The limit leaves room in the producer's `buffer_memory`, because a send that blocks on a full buffer would fail
+  /// during an outage.
   explicit send_window(std::uint64_t buffer_memory = 2 * most) : most_(std::clamp(buffer_memory / 2, most / 2, most)) {}
 
   [[nodiscard]] std::uint64_t limit() const noexcept { return limit_; }
 
-  /// Both count from the last commit.
+  /// Adapts the limit to the throughput: `bytes` were acknowledged in the time `took`, both since the last commit.
   void note_acknowledged(std::uint64_t bytes, std::chrono::duration<double> took) noexcept {
     const auto fitting = static_cast<std::uint64_t>(static_cast<double>(bytes) * (took > goal / 2 ? goal / took : 2));
     limit_ = std::clamp(fitting, took > goal ? least : limit_, most_);

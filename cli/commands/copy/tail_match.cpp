@@ -7,7 +7,8 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// FNV-1a, because std::hash has only 32 bits on some systems. The size separates the parts, and null from empty.
+/// FNV-1a, because std::hash has only 32 bits on some systems. The size is hashed too, to separate consecutive fields
+/// and to distinguish null from empty.
 void add_to_hash(std::uint64_t& hash, bytes_view bytes) noexcept {
   constexpr std::uint64_t prime = 0x100000001B3;
   hash = (hash ^ (bytes.is_null() ? 0 : bytes.size() + 1)) * prime;
@@ -38,7 +39,7 @@ tail_match match_tail(const progress_page& page, std::span<const record_digest> 
   std::ranges::sort(by_content, {}, [](const record_digest& each) { return std::pair(each.content, each.timestamp); });
   const auto is_from_source = [&by_content](const record_digest& copy) {
     const auto same = std::ranges::equal_range(by_content, copy.content, {}, &record_digest::content);
-    // One without a timestamp comes first.
+    // An original without a timestamp matches any copy, and is sorted first.
     return !same.empty() && (is_copy_of(same.front(), copy) ||
                              std::ranges::binary_search(same, copy.timestamp, {}, &record_digest::timestamp));
   };
@@ -58,7 +59,8 @@ tail_match match_tail(const progress_page& page, std::span<const record_digest> 
       ++match.repeats;
       match.page.repeats_end = copy.offset + 1;
     } else if (copy.is_own) {
-      // With the lowest offset that the original can have had, no group reads it again, and no loss is hidden.
+      // The source has removed the original, so its offset is unknown. Use the lowest possible offset: then no moved
+      // group reads the record twice, and no missing record is skipped.
       list({.offset = match.page.next});
       ++match.without_original;
     } else if (match.first_other < 0) {

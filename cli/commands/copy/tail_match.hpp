@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the records that a run without transactions has written but not listed. Pure.
+// Finds the records that a run without transactions has written to the target, but not listed in a page. Does no IO.
 #pragma once
 
 #include <cstdint>
@@ -14,25 +14,27 @@ namespace kafka::cli::copying {
 
 struct record_digest {
   std::int64_t offset = 0;
-  /// See hash_of.
+  /// The record's hash_of().
   std::uint64_t content = 0;
-  /// -1 matches any, because the copy does not keep it.
+  /// -1 matches any timestamp. It stands for an original without one, or for a copy with LogAppendTime.
   timestamp_ms timestamp = -1;
   std::int32_t leader_epoch = -1;
-  /// In the source: whether the record before it is outside the range.
+  /// For a source record: whether the record before it is outside the copied range.
   bool follows_omission = false;
-  /// In the target: whether a run of the copy has written it.
+  /// For a target record: whether a run of this copy has written it.
   bool is_own = false;
 };
 
-/// Of the key, the value and the headers.
+/// A hash of the record's key, value and headers.
 [[nodiscard]] std::uint64_t hash_of(const record_view& record);
 
 struct tail_match {
-  /// With the records that were found, and the pages that these have filled.
+  /// The partition's last page after the matched records were added. `full_pages` are the pages that became full
+  /// meanwhile.
   progress_page page = {};
   std::vector<progress_page> full_pages = {};
-  /// How many of the source's records the target has out of order, and therefore twice at the end of the copy.
+  /// The number of copies that are out of order in the target, so that the target will have them twice when the copy is
+  /// complete.
   std::int64_t repeats = 0;
   /// The offset of the target's first record that is not from the source; -1: there is none.
   std::int64_t first_other = -1;
@@ -40,8 +42,9 @@ struct tail_match {
   std::int64_t without_original = 0;
 };
 
-/// `source` are the records of the range from `page.next` on, and `target` those after `page.target_end()`. Never moves
-/// the page past a record that the target lacks. Before the offset `cleaned_to`, the source may have removed records.
+/// Matches the records in `target` with their originals in `source`, and adds the matches to a copy of `page`. `source`
+/// has the records of the range from `page.next` on, and `target` the records from `page.target_end()` on. Never moves
+/// the page past a record that the target lacks. The source may have removed records before the offset `cleaned_to`.
 [[nodiscard]] tail_match match_tail(const progress_page& page, std::span<const record_digest> source,
                                     std::span<const record_digest> target, std::int64_t cleaned_to = 0);
 

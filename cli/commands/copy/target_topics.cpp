@@ -19,13 +19,14 @@ topic_settings settings_for(copy_job& job, const topic_copy& topic, const new_to
   const bool has_append_time = setting_of(source, "message.timestamp.type") == "LogAppendTime";
   if (has_append_time) job.warn_about_target(topic, "gets message.timestamp.type=CreateTime, to keep the timestamps");
   if (has_append_time || job.options.has_own_target) settings["message.timestamp.type"] = "CreateTime";
-  // Another cluster may have other defaults.
+  // Another cluster may have other defaults, so a target there gets the source's effective values of these settings.
   std::vector<const char*> inherited{"cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes",
                                      "message.timestamp.after.max.ms"};
   for (const char* key : compaction_delays) {
     if (has_policy(source, "compact")) inherited.push_back(key);
   }
-  // Kafka's defaults for these two are the weakest values, and must not replace those of the target cluster.
+  // Do not inherit Kafka's defaults for min.insync.replicas and compression.type. They are the weakest values, and must
+  // not override the target cluster's defaults.
   if (setting_of(source, "min.insync.replicas") != "1") inherited.push_back("min.insync.replicas");
   if (setting_of(source, "compression.type") != "producer" && !job.fixed_codec) inherited.push_back("compression.type");
   for (const char* key : inherited) {
@@ -65,8 +66,8 @@ topic_list missing_targets(topic_list topics) {
   return topics;
 }
 
-/// The outcome for each topic. A request is small enough for a controller to complete it within --timeout, which
-/// takes a metadata record for each topic, partition and setting.
+/// Sends CreateTopics requests, and returns the outcome for each topic. The controller writes a metadata record for
+/// each topic, partition and setting, so the topics are split into requests that can complete within --timeout.
 std::vector<error> request_creation(copy_job& job, const topic_list& topics, bool validate_only) {
   const std::int64_t records_max = validate_only ? 10'000 : 1000;
   std::vector<error> outcomes;
@@ -91,14 +92,14 @@ std::vector<error> request_creation(copy_job& job, const topic_list& topics, boo
 }
 
 void end_unless_created(copy_job& job, topic_copy& topic, const error& outcome) {
-  // The request of a run that was killed may have arrived in the meantime.
+  // The CreateTopics request of a killed run may have created the topic in the meantime.
   if (outcome == broker_errc::topic_already_exists) return;
   topic_failures failed;
   job.target.passes(outcome, topic.target.name, &failed);
   job.end(job.target, failed);
 }
 
-/// Finds the settings of the first topic that the target cluster rejects, and removes them from all.
+/// Finds the settings of the first topic that the target cluster rejects, and removes them from all `topics`.
 void remove_rejected_settings(copy_job& job, const topic_list& topics) {
   new_topic trial = *topics.front()->to_create;
   for (const auto& setting : std::exchange(trial.configs, {})) {
@@ -113,7 +114,8 @@ void remove_rejected_settings(copy_job& job, const topic_list& topics) {
   }
 }
 
-/// Another version of Kafka may not know some of the settings.
+/// Validates the creation of the targets, and drops the settings that the target cluster rejects. It may run a version
+/// of Kafka that does not know them.
 void validate_creation(copy_job& job, topic_list topics) {
   for (const topic_copy* examined = nullptr; !topics.empty();) {
     const std::vector<error> outcomes = request_creation(job, topics, true);
@@ -139,7 +141,8 @@ void check_keys(copy_job& job, const topic_copy& topic) {
                         "of their keys; kafka-cli consume --json | kafka-cli produce --json places them by key");
 }
 
-/// Checks the first records of each partition, and takes their codec. Returns the age of the oldest in each topic.
+/// Checks the first records of each partition, and chooses each topic's codec from them. Returns the age of the oldest
+/// such record of each source topic, in milliseconds.
 std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_list& topics,
                                                    schema_comparison& schemas) {
   constexpr int sample_size = 1000;
@@ -170,13 +173,14 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   return ages;
 }
 
-/// Like warn_about_target, for what a cut-over accepts only with --force.
+/// Warns about the target. In a cut-over, adds a finding instead, which only --force accepts.
 void doubt_target(copy_job& job, topic_copy& topic, const std::string& text) {
   if (!job.options.cuts_over) return job.warn_about_target(topic, text);
   topic.found.push_back({finding::needs::force, "the target " + topic.target.name + ' ' + text});
 }
 
-/// Compaction leaves no trace of a tombstone, so only the time since the last run can tell.
+/// Reports that the target may have missed tombstones. Compaction removes them without a trace, so the only evidence is
+/// that the last page is older than the source's delete.retention.ms.
 void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& source) {
   const bool continues = std::ranges::any_of(
       topic.partitions, [](const auto& each) { return each.second.page.records > 0 && lag_of(each.second) > 0; });
@@ -187,8 +191,8 @@ void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& so
         "may keep keys that were deleted since the last copy, which is older than the source's delete.retention.ms");
 }
 
-/// `queries` ask for the first record of each partition whose timestamp is too far ahead for the target. It may no
-/// longer be when the copy reaches it.
+/// Warns about records whose timestamps are too far in the future for the target. `queries` look up the first such
+/// record of each partition. This is no error, because the timestamp may be acceptable by the time the copy reaches it.
 void check_future_records(copy_job& job, const std::vector<assignment>& queries) {
   if (queries.empty()) return;
   partition_spans spans;
@@ -197,7 +201,7 @@ void check_future_records(copy_job& job, const std::vector<assignment>& queries)
     if (!each.failure && each.offset >= part.page.next && each.offset < part.likely_end)
       spans[{each.topic, each.partition}] = {each.offset, each.offset + 1};
   }
-  // The lookup also finds aborted records.
+  // ListOffsets also finds aborted records, so fetch each record to see whether it is committed.
   for (const auto& [where, offset] : job.source.first_records(spans)) {
     topic_copy& topic = job.topics.at(where.topic);
     topic.found.push_back({finding::needs::nothing,
@@ -212,7 +216,7 @@ std::size_t fewest_replicas(const topic_description& topic) {
   return fewest;
 }
 
-/// For a target that exists.
+/// Warns if the target, which must exist, has weaker settings or fewer replicas than the source.
 void compare_durability(copy_job& job, const topic_copy& topic, const topic_settings& source,
                         const topic_settings& target) {
   for (const std::string& text : weaker_settings(source, target)) job.warn_about_target(topic, text);
@@ -241,7 +245,7 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
   std::erase_if(existing, [](const topic_copy* topic) { return topic->target.partitions.empty(); });
   const auto sources = configs_by_topic(job, job.source, topics);
   const auto targets = configs_by_topic(job, job.target, existing);
-  error ignored;  // not every user may ask
+  error ignored;  // the user may lack the permission to list reassignments
   const std::vector<reassignment> moves =
       existing.size() < topics.size() ? job.source.admin->list_reassignments({}, ignored) : std::vector<reassignment>();
   for (topic_copy* topic : topics) {
@@ -286,7 +290,8 @@ void create_targets(copy_job& job, const topic_list& topics) {
     if (!outcomes[index]) notice("created topic " + missing[index]->target.name);
     end_unless_created(job, *missing[index], outcomes[index]);
   }
-  // Only now do brokers tell which defaults the new topics have, and a busy one may not know them yet.
+  // Brokers report a topic's default settings only once the topic exists. Retry, because a busy broker may not know the
+  // new topics yet.
   for (const auto deadline = std::chrono::steady_clock::now() + job.target.options.timeout;; job.target.pause()) {
     missing = missing_targets(topics);
     try {
@@ -315,7 +320,7 @@ void grow_targets(copy_job& job, const topic_list& topics) {
   for (std::size_t index = 0; index < wanted.size(); ++index) {
     const new_partitions& each = wanted[index];
     const error& outcome = results.at(index).failure;
-    // The request of another run may have arrived in the meantime.
+    // Another run may have added the same partitions in the meantime.
     if (outcome == broker_errc::invalid_partitions &&
         std::ssize(job.target.describe({each.topic}, &failed).at(0).partitions) == each.count)
       continue;

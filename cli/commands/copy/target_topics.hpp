@@ -12,7 +12,7 @@ namespace kafka::cli::copying {
 void check_targets(copy_job& job, schema_comparison& schemas);
 
 void create_targets(copy_job& job, const topic_list& topics);
-/// Adds the partitions that the plans need.
+/// Adds partitions to each target that lacks a planned partition, so that it has as many as its source.
 void grow_targets(copy_job& job, const topic_list& topics);
 
 }  // namespace kafka::cli::copying

@@ -12,8 +12,8 @@ topic_claims::topic_claims(copy_job& job) : job_(job) {
   for (const std::string& name : std::set<std::string>{job.options.progress_topic, default_progress_topic}) {
     if (job.options.has_own_target || name != job.options.progress_topic) opposite_.emplace_back(job.source, name);
   }
-  if (!job.options.dry_run)
-    writer_ = std::make_unique<copy_writer>(job, std::nullopt);  // it connects during the checks
+  // The writer is created this early so that it connects while the topics are checked.
+  if (!job.options.dry_run) writer_ = std::make_unique<copy_writer>(job, std::nullopt);
 }
 
 topic_claims::clock::duration topic_claims::life_sign::silence(std::int64_t last_heartbeat, clock::time_point read_at) {
@@ -52,16 +52,18 @@ void topic_claims::refuse_loops(const topic_list& topics) {
 }
 
 bool topic_claims::judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at) {
-  // A run gives up a source that was deleted.
+  // If the target does not exist, a run in the other direction has lost its source, and gives the topic up.
   if (!job_.options.follows && (topic.target.partitions.empty() || topic.to_create)) return true;
   const std::string back = copy_name(job_.target.description.cluster_id, topic.target.name, topic.source.name);
   for (const run_claim& claim : claims_in(progress, back, topic)) {
+    // Records loop only if the other run is still copying, and at least one of the two runs has --follow.
     if (claim.has_ended || claim.run == job_.run || !(claim.follows || job_.options.follows)) continue;
     const std::string loop =
         "another run copies " + topic.target.name + " in the other direction, so records would loop; stop it";
     life_sign& sign = opposite_runs_[claim.run];
     if (!claim.has_heartbeat) {
-      // 0.7.0 shows no sign of life. A loop with a run that does not follow ends with that run.
+      // Release 0.7.0 writes no heartbeats, so its run may be alive or dead. --force is accepted without --follow,
+      // because a loop would then end with this run.
       if (job_.options.forces && !job_.options.follows) continue;
       job_.end(topic, loop + ", or if it was killed, repeat it without --follow, or use --force without --follow here");
     } else if (sign.silence(progress.heartbeat_of(claim.run).first, read_at) < 3 * run_heartbeat::interval) {
@@ -141,7 +143,8 @@ void topic_claims::claim_new_topics() {
     heartbeat_->urgent_from = std::min(heartbeat_->urgent_from.load(), clock::now() + lease);
   job_.advance(topics, topic_stage::claimed);
 
-  // Before the claims are read again, because a follower ends its claim as soon as it sees that of this run.
+  // Warn about replaced followers before the claims are read again, because a follower ends its claim as soon as it
+  // sees this run's claim.
   const auto is_following = [](const run_claim& claim) { return claim.follows && !claim.has_ended; };
   std::vector<std::string> names;
   for (topic_copy* topic : topics) {
@@ -175,15 +178,17 @@ void topic_claims::renew(clock::duration age_max) {
   if (!*job_.uses_transactions && clock::now() - verified_at_ > age_max) verify();
 }
 
-/// A run of 0.6.0 has an id for each topic, and starts its producer before it reads the progress. So it either has
-/// that id by now, or fails at the claim.
+/// The transactional ids that runs of release 0.6.0 may be using. Such a run writes no claim, has one id for each
+/// topic, and starts its producer before it reads the progress. So it either has its id by now and can be fenced, or
+/// fails when it reads this run's claim.
 std::set<std::string> topic_claims::ids_of_older_release() {
   std::set<std::string> ids;
   for (const topic_copy* topic : job_.in_stage(topic_stage::claimed)) {
     std::int64_t version = 0;
     for (const auto& [number, part] : topic->partitions)
       version = std::max(version, part.stored ? part.stored->version : 0);
-    // Without a sign of transactions, the cluster may have no coordinator to ask.
+    // Fence if the last page is from 0.6.0. If there is no page, fence only if this run uses transactions, because
+    // otherwise the cluster may have no transaction coordinator.
     if (version == 1 || (version == 0 && *job_.uses_transactions))
       ids.insert(job_.options.progress_topic + ':' + topic->name);
   }
@@ -192,7 +197,8 @@ std::set<std::string> topic_claims::ids_of_older_release() {
 
 void topic_claims::fence(const std::set<std::string>& ids, bool is_required) {
   if (ids.empty()) return;
-  // Fencing takes a request for each id, and creates those that do not exist. Brokers before 3.0 cannot be asked.
+  // Fencing takes a request for each id, and creates the ids that do not exist, so leave those out. Brokers before 3.0
+  // lack DescribeTransactions; all ids are fenced there.
   std::set<std::string> used = ids;
   error ignored;
   for (const transaction_description& each :
@@ -200,7 +206,7 @@ void topic_claims::fence(const std::set<std::string>& ids, bool is_required) {
     if (each.failure == broker_errc::transactional_id_not_found) used.erase(each.transactional_id);
   }
   while (!used.empty()) {
-    // Each call must end within --timeout.
+    // Fence at most 50 ids at a time, because each call must end within --timeout.
     std::vector<std::string> some;
     while (!used.empty() && some.size() < 50) some.push_back(used.extract(used.begin()).value());
     error failure;
@@ -219,14 +225,18 @@ void topic_claims::await_release() {
     if (claim.run == job_.run || claim.has_ended || claim.has_transactions) return false;
     const auto [heartbeat, is_stalled] = job_.progress.heartbeat_of(claim.run);
     life_sign& sign = signs[claim.run];
+    // Only a heartbeat that arrives after --timeout is an error. A run that has fallen silent is waited for until it
+    // counts as dead.
     if (job_.target.options.timeout_given && sign.has_changed && sign.seen_at > began + job_.target.options.timeout)
       job_.target.check({client_errc::timed_out, "an earlier run without transactions is still writing"});
-    // The second lease is for the requests that it has sent by then.
+    // The other run may write for one `lease` after it last read the claims. The second `lease` allows its last
+    // requests to reach the brokers.
     return sign.silence(heartbeat, verified_at_) <
            2 * lease + 3 * write_time_ + std::chrono::seconds(is_stalled ? 30 : 0);
   };
   for (;; verify()) {
-    release_ended();  // the run that this one waits for may wait for another topic
+    // Release ended topics while waiting. Otherwise two runs could each wait for a topic that the other has lost.
+    release_ended();
     std::ptrdiff_t writing = 0;
     for (topic_copy* topic : job_.in_stage(topic_stage::claimed))
       writing += std::ranges::count_if(claims_in(job_.progress, topic->name, *topic), may_write);
@@ -245,11 +255,13 @@ void topic_claims::release_all() {
 }
 
 void topic_claims::release(bool all) {
-  // A run that only waits for new topics must fall silent, because it may never be able to end its claims.
+  // A run without active topics must stop its heartbeats. It may never be able to end its claims, and a successor would
+  // then wait for ever.
   const bool falls_silent = heartbeat_ && (all || job_.active().empty());
   const bool has_heartbeats = falls_silent && heartbeat_->stop();
   if (falls_silent) heartbeat_.reset();
-  // The next run must still fence this one, or wait for its requests.
+  // Keep the claims while a transaction may be open or a request has no response, so that the next run still fences
+  // this run or waits for its requests.
   if (!job_.unsettled.empty()) return;
   topic_list due;
   entries records;
@@ -267,7 +279,7 @@ void topic_claims::release(bool all) {
 
 void topic_claims::write(const entries& records, std::optional<std::chrono::milliseconds> patience) {
   if (records.empty()) return;
-  // After a failure, the writer and its records are dropped.
+  // Take the writer out of `writer_`, so that an exception destroys it together with its unsent records.
   std::unique_ptr<copy_writer> writer = std::move(writer_);
   if (!writer) {
     writer = std::make_unique<copy_writer>(job_, std::nullopt);

@@ -14,42 +14,45 @@
 
 namespace kafka::cli::copying {
 
-/// Lets at most one run copy a topic, although each run shares a few transactional ids of its own among its topics.
-/// README.md describes a takeover.
+/// Ensures that at most one run copies a topic at a time. Transactional ids cannot ensure that, because each run has
+/// its own ids and uses them for all its topics. README.md describes a takeover.
 class topic_claims {
  public:
   using clock = std::chrono::steady_clock;
-  /// How old its knowledge of the claims may be when a run without transactions writes.
+  /// A run without transactions may write records only if it has read the claims within this time.
   static constexpr std::chrono::seconds lease{2};
 
   /// `job` must outlive this.
   explicit topic_claims(copy_job& job);
 
-  /// Ends the topics that a run copies in the other direction, if records would travel back and forth.
+  /// Ends each topic that another run copies in the opposite direction, if records would travel back and forth.
   void refuse_loops(const topic_list& topics);
-  /// Does so again if such a run may have taken this one for dead.
+  /// Repeats refuse_loops() if this run's heartbeats have paused for so long that a run in the opposite direction may
+  /// have considered it dead and started.
   void recheck_loops();
-  /// Sets aside the selected topics for which a claim would change nothing.
+  /// Moves the selected topics that are completely copied, and that no other run claims, to the stage `idle`. The run
+  /// writes no claim for them.
   void leave_idle();
-  /// Claims the admitted topics, and stops the runs that had them. Call it after the producers have started.
+  /// Claims the admitted topics, and stops the runs that were copying them. Call it after the producers have started.
   void take_over();
   /// Reads the claims, and ends the topics that another run has taken over.
   void verify();
-  /// The same for a run without transactions, if it was last done longer ago than this.
+  /// In a run without transactions, calls verify() if the last call was more than `age_max` ago.
   void renew(clock::duration age_max = std::chrono::milliseconds(1500));
   /// How long it took to store the claims: a few round trips.
   [[nodiscard]] clock::duration write_time() const noexcept { return write_time_; }
 
   /// Ends the claims of the topics that have ended.
   void release_ended() { release(false); }
-  /// Ends all claims, as far as the target responds at once. Never throws kafka::error.
+  /// Ends all claims of this run, but waits only briefly for the target. Never throws kafka::error.
   void release_all();
 
  private:
   using entries = std::map<std::string, std::optional<std::string>>;
-  /// Watches the heartbeat of another run. Only this run's clock counts, because those of two hosts may differ.
+  /// Watches the heartbeats of another run. Uses only this host's clock, because the clocks of two hosts may differ.
   struct life_sign {
-    /// `read_at`: when the last read of the claims began.
+    /// How long the other run has written no heartbeat. `last_heartbeat` is the offset of its latest one, and `read_at`
+    /// is when the last read of the claims began.
     [[nodiscard]] clock::duration silence(std::int64_t last_heartbeat, clock::time_point read_at);
 
     std::optional<std::int64_t> offset;
@@ -57,10 +60,11 @@ class topic_claims {
     bool has_changed = false;
   };
 
-  /// Ends the topic if they cannot be decoded.
+  /// The claims for `copy` in `progress`. If they cannot be decoded, ends `topic` and returns none.
   [[nodiscard]] std::vector<run_claim> claims_in(const progress_topic& progress, const std::string& copy,
                                                  topic_copy& topic);
-  /// Returns false if it is too early to tell.
+  /// Ends the topic if a live run copies it in the opposite direction. Returns false if it is too early to tell whether
+  /// that run is alive.
   [[nodiscard]] bool judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at);
   void claim_new_topics();
   [[nodiscard]] std::set<std::string> ids_of_older_release();
@@ -70,7 +74,8 @@ class topic_claims {
   void write(const entries& records, std::optional<std::chrono::milliseconds> patience = {});
 
   copy_job& job_;
-  /// Where a copy in the other direction has its claims, except for job.progress.
+  /// The progress topics of the source cluster in which a copy in the opposite direction may have its claims. Does not
+  /// include `job_.progress`.
   std::list<progress_topic> opposite_;
   std::map<std::string, life_sign> opposite_runs_;
   clock::time_point verified_at_;

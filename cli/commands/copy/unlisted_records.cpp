@@ -10,7 +10,8 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// After a rejected batch, later records of the source may be in the target. This many more tell them from others.
+/// After a rejected batch, the target may have copies of later source records. To distinguish those from another
+/// writer's records, a second pass reads this many additional source records.
 constexpr std::size_t look_ahead = 100'000;
 
 class tail_comparison {
@@ -22,7 +23,8 @@ class tail_comparison {
     tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
     if (tail.target_log.from > page.target_end()) {
       give_up(tail, "the target has deleted records of that run");
-      // With --append, they may all be other writers' records, and no group's offset depends on the match.
+      // With --append, compare the remaining records anyway. The deleted ones may all have been other writers', and no
+      // group's offset depends on the match.
       if (!page.is_appended) return;
     }
     entries_[{tail.topic->source.name, page.partition}].tail = &tail;
@@ -65,16 +67,16 @@ class tail_comparison {
         *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
   }
 
-  /// For a tail that cannot be compared as a whole, whose records may therefore all be copied again.
+  /// Warns that the tail cannot be compared as a whole, so that all its records may be copied again.
   void give_up(unlisted_tail& tail, const std::string& cause) {
     progress_page& page = tail.match.page;
-    // Its first offset may be a marker.
+    // A single offset after the listed records does not count as a duplicate, because it may be a transaction marker.
     if (!page.is_appended && tail.target_log.to > std::max(tail.target_log.from, page.target_end() + 1))
       page.repeats_end = tail.target_log.to;
     doubt(tail, cause);
   }
 
-  /// `tail` still has the stored page.
+  /// Warns about other writers' records that `match` has found. `tail` must still have the page from before the match.
   void warn_about_others(const unlisted_tail& tail, const tail_match& match) {
     if (match.page.others_from != tail.match.page.others_from)
       warn_about_mixing(job_, {tail.topic->target.name, match.page.partition}, match.page.others_from);
@@ -96,7 +98,8 @@ class tail_comparison {
       entry& each = entries_.at({job_.with_target(where.topic).source.name, where.partition});
       const bool has_own_time = record.timestamp_type() == timestamp_type::log_append_time;
       const bool is_own = job_.progress.is_from_run(each.tail->topic->name, record);
-      // The original of a dead letter has the same bytes as its replay, which would then be skipped.
+      // With --append, only this copy's own records are compared. A replayed dead letter has the same bytes as its
+      // original in the target, so the original would pass for the copy, and the replay would be skipped.
       if (is_own || !each.tail->match.page.is_appended) {
         each.target.push_back({.offset = record.offset(),
                                .content = hash_of(record),
@@ -127,7 +130,8 @@ class tail_comparison {
     const auto note = [&](const topic_partition& where, const record_view& record) {
       entry& each = entries_.at(where);
       const progress_page& page = each.tail->match.page;
-      // Retention may have deleted more originals since that run chose what to skip.
+      // Leave out the records that the earlier run skipped on the way back. Use its `skips_from` and not the current
+      // log start offset, because retention may have deleted more originals since.
       if (each.tail->topic->forwarded.contains(record, page.skips_from)) return true;
       if (page.time_to >= 0 && (record.timestamp() < page.time_from || record.timestamp() >= page.time_to)) {
         each.has_omitted = true;
@@ -142,7 +146,7 @@ class tail_comparison {
     job_.end(job_.source, failed);
   }
 
-  /// Retention may delete originals until they are read.
+  /// Looks up the sources' log start offsets again, because retention may have deleted originals before they were read.
   void note_deletions() {
     std::vector<topic_partition> partitions;
     partitions.reserve(entries_.size());

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Lets a copy continue exactly after a run without transactions has failed between its records and their pages.
+// Lets a copy continue without duplicates after a run without transactions has written records, but failed before
+// writing the pages that list them.
 #pragma once
 
 #include <vector>
@@ -9,15 +10,15 @@
 
 namespace kafka::cli::copying {
 
-/// A run commits after so many records, which limits the memory of the comparison.
+/// A run commits after at most this many records, which limits the memory that the next run needs to compare them.
 inline constexpr std::size_t unlisted_records_max = 1'500'000;
 
-/// A partition whose page says may_repeat, and whose target has more than the page lists.
+/// A partition whose page has `may_repeat` set, and whose target ends after the last record that the page lists.
 struct unlisted_tail {
   const topic_copy* topic = nullptr;
   offset_span source_log = {};
   offset_span target_log = {};
-  /// Begins with the stored page.
+  /// The result of the comparison. The caller initializes `match.page` with the stored page.
   tail_match match = {};
   /// Whether `match` accounts for every record. If not, a warning has said why.
   bool is_exact = true;
@@ -25,7 +26,7 @@ struct unlisted_tail {
   bool may_lack_originals = false;
 };
 
-/// Compares the ends of the targets with the sources.
+/// Compares the unlisted records at the end of each target with the source, and stores the results in `tails`.
 void find_unlisted(copy_job& job, std::vector<unlisted_tail>& tails);
 
 }  // namespace kafka::cli::copying

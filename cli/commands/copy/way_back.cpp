@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the records that were copied forward, which the way back must not return; see README.md.
+// When a topic is copied back to its original cluster, finds the records that came from there and must not be copied
+// again; see README.md.
 #include <algorithm>
 
 #include "cli/commands/copy/copy_plan.hpp"
@@ -11,7 +12,8 @@ namespace {
 /// By partition of this run's source, the last page of the copy that has written to it.
 using forward_pages = std::map<topic_partition, progress_page>;
 
-/// After a truncation, the listed offsets may belong to the application's records. The last listed one shows that.
+/// Drops the pages of partitions that were truncated after the forward copy, because their listed offsets may now hold
+/// the application's records. Such a partition is too short, or its last listed record differs from the original.
 void drop_truncated(copy_job& job, const topic_list& topics, forward_pages& pages) {
   if (pages.empty()) return;
   topic_failures unreadable;
@@ -39,7 +41,8 @@ void read_forwarded(copy_job& job, const topic_list& topics, partition_spans& ta
   const auto name_of = [&job](const topic_copy* topic) {
     return copy_name(job.target.description.cluster_id, topic->target.name, topic->source.name);
   };
-  // The open transactions of unrelated copies must not delay this one.
+  // Wait for open transactions only if the progress topic knows a forward copy of these topics. Unrelated copies must
+  // not delay this run.
   progress.read_available();
   if (!progress.is_current()) progress.read_claims();
   if (std::ranges::none_of(topics, [&](const topic_copy* topic) { return progress.knows(name_of(topic)); })) return;

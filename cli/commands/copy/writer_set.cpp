@@ -20,14 +20,16 @@ copy_writer& writer_set::writer_of(const topic_copy& topic) {
   if (job_.uses_copy_id && !writers_.contains(topic.codec)) writers_.clear();
   const auto [entry, is_new] = writers_.try_emplace(topic.codec, job_, topic.codec);
   if (is_new) {
-    // A run that has taken over a topic could not fence this producer, which had not started yet.
+    // If another run has taken over a topic, it could not fence this producer, which had not started yet. So check the
+    // claims before using the producer.
     claims_.verify();
     look_up_targets(entry->second).wait();
   }
   return entry->second;
 }
 
-/// After a failure, the sends find out which topic is the cause.
+/// Fetches the metadata of all targets in the background. Callers ignore a failure, because the sends then find out
+/// which topic has caused it.
 std::future<error> writer_set::look_up_targets(copy_writer& writer) {
   std::vector<std::string> names = names_of(job_.active(topic_stage::admitted), &topic_copy::target);
   names.push_back(job_.options.progress_topic);
@@ -38,7 +40,8 @@ std::future<error> writer_set::look_up_targets(copy_writer& writer) {
 void writer_set::start() {
   lookups_.clear();
   topics_ = job_.active(topic_stage::held);
-  if (job_.uses_copy_id) writers_.clear();  // the takeover may have fenced that id
+  // The takeover may have fenced the transactional id that this run shares with earlier runs.
+  if (job_.uses_copy_id) writers_.clear();
   for (topic_copy* topic : topics_) {
     topic->open_bytes = 0;
     topic->pages_codec.reset();
@@ -105,14 +108,16 @@ std::uint64_t writer_set::pending_bytes() const {
 
 void writer_set::flush() {
   if (writers_.size() > 1) push();
-  // On a slow link, a successor would wait long for the queued records, and one of 0.7.0 not long enough.
+  // If another run takes over a topic during the flush, drop the queued records. On a slow link, the successor would
+  // wait a long time for them, and a successor of release 0.7.0 would not wait long enough.
   bool has_lost = false;
   const auto stop_if_taken_over = [&] {
     if (has_lost) return;
     try {
       claims_.renew(std::chrono::milliseconds(500));
     } catch (const error&) {
-      return;  // the producer's own retries repeat no record, unlike those of a new one
+      // Keep flushing. This producer's retries create no duplicates, whereas a new session's producer could.
+      return;
     }
     has_lost = std::ranges::any_of(topics_, [](const topic_copy* topic) {
       return topic->stage() == topic_stage::taken_over && topic->has_open_records();
@@ -154,7 +159,7 @@ void writer_set::add_runs(const acknowledged_runs& acknowledged) {
 }
 
 void writer_set::send_pages(topic_copy& topic) {
-  // A page also tells a successor the id of its producer.
+  // Without transactions, a new producer writes even unchanged pages, because they tell a successor its producer id.
   const bool is_new_producer = std::exchange(topic.pages_codec, topic.codec) != topic.codec;
   for (auto& [number, part] : topic.partitions) {
     if (part.page == part.stored && !(is_new_producer && part.page.may_repeat)) continue;
@@ -186,7 +191,8 @@ void writer_set::commit() {
   add_runs(acknowledged);
   claims_.renew();
   for (topic_copy* topic : job_.active(topic_stage::held)) send_pages(*topic);
-  // Records without their pages would be copied again.
+  // An ended topic gets no pages, so a transaction with its records must be aborted. Otherwise the next run would copy
+  // those records again.
   const auto is_unlisted = [](const topic_copy* topic) { return topic->has_ended() && topic->has_open_records(); };
   if (*job_.uses_transactions && std::ranges::any_of(topics_, is_unlisted)) throw session_void();
   topics_ = job_.active(topic_stage::held);

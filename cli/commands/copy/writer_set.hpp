@@ -19,24 +19,27 @@ class writer_set {
   /// Ends the transactions that this run has left open. The arguments must outlive this.
   writer_set(copy_job& job, topic_claims& claims);
 
-  /// Stores the plans, so that a later run finds the same starts and knows whose records the targets have.
+  /// Writes the planned pages before the first record, so that a later run finds the same start offsets and can
+  /// recognize this run's records.
   void start();
-  /// The record must stay valid until send() or commit(). Call send() before a record of another partition. Returns
-  /// about the memory that it needs until its response.
+  /// Queues a record, which must stay valid until send() or commit(). Call send() before adding a record of another
+  /// partition. Returns roughly how many bytes the record occupies until it is acknowledged.
   std::uint64_t add(topic_copy& topic, partition_copy& part, const record_view& record);
   void send();
-  /// Sends the open batches without waiting for them.
+  /// Sends the batches that are still lingering, without waiting for the responses.
   void push();
   [[nodiscard]] std::uint64_t pending_bytes() const;
   void commit();
-  /// After the last commit, stores that all records are listed.
+  /// Call it after the last commit. Clears `may_repeat` in the stored pages, unless an earlier run's records are still
+  /// unlisted.
   void finish();
 
   /// By target topic, the size of the batches that were written.
   [[nodiscard]] std::map<std::string, std::uint64_t> written_bytes() const;
 
  private:
-  /// A topic's codec must not change while it has open records.
+  /// The writer for the topic's codec, which is started if needed. The codec must not change while the topic has
+  /// uncommitted records.
   [[nodiscard]] copy_writer& writer_of(const topic_copy& topic);
   [[nodiscard]] std::future<error> look_up_targets(copy_writer& writer);
   void flush();
@@ -47,10 +50,10 @@ class writer_set {
 
   copy_job& job_;
   topic_claims& claims_;
-  /// Includes those that have ended since the last commit.
+  /// The topics that this run holds, including those that have ended since the last commit.
   topic_list topics_;
   std::map<compression, copy_writer> writers_;
-  /// They overlap with the takeover, and start() waits for them.
+  /// The metadata lookups of the writers. They run during the takeover, and start() waits for them.
   std::vector<std::future<error>> lookups_;
   std::vector<message> unsent_;
   std::uint64_t unsent_bytes_ = 0;
