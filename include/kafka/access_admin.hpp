@@ -15,14 +15,14 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
-/// The type of resource that an ACL applies to. The values of these four enumerations match Kafka's.
+/// The type of resource that an ACL applies to. The values of this enumeration and the next three match Kafka's.
 enum class acl_resource : std::int8_t {
   unknown = 0,
   /// Only in filters: every type.
   any = 1,
   topic = 2,
   group = 3,
-  /// Has the name `kafka-cluster`.
+  /// The resource of this type is always named `kafka-cluster`.
   cluster = 4,
   transactional_id = 5,
   delegation_token = 6,
@@ -68,7 +68,7 @@ enum class acl_permission : std::int8_t { unknown = 0, any = 1, deny = 2, allow 
 [[nodiscard]] std::string_view to_string(acl_pattern value) noexcept;
 [[nodiscard]] std::string_view to_string(acl_operation value) noexcept;
 [[nodiscard]] std::string_view to_string(acl_permission value) noexcept;
-/// The inverse. Ignores case, and accepts `_` for `-`. Empty for any other word.
+/// Parses the names that to_string() returns. Ignores case, and accepts `_` for `-`. Empty for any other word.
 [[nodiscard]] std::optional<acl_resource> parse_acl_resource(std::string_view text) noexcept;
 [[nodiscard]] std::optional<acl_pattern> parse_acl_pattern(std::string_view text) noexcept;
 [[nodiscard]] std::optional<acl_operation> parse_acl_operation(std::string_view text) noexcept;
@@ -89,7 +89,7 @@ struct acl_binding {
   friend auto operator<=>(const acl_binding&, const acl_binding&) = default;
 };
 
-/// `allow User:alice from * to read topic orders`
+/// Describes the ACL, as in `allow User:alice from * to read topic orders`.
 [[nodiscard]] std::string to_string(const acl_binding& value);
 
 /// Selects ACLs. The defaults select all.
@@ -130,7 +130,7 @@ struct scram_user {
   };
   std::string name{};
   std::vector<credential> credentials{};
-  /// resource_not_found, ...
+  /// Why the user could not be described, such as resource_not_found.
   error failure{};
 };
 

@@ -69,7 +69,7 @@ class acquired_record : public record_view {
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;
-  bool is_in_loop_ = false;  // a loop and a poll may hold parts of one lease
+  bool is_in_loop_ = false;  // per record, because a loop and a poll may hold records of the same lease
 };
 
 /// The result of one poll; owns the fetched buffers. Destroying it releases every unacknowledged record. It may be
@@ -88,7 +88,8 @@ class acquired_records {
     using difference_type = std::ptrdiff_t;
     using iterator_concept = std::input_iterator_tag;
 
-    /// The reference is valid as long as the records are. It binds wherever a returned value would.
+    /// The reference is valid as long as the acquired_records are. It is an rvalue reference, so that it binds wherever
+    /// a returned value would.
     acquired_record&& operator*() const noexcept { return static_cast<acquired_record&&>(*at_); }
     iterator& operator++() noexcept {
       ++at_;
@@ -134,7 +135,7 @@ struct decided_range {
   std::int64_t last_offset = 0;
   kafka::decision decision = kafka::decision::accept;
   /// No error: the broker has confirmed the acknowledgement. Otherwise the records count as released, unless the
-  /// outcome is `unknown`, in which case the broker may still have applied it.
+  /// outcome is `unknown`, in which case the broker may still have applied the acknowledgement.
   error failure = {};
 
   [[nodiscard]] std::uint64_t size() const noexcept {

@@ -13,7 +13,7 @@
 #include <kafka/language.hpp>
 
 // KAFKA_ABI_IF(MACRO, TEXT): TEXT if MACRO is defined as nothing or as a usual value of a switch, otherwise "". Asio
-// only asks whether a macro is defined, so 0 counts too.
+// only checks whether a macro is defined, so 0 counts too.
 #define KAFKA_ABI_IF(macro, text) KAFKA_ABI_CHOOSE(macro, text)
 #define KAFKA_ABI_CHOOSE(value, text) KAFKA_ABI_SECOND(KAFKA_ABI_COMMA_##value text, "", )
 // MSVC's traditional preprocessor splits __VA_ARGS__ into arguments only when it scans them again.
@@ -33,7 +33,8 @@
 #if defined(BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE) && BOOST_ASIO_RECYCLING_ALLOCATOR_CACHE_SIZE != 2
 #define KAFKA_ABI_CACHE_SIZE 1
 #endif
-// The default differs between systems, and so does the kind of thread-local state.
+// Whether Asio uses the compiler's thread-local keyword differs between systems, and determines how it stores
+// thread-local state.
 #ifndef BOOST_ASIO_HAS_THREAD_KEYWORD_EXTENSION
 #define KAFKA_ABI_THREAD_KEYS 1
 #endif

@@ -48,7 +48,7 @@ class async_client {
 
   /// The schema if it is in the cache, or else null. Call it before async_by_id, to avoid an operation for each record.
   [[nodiscard]] schema_ptr cached(const schema_id& id) const;
-  /// The same for async_by_id_in.
+  /// Like cached(), for the schemas that async_by_id_in has looked up.
   [[nodiscard]] schema_ptr cached_in(std::string_view subject, const schema_id& id) const;
 
   template <class Token = boost::asio::use_awaitable_t<>>

@@ -21,8 +21,8 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
-/// The asynchronous version of kafka::share_consumer. The executor sends acknowledgements and renews locks, so a
-/// handler that blocks its only thread for longer than a lock lasts loses its records.
+/// The asynchronous version of kafka::share_consumer. The executor sends acknowledgements and renews locks, so if a
+/// handler blocks the executor's only thread for longer than the lock duration, the locks of the records expire.
 class share_consumer {
  public:
   using executor_type = boost::asio::any_io_executor;
@@ -33,7 +33,8 @@ class share_consumer {
   struct run_options {
     /// How many handlers may be in progress at a time; at least 1.
     std::size_t concurrency = 1;
-    /// As in kafka::share_consumer::run. If it throws, the loop ends with that error, or with handler_failed.
+    /// Receives errors as in kafka::share_consumer::run. If it throws, the loop ends with the thrown kafka::error, or
+    /// with handler_failed for any other exception.
     error_handler on_error = {};
   };
 
@@ -79,9 +80,10 @@ class share_consumer {
     return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// Until its handler runs or it is cancelled, another poll fails with invalid_state. With `failure`, it also reports
-  /// failed acknowledgements and problems that may resolve themselves. A cancelled poll leaves its records to the next
-  /// one; if the consumer is closed by then, its handler receives them.
+  /// Polls for records. Until this poll's completion handler runs or the poll is cancelled, another poll fails with
+  /// invalid_state. The overload with `failure` also reports failed acknowledgements and problems that may resolve
+  /// themselves. A cancelled poll leaves its records to the next poll; if the consumer is closed by then, the cancelled
+  /// poll's handler receives them.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_poll(std::chrono::milliseconds timeout = (std::chrono::milliseconds::max)(), Token&& token = {}) {
     return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);
@@ -96,7 +98,8 @@ class share_consumer {
   }
 
   /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for acknowledgements, retries
-  /// and stopping. The handlers and `on_error` run on one strand of the client's executor. It counts as a waiting poll.
+  /// and stopping. The handlers and `on_error` run on one strand of the client's executor. While the loop runs, a poll
+  /// or another loop fails with invalid_state.
   ///
   /// Completes after all handlers have ended: without an error after stop(), with operation_aborted if it was
   /// cancelled, with closed if the consumer was closed or destroyed. Like stop(), partial and total cancellation let
@@ -132,7 +135,8 @@ class share_consumer {
     return async_flush(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
   }
 
-  /// A waiting poll ends with closed. After a terminal cancellation, the consumer ends as in its destructor.
+  /// Closes the consumer. A waiting poll fails with client_errc::closed. After a terminal cancellation of this
+  /// operation, closing continues as it does after the destructor.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);

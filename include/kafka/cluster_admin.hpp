@@ -21,7 +21,7 @@ struct stored_replica {
   std::int64_t bytes = 0;
   /// How many records the replica lags behind the leader's high watermark.
   std::int64_t lag = 0;
-  /// It is being copied here from another directory of the broker, and will replace that one.
+  /// Whether the replica is being copied here from another directory of the broker, and will replace the replica there.
   bool is_future = false;
 
   friend bool operator==(const stored_replica&, const stored_replica&) = default;
@@ -61,9 +61,9 @@ struct cluster_features {
 /// What an update may do. The values match Kafka's.
 enum class feature_change : std::int8_t {
   upgrade = 1,
-  /// To a lower level, if no metadata is lost.
+  /// Lowers the level, but only if no metadata is lost.
   safe_downgrade = 2,
-  /// To a lower level. Metadata that it cannot hold is lost.
+  /// Lowers the level, even if metadata that the lower level cannot represent is lost.
   unsafe_downgrade = 3,
 };
 
@@ -79,7 +79,7 @@ struct feature_result {
   error failure{};
 };
 
-/// A controller, or a broker that follows them (KIP-595).
+/// A replica of the metadata log (KIP-595): a controller, or a broker that fetches the log as an observer.
 struct quorum_replica {
   std::int32_t id = -1;
   std::int64_t end_offset = -1;
@@ -100,9 +100,9 @@ struct metadata_quorum {
 
 /// Which replica an election makes the leader. The values match Kafka's.
 enum class election : std::int8_t {
-  /// The first one in the partition's list.
+  /// The first replica in the partition's replica list.
   preferred = 0,
-  /// One that is not in sync, if no other is alive. Records are lost.
+  /// An out-of-sync replica, if no in-sync replica is alive. Records can be lost.
   unclean = 1,
 };
 

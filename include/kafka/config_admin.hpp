@@ -24,7 +24,7 @@ struct config_resource {
   friend auto operator<=>(const config_resource&, const config_resource&) = default;
 };
 
-/// `topic orders`, `broker 1`.
+/// Describes the resource, as in `topic orders` or `broker 1`.
 [[nodiscard]] std::string to_string(const config_resource& value);
 
 /// Where a value comes from. The values match Kafka's.
@@ -51,7 +51,7 @@ enum class config_value_type : std::int8_t {
   int16 = 4,
   int64 = 5,
   float64 = 6,
-  /// Separated by commas.
+  /// A list whose elements are separated by commas.
   list = 7,
   class_name = 8,
   password = 9,
@@ -59,13 +59,13 @@ enum class config_value_type : std::int8_t {
 
 struct config_entry {
   std::string name{};
-  /// Empty if it is not set, or secret.
+  /// Empty if the entry has no value, or is `sensitive`.
   std::optional<std::string> value{};
   config_source source = config_source::unknown;
   bool read_only = false;
-  /// Brokers do not report the value.
+  /// Whether the value is a secret, which brokers do not report.
   bool sensitive = false;
-  /// Unknown before Kafka 2.6. Not compared.
+  /// `unknown` for brokers before Kafka 2.6. `operator==` ignores this member.
   config_value_type type = config_value_type::unknown;
 
   friend bool operator==(const config_entry& a, const config_entry& b) noexcept {

@@ -46,8 +46,8 @@ struct fake_security {
   // --- TLS
 
   fake_certificate certificate = fake_certificate::valid;
-  /// A client that has a certificate but does not use SASL is `User:` plus the certificate's subject, such as
-  /// `CN=client`.
+  /// Whether clients must present a certificate. The principal of a client that has one and does not use SASL is
+  /// `User:` plus the certificate's subject, such as `CN=client`.
   fake_client_auth client_auth = fake_client_auth::none;
 
   // --- SASL

@@ -19,7 +19,7 @@ struct fake_telemetry_subscription {
   /// Prefixes of metric names. `*` requests all metrics, and an empty list none.
   std::vector<std::string> metrics = {"*"};
   std::chrono::milliseconds interval = std::chrono::minutes(5);
-  /// Whether sums cover the time since the previous push, or since the client started.
+  /// If true, sums cover the time since the previous push. If false, they cover the time since the client started.
   bool delta_temporality = true;
   /// The preferred codec comes first. Codecs that this build lacks are not offered.
   std::vector<compression> codecs = {compression::zstd, compression::lz4, compression::gzip, compression::snappy};
@@ -47,7 +47,7 @@ struct fake_telemetry_push {
   std::string client_id = {};
   std::int32_t node = 0;
   std::chrono::steady_clock::time_point arrived = {};
-  /// The last push of a client that closes.
+  /// Whether this is the last push of a client that is closing.
   bool terminating = false;
   compression codec = compression::none;
   /// Why the push was rejected. It then has no payload and no metrics.

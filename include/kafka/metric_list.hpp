@@ -25,26 +25,28 @@ enum class metric_kind : std::uint8_t {
   summary,  ///< The count, sum, minimum and maximum of all measurements so far.
 };
 
-/// Borrows.
+/// A label of a metric. Does not own its strings.
 struct metric_label {
   std::string_view name;
   std::string_view value;
 };
 
-/// One value of a snapshot. The name, help and unit are string literals; the labels are valid during the call.
+/// One value of a snapshot. The name, help and unit are string literals; the labels are valid only during the call of
+/// the visitor.
 struct metric {
   /// Follows the conventions of Prometheus, such as `kafka_producer_records_delivered_total`.
   std::string_view name = {};
-  /// One sentence.
+  /// Describes the metric in one sentence.
   std::string_view help = {};
-  /// In the notation of OpenTelemetry: `s`, `By`, or what is counted, such as `{record}`. Empty for a value of 0 or 1.
+  /// In the notation of OpenTelemetry: `s`, `By`, or what is counted, such as `{record}`. Empty for a metric that is
+  /// always 0 or 1.
   std::string_view unit = {};
   metric_kind kind = metric_kind::gauge;
   /// `client_id`, followed by `topic`, `partition` or `node_id` where they apply.
   std::span<const metric_label> labels = {};
-  /// For a summary, the sum.
+  /// The value of a counter or gauge. For a summary, the sum of the measurements.
   double value = 0;
-  /// Only for a summary.
+  /// The number of measurements, and their minimum and maximum. Only set for a summary.
   std::uint64_t count = 0;
   double min = 0;
   double max = 0;

@@ -27,7 +27,8 @@ class protobuf_outline {
  public:
   explicit protobuf_outline(const registry::registered_schema& source) {
     read(source.schema.text);
-    // A file that only passes on another one has that file's messages. An import precedes the files that use it.
+    // A file that has no messages and one `import public` stands for the imported file, so use that file's messages.
+    // `dependencies` lists each import before the files that use it, so the loop goes backwards.
     for (auto each = source.dependencies.rbegin(); each != source.dependencies.rend(); ++each) {
       if (messages_.size() == 1 && public_imports_.size() == 1 && public_imports_[0] == each->reference.name)
         read(each->schema.text);
@@ -49,13 +50,14 @@ class protobuf_outline {
     return out.append((4 - out.size() % 4) % 4, '=');
   }
 
-  /// Replaces `name` with the full name of the message. False if there is none.
+  /// Sets `name` to the full name of the message with these message indexes. Returns false if there is no such message.
   [[nodiscard]] bool name_at(std::span<const std::int32_t> indexes, std::string& name) const {
-    // Writers disagree on whether the entry type of a map counts. As in Java, what the schema shows counts first.
+    // Serializers disagree on whether the generated entry type of a map field has a message index. As in Java, entry
+    // types first count only if the schema declares them. If that finds no message, try the other way.
     return follow(indexes, shows_entries_, name) || follow(indexes, !shows_entries_, name);
   }
 
-  /// Empty if there is no message with this full name.
+  /// The message indexes of the message with this full name. Empty if there is no such message.
   [[nodiscard]] std::vector<std::int32_t> indexes_of(std::string_view name) const {
     if (!package_.empty() && !name.starts_with(package_ + '.')) return {};
     name.remove_prefix(package_.empty() ? 0 : package_.size() + 1);
@@ -77,13 +79,13 @@ class protobuf_outline {
   struct message {
     std::string name = {};
     bool is_entry = false;
-    /// Positions in messages_.
+    /// The nested messages, as indexes into `messages_`.
     std::vector<std::size_t> nested = {};
   };
   static constexpr std::size_t file_scope = 0;
-  /// The body of an enum, a service or an option.
+  /// The scope of a block that is not a message, such as the body of an enum, a service or an option.
   static constexpr std::size_t other_scope = SIZE_MAX;
-  /// Enough for any statement that matters here.
+  /// Further tokens of a statement are dropped. The statements that this class interprets are much shorter.
   static constexpr std::size_t statement_tokens_max = 1024;
   static constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
@@ -138,7 +140,7 @@ class protobuf_outline {
     return true;
   }
 
-  /// Protobuf's parser has limited the depth.
+  /// Adds a message and its nested messages. The recursion is bounded, because Protobuf's parser limits the depth.
   void add_described(std::size_t parent, const google::protobuf::DescriptorProto& type) {
     const std::size_t added = add(parent, type.name(), type.options().map_entry());
     for (const auto& each : type.nested_type()) add_described(added, each);
@@ -189,7 +191,7 @@ class protobuf_outline {
     };
     if (text.starts_with("//")) return take(text.find('\n')).substr(0, 0);
     if (text.starts_with("/*")) return take((std::min)(text.find("*/", 2), text.size()) + 2).substr(0, 0);
-    // Bytes outside ASCII are a byte order mark.
+    // Skip white space, and bytes outside ASCII, which here can only belong to a byte order mark.
     if (text[0] <= ' ' || text[0] > '~') return take(1).substr(0, 0);
     std::size_t size = 1;
     if (text[0] == '"' || text[0] == '\'') {
@@ -204,7 +206,7 @@ class protobuf_outline {
   }
 
   std::string package_;
-  /// The first one stands for the file.
+  /// All messages of the file. The first element stands for the file itself.
   std::vector<message> messages_;
   std::vector<std::string> public_imports_;
   /// Whether the entry types of maps are messages of their own: in a descriptor, or in a text made from one.

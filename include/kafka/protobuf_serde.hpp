@@ -32,18 +32,18 @@ struct serde_config {
   /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`. deserialize
   /// needs it only to choose among schema contexts; see client::by_id_in.
   std::string subject = {};
-  /// Whether to register the file and its imports if the registry lacks them. Otherwise that is an error.
+  /// Whether to register the file and its imports if the registry lacks them. If false, a missing schema is an error.
   bool auto_register = false;
 };
 
 /// Converts between the generated message type T and keys or values. Thread-safe.
 ///
-/// The first serialize, and the first deserialize for each schema id, block while they ask the registry. They fail like
-/// the calls of registry::client, and a later call tries again. Calls throw kafka::error, or store it in their `error&`
-/// and return an empty result.
+/// The first serialize, and the first deserialize for each schema id, block while they query the registry. They fail
+/// like the calls of registry::client, and a later call tries again. Calls throw kafka::error, or store it in their
+/// `error&` and return an empty result.
 ///
-/// Rules are not run. A schema with a rule for writing, or with one that changes the data when it is read, causes
-/// client_errc::unsupported_feature.
+/// The rules of a schema's rule set (see schema_rule) are not run. A schema with a rule for writing, or with one that
+/// changes the data when it is read, causes client_errc::unsupported_feature.
 template <class T>
 class protobuf_serde {
  public:
@@ -51,9 +51,10 @@ class protobuf_serde {
   explicit protobuf_serde(client& schemas KAFKA_BORROWED, serde_config settings = {})
       : schemas_(schemas), settings_(std::move(settings)) {}
 
-  /// The schema id, the message indexes and the payload. The schema is T's file. Each import has its path as its
-  /// subject, except those below `google/protobuf/`, `google/type/` and `confluent/`, which registries have built in.
-  /// Errors: also invalid_config without a subject, and invalid_argument if a required field is not set.
+  /// Returns the schema id, the message indexes and the payload. The schema is the .proto file that defines T. Each
+  /// import has its path as its subject, except those below `google/protobuf/`, `google/type/` and `confluent/`, which
+  /// registries have built in. Errors: also invalid_config without a subject, and invalid_argument if a required field
+  /// is not set.
   [[nodiscard]] std::string serialize(const T& message, const std::stop_token& stop = {}) {
     error failure;
     std::string out = serialize(message, failure, stop);
@@ -92,7 +93,7 @@ class protobuf_serde {
     return out;
   }
 
-  /// The same for any key or value and its schema id header:
+  /// Like the overload for a record, but for any key or value and its schema id header:
   /// `deserialize(record.key(), record.headers().find(key_schema_header))`.
   [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, const std::stop_token& stop = {}) {
     error failure;
@@ -119,7 +120,7 @@ class protobuf_serde {
  private:
   using outline = kafka::client::protobuf_outline;
   using file_descriptor = google::protobuf::FileDescriptor;
-  /// Beyond this many schema ids, the outlines are made again from the client's cache.
+  /// At this many schema ids, `outlines_` is cleared. The outlines are then rebuilt from the registry client's cache.
   static constexpr std::size_t outlines_max = 1000;
 
   [[nodiscard]] error mismatch(const std::string& found) const {
@@ -136,7 +137,7 @@ class protobuf_serde {
     return schemas_.by_id_in(settings_.subject, id, failure, stop);
   }
 
-  /// Takes the message indexes from the frame.
+  /// Removes the message indexes from the frame, and returns an error unless they name T in the writer's schema.
   error check_type(frame& framed, const std::stop_token& stop) {
     std::unique_lock lock(mutex_);
     auto known = outlines_.find(framed.id);
@@ -161,7 +162,7 @@ class protobuf_serde {
     return found_name_ == name_ ? error() : mismatch(found_name_ + " of schema " + framed.id.str());
   }
 
-  /// What precedes each payload.
+  /// The bytes that precede each payload: the schema id and the message indexes. Cached after the first success.
   std::string prefix(error& failure, const std::stop_token& stop) {
     if (const std::lock_guard lock(mutex_); !prefix_.empty()) return prefix_;
     if (settings_.subject.empty()) {
@@ -170,7 +171,8 @@ class protobuf_serde {
     }
     std::map<const file_descriptor*, std::int32_t> versions;
     schema_ptr own = resolve(*T::descriptor()->file(), settings_.subject, versions, failure, stop);
-    // Readers count the messages in the schema as the registry returns it, and it may have rewritten ours.
+    // Compute the message indexes from the schema as the registry returns it, because deserializers use that text, and
+    // the registry may have rewritten the schema that was sent.
     if (own) own = by_id({own->id}, failure, stop);
     if (!own) return {};
     if (const auto rule = std::ranges::find(own->rules, true, &schema_rule::applies_to_writing);
@@ -189,7 +191,8 @@ class protobuf_serde {
     return prefix_ = out;
   }
 
-  /// Finds or registers the file after its imports. `versions` has the imports that are done.
+  /// Finds or registers the file after its imports. `versions` has the versions of the imports that are already
+  /// resolved.
   schema_ptr resolve(const file_descriptor& file, const std::string& subject,
                      std::map<const file_descriptor*, std::int32_t>& versions, error& failure,
                      const std::stop_token& stop) {
@@ -219,7 +222,7 @@ class protobuf_serde {
   const serde_config settings_;
   const std::string name_{T::descriptor()->full_name()};
 
-  /// Guards the members below. It is not held while the registry is asked.
+  /// Guards the members below. It is not held during requests to the registry.
   std::mutex mutex_;
   std::string prefix_;
   std::map<schema_id, outline> outlines_;

@@ -77,9 +77,9 @@ struct resolved_reference {
 /// A rule of a schema's rule set, which Confluent's serializers run for each record. This library runs no rules.
 struct schema_rule {
   std::string name = {};
-  /// What runs it, such as `ENCRYPT` or `CEL`.
+  /// The kind of executor that runs the rule, such as `ENCRYPT` or `CEL`.
   std::string type = {};
-  /// Whether it only checks the data. Otherwise it changes the data.
+  /// True if the rule only checks the data, and false if it changes the data.
   bool is_condition = false;
   bool applies_to_writing = false;
   bool applies_to_reading = false;
@@ -94,15 +94,15 @@ struct registered_schema {
   std::string subject = {};
   std::int32_t version = -1;
   registry::schema schema = {};
-  /// All direct and indirect references, once per name; in JSON Schema, once per name, subject and version. Each comes
-  /// after those that it uses.
+  /// All direct and indirect references, once per name; in JSON Schema, once per name, subject and version. Each schema
+  /// comes after the schemas that it references.
   std::vector<resolved_reference> dependencies = {};
   /// The domain and encoding rules that are enabled for clients.
   std::vector<schema_rule> rules = {};
 };
 using schema_ptr = std::shared_ptr<const registered_schema>;
 
-/// For by_subject.
+/// The `version` with which client::by_subject returns the latest version of a subject.
 inline constexpr std::int32_t latest_version = -1;
 
 /// Limits for a schema and its references. Beyond them, a call fails with client_errc::limit_exceeded.
@@ -131,9 +131,9 @@ struct config {
   /// The certificates for https URLs. Only the TLS members are used.
   security_config tls = {};
 
-  /// The limit for a whole call, including its retries and references.
+  /// The timeout of a whole call, including its retries and the lookups of references.
   std::chrono::milliseconds api_timeout = std::chrono::seconds(30);
-  /// The limit for connecting, and again for one response. After it, the client tries the next URL.
+  /// The timeout for connecting, and separately for each response. When it expires, the client tries the next URL.
   std::chrono::milliseconds request_timeout = std::chrono::seconds(10);
   /// The backoff after all URLs have failed. Each round doubles it, up to the maximum.
   std::chrono::milliseconds retry_backoff = std::chrono::milliseconds(100);
@@ -153,8 +153,8 @@ struct config {
 /// Errors: invalid_config, which names the key. The configuration is then unchanged.
 error set_properties(config& to, const std::vector<property>& properties);
 
-/// The same for a file that kafka::load_properties can read, followed by the properties in `options.winning`. Errors:
-/// also invalid_argument if the file cannot be read.
+/// Like set_properties, with the properties of a file that kafka::load_properties can read, followed by those in
+/// `options.winning`. Errors: also invalid_argument if the file cannot be read.
 error load_properties(const std::string& path, config& to, const load_options& options = {});
 
 /// A blocking client with one thread of its own. Thread-safe.
@@ -172,8 +172,8 @@ class client {
   client& operator=(client&&) noexcept;
   ~client();
 
-  /// The registry is asked once for each id, even by concurrent calls. A cached schema is returned without allocating
-  /// memory or switching threads.
+  /// Returns the schema with this id. Each id is requested only once, even by concurrent calls. A cached schema is
+  /// returned without allocating memory or switching threads.
   [[nodiscard]] schema_ptr by_id(const schema_id& id, const std::stop_token& stop = {});
   [[nodiscard]] schema_ptr by_id(const schema_id& id, error& failure, const std::stop_token& stop = {});
 
@@ -184,7 +184,7 @@ class client {
   [[nodiscard]] schema_ptr by_id_in(std::string_view subject, const schema_id& id, error& failure,
                                     const std::stop_token& stop = {});
 
-  /// Numbered versions are cached, but the latest version is not.
+  /// Returns a version of the subject. Numbered versions are cached, but the latest version is not.
   [[nodiscard]] schema_ptr by_subject(std::string subject, std::int32_t version = latest_version,
                                       const std::stop_token& stop = {});
   [[nodiscard]] schema_ptr by_subject(std::string subject, std::int32_t version, error& failure,
@@ -194,16 +194,16 @@ class client {
   [[nodiscard]] schema_ptr find(std::string subject, schema wanted, const std::stop_token& stop = {});
   [[nodiscard]] schema_ptr find(std::string subject, schema wanted, error& failure, const std::stop_token& stop = {});
 
-  /// Adds the schema as a new version of the subject, unless the subject already has it. After a timeout or a stop, it
-  /// may have been added.
+  /// Adds the schema as a new version of the subject, unless the subject already has it. After a timeout or a stop
+  /// request, the schema may still have been added.
   schema_ptr register_schema(std::string subject, schema added, const std::stop_token& stop = {});
   schema_ptr register_schema(std::string subject, schema added, error& failure, const std::stop_token& stop = {});
 
-  /// Sorted.
+  /// The names of all subjects, sorted.
   [[nodiscard]] std::vector<std::string> list_subjects(const std::stop_token& stop = {});
   [[nodiscard]] std::vector<std::string> list_subjects(error& failure, const std::stop_token& stop = {});
 
-  /// Sorted.
+  /// The version numbers of the subject, sorted.
   [[nodiscard]] std::vector<std::int32_t> list_versions(std::string subject, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<std::int32_t> list_versions(std::string subject, error& failure,
                                                         const std::stop_token& stop = {});

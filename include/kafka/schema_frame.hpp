@@ -31,14 +31,15 @@ struct schema_id {
   friend constexpr auto operator<=>(const schema_id&, const schema_id&) noexcept = default;
 };
 
-/// The record headers that can hold a schema id instead of the key or value itself. Of several, the last one counts.
+/// The record headers that can hold a schema id instead of the key or value itself. If a record has the same header
+/// several times, the last one counts.
 inline constexpr std::string_view key_schema_header = "__key_schema_id";
 inline constexpr std::string_view value_schema_header = "__value_schema_id";
 
 /// A key or value, split into its schema id and its payload. Borrows from the record.
 struct frame {
   schema_id id = {};
-  /// For Protobuf, call take_message_indexes first.
+  /// The serialized data. For Protobuf, call take_message_indexes first, which removes the indexes that may precede it.
   std::string_view payload = {};
   /// What follows the id in the header. Unset if the id was in front of the payload.
   std::optional<std::string_view> header_rest = {};

@@ -35,7 +35,7 @@ struct token_request {
 
 /// Receives a token, or the reason why there is none. After a retriable error the client retries. Any other error
 /// counts as a rejected authentication, which fails all waiting calls if no broker has accepted the client yet. Any
-/// thread may call this, once; later calls have no effect.
+/// thread may call this function. Only the first call has an effect.
 using token_answer = std::function<void(const error& why, bearer_token token)>;
 
 /// Gets tokens from the application. Called where the client does its IO, whenever a token is needed now or soon. Must
@@ -77,7 +77,7 @@ struct security_config {
   /// certificates are used. The client checks the files for changes before each connection.
   std::string ca_location = {};
   secret ca_password = {};
-  /// The same as PEM text, with any number of certificates.
+  /// Trusted certificates as PEM text, which may contain any number of them.
   std::string ca_pem = {};
   /// Whether the certificate must match the host name that the client connects to.
   bool check_host_name = true;
@@ -109,18 +109,19 @@ struct security_config {
   std::string mechanism = {};
   std::string username = {};
   secret password = {};
-  /// The setting of Java clients for the same purpose: `MODULE required name="value" ...;`.
+  /// The credentials in the format of Java's sasl.jaas.config: `MODULE required name="value" ...;`.
   secret jaas_config = {};
   /// The source of OAUTHBEARER tokens. Unset: the OpenID provider below.
   kafka::token_provider token_provider = {};
 
   // --- an OpenID provider, which issues tokens for a client id and secret
-  /// Or `file:///PATH`: a file with a token, which the client reads for each authentication.
+  /// The URL of the provider's token endpoint. With `file:///PATH`, the client instead reads the token from that file
+  /// for each authentication.
   std::string token_endpoint_url = {};
   std::string client_id = {};
   secret client_secret = {};
   std::string scope = {};
-  /// SASL extensions for such tokens: `name=value`, separated by commas.
+  /// SASL extensions for the tokens from token_endpoint_url: `name=value`, separated by commas.
   std::string extensions = {};
   /// Whether to percent-encode the id and secret before they go into the Authorization header.
   bool urlencode_header = false;
@@ -190,12 +191,12 @@ struct security_config {
 
   // --- credentials that change while the client runs
 
-  /// The source of the user name and password for PLAIN and SCRAM. If set, it replaces username and password, and those
-  /// in jaas_config.
+  /// The source of the user name and password for PLAIN and SCRAM. If set, it overrides `username`, `password` and the
+  /// credentials in jaas_config.
   kafka::credentials_provider credentials_provider = {};
-  /// How long a client that brokers had accepted retries logins that they now reject. After that, waiting records and
-  /// calls fail with authentication_failed. 0: they fail at once. Unset: each waits until its own timeout. If it is
-  /// set, polls throw that error, and it ends loops that have no `on_error`.
+  /// How long the client retries when brokers reject its authentication after having accepted it earlier. After this
+  /// time, waiting records and calls fail with authentication_failed; with 0, they fail at once. Polls then throw that
+  /// error, and loops without `on_error` end with it. Unset: each record or call waits until its own timeout.
   std::optional<std::chrono::milliseconds> rejected_login_timeout = {};
 };
 

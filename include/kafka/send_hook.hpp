@@ -38,7 +38,7 @@ class header_list {
   std::vector<std::pair<std::string, std::string>> entries_;
 };
 
-/// The outcome of one record. Borrows; valid during the call.
+/// The outcome of one record. Valid only during the call of the record_observer.
 struct record_observation {
   /// -1 if the record failed before it was in a batch.
   std::int32_t partition = -1;
@@ -51,8 +51,8 @@ struct record_observation {
 };
 
 /// Called exactly once, where the client does its IO (see producer), or inside a call that rejects or cancels the
-/// record. It comes before the record's own callback, unless an async_send is cancelled while its record is in a batch.
-/// Must not block. An exception is logged.
+/// record. The call precedes the record's own callback, unless an async_send is cancelled while its record is in a
+/// batch. Must not block. An exception is logged.
 using record_observer = std::function<void(const record_observation& outcome)>;
 
 /// Called once for each record, inside the call that sends it and on its thread, so several threads may call it at
@@ -60,8 +60,9 @@ using record_observer = std::function<void(const record_observation& outcome)>;
 /// function that receives the record's outcome, or null. If it throws, the exception is logged and the record is sent
 /// unchanged.
 ///
-/// try_send does not call it while the topic is unknown or the buffer is known to be full. If the buffer turns out
-/// to be full after the hook, the outcome is client_errc::buffer_full, and the next try_send counts as a new record.
+/// try_send does not call the hook while the topic is unknown or the buffer is known to be full. If the buffer turns
+/// out to be full after the hook, the outcome is client_errc::buffer_full, and the next try_send counts as a new
+/// record.
 using send_hook = std::function<record_observer(const message& record, header_list& added)>;
 
 }  // namespace kafka

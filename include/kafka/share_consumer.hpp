@@ -29,8 +29,8 @@ class producer;
 /// it. An IO thread sends these acknowledgements. It also renews the locks of unacknowledged records, for
 /// max_poll_interval after a poll returned them.
 ///
-/// One thread at a time may poll or run; other calls of these fail with invalid_state, as do those from the callbacks
-/// of a loop with several threads. Any thread may call everything else.
+/// Only one poll(), run() or run_parallel() may be in progress at a time; a second one fails with invalid_state. The
+/// exception is a loop with one thread, whose handler and `on_error` may poll. Any thread may call the other functions.
 class share_consumer {
  public:
   using record_handler = std::function<void(const acquired_record& record)>;
@@ -54,16 +54,17 @@ class share_consumer {
 
   /// Replaces the topics, and joins the group. Throws kafka::error (invalid_argument, closed).
   void subscribe(const std::vector<std::string>& topics);
-  /// Leaves the group. Records that polls have returned can still be acknowledged. As after subscribe(), polls still
-  /// return the records that were acquired on their last delivery.
+  /// Leaves the group. Records that polls have returned can still be acknowledged. Later polls still return already
+  /// acquired records that are on their last delivery attempt, because releasing them would skip them. The same holds
+  /// after subscribe().
   void unsubscribe() { subscribe({}); }
 
-  /// At most poll_records_max records; none after `timeout`, wakeup() or `stop`. Nothing is fetched ahead of a poll,
-  /// because each delivery uses up an attempt. Records that arrive too late for this poll, or exceed its limit, wait
-  /// two seconds for further polls, or up to 20 seconds between polls that do not wait. They are then released if that
-  /// leaves two deliveries; see consumer_config::share_delivery_count_limit.
-  /// Throws kafka::error if no records can come: closed, invalid_state without topics, or the group has permanently
-  /// rejected this member.
+  /// Returns at most poll_records_max records, or none after `timeout`, wakeup() or `stop`. Nothing is fetched ahead of
+  /// a poll, because each delivery uses up an attempt. Records that arrive too late for this poll, or exceed its limit,
+  /// are kept for further polls for two seconds, or for up to 20 seconds if the application polls without blocking.
+  /// They are then released, unless they have fewer than two deliveries left; see
+  /// consumer_config::share_delivery_count_limit. Throws kafka::error if no records can come: closed, invalid_state
+  /// without topics, or the error with which the group has permanently rejected this member.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, const std::stop_token& stop = {});
   /// Also reports failed acknowledgements and unreadable batches. Problems that may resolve themselves are reported
   /// once for as long as they last.
@@ -73,9 +74,9 @@ class share_consumer {
   /// records that are acquired only if exact_records is set.
   void set_poll_records_max(std::size_t count) noexcept;
 
-  /// Waits until all acknowledgements so far have completed. Returns those that failed since the last flush, the first
-  /// 10,000 ranges at most; before the first flush, only until 20 more connections were lost. Throws kafka::error
-  /// (timed_out, cancelled, would_deadlock).
+  /// Waits until all acknowledgements so far have completed. Returns the acknowledgements that failed since the last
+  /// flush, at most the first 10,000 ranges. Until flush() is first called, the consumer stops collecting failures once
+  /// 20 connections have been lost since the first failure. Throws kafka::error (timed_out, cancelled, would_deadlock).
   std::vector<decided_range> flush(std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                    const std::stop_token& stop = {});
   std::vector<decided_range> flush(error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
@@ -96,8 +97,8 @@ class share_consumer {
   }
   void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
            const error_handler& on_error = {});
-  /// The same on 1 to 4096 threads, including the calling thread. Each free thread takes the next record. They call
-  /// `on_error` one at a time.
+  /// Like run(), on 1 to 4096 threads, including the calling thread. Each free thread takes the next record. Only one
+  /// thread at a time calls `on_error`.
   void run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop = {},
                     const error_handler& on_error = {});
   void run_parallel(std::size_t threads, const record_handler& handler, error& failure,
@@ -114,8 +115,8 @@ class share_consumer {
   [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
-  /// Sends the acknowledgements, releases all other records, and leaves the group. Returns an error if that releases a
-  /// record on its last delivery that the application has not received, or that may need to go to the dead-letter
+  /// Sends the acknowledgements, releases all other records, and leaves the group. Returns an error if a released
+  /// record was on its last delivery, and either has not reached the application or may need to go to the dead-letter
   /// topic. Otherwise returns the first failed acknowledgement that no call has reported yet, or timed_out. The
   /// consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
@@ -132,7 +133,7 @@ struct dead_letter_options {
   std::string topic = {};
   /// The share group's id, which is written to the headers.
   std::string group = {};
-  /// A failure on this attempt or a later one is final; at most delivery_count_limit().
+  /// A record that fails on this attempt or a later one goes to the dead-letter topic. At most delivery_count_limit().
   int attempts = 0;
 };
 
@@ -142,8 +143,8 @@ struct dead_letter_options {
 ///
 /// If the write fails, its error is thrown and the record stays locked. The write is retried with backoff, without
 /// calling `handler` again. The last attempt also runs under the lock of the previous one, so that the broker has a
-/// delivery left if this member exits before the write succeeds. After a write has blocked and then failed, no write is
-/// attempted for as long as it blocked.
+/// delivery left if this member exits before the write succeeds. If a write blocks and then fails, further writes pause
+/// for as long as that write has blocked.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

@@ -52,14 +52,14 @@ enum class transaction_state : std::uint8_t {
 
 /// Kafka's names: `Ongoing`, `PrepareCommit`, ...; or `Unknown`.
 [[nodiscard]] std::string_view to_string(transaction_state state) noexcept;
-/// The inverse. Ignores case. Empty for any other word.
+/// Parses the names that to_string() returns. Ignores case. Empty for any other word.
 [[nodiscard]] std::optional<transaction_state> parse_transaction_state(std::string_view text) noexcept;
 
 /// Which transactions to list. The defaults select all.
 struct transaction_filter {
   std::vector<transaction_state> states{};
   std::vector<std::int64_t> producer_ids{};
-  /// Only those that have been open for longer. Requires Kafka 3.8 or later.
+  /// Lists only the transactions that have been open for longer than this. Requires Kafka 3.8 or later.
   std::optional<std::chrono::milliseconds> open_for{};
 };
 
@@ -91,7 +91,7 @@ struct transaction_description {
   /// The partitions that the transaction has written to, sorted.
   std::vector<topic_partition> partitions{};
   std::int32_t coordinator = -1;
-  /// transactional_id_not_found, ... The other members are then empty.
+  /// Why the id could not be described, such as transactional_id_not_found. Only `transactional_id` is meaningful then.
   error failure{};
 };
 
