@@ -36,20 +36,21 @@ namespace {
 
 using step = diagnosis_step;
 
-/// From these versions on, a request can forbid to create a topic, and ask for the authorized operations (KIP-430).
+/// The first Metadata version that can forbid the automatic creation of topics, and the first versions of Metadata and
+/// DescribeGroups that can request the authorized operations (KIP-430).
 constexpr std::int16_t creates_nothing_since = 4;
 constexpr std::int16_t topic_rights_since = 8;
 constexpr std::int16_t group_rights_since = 3;
 /// From this version of ApiVersions on, a broker checks that it is the one that the client expects (KIP-1242).
 constexpr std::int16_t checks_identity_since = 5;
-/// The last version that returns authorized operations for a group that does not exist yet, and the last with a single
-/// key.
+/// The last DescribeGroups version that returns authorized operations for a group that does not exist yet, and the last
+/// FindCoordinator version with a single key.
 constexpr std::int16_t describe_groups_last = 5;
 constexpr std::int16_t find_coordinator_last = 3;
-/// The pause before a cluster that has no coordinator yet is asked again.
+/// The backoff between requests while the group's coordinator is not available yet.
 constexpr std::chrono::milliseconds coordinator_pause{100};
-/// A peer that closes connections gets this many. That is enough for the handshake to fall back to the oldest
-/// ApiVersions, and then to ask whether the port expects a login.
+/// The most connections that are opened to a peer that keeps closing them. That is enough for the handshake to fall
+/// back to the oldest ApiVersions version, and then to test whether the port expects SASL.
 constexpr int connections_max = 8;
 
 /// Measures the time between calls of lap().
@@ -126,7 +127,7 @@ class diagnosis {
   struct entry_point {
     node server;
     std::unique_ptr<probe> connection;
-    /// Which broker it is, once identify_entry_points() has found out.
+    /// The server's node id, once identify_entry_points() has found it.
     std::optional<std::int32_t> broker_id = {};
   };
 
@@ -134,7 +135,8 @@ class diagnosis {
     return {connecting_.addresses, connecting_.proxy.address, server.host, server.port};
   }
 
-  /// Keeps the configured servers if a lookup is too slow, so that examine() reports it.
+  /// Replaces the bootstrap servers with their canonical names. Keeps the configured names if a DNS lookup times out,
+  /// so that examine() reports the problem.
   void use_canonical_names() {
     std::vector<node> servers;
     std::size_t pending = bootstrap_.size();
@@ -146,7 +148,8 @@ class diagnosis {
     if (loop_.until([&] { return pending == 0; }, after(used_.connect_timeout))) bootstrap_ = std::move(servers);
   }
 
-  /// A bootstrap server at the broker's address has passed all checks, except whether it is this broker.
+  /// Checks an advertised broker. If its address has already passed the checks as a bootstrap server, only the broker's
+  /// identity remains to be checked.
   bool examine_broker(const node& broker) {
     const std::string address = address_of(broker);
     if (const auto known = worked_.find(address); known != worked_.end() && !known->second) return false;
@@ -156,7 +159,7 @@ class diagnosis {
     return examine(broker);
   }
 
-  /// Checks one server, from the look-up of its name to what it knows of its cluster.
+  /// Checks one server, from the DNS lookup to its Metadata response. Returns whether the server works.
   bool examine(const node& server) {
     if (loop_.is_late() || proxy_rejected_login_) {
       report_({.step = step::tcp,
@@ -169,7 +172,8 @@ class diagnosis {
     contact made = reach(server);
     const net::route route = route_to(server);
     report_visit(made.visit, route);
-    // A broker does not check its identity before a login.
+    // A broker does not check the expected node id before authentication, so the handshake has verified the identity
+    // only on a connection without SASL.
     const bool works = made.is_connected() && examine_cluster(made) &&
                        (server.id < 0 || examine_identity(server, *made.connection, !connecting_.login));
     worked_.emplace(address_of(server), works);
@@ -179,7 +183,8 @@ class diagnosis {
     if (is_unreachable && made.visit.failure == client_errc::authentication_failed) proxy_rejected_login_ = true;
     if (is_unreachable && !route.is_mapped && error_parts::remedy_of(made.visit.failure) != remedy::proxy) {
       unreachable_.push_back(address_of(server));
-      // Now, because the other brokers may use up the remaining time.
+      // Identify the bootstrap servers for report_address_map() now, because the other brokers may use up the remaining
+      // time.
       if (server.id >= 0) identify_entry_points();
     }
     return works;
@@ -201,11 +206,13 @@ class diagnosis {
   }
 
   /// Whether the advertised address leads to this broker, as far as that can be found out. `was_named`: the handshake
-  /// of this connection has told the broker which one is expected.
+  /// of this connection has told the broker which node id the client expects.
   bool examine_identity(const node& broker, probe& reached, bool was_named) {
     const auto& versions = reached.conversation().greeting().versions();
     const bool can_check =
         used_.check_cluster && !cluster_id_.empty() && versions.at_least(api_key::api_versions, checks_identity_since);
+    // The address is right if the cluster has no other broker, if the broker has accepted its id in the handshake, or
+    // if it describes that id's configuration.
     if (brokers_.size() == 1 || (can_check && was_named) || identify(reached, {broker})) return true;
     server_visit visit{.server = broker};
     if (const auto other = identify(reached, brokers_); other && *other != broker.id) {
@@ -225,8 +232,8 @@ class diagnosis {
     return true;
   }
 
-  /// Which of these brokers is at the other end. Metadata does not say which broker sent it. But a broker describes
-  /// only its own configuration, and rejects that request for any other id.
+  /// Returns the id of the candidate that is at the other end of the connection. A Metadata response does not say which
+  /// broker sent it, but a broker answers DescribeConfigs only for its own id, and rejects any other id.
   std::optional<std::int32_t> identify(probe& reached, const std::vector<node>& candidates) const {
     protocol::describe_configs_request question;
     for (const node& each : candidates) {
@@ -278,7 +285,7 @@ class diagnosis {
   }
 
   /// Connects and requests metadata. Like a client, it connects again when the peer closes the connection, except
-  /// during a login: wrong logins lock accounts.
+  /// during authentication, because repeated failures can lock the account.
   contact reach(const node& server) {
     contact best;
     for (int number = 1; number <= connections_max; ++number) {
@@ -291,17 +298,20 @@ class diagnosis {
       const error why = made.visit.failed ? made.visit.failure : made.failure;
       const bool is_final = why != client_errc::connection_lost || made.visit.failed == step::login;
       if (made.visit.failed == step::api_versions && best.connection && best.is_connected()) {
-        best.failure = why;  // the handshake has tried to find out why the first request failed
+        // An earlier connection was closed at its Metadata request, and this handshake has tried to find out why.
+        best.failure = why;
       } else if (number == 1 || (why != client_errc::request_timed_out && why != client_errc::timed_out)) {
-        best = std::move(made);  // but a timeout says less than the closed connection before it
+        // Keep the latest attempt, unless it timed out: a timeout says less than the closed connection before it.
+        best = std::move(made);
       }
       if (is_final || loop_.is_late()) break;
     }
     return best;
   }
 
-  /// Connects to the server and logs in; null if its name has no address. `verifies`: the broker is asked to check its
-  /// identity after the login, too.
+  /// Connects to the server and authenticates, and records each step in `visit`. Returns null if the host name has no
+  /// address, or if the time ran out while waiting for credentials. `verifies`: the broker must also check its identity
+  /// after authentication.
   std::unique_ptr<probe> connect(server_visit& visit, bool verifies = false) {
     stopwatch watch;
     const net::route route = route_to(visit.server);
@@ -349,7 +359,9 @@ class diagnosis {
     } else if (options->login) {
       visit.done[step::login] += prepared;
     }
-    // A broker without a Kerberos principal says nothing about the others, and locks no account.
+    // After a failed authentication, the diagnosis does not authenticate with other servers, to avoid locking the
+    // account. That does not apply if this broker lacks a Kerberos principal or is not the expected broker, which says
+    // nothing about the credentials.
     const bool lacks_principal = login_.kerberos && error_parts::remedy_of(visit.failure) == remedy::host_name;
     const bool is_other_broker = visit.failure == broker_errc::rebootstrap_required;
     if (visit.failed == step::login && !lacks_principal && !is_other_broker)
@@ -357,7 +369,7 @@ class diagnosis {
     return made;
   }
 
-  /// There is nothing to log in with.
+  /// Records that authentication failed because the client could not get a token or credentials.
   void fail_login(server_visit& visit, const error& why, std::chrono::microseconds time) const {
     fail(visit, step::login, why, time);
     visit.lacks_token = supply_.tokens != nullptr;
@@ -381,7 +393,8 @@ class diagnosis {
     return std::move(*found);
   }
 
-  /// Clients request a token before they connect, since that may take some time.
+  /// Gets the token or credentials, and stores them in `options`. Like a client, does so before connecting, because a
+  /// token request may take some time.
   error prepare_login(const node& server, net::connection_options& options) {
     struct outcome {
       bool is_reported = false;
@@ -392,7 +405,7 @@ class diagnosis {
     connecting_.login({server.host, server.port}, [reported](const error& why, net::login_attempt login) {
       *reported = {true, why, std::move(login)};
     });
-    // One attempt is enough where nobody answers.
+    // If a token request times out, report that instead of waiting for its retries.
     if (!loop_.until([&] { return reported->is_reported || got_no_answer_; }) || !reported->is_reported)
       return awaited_;
     if (reported->why) return reported->why;
@@ -403,7 +416,8 @@ class diagnosis {
     return {};
   }
 
-  /// Called after each turn of the loop, so that steps are noted one by one.
+  /// Records the steps that the connection has completed. Called after each iteration of the event loop, so that each
+  /// step gets its own duration.
   static void update_progress(const probe& made, bool logs_in, server_visit& visit, stopwatch& watch) {
     const net::session& talk = made.conversation();
     const auto is_new = [&](step what) {
@@ -431,7 +445,7 @@ class diagnosis {
 
   static step unfinished(const probe& made, const server_visit& visit) {
     if (!visit.done.contains(step::tcp)) return step::tcp;
-    // With TLS 1.3, a client's certificate is refused only after the handshake.
+    // With TLS 1.3, a client's certificate is rejected only after the handshake.
     const bool is_refused = made.tls() && made.tls()->failure() == client_errc::authentication_failed;
     if (is_refused || (made.tls() && !visit.done.contains(step::tls))) return step::tls;
     return visit.done.contains(step::api_versions) ? step::login : step::api_versions;
@@ -483,7 +497,7 @@ class diagnosis {
     topic_works_ = found.verdict != verdict::failed;
   }
 
-  /// How many replicas producers with acks=all need; 0 if the broker does not tell this user.
+  /// The topic's min.insync.replicas; 0 if the broker does not report it to this user.
   std::size_t in_sync_min(probe& reached) {
     protocol::describe_configs_request question;
     question.resources.push_back({.resource_type = static_cast<std::int8_t>(config_resource::kind::topic),
@@ -501,7 +515,8 @@ class diagnosis {
     return least;
   }
 
-  /// As late as possible, because a server that dislikes the request may close the connection that other checks need.
+  /// Warns about internal topics that a small cluster cannot create. Called as late as possible, because a server that
+  /// does not accept the request may close the connection that the other checks need.
   void examine_internal_topics() {
     if (brokers_.size() >= internal_topic_replicas || std::exchange(has_examined_internal_topics_, true)) return;
     protocol::describe_configs_response answer;
@@ -523,11 +538,13 @@ class diagnosis {
     return found.verdict != verdict::failed;
   }
 
-  /// Retries, because the cluster may first have to choose the coordinator, or to load its state.
+  /// Describes the group at its coordinator. Retries, because the cluster may first have to choose the coordinator, or
+  /// to load its state.
   error ask_coordinator(protocol::describe_groups_response::group& group) {
     for (error before;;) {
       const error failed = ask_coordinator_once(group);
-      // The last attempt may have had too little time.
+      // If the last attempt failed in the client after the deadline, it may only have lacked time. The broker's
+      // previous error is then more informative.
       if (before && loop_.is_late() && failed && failed.code().category() == client_category()) return before;
       if (failed == broker_errc::coordinator_not_available) examine_internal_topics();
       const bool passes = failed == broker_errc::coordinator_not_available ||
@@ -572,15 +589,15 @@ class diagnosis {
   connection_supply supply_;
   const net::connection_options& connecting_;
   std::string bootstrap_servers_;
-  /// What a login waits for.
+  /// The token source's latest reason why there is no token yet.
   error awaited_;
   bool got_no_answer_ = false;
 
-  std::string login_failed_at_;  // address of a server
+  std::string login_failed_at_;  // address of the server at which authentication failed; empty: none
   std::map<std::string, bool> worked_;
   std::map<std::string, std::shared_ptr<net::endpoint_memory>> memories_;
   bool proxy_rejected_login_ = false;
-  std::vector<std::string> unreachable_;  // addresses that are not mapped
+  std::vector<std::string> unreachable_;  // unreachable addresses that broker.address.map does not cover
   std::vector<entry_point> entry_points_;
   bool has_identified_ = false;
   /// The connection to the first server that worked, and what that server reported.
@@ -589,7 +606,8 @@ class diagnosis {
   std::vector<node> brokers_;
   bool topic_works_ = true;
   bool has_examined_internal_topics_ = false;
-  /// Waiting will not bring one.
+  /// Whether the cluster has too few brokers to create __consumer_offsets, so that waiting for a coordinator is
+  /// useless.
   bool lacks_group_coordinator_ = false;
 };
 

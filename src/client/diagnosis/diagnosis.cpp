@@ -48,7 +48,7 @@ bool is_loopback(std::string_view host) noexcept {
   return host == "localhost" || host == "::1" || host == "[::1]" || host.starts_with("127.");
 }
 
-/// Whether a login is configured. If it is, but is not used, security.protocol was forgotten.
+/// Whether SASL credentials are configured. If they are but SASL is off, the user has forgotten security.protocol.
 bool has_credentials(const security_config& used) noexcept {
   return !used.mechanism.empty() || !used.username.empty() || !used.jaas_config.empty() || uses_kerberos(used);
 }
@@ -74,10 +74,10 @@ std::string mend_in(const std::array<mend_row, Count>& mends, remedy wanted) {
   return found == mends.end() ? "" : std::string(found->second);
 }
 
-/// What to set, if the error says which setting to look at.
+/// The advice for an error that points to a setting, which `wanted` identifies. Empty if there is no such advice.
 std::string mend_setting(remedy wanted, step failed, const node& server, const security_config& used) {
   if (wanted == remedy::protocol) {
-    // The connection got as far as the login, so only the login is too much.
+    // The connection worked up to authentication, so the TLS setting is right, but this port does not use SASL.
     if (failed == step::login) {
       return std::string("set security.protocol to ") + (has_tls(used) ? "SSL" : "PLAINTEXT") +
              ", or use a port with SASL";
@@ -161,10 +161,10 @@ std::string mend_step(step failed, const node& server, const error& why, const s
   }
 }
 
-/// The advice for a login without a token.
+/// The advice for a client that could not get a token or a Kerberos ticket.
 std::string mend_token(const error& why, const security_config& used) {
   if (uses_kerberos(used)) {
-    // These errors have their own advice, after a semicolon and a space.
+    // Kerberos errors may carry their own advice, which begins with a semicolon and a space.
     const std::string& advice = error_parts::fields_of(why).advice;
     return advice.empty() ? "check krb5.conf; KRB5_TRACE=/dev/stderr shows what the Kerberos library does"
                           : advice.substr(2);
@@ -242,7 +242,8 @@ finding explain_certificate(const std::string& subject, const server_visit::cert
   return out;
 }
 
-/// The partitions that lack a leader or, if there is none, replicas in sync.
+/// Reports the worst problem of the topic's partitions: no leader, fewer in-sync replicas than `in_sync_min`, or
+/// out-of-sync replicas.
 finding explain_partitions(const std::string& name, const protocol::metadata_response::topic& topic,
                            std::size_t in_sync_min) {
   using partition = protocol::metadata_response::partition;
@@ -266,7 +267,7 @@ finding explain_partitions(const std::string& name, const protocol::metadata_res
   };
   if (find([](const partition& each) { return each.leader_id < 0; }))
     return finding_of(verdict::failed, "no leader and cannot be read or written");
-  // Since Kafka 3.7, a partition needs no more replicas than it has.
+  // Since Kafka 3.7, brokers cap min.insync.replicas at the partition's number of replicas.
   if (find([&](const partition& each) {
         return each.isr_nodes.size() < std::min(in_sync_min, each.replica_nodes.size());
       })) {
@@ -318,7 +319,8 @@ std::string_view release_like(const protocol::api_versions& versions) {
     }
     return found;
   };
-  // The levels of metadata.version that releases support. Brokers without them are older, or not Apache's.
+  // Maps the highest supported level of metadata.version to a release. Brokers without that feature are older or not
+  // Apache Kafka, and are judged by their Metadata version below.
   constexpr std::array levels{row{1, "3.3"},  row{8, "3.4"},  row{9, "3.5"},  row{12, "3.6"},
                               row{15, "3.7"}, row{20, "3.8"}, row{21, "3.9"}, row{22, "4.0"},
                               row{26, "4.1"}, row{28, "4.2"}, row{30, "4.3"}, row{31, "4.4"}};
@@ -399,7 +401,7 @@ finding explain(const node& server, const protocol::metadata_response& cluster, 
   for (const auto& each : cluster.brokers) brokers.push_back(address_of({each.node_id, each.host, each.port}));
   finding out =
       about(step::metadata, address_of(server), verdict::ok, "cluster " + (id.empty() ? "without an id" : id));
-  // Only once, because every broker reports the same.
+  // List the brokers only for the first server, because every server reports the same ones.
   if (known_cluster.empty()) out.text += ", with brokers " + joined(brokers);
   if (brokers.empty()) {
     out.verdict = verdict::failed;

@@ -26,7 +26,7 @@ struct server_visit {
   struct certificate {
     std::string text;
     std::int64_t days_left = 0;
-    /// When it becomes valid; empty if it has.
+    /// When the certificate becomes valid. Empty if that time has passed.
     std::string valid_from = {};
   };
 
@@ -37,7 +37,7 @@ struct server_visit {
   std::vector<std::string> addresses = {};
   /// The address that accepted the connection.
   std::string address = {};
-  /// Version and cipher.
+  /// The negotiated TLS version and cipher.
   std::string tls = {};
   std::vector<certificate> certificates = {};
   protocol::api_versions versions = {};
@@ -52,7 +52,7 @@ struct server_visit {
   std::optional<diagnosis_step> failed = {};
   error failure = {};
   std::chrono::microseconds failed_after = std::chrono::microseconds(0);
-  /// The login failed for want of a token, before the server had a part in it.
+  /// Whether authentication failed because the client could not get a token, so that the server was not involved.
   bool lacks_token = false;
 };
 
@@ -85,7 +85,7 @@ struct server_visit {
 /// Why a topic or a group cannot be used.
 [[nodiscard]] finding explain_refusal(diagnosis_step what, const std::string& name, const error& why);
 
-/// The newest release of Kafka that supports these versions, such as "4.4".
+/// The Kafka release whose API versions and features match `versions`, such as "4.4".
 [[nodiscard]] std::string_view release_like(const protocol::api_versions& versions);
 
 }  // namespace kafka::client

@@ -14,7 +14,7 @@ namespace {
 
 struct internal_topic {
   std::string_view name;
-  /// What its settings begin with.
+  /// The common prefix of the broker settings for this topic.
   std::string_view prefix;
   std::string_view needed_by;
 

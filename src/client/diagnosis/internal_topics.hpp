@@ -16,17 +16,19 @@ namespace kafka::client {
 /// Kafka's default replication factor of internal topics.
 inline constexpr std::size_t internal_topic_replicas = 3;
 
-/// Asks for the settings of whichever of these brokers gets the request, and whether the topics exist. Metadata cannot
-/// be used for that, because old brokers create an internal topic that it names.
+/// Builds a request that shows whether the internal topics exist, and how the broker that receives it would create
+/// them. It names all `brokers`, because a broker describes only itself. A Metadata request would not do, because old
+/// brokers create any internal topic that it names.
 [[nodiscard]] protocol::describe_configs_request ask_about_internal_topics(const std::vector<node>& brokers);
 
 struct missing_coordinators {
-  /// One for each topic that does not exist and needs more brokers than there are.
+  /// A warning for each internal topic that does not exist and needs more brokers than the cluster has.
   std::vector<finding> warnings;
   bool of_groups = false;
 };
 
-/// Finds nothing if the user may not see the settings. `server` is the subject of the findings.
+/// Evaluates the response to ask_about_internal_topics(). Finds nothing if the user may not describe the settings.
+/// `server` is the subject of the findings.
 [[nodiscard]] missing_coordinators explain_internal_topics(const protocol::describe_configs_response& response,
                                                            std::size_t brokers, bool has_share_groups,
                                                            const std::string& server);

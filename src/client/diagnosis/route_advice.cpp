@@ -45,13 +45,13 @@ finding warn_of_unverified_entry(const std::string& subject, std::int32_t broker
 
 std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,
                                            const std::vector<unreachable_broker>& brokers) {
-  // Without blanks, so that the value is one word in a shell.
+  // Remove white space, so that the value is one word in a shell.
   std::string map;
   std::copy_if(configured.begin(), configured.end(), std::back_inserter(map), [](char c) { return c > ' '; });
   const std::size_t configured_size = map.size();
   bool has_placeholder = false;
   for (const unreachable_broker& each : brokers) {
-    // The name comes from a broker, and users paste the result into a shell.
+    // Leave out a malformed address, because it comes from a broker, and users paste the result into a shell.
     if (!parse_host_port(each.advertised.text())) continue;
     // No map can separate brokers that advertise the same address.
     const auto is_twin = [&each](const unreachable_broker& other) { return other.advertised == each.advertised; };

@@ -20,7 +20,7 @@ namespace kafka::client {
 [[nodiscard]] std::string advise_on_route(diagnosis_step failed, const error& why, const host_port& target,
                                           bool is_mapped, bool is_proxied);
 
-/// For a mapped address that leads to a broker of the right cluster, but perhaps to another one than `broker_id`.
+/// The warning for a mapped address that leads to a broker of the right cluster, but perhaps not to `broker_id`.
 [[nodiscard]] finding warn_of_unverified_entry(const std::string& subject, std::int32_t broker_id,
                                                const host_port& target);
 
@@ -28,7 +28,8 @@ struct unreachable_broker {
   host_port advertised = {};
   /// Where the same broker responded as a bootstrap server, if it did.
   std::optional<host_port> responded_at = {};
-  /// False if the time ran out first, as it does when a firewall drops the packets for the other brokers.
+  /// False if the diagnosis timed out before it reached this broker, as when a firewall drops the packets for the
+  /// brokers before it.
   bool is_checked = true;
 };
 
