@@ -9,8 +9,8 @@
 
 namespace kafka::group {
 
-/// Runs a call of this assignor, which may be the application's. Returns its exception as an error, because nobody
-/// could catch it on the strand.
+/// Runs `call`, which uses the assignor `of`. The assignor may be the application's and may throw. An exception is
+/// returned as an error, because nothing would catch it on the client's strand.
 template <class Call>
 [[nodiscard]] error call_assignor(const assignor& of, const Call& call) {
   std::string detail;

@@ -15,7 +15,7 @@ namespace kafka::group {
 /// they reach the heartbeat interval.
 class early_heartbeats {
  public:
-  /// `first_pause`: the time until the first heartbeat of a series; 0: there are no series.
+  /// `first_pause`: the time until the first heartbeat of a series; 0 disables early heartbeats.
   explicit early_heartbeats(std::chrono::milliseconds first_pause) noexcept : first_pause_(first_pause) {}
 
   /// Starts a series. In a group that never settles, each further series starts with a longer pause, so that early
@@ -29,7 +29,8 @@ class early_heartbeats {
     settled_at_ = now + settling;
     held_until_ = {};
   }
-  /// For a change that is equally likely at any time before `until`: the pauses stay short for that long.
+  /// Keeps the pauses short until `until`, for a change that is equally likely at any time before then. Has no effect
+  /// in a group that does not settle.
   void hold_until(steady_time until) noexcept {
     if (unsettled_ <= prompt_series) held_until_ = until;
   }
@@ -38,7 +39,8 @@ class early_heartbeats {
   void stop() noexcept { pause_ = {}; }
   [[nodiscard]] bool is_running() const noexcept { return pause_.count() != 0; }
 
-  /// A heartbeat has succeeded. Returns false if that was too early to show that the membership lasts.
+  /// Call it after a successful heartbeat. Returns false if the series has only just started, so that the heartbeat
+  /// does not show yet that the group has settled.
   bool on_success(steady_time now) noexcept {
     if (now < settled_at_) return false;
     unsettled_ = 0;

@@ -7,20 +7,21 @@
 
 namespace kafka::group {
 
-/// The log in which an offset or an assignment of a partition has a meaning.
+/// Identifies the cluster and the topic to which an offset or an assignment refers. A topic's name is not enough,
+/// because the topic may be recreated or the cluster replaced.
 struct log_id {
   /// See cluster_view::cluster_number.
   std::uint64_t cluster = 0;
-  /// Zero: whichever topic has the name.
+  /// The topic id. Zero: unknown, which matches any topic of that name.
   uuid topic = {};
 };
 
-/// Whether these are the ids of two topics that had the same name.
+/// Whether both topic ids are known and differ, as after a topic was recreated under the same name.
 [[nodiscard]] inline bool differ(const uuid& one, const uuid& other) noexcept {
   return !one.is_zero() && !other.is_zero() && one != other;
 }
 
-/// Whether what belongs to one log must not be fetched, sought or committed in the other.
+/// Whether these are different logs, so that an offset from one must not be used to fetch, seek or commit in the other.
 [[nodiscard]] inline bool differ(const log_id& one, const log_id& other) noexcept {
   return one.cluster != other.cluster || differ(one.topic, other.topic);
 }

@@ -12,8 +12,8 @@
 
 namespace kafka::group {
 
-/// What members of both protocols share: their state, the pauses between attempts, and the time without a poll after
-/// which a member loses all partitions.
+/// What members of the classic and the consumer group protocol (KIP-848) share: their state, the backoff between
+/// attempts, and the timeouts after which a member loses all partitions.
 class member_base : public membership {
  public:
   void polled(steady_time now) final;
@@ -35,7 +35,7 @@ class member_base : public membership {
   virtual void begin(steady_time now) = 0;
   /// Gives up all assigned partitions and reports them as lost.
   virtual void lose_all(const error& why) = 0;
-  /// The same, and joins as a member that the coordinator does not know.
+  /// Gives up all partitions like lose_all(), and then joins as a member that the coordinator does not know.
   virtual void rejoin(const error& why, steady_time now) = 0;
 
   void enter(state next, steady_time now);
@@ -53,11 +53,13 @@ class member_base : public membership {
   bool ever_polled_ = false;
   steady_time next_heartbeat_{};
   early_heartbeats early_{settings_.first_heartbeat};
-  /// See member_settings::times_own_session. Counts only while the member is stable.
+  /// When the member considers its session expired; see member_settings::times_own_session. Applies only in the state
+  /// `stable`.
   steady_time session_ends_ = never;
   steady_time retry_at_{};
   unsigned failures_ = 0;
-  /// Consecutive memberships that ended before a successful heartbeat showed that they last.
+  /// How many times in a row the member had to join again before a heartbeat had shown that its membership lasts. Sets
+  /// the backoff before the next join.
   unsigned vain_joins_ = 0;
   std::vector<membership_news> news_;
 

@@ -5,8 +5,8 @@
 
 namespace kafka::group {
 
-/// What this client itself writes into the metadata of offsets begins with this; see client/consume/processed_ranges.
-/// If a broker finds it too long, the offset is stored without it.
+/// The prefix of the offset metadata that this client writes for its own use; see client/consume/processed_ranges. If a
+/// broker rejects such metadata as too long, the offset is committed without it.
 inline constexpr std::string_view own_metadata_mark = "asio-kafka:";
 
 [[nodiscard]] constexpr bool is_own_metadata(std::string_view metadata) noexcept {

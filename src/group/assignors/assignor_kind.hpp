@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The names of the built-in assignors. Settings are validated with this, because asio_kafka::producer has no assignors.
+// The names of the built-in assignors. Settings are validated against these names and not against the assignors
+// themselves, because the library asio_kafka::producer does not contain the assignors.
 #pragma once
 
 #include <cstdint>
@@ -9,7 +10,7 @@ namespace kafka::group {
 
 enum class assignor_kind : std::uint8_t { unknown, range, round_robin, sticky, cooperative_sticky };
 
-/// Accepts the names of the protocol and those of Java's classes.
+/// Accepts an assignor's name in the group protocol, such as `range`, or the full name of its Java class.
 constexpr assignor_kind assignor_kind_of(std::string_view name) {
   constexpr std::string_view java_package = "org.apache.kafka.clients.consumer.";
   const bool is_class = name.starts_with(java_package);
