@@ -11,7 +11,7 @@
 
 namespace kafka::client {
 
-/// The open operations of one execution context.
+/// Owns the pending operations of one execution context.
 class operation_service final : public boost::asio::execution_context::service {
  public:
   // Asio finds a service by the address of this member.
@@ -55,7 +55,8 @@ class operation_service final : public boost::asio::execution_context::service {
     return open_;
   }
 
-  /// Destroying a handler may complete other operations, and begin new ones.
+  /// Destroys the handlers of all pending operations. This needs a loop, because destroying a handler may complete
+  /// other operations and begin new ones.
   void shutdown() override {
     for (auto left = all(); !left.empty(); left = all()) {
       for (const auto& operation : left) {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What all asynchronous operations are made of. Completion handlers are Asio types, so this includes Asio.
+// The building blocks of all asynchronous operations. This header includes Asio, because completion handlers are Asio
+// types.
 #pragma once
 
 #include <atomic>
@@ -33,12 +34,12 @@ class operation_service;
 /// Keeps the context of a handler's executor running.
 using handler_work = boost::asio::executor_work_guard<boost::asio::any_completion_executor>;
 
-/// What the pending operations of one client share. Type-erased executors are large, and a full buffer of small records
-/// means very many operations.
+/// The state that all pending operations of one client share, to save memory: type-erased executors are large, and a
+/// buffer that is full of small records means very many operations.
 struct operation_home {
   boost::asio::any_io_executor executor;
   std::shared_ptr<completion_order> order;
-  /// For the handlers that run on `executor`. Guarded by the operation_service.
+  /// The work guard that is shared by all handlers that run on `executor`. The mutex of operation_service guards it.
   std::weak_ptr<const handler_work> work;
 };
 
@@ -57,7 +58,7 @@ class open_operation {
   ~open_operation() = default;
 
   static void open(const std::shared_ptr<open_operation>& operation, const boost::asio::any_io_executor& executor);
-  /// Returns the client's home, and work for a handler on `of_handler`.
+  /// Returns the client's operation_home, and a work guard for `of_handler`, the executor of a completion handler.
   [[nodiscard]] static std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
       const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
       const boost::asio::any_completion_executor& of_handler);
@@ -82,7 +83,8 @@ class async_operation final : public open_operation {
  public:
   using handler = boost::asio::any_completion_handler<void(boost::system::error_code, Result...)>;
 
-  /// `failure` may be null.
+  /// Creates an operation that the client's execution context owns. Unless `failure` is null, it receives the full
+  /// error just before `done` is called.
   template <class Engine>
   [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
     const boost::asio::any_io_executor& executor = executor_of(client.running());
@@ -99,8 +101,9 @@ class async_operation final : public open_operation {
   [[nodiscard]] bool may_be_cancelled() const {
     return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
   }
-  /// Call it before anything can complete the operation. `cancel` runs where the user signals the slot, and must lead
-  /// to complete(). It must own neither the operation nor the client.
+  /// Installs `cancel` in the handler's cancellation slot. Call this before anything can complete the operation.
+  /// `cancel` runs on the thread that emits the cancellation signal, and must lead to a call of complete(). It must own
+  /// neither the operation nor the client.
   void on_cancel_with_type(std::function<void(boost::asio::cancellation_type)> cancel) {
     auto slot = boost::asio::get_associated_cancellation_slot(waiter_->done);
     if (!slot.is_connected()) return;
@@ -110,20 +113,21 @@ class async_operation final : public open_operation {
       cancel(type);
     });
   }
-  /// The same for an operation that reacts to all of `types` alike, and to no others.
+  /// Like on_cancel_with_type(), but calls `cancel` only for the cancellation types in `types`.
   void on_cancel(std::function<void()> cancel,
                  boost::asio::cancellation_type types = boost::asio::cancellation_type::all) {
     on_cancel_with_type([cancel = std::move(cancel), types](boost::asio::cancellation_type type) {
       if ((type & types) != boost::asio::cancellation_type::none) cancel();
     });
   }
-  /// Likewise before. `take_back` is asked directly before the handler gets a result without an error. If it returns
-  /// true, the handler gets operation_aborted instead.
+  /// Call this before anything can complete the operation. `take_back` is called just before the handler would get a
+  /// successful result. If `take_back` returns true, the handler gets operation_aborted instead.
   void on_result(std::function<bool(Result&...)> take_back) {
     waiter_->take_back = std::make_unique<std::function<bool(Result & ...)>>(std::move(take_back));
   }
 
-  /// False if the operation was over already; the result is then dropped. Any thread.
+  /// Posts the handler with this result. Returns false, and drops the result, if the operation has already ended.
+  /// Callable from any thread.
   bool complete(error why, Result... result) {
     const auto self = std::static_pointer_cast<async_operation>(claim());
     if (!self) return false;
@@ -139,7 +143,8 @@ class async_operation final : public open_operation {
   struct waiter {
     void deliver(error why, Result... result) {
       work.reset();
-      // Not earlier: a slot belongs to the handler's executor, where the user signals it.
+      // The slot is cleared only here, because it may be used only on the handler's executor, where the user emits the
+      // cancellation signal.
       boost::asio::get_associated_cancellation_slot(done).clear();
       if (!why && take_back && (*take_back)(result...)) {
         why = cancelled_by_user();
@@ -161,7 +166,8 @@ class async_operation final : public open_operation {
     std::unique_ptr<std::function<bool(Result&...)>> take_back;
   };
 
-  /// Runs on the client's executor. It owns the waiter, but leaves it in the operation, because moving it is expensive.
+  /// The task that is posted to the client's executor to dispatch the handler. The task owns the `waiter`, but leaves
+  /// it inside the operation, because moving a `waiter` is expensive.
   struct completion {
     completion(std::shared_ptr<async_operation> claimed, error&& failure, Result&&... values)
         : of(std::move(claimed)), why(std::move(failure)), result(std::move(values)...) {}
@@ -176,7 +182,8 @@ class async_operation final : public open_operation {
 
     void operator()() {
       if (!of->home_->order->is_next(of->number_)) return early_completion::hold(std::move(*this));
-      // Also if the dispatch throws, as it does when it runs other handlers of a strand.
+      // Lets the client's next handler proceed even if dispatch() throws, which happens when dispatch() runs other
+      // handlers of a strand and one of them throws.
       struct passing {
         std::shared_ptr<async_operation> of;
         ~passing() { of->home_->order->pass(of->number_); }
@@ -190,7 +197,8 @@ class async_operation final : public open_operation {
     }
   };
 
-  /// A completion that has overtaken an earlier one on another thread. The context owns it again while it waits.
+  /// A completion that has overtaken an earlier one on another thread. It waits for the earlier completion, and the
+  /// execution context owns it during that time.
   class early_completion final : public open_operation {
    public:
     explicit early_completion(completion&& early) : work_(early.of->home_->executor), held_(std::move(early)) {}
@@ -251,7 +259,7 @@ void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<
   call->id = begin(done, call->stop.get_token());
 }
 
-/// The async_instance_id of all clients.
+/// Implements async_instance_id for all kinds of clients.
 template <class Engine>
 void start_instance_id(const std::shared_ptr<Engine>& engine, async_operation<uuid>::handler handler,
                        std::chrono::milliseconds timeout, error* failure) {
