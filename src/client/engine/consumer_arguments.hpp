@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Checks the arguments of both consumers. Each function returns invalid_argument for values that no broker could
-// accept, or that it would take for something else: on the wire, negative numbers have special meanings.
+// Checks the arguments of a consumer's calls. Each function returns invalid_argument for values that no broker could
+// accept, or that a broker would misinterpret: on the wire, negative numbers have special meanings.
 #pragma once
 
 #include <span>
@@ -19,7 +19,7 @@ namespace kafka::client {
 [[nodiscard]] error check_partitions(std::span<const topic_partition> partitions);
 [[nodiscard]] error check_position(const topic_partition& partition, position from);
 
-/// The positions that a commit of these offsets stores.
+/// Validates `offsets`, and adds them to `out` in the form that a commit needs.
 [[nodiscard]] error positions_of(std::span<const group_offset> offsets, group::offsets::positions& out);
 
 }  // namespace kafka::client

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Commits without explicit offsets, and who learns of their failures. Each has a deadline, because the core retries
-// without a report until then. After the deadline, the core still sends the latest offsets.
+// Commits without explicit offsets, and the reporting of their failures. Each commit has a deadline, because the core
+// retries silently until then. After the deadline, the core still sends the latest offsets.
 #include <utility>
 
 #include "client/engine/consumer_engine.hpp"
@@ -9,7 +9,7 @@ namespace kafka::client {
 
 namespace {
 
-/// A loop may finish thousands of polls while one commit is retried.
+/// Limits a loop's pending commits, because the loop may finish thousands of polls while one commit is being retried.
 constexpr std::size_t open_loop_commits_max = 4;
 
 }  // namespace
@@ -83,7 +83,7 @@ void consumer_engine::commit_overdue() {
   if (due == never || after({}) < due || !overdue_at_.compare_exchange_strong(due, never)) return;
   update_progress();
   const auto guard = lock();
-  // A commit that a listener makes must be the last one.
+  // Try again after the rebalance, so that this commit cannot overwrite one that the rebalance listener makes.
   if (is_rebalancing()) return commit_by(after(std::chrono::milliseconds(100)));
   if (loop_) {
     is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
@@ -92,7 +92,8 @@ void consumer_engine::commit_overdue() {
   }
   if (!must_store(after({}))) return;
   group::offsets::positions what = partitions_.processed(partitions_.all());
-  // Only progress: the application may be done with this consumer, and another one may have committed more.
+  // Commit only new progress. The application may have stopped using this consumer, and repeating an old offset could
+  // then overwrite a higher one that another consumer has committed.
   std::erase_if(what, [this](const auto& entry) {
     const assigned_partition& one = *partitions_.find(entry.first);
     return partitions_.is_being_chosen(one) || one.at.last == position_state::event::assigned ||
@@ -118,14 +119,15 @@ void consumer_engine::commit_unassigned(const topic_partition& partition, progre
 // --- results, on the strand
 
 bool consumer_engine::is_of_rebalance(const error& failure) const {
-  // With a manual assignment, this one lasts for as long as the group has members.
+  // With a manual assignment, UNKNOWN_MEMBER_ID does not mean a rebalance: the coordinator returns it for as long as
+  // the group has members.
   if (failure == broker_errc::unknown_member_id) return !partitions_.is_chosen_by_application();
   return failure == broker_errc::illegal_generation || failure == broker_errc::rebalance_in_progress ||
          failure == broker_errc::stale_member_epoch || failure == client_errc::closed;
 }
 
 void consumer_engine::remember_for_close(const error& failure) {
-  // Offsets that timed out are still sent, so only the core knows what becomes of them.
+  // A timeout is not remembered: the core still sends those offsets, so only the core knows whether they get committed.
   if (failure && failure != client_errc::timed_out && !is_of_rebalance(failure)) commit_failure_ = failure;
 }
 
@@ -156,7 +158,7 @@ void consumer_engine::on_last_commit(const error& failure) {
     const auto guard = lock();
     if (!failure || is_of_rebalance(failure)) return;
     commit_failure_ = failure;
-    if (left_) return;  // close returns it
+    if (left_) return;  // close() returns the failure
     inbox_.add_error(failure, error_filter::all, true);
   }
   log_commit_failure(failure);

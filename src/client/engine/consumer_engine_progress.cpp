@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// How records that were read reach the application, and how loops report their progress to the table.
+// The part of consumer_engine that tracks which records the application has received and processed, and that lets loops
+// report their progress to the partition_table.
 #include <utility>
 
 #include "base/assertion.hpp"
@@ -68,7 +69,8 @@ records consumer_engine::receive(std::vector<record_chunk> polled) {
     if (!is_wanted) rewind_locked(where);
     return !is_wanted;
   });
-  records out(std::move(polled));  // first, because it may throw
+  // This may throw, so it comes before the records are marked as received.
+  records out(std::move(polled));
   partitions_.mark_received();
   return out;
 }
@@ -98,8 +100,9 @@ std::optional<std::int64_t> consumer_engine::lag_of(const topic_partition& parti
 bool consumer_engine::is_at_end(const topic_partition& partition) {
   if (lag_of(partition) != 0) return false;
   const auto guard = lock();
-  // A job that reads to the end must poll once, or it commits nothing and its next run starts at the new end. A monitor
-  // makes the same call, and must neither commit nor wait for ever.
+  // While the first position has yet to be committed, return false once. That makes a job that reads to the end call
+  // poll; otherwise the job would commit nothing, and its next run would start at the new end of the log. Later calls
+  // return true, because a lag monitor also calls this function, and must neither commit nor wait forever.
   assigned_partition* const one = partitions_.find(partition);
   const bool needs_poll = one && config_.auto_commit && one->log.first == log_state::first_commit::automatic;
   return !needs_poll || std::exchange(one->log.has_denied_end, true);

@@ -51,11 +51,13 @@ void consumer_reader::start(const core_config& settings, const consumer_rules& r
     const consumer_metrics all = metrics_.snapshot();
     const auto busy =
         std::chrono::floor<std::chrono::microseconds>(metrics_.busy_time(std::chrono::steady_clock::now()));
-    // Another thread may end a busy period with a time from before the last call.
+    // The counter must not decrease. busy_time() can, because another thread may end a busy period with a timestamp
+    // from before the previous reading.
     handling_us = std::max(handling_us, static_cast<std::uint64_t>(busy.count()));
     return application_counts{all.total.records, all.total.bytes, handling_us};
   };
-  // Batches that the user's executor opens may outlive the consumer, so releasing them must not depend on it.
+  // Batches that the user's executor is decompressing may outlive the consumer. Releasing them calls this function,
+  // which therefore must not use the consumer.
   budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
     if (const auto alive = running.lock()) alive->wake();
   });
@@ -93,7 +95,8 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
 
 void consumer_reader::fetch_from(const topic_partition& partition, const assigned_partition& moved, position to) {
   fetched_.drop(partition);
-  // The core reports a recreation again only for an offset of the old topic.
+  // drop() may have removed a topic_recreated error that no poll has returned yet. The core reports the recreation
+  // again only for an offset of the old topic, so in the other cases the error is queued again here.
   if (moved.log.recreation && !group::differ(moved.log.topic_id, moved.log.new_topic_id))
     fetched_.add_failure(partition, moved.version, moved.log.recreation);
   runtime_->post(event::position_sought{
@@ -150,8 +153,8 @@ void consumer_reader::take(actions& step) {
   for (action::replace_cluster& replaced : step.new_cluster) enter_cluster(replaced);
   for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
-  // A step follows whenever sets are dropped or no longer wanted. A poll may have been waiting for one of them.
-  // One also follows when collected records are due.
+  // A step of the core follows whenever fetched sets are dropped or no longer wanted, and when the records that are
+  // held back for poll_records_min are due. In each case a waiting poll may now be able to continue.
   if (fetched_.has_had_work() || fetched_.collects()) {
     open_ahead();
     wake_waiter();
@@ -257,6 +260,8 @@ void consumer_reader::give_notices() {
 void consumer_reader::drop_unwanted() {
   if (!budget_->is_full()) return;
   const auto guard = lock();
+  // Dropped records must be fetched again, so dropping is the last resort: polls have nothing to return, only unwanted
+  // records are queued, and the prefetch window cannot grow any more.
   if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
   for (fetch_start& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
 }
@@ -306,7 +311,8 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
   partitions_.on_returned(*where, set, out.size() > first);
   if (out.size() > first) {
     partitions_.on_read(*where, from);
-    // A callback may have sought during this poll. At the next one, the first position would be after these records.
+    // A callback may have called seek during this poll. Commit the first position now: at the next poll, these records
+    // count as processed, so the committed position would be after them.
     if (partitions_.is_being_chosen(*where)) {
       where->chosen_in = 0;
       commit_first_positions();
@@ -329,7 +335,7 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
     partitions_.renew(*where);  // later batches that are still being fetched must not be returned either
     runtime_->post(event::partition_stopped{set.partition, set.version});
   }
-  // The records that were opened before come first.
+  // If this poll already has records, it returns them, and a later poll returns the error.
   if (!out.empty()) fetched_.add_failure(partition, where->version, std::exchange(failure, {}), true);
   return failure;
 }
@@ -346,7 +352,7 @@ void consumer_reader::shut_down(std::function<void()> done, steady_time push_by)
   {
     const auto guard = lock();
     close();
-    fetched_.clear();  // batches that nobody has started to open stay closed
+    fetched_.clear();  // queued batches that no worker has started are never decompressed
   }
   stop_workers();
   nudge();

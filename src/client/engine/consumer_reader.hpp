@@ -32,9 +32,9 @@
 
 namespace kafka::client {
 
-/// Reads the partitions in its table, and sends a consumer's other requests. The strand fills the queue of fetched
-/// sets, and the polling thread empties it; the waiter's lock guards table and queue. Only one thread at a time may
-/// call this, except for what poll_waiter allows.
+/// Reads the partitions in its partition_table, and sends a consumer's other requests. The strand fills the queue of
+/// fetched sets, and the polling thread empties it. The lock of poll_waiter guards the table and the queue. Only one
+/// thread at a time may use this class, except for the functions that poll_waiter allows on any thread.
 ///
 /// A derived class decides which partitions are in the table: consumer_engine applies the group's assignments in its
 /// polls, and offering_engine offers them to the application.
@@ -47,26 +47,29 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   // --- what to read
 
-  /// Returns invalid_state without a group, or if prepare_subscription() does. Without topics, unsubscribes.
+  /// Returns invalid_state if there is no group.id, or the error of prepare_subscription(). An empty list unsubscribes.
   [[nodiscard]] error subscribe(const std::vector<std::string>& topics);
-  /// The same for a pattern. Returns invalid_argument for one that this client may have to match, but cannot.
+  /// Like subscribe(), for the topics that match a pattern. Returns invalid_argument if the pattern is empty, or if
+  /// this client may have to evaluate the pattern itself and cannot parse it. `own` replaces the built-in matcher.
   [[nodiscard]] error subscribe_matching(std::string pattern, topic_matcher own = {});
   /// Returns invalid_argument for a partition that is not assigned.
   [[nodiscard]] error seek(const topic_partition& partition, position to);
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
-  /// Of these partitions, polls return nothing for a while: their user has no room for more. Unlike paused ones, they
-  /// are no decision of the user.
+  /// While a partition is suspended, polls return none of its records. A loop suspends a partition when it has no room
+  /// for more records. This is independent of set_paused(), which is the application's decision.
   void set_suspended(const std::vector<topic_partition>& partitions, bool suspended);
 
-  // --- what is known about partitions; nothing, or 0, if they are not assigned
+  // --- the state of partitions; the result is empty or 0 for a partition that is not assigned
 
-  /// Changes whenever the user moves or pauses a partition, or selects others. For loops that pass on polled records
-  /// one after the other: then some of them may no longer be wanted.
+  /// A counter that changes after each seek, pause, resume or change of the assignment or subscription by the
+  /// application, and when partitions are lost. Loops that pass on polled records one by one then check whether the
+  /// remaining records are still wanted.
   [[nodiscard]] std::uint64_t choices() const noexcept { return partitions_.choices(); }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& partition) const {
     return locked([&] { return partitions_.change_since_poll(partition); });
   }
-  /// The next poll of its partition returns this error of the last poll again, unless the partition is moved first.
+  /// Queues an error from the last poll again, at the front, so that a later poll returns it. A seek in the error's
+  /// partition discards the error.
   void put_back(error failure);
   [[nodiscard]] std::vector<topic_partition> assignment_now() const {
     return locked([&] { return partitions_.all(); });
@@ -75,7 +78,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] std::uint64_t seek_version_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.polled_seek_version; });
   }
-  /// Where the records end that were read from the queue.
+  /// The offset after the last record that polls have taken from the queue.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.at.offset; });
   }
@@ -86,20 +89,24 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.users_topic_id(); });
   }
-  /// The same for the application, whose seeks refer to that topic from now on, except after a failover.
+  /// Like topic_of(), for a call by the application. From now on, the application's seeks are taken to refer to the
+  /// topic with the returned id, unless a failover has yet to be reported.
   [[nodiscard]] uuid tell_topic_of(const topic_partition& partition);
-  /// What the loops skip of this partition; nothing if the user has moved it since records were last polled.
+  /// The offsets after the committed offset that the group has already processed, and that loops therefore skip. Empty
+  /// if there has been a seek since records of the partition were last polled.
   [[nodiscard]] processed_ranges beyond(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) {
       return one.log.filter && one.seek_version == one.polled_seek_version ? one.log.filter->handled()
                                                                            : processed_ranges();
     });
   }
-  /// The counters, the connections and the number of assigned partitions. Any thread, without the lock.
+  /// The counters, the connections and the number of assigned partitions. Callable from any thread; the caller must not
+  /// hold the lock.
   [[nodiscard]] consumer_metrics common_metrics() const;
   /// How many fetched bytes wait to be polled.
   [[nodiscard]] std::size_t bytes_waiting() const noexcept { return budget_->used(); }
-  /// Asks the leaders. `done` is called on the strand, with the error of any partition that failed.
+  /// Sends ListOffsets requests to the leaders. `done` gets the error of any partition that failed. It runs on the
+  /// strand, unless the call ends at once or is cancelled.
   operation_id list_offsets(std::vector<assignment> queries, steady_time deadline,
                             std::function<void(error, std::vector<offset_result>)> done,
                             const std::stop_token& stop = {}) {
@@ -108,41 +115,48 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   operation_id list_offsets(std::vector<assignment> queries, bool read_committed, steady_time deadline,
                             std::function<void(error, std::vector<offset_result>)> done,
                             const std::stop_token& stop = {});
-  /// Asks a broker. `done` is called on the strand.
+  /// Requests the topic's description from a broker. `done` runs on the strand, unless the call fails at once or is
+  /// cancelled.
   operation_id describe_topic(std::string topic, steady_time deadline,
                               std::function<void(error, topic_description)> done, const std::stop_token& stop = {});
-  /// The same for only its partitions.
+  /// Like describe_topic(), but returns only the topic's partitions.
   operation_id list_partitions(std::string topic, steady_time deadline,
                                std::function<void(error, std::vector<topic_partition>)> done,
                                const std::stop_token& stop = {});
-  /// Any other query. `done` is called on the strand.
+  /// Runs an arbitrary admin operation over the consumer's connections. `done` runs on the strand, unless the call
+  /// fails at once or is cancelled.
   operation_id query(std::shared_ptr<admin_operation> what, steady_time deadline,
                      std::function<void(completed_call)> done);
-  /// Ends one of these queries, a commit or a look-up now, with `cancelled`. Its requests that have not left are not
-  /// sent. The core does not even see a call whose `stop` is requested first. Any thread.
+  /// Completes a query, a commit or an offset lookup immediately, with `cancelled`. Its unsent requests are dropped. If
+  /// the call's `stop` token is triggered before the strand gets to the call, the core never sees the call. Callable
+  /// from any thread.
   void cancel(operation_id id);
 
   // --- committed offsets
 
-  /// Commits by the assignment that the user last heard of: offsets of partitions that were lost since are refused,
-  /// even if they were assigned again. `done` is called on the strand.
+  /// Commits under the assignment that the application last saw. Offsets of partitions that were lost since then are
+  /// rejected, even if the partitions were assigned again. `done` runs on the strand, unless the call fails at once or
+  /// is cancelled.
   operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done,
                       const std::stop_token& stop = {});
   operation_id look_up(std::set<topic_partition> partitions, steady_time deadline,
                        std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop = {});
-  /// For offsets that a transaction has committed, or failed to. Any thread.
+  /// Updates the commit metrics for offsets that a transaction has committed, or failed to commit. Callable from any
+  /// thread.
   void count_commit(steady_time::duration took, bool failed) { metrics_.count_commit(took, failed); }
 
   // --- the end
 
-  /// Calls `done` on the strand, after everything that is due now. So a loss is known that no timer has noticed yet.
+  /// Calls `done` on the strand, after the core has handled all deadlines that have passed. A loss of partitions is
+  /// then known even if its timer had not fired yet.
   void catch_up(std::function<void()> done) {
     runtime_->wake();
     runtime_->call(std::move(done));
   }
-  /// No worker uses the consumer or its executor afterwards. Part of shut_down(), and of each derived destructor.
+  /// After this call, no decompression worker uses the consumer or its executor. shut_down() calls it, and so must the
+  /// destructor of each derived class.
   void stop_workers() { workers_.stop(); }
-  /// Ends everything; after that, polls fail with `closed`. `done` is called on the strand.
+  /// Stops the consumer and fails its pending calls. Later polls fail with `closed`. `done` is called on the strand.
   void shut_down(std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
@@ -152,19 +166,22 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   void take(actions& step);
 
  protected:
-  /// `helps`: a poll with nothing else to return opens batches itself that the user's executor has not started with. A
-  /// poll on a strand should wait instead.
+  /// If `helps` is set, a poll that has nothing else to return decompresses batches that no worker has started yet.
+  /// Pass false if polls run on a strand, where they should wait for the workers instead.
   consumer_reader(consumer_config config, std::shared_ptr<runtime> running, bool helps);
   ~consumer_reader() = default;
   void start(const core_config& settings, const consumer_rules& rules);
 
-  /// Handles found partitions, outages and the group's decisions; on the strand.
+  /// Handles the newly discovered partitions, outages and assignment changes that a step of the core reports. Called on
+  /// the strand.
   virtual void take_group_changes(actions& step) = 0;
-  /// Follows that in a step with fetch results. On the strand, without the lock.
+  /// Called after take_group_changes() in each step that has fetch results. Runs on the strand, without the lock.
   virtual void after_fetch() {}
-  /// With the lock held, before a poll can get new results. Returns whether a poll must follow.
+  /// Lets the derived class commit the first positions of partitions. Called with the lock held, before a poll can get
+  /// new fetch results. Returns true if first positions may be left that need a poll before they are committed.
   virtual bool commit_first_positions() { return false; }
-  /// Before the group hears of these topics, or of a pattern (none). An error prevents the subscription.
+  /// Called before a subscription is passed to the core. `topics` is empty for a pattern. An error prevents the
+  /// subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;
   virtual void unsubscribe() = 0;
   /// With the lock held: see partition_table::ownership_ids_of.
@@ -175,12 +192,14 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   }
   [[nodiscard]] bool has_ready() override;
 
-  /// Opens what a poll returns. `only_unhandled`: leaves out what the group has handled beyond its committed offsets.
-  /// `whole_batches`: the last batch is not cut at `records_max`.
+  /// Takes the records for one poll from the queue, decompressing batches if necessary. `only_unhandled` leaves out the
+  /// records after the committed offsets that the group has already processed. With `whole_batches`, the last batch is
+  /// not cut at `records_max`.
   std::vector<record_chunk> read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
                                         bool whole_batches);
-  /// With the lock held, after the table has moved this partition. Events that mirror a change of the table are posted
-  /// under its lock, so that the core sees the changes of several threads in the same order.
+  /// Drops the partition's queued records and makes the core fetch from `to`. Call it with the lock held, after the
+  /// position in the table has changed. Events that mirror a change of the table are posted under its lock, so that the
+  /// core sees the changes of several threads in the same order.
   void fetch_from(const topic_partition& partition, const assigned_partition& moved, position to);
   /// Calls consumer_config::on_position_moved and on_partition_end for what has happened since the last call.
   void give_notices();
@@ -193,17 +212,20 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
       return found ? of(*found) : std::invoke_result_t<Read, const assigned_partition&>();
     });
   }
-  /// What calls after the end return.
+  /// Returns the error `closed` if the consumer is closed, and otherwise no error.
   [[nodiscard]] error end_of_use() const;
-  /// With the lock held.
+  /// Builds the group metadata that transactions commit offsets with. Call it with the lock held.
   [[nodiscard]] group_metadata metadata_of(std::int32_t generation, std::string member_id) const;
-  /// How long a group waits for the offsets of partitions that go: for as long as storing can be expected to succeed.
+  /// How long a rebalance is delayed for the last commit of revoked partitions: only as long as that commit can be
+  /// expected to succeed.
   [[nodiscard]] std::chrono::milliseconds commit_wait_max() const {
     return std::min(config_.session_timeout, config_.max_poll_interval) / 2;
   }
-  /// Until when a member that leaves waits for its commits. The group would reject them afterwards.
+  /// The time until which a leaving member waits for its pending commits, if it must be closed at `closed_by`. The
+  /// member waits because the coordinator would reject the commits once the member has left.
   [[nodiscard]] static steady_time commits_deadline(steady_time closed_by);
-  /// Counts the commit for the metrics, and remembers `done`.
+  /// Builds the event that asks the core for a commit. On completion, the commit is counted in the metrics, and `done`
+  /// is called.
   [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, ownership_ids heard,
                                                   steady_time deadline, std::function<void(error)> done);
 
@@ -212,17 +234,17 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   const std::shared_ptr<runtime> runtime_;
   const std::shared_ptr<fetch_budget> budget_;
   codec_workers workers_;
-  /// Null: the polls open all batches.
+  /// Decompresses batches ahead of the polls. Null if the polls decompress all batches themselves.
   const std::shared_ptr<unpacker> unpacker_;
   buffer_pool pool_;
   consume_metrics metrics_;
-  /// Derived classes report to it when they pass a loss on to the application.
+  /// Derived classes call member_fence::on_loss_reported when they tell the application of lost partitions.
   member_fence fence_;
   pending_calls<completed_call> calls_;
   pending_calls<error> commits_;
   pending_calls<error, group::offsets::positions> look_ups_;
 
-  // With the lock of poll_waiter.
+  // Guarded by the lock of poll_waiter.
   partition_table partitions_;
   fetched_queue fetched_;
   /// Why offsets that no caller waits for were not committed. The next successful commit clears it.
@@ -236,35 +258,38 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// After the core's last step: fails the calls that have reached it too late.
   void fail_calls();
   void enter_cluster(action::replace_cluster& replaced);
-  /// With the lock. It stays when the member is expelled.
+  /// The most recent member id, which is kept when the member is expelled from its group. Guarded by the lock.
   std::string last_member_id_;
 
   [[nodiscard]] error join_group(event::topics_subscribed wanted);
 
-  // Strand
+  // Called on the strand
   void update_fence(const action::change_group& change);
   void take_stored(group::offsets::committed& done);
   void deliver(std::vector<fetched>&& results);
-  /// With the lock held. Whether the result gives a poll something to return.
+  /// Applies a fetch result to the table and the queue. Returns whether a poll now has something to return or report.
+  /// Call it with the lock held.
   [[nodiscard]] bool keep(fetched& result, assigned_partition& where);
 
-  // Polls
-  /// With the lock held: whether the fetched records wait for consumer_config::poll_records_min. The strand then looks
-  /// again when they are due.
+  // Used by polls
+  /// With the lock held: whether fetched records are held back until there are consumer_config::poll_records_min of
+  /// them. If so, this also schedules a wakeup of the strand for the time when they must be returned anyway.
   [[nodiscard]] bool is_collecting();
-  /// A poll has opened batches of this set, perhaps until one failed. Moves the position, and puts back what is left.
-  /// Returns the error for the poll to return; if it has records, the next poll does that. Nothing after a batch that
-  /// cannot be opened is returned until the user seeks, because continuing would silently skip its records.
-  /// The set's chunks in `out` begin at index `first`, and at offset `from`. They are removed if they are outdated.
+  /// Called after a poll has read batches of `opened`; `failure` is set if one of them could not be read. Advances the
+  /// position, and puts the rest of the set back into the queue. Returns the error that the poll must return; if the
+  /// poll already has records, the error is queued for a later poll instead. After an unreadable batch, the partition
+  /// returns nothing until the user seeks, because continuing would silently skip the batch's records. The set's chunks
+  /// in `out` begin at index `first` and at offset `from`. They are removed if the set has become outdated.
   [[nodiscard]] error finish(fetched_set&& opened, error failure, progress_mark from, std::vector<record_chunk>& out,
                              std::size_t first);
-  /// Starts to open sets ahead of the polls, as far as there is room.
+  /// Passes queued batches to the workers for decompression ahead of the polls, as far as the unpacker has room.
   void open_ahead();
-  /// If records of unwanted partitions fill the budget, nothing is fetched for the others. This drops such records;
-  /// they are fetched again when they are wanted.
+  /// If records of paused or otherwise unwanted partitions fill the prefetch budget, nothing can be fetched for the
+  /// other partitions. This function then drops those records. They are fetched again when their partitions are wanted.
   void drop_unwanted();
-  /// Commits what partition_table::admits asks for. Polls return records of these partitions again when the
-  /// coordinator has accepted or rejected it.
+  /// Commits the offsets that partition_table::admits has collected, to remove the lists of processed records from the
+  /// commit metadata. Polls return records of these partitions again once the coordinator has accepted or rejected the
+  /// commit.
   void remove_ranges(group::offsets::positions what);
 };
 

@@ -39,7 +39,7 @@ group_metadata consumer_reader::metadata_of(std::int32_t generation, std::string
   out.generation_id = generation;
   out.member_id = std::move(member_id);
   // The coordinator accepts offsets without a member id and generation from anybody. That is right for a manual
-  // assignment, but not for a member that was expelled.
+  // assignment. An expelled member keeps its last id here, so that its offsets are rejected.
   if (generation < 0) out.member_id = is_subscribed_ ? last_member_id_ : std::string();
   if (!config_.group_instance_id.empty()) out.group_instance_id = config_.group_instance_id;
   return out;
@@ -100,7 +100,8 @@ operation_id consumer_reader::query(std::shared_ptr<admin_operation> what, stead
 }
 
 operation_id consumer_reader::post_call(operation_id id, any_event call, const std::stop_token& stop) {
-  // The call is registered before this check, so either it ends here, or fail_calls() finds it.
+  // The call was registered before this check. So if the consumer closes concurrently, either the code below or
+  // fail_calls() completes the call.
   if (!is_closed()) return runtime_->post(std::move(call), stop), id;
   const auto self = shared_from_this();  // the callback may destroy the consumer
   if (const auto done = calls_.take(id)) done({id, nullptr, end_of_use()});
@@ -147,7 +148,8 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
     return out;
   });
   if (!replaced.empty() && stop.stop_possible()) {
-    // Otherwise the removal of run_parallel's progress would commit the cancelled offsets.
+    // The table has remembered these offsets, and commits them again when it removes run_parallel's progress from the
+    // commit metadata. A cancellation must restore the previous offsets, or the cancelled ones would be committed then.
     done = [this, what, replaced = std::move(replaced), done = std::move(done)](error failure) {
       if (failure == client_errc::cancelled) locked([&] { partitions_.on_commit_cancelled(what, replaced); });
       done(std::move(failure));
@@ -182,8 +184,8 @@ operation_id consumer_reader::look_up(std::set<topic_partition> partitions, stea
 }
 
 steady_time consumer_reader::commits_deadline(steady_time closed_by) {
-  // Some time stays for leaving itself, which takes one request. A group whose leader died accepts no offsets until it
-  // notices, but members may leave, and the others need not wait for them then.
+  // Reserve some time for the request that leaves the group. A group whose leader has died accepts no commits until the
+  // coordinator notices, but it does let members leave, and the rebalance then need not wait for this member.
   constexpr steady_time::duration leaving_time = std::chrono::seconds(1);
   return closed_by == never ? never : closed_by - std::min((closed_by - after({})) / 2, leaving_time);
 }
@@ -192,7 +194,8 @@ void consumer_reader::remove_ranges(group::offsets::positions what) {
   std::vector<topic_partition> waiting;
   waiting.reserve(what.size());
   for (const auto& [where, offset] : what) waiting.push_back(where);
-  // Without a deadline: a commit that has timed out is still sent, and would arrive after records were returned.
+  // This commit has no deadline, because a commit that has timed out is still sent, and would then arrive after polls
+  // have returned the records.
   commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {
     {
       const auto guard = lock();

@@ -17,13 +17,14 @@
 
 namespace kafka::client {
 
-/// A topic with its own settings and partitioner, for records with notes. Lives as long as its producer_engine.
+/// A topic with its own settings and partitioner, as librdkafka's API has them. Each of its records carries a
+/// record_note. The object lives as long as its producer_engine.
 class declared_topic {
  public:
-  /// By partition.
+  /// The queues of a topic, indexed by partition number.
   using queue_list = std::vector<accumulator::queue*>;
-  /// Chooses the partition of a record that names none; any other number than that of a partition fails the record.
-  /// Called without a lock: on the sending thread, or on the strand if the record had to wait. Must not throw.
+  /// Chooses the partition for a record that does not specify one. The record fails if the returned partition does not
+  /// exist. Called without a lock: on the sending thread, or on the strand if the record had to wait. Must not throw.
   using partitioner = std::function<std::int32_t(const message&, const record_note&, const queue_list&)>;
 
   declared_topic(std::string name, const topic_settings& settings, partitioner choose)
@@ -37,16 +38,17 @@ class declared_topic {
   }
   /// Null while the topic is not known, or has failed. Thread-safe.
   [[nodiscard]] const queue_list* known_queues() const noexcept { return known_.load(std::memory_order_acquire); }
-  /// The same, and also null while records wait, so that none overtakes them.
+  /// Like known_queues(), but also null while records of the topic are waiting, so that new records cannot overtake
+  /// them.
   [[nodiscard]] const queue_list* open_queues() const noexcept { return open_.load(std::memory_order_acquire); }
   /// Null if the record's partition does not exist. May call the partitioner.
   [[nodiscard]] accumulator::queue* queue_for(const message& record, const record_note& note,
                                               const queue_list& all) const {
     return queue_in(all, record.partition ? *record.partition : choose_(record, note, all));
   }
-  /// The error for such a record.
+  /// The error for a record for which queue_for() has returned null.
   [[nodiscard]] error unknown_partition(const queue_list& all) const;
-  /// With the engine's lock.
+  /// Why the topic accepts no records, if that is the case. Call it with the engine's lock held.
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
 
  private:
@@ -61,19 +63,20 @@ class declared_topic {
   const topic_settings settings_;
   const partitioner choose_;
 
-  // Changed with the lock of the engine.
+  // Written with the engine's lock held, and read without it.
   std::atomic<const queue_list*> known_{nullptr};
   std::atomic<const queue_list*> open_{nullptr};
 
-  // Guarded by that lock.
-  /// One for each number of partitions that the topic has had: a sender may still read an earlier one.
+  // Guarded by the engine's lock.
+  /// One list for each partition count that the topic has had. Old lists are kept, because a sending thread may still
+  /// be reading one.
   std::deque<queue_list> lists_;
-  /// Why records are not accepted: brokers reject the topic, or have denied for too long that it exists.
+  /// Why records are not accepted: brokers reject the topic, or have reported for too long that it does not exist.
   error failure_;
-  /// A record that fails for this reason has the topic looked up again, but not before this time.
+  /// A send to a topic with a `failure_` triggers a new metadata request, but not before this time.
   steady_time look_up_at_{};
   record_amount waiting_;
-  /// The run that takes the next record that has to wait; may be null.
+  /// The run (a group of waiting records) to which the next waiting record is added. May be null.
   waiting_records::record_ptr filling_;
 };
 

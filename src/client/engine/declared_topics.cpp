@@ -12,10 +12,11 @@ namespace kafka::client {
 
 namespace {
 
-/// As large as a full batch usually is, so that batches can use the buffers of runs afterwards.
+/// The size limit for a run of waiting records. It is the usual size of a full batch, so that batches can reuse the
+/// buffers of runs.
 constexpr std::size_t run_bytes_max = std::size_t{1} << 20U;
 
-/// An empty run with room for this record.
+/// Creates an empty run (a batch of waiting records without a partition) that has room for `first`.
 batch_ptr make_run(buffer_pool& pool, const std::string& topic, const message& first, std::size_t expected_bytes) {
   const std::size_t needed = protocol::batch_overhead + protocol::record_batch_writer::record_bytes_max(
                                                             first.key, first.value.size(), first.headers);
@@ -33,7 +34,8 @@ bool add_to_run(producer_batch& run, const message& record, const record_note& n
   return true;
 }
 
-/// Without memory for a copy of the record, its report has only the note.
+/// Adds a failed record to the batches in `failed`. If there is no memory to copy the record, only its note is
+/// reported.
 void add_failed(std::vector<completed_batch>& failed, buffer_pool& pool, const std::string& topic,
                 const message& record, const record_note& note, const error& why) {
   batch_ptr run;

@@ -14,11 +14,12 @@
 
 namespace kafka::client {
 
-/// The declared topics of a producer. Records that have to wait for metadata are encoded into runs, each of which has
-/// one place among the waiting records. All functions except append_run need the engine's lock.
+/// The declared topics of a producer. Records that have to wait for metadata are encoded into runs, and each run is a
+/// single entry in waiting_records. All functions except append_run need the engine's lock.
 class declared_topics {
  public:
-  /// Each metadata response renews the look-up of a topic for this long, while records wait for it.
+  /// For how long the client keeps requesting a topic's metadata. While records wait for the topic, each metadata
+  /// response starts this period again.
   static constexpr std::chrono::seconds look_up_time{3};
 
   declared_topics(const topic_routes& routes, accumulator& records, buffer_pool& pool)
@@ -27,13 +28,13 @@ class declared_topics {
   /// The first call for a name decides its settings and its partitioner.
   [[nodiscard]] declared_topic& declare(const std::string& name, const topic_settings& settings,
                                         declared_topic::partitioner&& choose);
-  /// Applies the current routes of these topics; unset: of all.
+  /// Updates the topics in `changed` from their current routes, or all declared topics if `changed` is unset.
   void follow_routes(const std::optional<std::vector<std::string>>& changed);
   /// Whether the topic has failed and should be looked up again. True at most once per look_up_time.
   [[nodiscard]] static bool take_look_up(declared_topic& topic, steady_time now);
   void describe(produce_status& out) const;
 
-  /// Copies the record into the topic's last run. If it starts a new run instead, returns that.
+  /// Copies the record into the topic's last run and returns null. If the record needs a new run, returns the new run.
   [[nodiscard]] waiting_records::record_ptr keep(declared_topic& topic, const message& record, const record_note& note,
                                                  steady_time now);
   /// Later records start another run.
@@ -42,7 +43,8 @@ class declared_topics {
   /// Appends the records of a closed run, and returns those that failed. Calls the partitioner.
   [[nodiscard]] std::vector<completed_batch> append_run(waiting_record& run, const declared_topic::queue_list& queues,
                                                         const explanation& why_refused);
-  /// The records of the run no longer wait.
+  /// Call it when the records of the run have been appended or have failed. Once the topic has no more waiting records,
+  /// sends append directly again.
   static void end_run(const waiting_record& run);
 
  private:

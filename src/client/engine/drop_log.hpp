@@ -16,7 +16,7 @@ namespace kafka::client {
 /// Summarizes the records that a producer drops: the first at once, and later ones in one line per interval. Pure.
 class drop_log {
  public:
-  /// True if due_at() has changed.
+  /// Counts a dropped record. Returns true if due_at() has changed.
   bool add(std::string_view topic, const error& why) {
     if (count_++ > 0) return false;
     first_ = "topic " + std::string(topic) + ": " + why.message();

@@ -18,37 +18,41 @@
 
 namespace kafka::client {
 
-/// Fetched batches of a partition that wait for polls, and how much of them polls have returned. Belongs to its queue,
-/// or to the polling thread that took it out: no lock is held while batches are opened.
+/// Fetched batches of a partition that wait for polls, and how much of them polls have returned. A set is owned by its
+/// queue, or by the polling thread that has taken it out, so that no lock is held while batches are opened
+/// (decompressed and prepared for reading).
 class fetched_set {
  public:
   /// `is_ahead`: compressed batches are opened by an unpacker. `due`: see fetched_queue::held_until.
   fetched_set(fetched from, std::shared_ptr<const std::string> topic, bool is_ahead, steady_time due);
 
   [[nodiscard]] const fetched& what() const noexcept { return what_; }
-  /// All its records were returned.
+  /// Whether polls have returned all records of the set.
   [[nodiscard]] bool is_over() const noexcept { return !rest_ && next_ >= what_.batches.size(); }
-  /// Whether nothing that can be fetched follows the next batch: the core has reported the failure behind it, and has
-  /// stopped the partition.
+  /// Whether the set ends with a failure, and at most one batch is left before that failure. The core has then already
+  /// stopped the partition, so no later batches will arrive.
   [[nodiscard]] bool is_stopped() const noexcept { return what_.failure && next_ + 1 >= what_.batches.size(); }
   [[nodiscard]] std::uint64_t records_waiting() const;
-  /// Where the returned records end, and the leader epoch there. No offset (-1) if there never were records.
+  /// The offset at which the next poll continues in this set, and the leader epoch there. The offset is -1 for a set
+  /// that holds only an error and no position.
   [[nodiscard]] std::pair<std::int64_t, std::int32_t> reached() const;
-  /// Whether the next batch can be returned without waiting; with `helping`, also by opening it here.
+  /// Whether the next batch can be returned without waiting for a worker. With `helping`, that includes a batch that no
+  /// worker has started, because the caller would decompress it.
   [[nodiscard]] bool is_there(bool helping) const;
-  /// Appends the records of the next batches until there are `room` of them, and subtracts what it appends. `helping`:
-  /// a poll that has nothing yet opens batches itself that the unpacker has not started with. Returns the failure of a
-  /// batch that cannot be opened, or out_of_memory; that batch stays the next one. `whole`: the last batch is not cut.
+  /// Appends up to `room` records to `out`, and subtracts their number from `room`. With `helping`, a poll that has no
+  /// records yet decompresses batches that no worker has started. With `whole`, the last batch is not cut. Returns the
+  /// error of a batch that cannot be opened, or out_of_memory; that batch then remains the next one.
   [[nodiscard]] error open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
                            bool whole = false);
 
  private:
   friend class fetched_queue;
 
-  /// As is_there(), and opens the batch if necessary.
+  /// Like is_there(), but with `helping` it also runs the next batch's decompression task if no worker has started it.
   [[nodiscard]] bool reach(bool helping) const;
   [[nodiscard]] error open_next(buffer_pool& pool, record_chunk& out);
-  /// Has the unpacker open batches, as far as it has room. False if some are left.
+  /// Creates decompression tasks for the set's batches and adds them to `out`, as far as the unpacker has room. Returns
+  /// false if batches are left for lack of room.
   bool begin(const std::shared_ptr<unpacker>& by, bool is_first, std::vector<std::shared_ptr<unpacking>>& out);
   [[nodiscard]] bool is_packed(std::size_t batch) const noexcept {
     return is_ahead_ && what_.batches[batch].header().codec_id() != 0;
@@ -60,67 +64,71 @@ class fetched_set {
   steady_time due_;
   std::size_t next_ = 0;
   std::optional<record_chunk> rest_;
-  /// The groups of batches that are opened ahead, in order, and the index up to which that was requested.
+  /// The decompression tasks in batch order, and the index of the first batch that begin() has not dealt with.
   std::vector<std::shared_ptr<unpacking>> ahead_;
   std::size_t begun_ = 0;
-  /// See fetched_queue::defer: the pause after the next lack of memory, and the end of the current one.
+  /// How long to pause after the next allocation failure, and when the current pause ends; see fetched_queue::defer.
   std::chrono::milliseconds next_pause_{0};
   std::optional<steady_time> deferred_until_;
 };
 
-/// The fetched sets that wait for polls. A partition's records keep the order of its sets, whoever opens them. Guarded
-/// by the lock of its consumer_reader, as the table is.
+/// The fetched sets that wait for polls. A partition's records keep the order of its sets, whichever thread
+/// decompresses them. Guarded by the lock of its consumer_reader.
 class fetched_queue {
  public:
-  /// `by`: opens batches ahead of the polls; null: the polls open all batches.
+  /// `by` decompresses batches ahead of the polls. If it is null, the polls decompress all batches themselves.
   fetched_queue(partition_table& partitions, std::shared_ptr<unpacker> by, std::size_t records_min = 1)
       : partitions_(partitions), unpacker_(std::move(by)), records_min_(records_min) {}
 
   [[nodiscard]] bool is_empty() const noexcept { return sets_.empty(); }
   [[nodiscard]] const std::deque<fetched_set>& sets() const noexcept { return sets_; }
   [[nodiscard]] std::uint64_t records_waiting() const;
-  /// Whether records of this result would come after others that wait, or that a poll is opening.
+  /// Whether an earlier set of the same partition is still queued, or is being read by a poll.
   [[nodiscard]] bool has_before(const fetched& result) const;
-  /// Whether the same error of the partition already waits for a poll, with no records behind it. A repeated error
-  /// would otherwise pile up while nobody polls.
+  /// Whether the same error of the partition already waits for a poll, with no records after it. A repeated error would
+  /// otherwise pile up while nobody polls.
   [[nodiscard]] bool is_repeated(const fetched& result) const;
-  /// `due`: when its records stop waiting for others.
+  /// Queues a fetch result. From `due` on, its records are no longer held back to reach `records_min`.
   void add(fetched&& result, const assigned_partition& of, steady_time due = never);
-  /// Polls will return this error instead of records: after all that wait, or before them.
+  /// Queues an error for polls to return: after all queued sets, or with `is_first` before them.
   void add_failure(const topic_partition& where, std::uint64_t version, error why, bool is_first = false);
 
-  /// Whether polls wait for several records. Needs no lock.
+  /// Whether records are held back until `records_min` of them are queued. Needs no lock.
   [[nodiscard]] bool collects() const noexcept { return records_min_ > 1; }
-  /// Only if it collects. While fewer than `records_min` wanted records wait, none of which is due or precedes an
-  /// error: when to ask again.
+  /// Returns the time until which the queued records are held back, or nothing if polls may proceed now. Records are
+  /// held back while the wanted partitions have fewer than `records_min` of them, none is due, and no error is queued
+  /// for those partitions. Call it only if collects() is true.
   [[nodiscard]] std::optional<steady_time> held_until(steady_time now);
   /// Whether pop() would return or drop something.
   [[nodiscard]] bool has_ready(bool helping) { return next_ready(helping) != sets_.end(); }
-  /// Takes out the next set to return records from. Call end_opening() before the next one. `has_records`: the poll has
-  /// some, so that it does not begin with an error. For the other arguments see partition_table::admits.
+  /// Removes and returns the next set to read records from. Call end_opening() before the next pop(). If `has_records`
+  /// says that the poll already has records, a set with only an error is left for the next poll. For `helping` see
+  /// fetched_set::is_there, and for the other arguments partition_table::admits.
   [[nodiscard]] std::optional<fetched_set> pop(bool helping, bool has_records, bool skips,
                                                partition_table::positions& removals);
   void end_opening() noexcept { opening_ = 0; }
-  /// Another thread's begin_ahead() has not seen the set while it was out.
+  /// Returns a partly read set to the front of the queue. The next begin_ahead() checks the set again, because a call
+  /// on another thread has missed it while it was out of the queue.
   void put_back(fetched_set&& rest) {
     unbegun_ = unbegun_ || rest.begun_ < rest.what_.batches.size();
     if (collects()) collected_.add(rest);
     sets_.push_front(std::move(rest));
   }
 
-  /// Puts back a set whose next batch found no memory. If that repeats, polls leave out its partition for a growing
-  /// time, so that loops do not spin.
+  /// Puts back a set whose next batch could not be opened for lack of memory. If that happens repeatedly, polls skip
+  /// the set's partition for a growing time, so that loops do not spin.
   void defer(fetched_set&& rest, steady_time now);
   /// Whether to call resume_deferred(). Needs no lock.
   [[nodiscard]] bool has_deferred() const noexcept { return has_deferred_.load(std::memory_order_relaxed); }
-  /// Ends the pauses that are over. Returns the end of the next.
+  /// Ends the pauses of defer() that have expired. Returns when the next pause ends, or `never`.
   [[nodiscard]] steady_time resume_deferred(steady_time now);
 
-  /// Whether any set has been for the unpacker. Needs no lock.
+  /// Whether any set has ever been meant for decompression by the unpacker. Needs no lock.
   [[nodiscard]] bool has_had_work() const noexcept { return has_had_work_.load(std::memory_order_relaxed); }
-  /// Other partitions may be wanted than before, whose batches can be opened ahead.
+  /// Makes the next begin_ahead() check all sets again. Call it when the set of wanted partitions may have changed.
   void look_again() noexcept { unbegun_ = true; }
-  /// What to pass to the unpacker, without the lock, so that it opens sets ahead of the polls.
+  /// Returns new tasks that decompress batches ahead of the polls. The caller posts them to the unpacker after
+  /// releasing the lock.
   [[nodiscard]] std::vector<std::shared_ptr<unpacking>> begin_ahead();
 
   void clear() noexcept { sets_.clear(); }
@@ -129,9 +137,9 @@ class fetched_queue {
   void drop_unassigned();
   /// Whether records wait that polls will return, perhaps after a worker has opened them.
   [[nodiscard]] bool has_wanted();
-  /// Whether only records of unwanted partitions wait, while others are wanted.
+  /// Whether some partition is wanted (see partition_table::is_wanted), but nothing is queued for any wanted partition.
   [[nodiscard]] bool has_only_unwanted();
-  /// Drops these records. Returns from where to fetch them again.
+  /// Drops the queued records of unwanted partitions. Returns the positions from which to fetch them again.
   [[nodiscard]] std::vector<fetch_start> drop_unwanted();
 
  private:
@@ -149,13 +157,15 @@ class fetched_queue {
   const std::shared_ptr<unpacker> unpacker_;
   const std::size_t records_min_;
   std::deque<fetched_set> sets_;
-  /// Covers at least all sets, so that held_until() need not visit them whenever one is added.
+  /// An upper bound of the queued records, and a lower bound of their due times, so that held_until() need not visit
+  /// all sets whenever one is added.
   collection collected_;
   /// There may be batches to open ahead that were not started yet.
   bool unbegun_ = false;
   std::atomic<bool> has_had_work_{false};
   std::atomic<bool> has_deferred_{false};
-  /// The version of the set that a poll is opening; newer ones still come after it. 0: none.
+  /// The position version of the set that a poll has taken out of the queue, or 0. Later results of that partition must
+  /// still be queued after the set; see has_before().
   std::uint64_t opening_ = 0;
 };
 

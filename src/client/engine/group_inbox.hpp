@@ -13,31 +13,34 @@
 
 namespace kafka::client {
 
-/// What the group and the brokers have told a consumer, until its polling thread takes it: decisions of the group, and
-/// errors. The polling thread applies a decision when it has taken it, and only then the consumer knows the generation
-/// that came with it. Guarded by the lock of its consumer_engine.
+/// Holds assignment changes and errors until the consumer's polling thread takes them. The generation that comes with
+/// an assignment change takes effect only when the polling thread applies that change. Guarded by the lock of its
+/// consumer_engine.
 class group_inbox {
  public:
-  /// Which errors a poll returns. A lasting problem that may pass by itself is only for callers that ask for errors,
-  /// and for the log. Thrown as an exception, it would only end the caller's loop.
+  /// Which errors a poll returns: `all` for callers that take errors as values, and `thrown_only` for callers that get
+  /// exceptions. A persistent problem that may still resolve itself is not thrown, because an exception would only end
+  /// the caller's loop.
   enum class error_filter : std::uint8_t { all, thrown_only, none };
 
   [[nodiscard]] bool is_empty() const noexcept { return changes_.empty() && errors_.empty(); }
 
-  // --- decisions
+  // --- assignment changes
 
-  /// False: nothing but generation and member id changed, which hold at once.
+  /// Queues an assignment change. Returns false if it was applied at once instead, because only the generation and the
+  /// member id have changed and no earlier change is queued.
   [[nodiscard]] bool add(action::change_group&& change) {
     if (changes_.empty() && change.renamed) {
-      // There is no news that the user must get first, so a transaction may use the new generation.
+      // The application has no earlier change to see first, so a transaction may use the new generation.
       enter_generation(change);
       return false;
     }
     changes_.push_back(std::move(change));
     return true;
   }
-  /// Takes all decisions, in order. A member loses all its partitions at once, also those that it was asked to give up
-  /// before. These have a reason then: nobody can store their offsets any more.
+  /// Takes all queued changes, in order. A loss covers all of the member's partitions, including those of an earlier
+  /// revocation that is still queued. Such a revocation gets the error of the loss, because its offsets can no longer
+  /// be committed.
   [[nodiscard]] std::vector<action::change_group> take_changes() {
     error why;
     for (auto one = changes_.rbegin(); one != changes_.rend(); ++one) {
@@ -46,8 +49,8 @@ class group_inbox {
     }
     return std::exchange(changes_, {});
   }
-  /// Call it before a decision is applied, not earlier: a transaction with records of lost partitions must not use the
-  /// generation that came after the loss.
+  /// Adopts the generation and member id of a change. Call it just before the change is applied, and no earlier: a
+  /// transaction with records of lost partitions must not use the generation that came after the loss.
   void enter_generation(action::change_group& change) {
     generation_ = change.generation;
     member_id_ = std::move(change.member_id);
@@ -57,9 +60,10 @@ class group_inbox {
 
   // --- errors
 
-  /// `to`: the polls that return it. `of_group`: a new subscription makes it pointless.
+  /// Queues an error. With `to` = `thrown_only`, even polls that throw return it; with `all`, only polls that want all
+  /// errors do. If `of_group` is set, a new subscription or assignment discards the error.
   void add_error(error why, error_filter to, bool of_group) { errors_.push_back({std::move(why), to, of_group}); }
-  /// The next error for a poll to return. Errors that it should not return are dropped.
+  /// The next error for a poll to return. Earlier errors that do not match `wanted_errors` are dropped.
   [[nodiscard]] error take_error(error_filter wanted_errors) {
     while (!errors_.empty()) {
       const report first = std::move(errors_.front());
@@ -68,17 +72,17 @@ class group_inbox {
     }
     return {};
   }
-  /// The group does not admit this member, but may do so later; no error: it does.
+  /// Records why the group rejects this member for now. An empty error means that the rejection is over.
   void set_refusal(error why) {
     if (!has_ended_) refusal_ = std::move(why);
   }
-  /// The group never admits this member again, unless it subscribes anew.
+  /// Records a final rejection by the group, which lasts until the next subscription, and queues it as an error.
   void end_membership(const error& why) {
     refusal_ = why;
     has_ended_ = true;
     add_error(why, error_filter::thrown_only, true);
   }
-  /// Topics or partitions are chosen anew, and the group has not answered that yet.
+  /// Clears the rejection and the group's queued errors, because the application has subscribed or assigned again.
   void forget_refusal() {
     refusal_ = {};
     has_ended_ = false;
@@ -99,7 +103,7 @@ class group_inbox {
   std::string member_id_;
   std::deque<report> errors_;
   error refusal_;
-  bool has_ended_ = false;  // whether the refusal is final
+  bool has_ended_ = false;  // whether `refusal_` is final
 };
 
 }  // namespace kafka::client

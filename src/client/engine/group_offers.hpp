@@ -10,14 +10,15 @@
 
 namespace kafka::client {
 
-/// The group's decisions for an application that follows them itself, one at a time and whenever it likes. Guarded by
-/// the lock of its offering_engine.
+/// Queues the group's assignment changes ("offers") for an application that applies them itself, one at a time and at
+/// its own pace. Guarded by the lock of its offering_engine.
 class group_offers {
  public:
   using kind = group::membership_news::kind;
 
   void add(action::change_group&& change) {
-    // Of one generation, what goes comes before what is new.
+    // Within one generation, a revocation is offered before the assignment of new partitions, unless it revokes one of
+    // those new partitions.
     const bool overtakes =
         !change.renamed && change.news.what == kind::revoking && !waiting_.empty() &&
         waiting_.back().news.what == kind::assigned && waiting_.back().generation == change.generation &&
@@ -25,7 +26,8 @@ class group_offers {
                              [&](const auto& one) { return waiting_.back().news.since.contains(one); });
     waiting_.insert(waiting_.end() - (overtakes ? 1 : 0), std::move(change));
   }
-  /// Makes the next decision the open one. Nothing while one is open.
+  /// Returns the next change, which then stays open until close(), unless it changes only the generation and member id.
+  /// Returns nothing while a change is open.
   [[nodiscard]] std::optional<action::change_group> open() {
     if (open_ || waiting_.empty()) return std::nullopt;
     action::change_group next = std::move(waiting_.front());
@@ -34,7 +36,7 @@ class group_offers {
     for (const auto& [where, ownership_id] : next.news.since) granted_[where] = ownership_id;
     return next;
   }
-  /// Ends the open decision, if there is one, and returns it.
+  /// Ends the open change, if there is one, and returns it.
   [[nodiscard]] std::optional<assignment_change> close() {
     if (open_ && open_->what != kind::assigned) {
       for (const topic_partition& where : open_->partitions) granted_.erase(where);
@@ -45,12 +47,14 @@ class group_offers {
     return (open_ && open_->what == kind::lost) ||
            std::ranges::any_of(waiting_, [](const auto& one) { return one.is_loss(); });
   }
-  /// The ownership id under which the application knows the partition, so that nothing is committed across a loss.
+  /// The ownership id of the assignment that the application has seen for this partition. Commits carry this id, so
+  /// that an offset from before a loss is not committed after the partition was assigned again.
   [[nodiscard]] std::uint64_t ownership_id_of(const topic_partition& where) const {
     const auto found = granted_.find(where);
     return found == granted_.end() ? any_ownership_id : found->second;
   }
-  /// The partitions of the member, as far as decisions were opened.
+  /// The member's partitions according to the changes so far. open() adds assigned partitions, and close() removes
+  /// revoked or lost ones.
   [[nodiscard]] const ownership_ids& granted() const noexcept { return granted_; }
 
  private:

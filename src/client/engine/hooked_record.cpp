@@ -22,7 +22,8 @@ void record_watch::report(const record_observation& outcome) noexcept {
 }
 
 void record_watch::deliver(const delivery_result& result) {
-  // For a record that never was in a batch. Of all others, the engine has already reported more.
+  // This report counts only for a record that never was in a batch. For all other records, the engine has already given
+  // the observer a more detailed outcome.
   if (!result) report({.failure = &result.error()});
   if (done_) done_(result);
 }

@@ -20,12 +20,15 @@ class record_watch {
       : observer_(std::move(observer)), log_(std::move(log)), done_(std::move(done)) {}
   record_watch(const record_watch&) = delete;
   record_watch& operator=(const record_watch&) = delete;
-  /// A record whose callback is dropped without a call was cancelled.
+  /// Reports `cancelled` to the observer if nothing was reported yet, which means that the record's delivery callback
+  /// was destroyed without being called.
   ~record_watch();
 
-  /// Only the first report counts. Not thread-safe: whoever has the record's callback reports.
+  /// Calls the observer; later calls do nothing. Not thread-safe: only the current owner of the record's delivery
+  /// callback may call this.
   void report(const record_observation& outcome) noexcept;
-  /// The record's delivery_callback, which owns the watch, so that the observer follows the record wherever it waits.
+  /// Implements the record's delivery_callback. That callback owns this object, so the observer stays with the record
+  /// wherever the record waits.
   void deliver(const delivery_result& result);
   /// Whether the application sent the record without a callback.
   [[nodiscard]] bool is_detached() const noexcept { return !done_; }
@@ -50,7 +53,7 @@ class hooked_record {
   hooked_record(const hooked_record&) = delete;
   hooked_record& operator=(const hooked_record&) = delete;
 
-  /// The call has not accepted the record. Tells the observer, but not the application's callback.
+  /// Tells the observer that the send call has not accepted the record. The application's callback is not called.
   void reject(const error& why) noexcept;
   /// Runs `send`, and rejects the record if that throws or sets `failure`.
   template <class Send>
@@ -66,7 +69,7 @@ class hooked_record {
 
   message record;
   delivery_callback done;
-  /// Null without an observer. `done` owns it.
+  /// Null if the hook returned no observer. Owned by `done`.
   record_watch* watch = nullptr;
 
  private:

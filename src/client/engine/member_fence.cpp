@@ -10,8 +10,8 @@
 #include "base/process.hpp"
 
 // A program with librdkafka.a and the native archive has two copies of the namespace kafka (private_names.sh), and a
-// producer of one may commit for a consumer of the other. They share only this list, whose layout must therefore stay.
-// It is not exported, because an entry must not outlive the shared library that it is in.
+// producer of one copy may commit for a consumer of the other. The two copies share only this list, so its layout must
+// not change. The list is not exported, because it must not keep an entry of a shared library that has been unloaded.
 namespace rd_ak_common {
 
 struct fence_lookup {
@@ -35,7 +35,8 @@ struct fence_list {
   std::set<const member_fence*> all;
 };
 
-/// With the lock of the list. A flag in place of the search could be wrong in a forked child.
+/// Adds `own` to `fence_lookups` unless it is already there. Call it with the mutex of fence_list held. It searches the
+/// list, because an "already added" flag could be wrong in a forked child.
 void publish_lookup(fence_lookup& own) {
   for (const fence_lookup* one = fence_lookups; one; one = one->next) {
     if (one == &own) return;
@@ -57,7 +58,8 @@ void member_fence::on_loss(const std::string& member_id) {
   constexpr auto this_copy_rejects = [](const char* id, std::size_t size, std::int32_t generation) {
     auto& listed = per_process<fence_list>();
     const std::lock_guard guard(listed.mutex);
-    // A member may get the same epoch again, so that alone does not show an unreported loss.
+    // A member may get the same epoch again after a loss, so comparing generations is not enough while the application
+    // has not been told of the loss.
     return std::ranges::any_of(listed.all, [&](const member_fence* one) {
       return one->member_id_ == std::string_view(id, size) &&
              (one->unreported_losses_ > 0 || generation < one->valid_from_);

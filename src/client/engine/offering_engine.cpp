@@ -94,7 +94,9 @@ void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to)
 }
 
 std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
-  locked([&] { partitions_.mark_processed(); });  // the caller puts the end after the records that it still holds
+  // The records of earlier polls count as processed, so that on_partition_end can be called. The caller itself queues
+  // the end-of-partition event after the records that it still holds.
+  locked([&] { partitions_.mark_processed(); });
   give_notices();
   failure = end_of_use();
   if (failure) return {};

@@ -16,12 +16,13 @@
 
 namespace kafka::client {
 
-/// A consumer whose application applies assignments itself. The group's decisions are offers, and change nothing of
-/// what is read: the application reads what it likes, with or without a subscription. Polls are no sign of life.
+/// A consumer whose application applies assignments itself, as in librdkafka. The group's assignment changes are only
+/// offered to the application, which decides what to read, with or without a subscription. Polls do not reset the
+/// max.poll.interval.ms timer; report_poll() does.
 class offering_engine final : public consumer_reader {
  public:
-  /// `on_offer` is called on the strand when next_offer() may have one, and `after_fetch` after that, in each step
-  /// with fetch results. Throws kafka::error (invalid_config).
+  /// `on_offer` is called on the strand when next_offer() may have a new offer. `after_fetch` is called on the strand
+  /// in each step with fetch results, after any call of `on_offer`. Throws kafka::error (invalid_config).
   static std::shared_ptr<offering_engine> make(consumer_config config, consumer_rules rules,
                                                std::shared_ptr<runtime> running, std::function<void()> on_offer,
                                                std::function<void()> after_fetch);
@@ -34,40 +35,45 @@ class offering_engine final : public consumer_reader {
 
   // --- the group
 
-  /// The group's next decision; nothing while the last one is not answered.
+  /// Returns the group's next assignment change. Returns nothing until answer_offer() has been called for the previous
+  /// one.
   [[nodiscard]] std::optional<assignment_change> next_offer();
-  /// The application has followed the last decision, if one is open. A group that waits for partitions gets them when
-  /// earlier commits have completed.
+  /// Confirms that the application has applied the last offer, if one is open. Revoked partitions are released to the
+  /// group once earlier commits have completed.
   void answer_offer();
-  /// Whether the decision that is not answered yet, or a later one, is a loss. Any thread.
+  /// Whether the open offer, or a queued one, reports lost partitions. Callable from any thread.
   [[nodiscard]] bool is_losing() const {
     return locked([&] { return offers_.has_loss(); });
   }
-  /// The partitions that the offers so far have left to this member.
+  /// The partitions that this member owns according to the offers so far.
   [[nodiscard]] std::vector<topic_partition> owned() const;
-  /// With the generation of the last offer. Any thread.
+  /// The group metadata, with the generation of the last offer. Callable from any thread.
   [[nodiscard]] group_metadata metadata_of_group() const {
     return locked([&] { return metadata_of(generation_, member_id_); });
   }
-  /// The application is alive; see consumer_config::max_poll_interval.
+  /// Tells the group member that the application has polled, which resets the timer of
+  /// consumer_config::max_poll_interval.
   void report_poll() { runtime_->post(event::user_polled{}); }
-  /// Leaves the group after the open commits, and closes the fetch sessions. `done` is called on the strand. Only once.
+  /// Leaves the group after the open commits, and closes the fetch sessions. `done` is called on the strand. Call this
+  /// function only once.
   void leave(steady_time deadline, std::function<void()> done);
 
   // --- partitions
 
-  /// Starts to read these, too, or starts them again.
+  /// Starts to read these partitions in addition to the present ones. A partition that is already being read starts
+  /// again at the given position.
   void add_partitions(const std::vector<assignment>& partitions, offset_reset reset);
   void remove_partitions(std::vector<topic_partition> partitions);
   enum class flow : std::uint8_t {
     open,
-    draining,   ///< Nothing more is fetched.
-    suspended,  ///< Polls do not return what was fetched, either.
+    draining,   ///< Nothing more is fetched, but polls still return the queued records.
+    suspended,  ///< Nothing more is fetched, and polls do not return the queued records.
   };
   void set_flow(std::vector<topic_partition> partitions, flow to);
-  /// Whole batches. Fails only for a partition, and when the consumer is closed.
+  /// Polls without cutting batches. `failure` is either the error of one partition, or `closed`.
   std::vector<record_chunk> poll_batches(error& failure);
-  /// The leader epoch before the position, and whether offsets without a record were passed on the way there.
+  /// The leader epoch of the batch before a partition's position, and whether the position has skipped offsets without
+  /// records, such as transaction markers.
   struct way_to_position {
     std::int32_t leader_epoch = -1;
     bool has_passed_offsets = false;
@@ -81,7 +87,7 @@ class offering_engine final : public consumer_reader {
   [[nodiscard]] std::uint64_t records_waiting() const {
     return locked([&] { return fetched_.records_waiting(); });
   }
-  /// Whether a result that waits to be polled matches. `matches` is called under the lock.
+  /// Whether `matches` returns true for any queued fetch result. `matches` is called under the lock.
   [[nodiscard]] bool has_fetched(const std::function<bool(const fetched&)>& matches) const {
     return locked([&] { return std::ranges::any_of(fetched_.sets(), matches, &fetched_set::what); });
   }

@@ -26,14 +26,16 @@ void outage_watch::check(const waiting_records& waiting, bool lacks_room, const 
   bool is_backing_off = false;
   bool is_throttled = false;
   for (const std::int32_t id : brokers.known()) {
-    // A healthy broker may lose a connection, too, or be slower than the short deadline of a first request.
+    // A lost connection or a request timeout does not show an outage: a healthy broker may also lose a connection, or
+    // miss the short deadline of a first request.
     const error& why = brokers.why_unreachable(id);
     all_failed = all_failed && why && why != client_errc::connection_lost && why != client_errc::request_timed_out;
     const steady_time retry = brokers.retry_at(id, lane::control);
     is_backing_off = is_backing_off || (retry != never && retry > now);
     is_throttled = is_throttled || brokers.throttles(id, now);
   }
-  // Without a backoff, the failures may be those of an outage that ended while the producer was idle.
+  // An outage begins only while a reconnect backoff is running. Otherwise the recorded failures may be left over from
+  // an outage that ended while the producer was idle.
   is_unreachable_ = all_failed && (is_unreachable_ || is_backing_off);
   if (!lacks_room || is_throttled) progress_at_ = elapsed_;
 }

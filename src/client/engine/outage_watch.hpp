@@ -17,8 +17,8 @@ class waiting_records;
 /// Decides whether a producer's records wait because of an outage, or only because the application sends faster than
 /// the cluster writes. Pure.
 ///
-/// Time counts only while check() is called regularly. An application that keeps the executor busy with a burst of
-/// sends gives the brokers no chance to respond.
+/// Time counts only while check() is called regularly, because an application that keeps the executor busy with a burst
+/// of sends gives the brokers no chance to respond.
 class outage_watch {
  public:
   static constexpr std::chrono::milliseconds check_interval{200};
@@ -27,15 +27,16 @@ class outage_watch {
   void check(const waiting_records& waiting, bool lacks_room, const broker_directory& brokers, steady_time now);
   /// A broker has acknowledged a batch.
   void on_delivery() noexcept;
-  /// Whether the oldest waiting record of the topic needs metadata that the client does not have.
+  /// Records whether the oldest waiting record of the topic needs metadata that the client does not have.
   void set_missing(std::string_view topic, bool is_missing);
 
-  /// What stops the records of this topic; empty if there is no outage.
+  /// Describes the outage that blocks the records of this topic. Empty if there is no outage.
   [[nodiscard]] std::string_view outage_of(std::string_view topic) const;
 
  private:
   steady_time checked_at_ = never;
-  /// The time that counts. The following times are values of it.
+  /// The time that has passed between calls of check(), with long gaps shortened. The following members are readings of
+  /// this clock.
   steady_time::duration elapsed_{};
   steady_time::duration pruned_at_{};
   steady_time::duration progress_at_{};

@@ -12,8 +12,8 @@ namespace kafka::client {
 
 struct assigned_partition;
 
-/// Follows partitions into another log, after a failover or the recreation of their topic, until the application has
-/// been told. Part of partition_table.
+/// After a failover or the recreation of a topic, a partition has a different log with different offsets. This class
+/// tracks such partitions until the application has been told. Part of partition_table.
 class partition_failover {
  public:
   /// See action::replace_cluster. leave_with_group() or partition_table::carry_over must follow for each partition.
@@ -21,24 +21,31 @@ class partition_failover {
   [[nodiscard]] std::uint64_t cluster_number() const noexcept { return cluster_number_; }
   [[nodiscard]] error cause_for(const topic_partition& where) const { return cause_.with_partition(where); }
 
-  /// The group takes this partition away. If it comes back at another offset, that is reported as a move.
+  /// Call it for a partition that the member loses because of a failover. If the partition is assigned again at another
+  /// offset, that is reported as a position_move.
   void leave_with_group(const topic_partition& where, const assigned_partition& one);
-  /// The same for an unfinished move to a recreated topic. A failover before it is the real cause.
+  /// Keeps the unfinished move to a recreated topic of a partition that the group takes away. If a failover has already
+  /// left a move for the partition, that move is kept instead, because the failover is the real cause.
   void interrupt(const position_move& move) { interrupted_moves_.try_emplace(move.partition, move); }
-  /// The group assigns this partition in the present cluster.
+  /// Call it when the group assigns this partition in the current cluster. Restores the partition's interrupted move,
+  /// if any.
   void resume(const topic_partition& where, assigned_partition& one);
-  /// That assignment is complete. Partitions that come later were read by others meanwhile.
+  /// Call it after resume() has been called for all partitions of an assignment. The remaining moves are forgotten,
+  /// because partitions that are assigned later have been read by other members in between.
   void on_assignment() noexcept {
     interrupted_moves_.clear();
     former_cluster_.reset();
   }
 
-  /// Until report(), the application's offsets belong to the log that it has read before.
+  /// Marks the partition so that, until report(), the application's offsets are taken to refer to the log that it read
+  /// before.
   void keep_former_log(assigned_partition& one);
-  /// The present cluster has returned this offset to the application, so it does not belong to a former log.
+  /// Remembers that a query has returned this offset from the current cluster, so that a seek to it is not taken for an
+  /// offset of the former log.
   void on_queried(const topic_partition& where, std::int64_t offset);
   [[nodiscard]] bool was_queried(const topic_partition& where, std::int64_t offset) const;
-  /// A poll is telling the application the positions that are known.
+  /// Call it when a poll reports new positions to the application. Clears `former_log` for each partition whose new
+  /// position is known.
   void report(std::map<topic_partition, assigned_partition>& partitions);
 
  private:
@@ -46,7 +53,8 @@ class partition_failover {
   error cause_;
   /// Whether a partition may have a former_log.
   bool has_unreported_ = false;
-  /// Until the next assignment: the moves of the partitions that the group has taken away, and their cluster.
+  /// The moves of the partitions that the group has taken away, and the cluster from which they were read. Both are
+  /// kept until the next assignment.
   std::map<topic_partition, position_move> interrupted_moves_;
   std::optional<std::uint64_t> former_cluster_;
   std::map<topic_partition, std::vector<std::int64_t>> queried_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of partition_table that knows how far the application has got.
+// The part of partition_table that tracks which records the application has received and processed.
 #include "client/engine/partition_progress.hpp"
 
 #include <algorithm>
@@ -62,7 +62,8 @@ assigned_partition* partition_table::rewind(const topic_partition& where) {
   if (!one || (!has_unprocessed(*one) && !has_unreceived(*one))) return nullptr;
   const partition_progress& progress = one->at.progress;
   const progress_mark to = has_unprocessed(*one) ? progress.unprocessed.from : progress.unreceived.from;
-  // A handler has committed its record, and then thrown.
+  // A handler has committed its record and then thrown. The record will be read again, so the next commit must move the
+  // committed offset back.
   if (progress.committed && progress.committed->offset > to.offset) uncommitted_.insert(where);
   const processed_ranges rest =
       progress.beyond.value_or(one->log.filter ? one->log.filter->handled() : processed_ranges());
@@ -73,7 +74,8 @@ void partition_table::keep_committed(assigned_partition& one, const group::store
   if (!has_unprocessed(one)) return;
   const auto received = progress_of(one, progress_stage::received);
   const bool is_received = received && offset.offset <= received->offset;
-  // One poll can span a truncation. A higher offset from before it says nothing about the records after it.
+  // One poll can span a truncation. A higher offset with an older leader epoch is from before the truncation, and does
+  // not show that the records after the truncation are processed.
   if (received && !is_received && offset.leader_epoch >= 0 && offset.leader_epoch < received->leader_epoch) return;
   one.at.progress.committed = is_received ? progress_mark{offset.offset, offset.leader_epoch} : received;
 }
@@ -119,13 +121,18 @@ partition_table::positions partition_table::processed(const partitions& which, b
     const assigned_partition* const one = find(where);
     if (!one) continue;
     const bool is_quiet = only_stored && one->at.start_metadata && one->at.last == position_state::event::assigned;
-    // Before the end of the log, a renewal could rewind another consumer's commit. A pause hides where the end is.
+    // A position that has not moved is committed again so that the committed offset does not expire. That starts only
+    // at the end of the log, because an earlier offset could overwrite a higher commit of another consumer. For a
+    // paused partition, the known end may be outdated.
     const bool starts_renewal = is_quiet && !one->paused && lag_of(*one).value_or(-1) == 0;
     if (only_stored && one->log.stored < 0 && !starts_renewal) continue;
+    // Do not commit a default start position while the application may still choose another one. Otherwise a consumer
+    // that only assigns partitions, such as a lag monitor, would set the start offset of its group.
     const bool has_begun =
         !is_being_chosen(*one) || one->at.last == position_state::event::moved || one->polled_seek_version != 0;
     if (!has_begun && one->at.wanted.is_stored()) continue;
-    // Until the leader has responded, the topic may be another one than the stored offset was meant for.
+    // Do not repeat the committed offset before the leader has responded: the topic may have been recreated since that
+    // offset was committed.
     if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
     add_offset(where, *one, progress_stage::processed, out);
     if (is_quiet && out.contains(where) && !group::is_own_metadata(*one->at.start_metadata))
@@ -151,7 +158,7 @@ partition_table::positions partition_table::take_first_positions(bool commits_au
       may_have_first_positions_ = true;
       continue;
     }
-    // An added partition has offset 0 until its oldest offset is known.
+    // A partition that was added to its topic is committed with offset 0 until its earliest offset is known.
     const auto [offset, epoch] = progress_of(one, progress_stage::processed).value_or(progress_mark());
     out[where] = {offset, epoch, {}, *one.at.valid_in, failover_.cluster_number()};
     one.log.has_sent_first = true;

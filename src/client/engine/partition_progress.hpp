@@ -14,7 +14,7 @@ namespace kafka::client {
   return why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_topic_id;
 }
 
-/// The offset of a next record, and the leader epoch to commit with it.
+/// The offset of the next record to consume, and the leader epoch to commit with it.
 struct progress_mark {
   std::int64_t offset = 0;
   std::int32_t leader_epoch = -1;
@@ -22,17 +22,18 @@ struct progress_mark {
 
 /// How far the application has got with a record that was read from the queue.
 enum class progress_stage : std::uint8_t {
-  /// A poll has returned it, or its handler has been called. commit() covers these records.
+  /// A poll has returned the record, or its handler has been called. The application's commit() covers these records.
   received,
-  /// The application has polled again or committed it, or its handler has returned. All other commits cover these.
+  /// The application has polled again or committed the record, or the record's handler has returned. Automatic commits,
+  /// and those of loops and listeners, cover only these records.
   processed
 };
 
-/// Where the application is behind the read position of a partition. A default value means that it is not behind.
-/// Only partition_table reads and changes this.
+/// How far the application lags behind the position up to which a partition was read from the queue. The default value
+/// means that it does not lag. Only partition_table reads and changes this.
 struct partition_progress {
-  /// The first record that has not reached a stage. It holds only while `round` is the table's round of that stage, so
-  /// that a poll advances all partitions without visiting them.
+  /// The first record that has not reached a progress_stage. It is valid only while `round` equals the table's counter
+  /// for that stage, so a poll advances all partitions by incrementing one counter.
   struct backlog {
     progress_mark from;
     std::uint64_t round = 0;
@@ -41,13 +42,14 @@ struct partition_progress {
   backlog unprocessed;
   /// The application itself has committed this far into the unprocessed records.
   std::optional<progress_mark> committed;
-  /// What run_parallel has processed after the first unprocessed record.
+  /// The offsets after the first unprocessed record that run_parallel has already processed.
   std::optional<processed_ranges> beyond;
 };
 
-/// What a loop has done with the records that it has read of a partition.
+/// A loop's progress with the records that it has read from one partition.
 struct progress_report {
-  /// Empty: all of them have reached this stage.
+  /// The first record that is not yet received, and the first that is not yet processed. Each is empty if all records
+  /// have reached that stage.
   std::optional<progress_mark> received = {};
   std::optional<progress_mark> processed = {};
   std::optional<processed_ranges> beyond = {};

@@ -13,14 +13,16 @@ namespace {
 
 using removal = log_state::removal;
 
-/// Reading starts at this committed offset.
+/// Call it when reading starts at `committed`. If the commit's metadata lists records that run_parallel has processed,
+/// sets up the filter that skips them.
 void inherit_ranges(assigned_partition& one, const group::stored_offset& committed) {
   if (!group::is_own_metadata(committed.metadata)) return;
   one.log.filter.emplace(committed.metadata, committed.offset);
   one.log.ranges_commit = committed;
 }
 
-/// All records are returned from now on, handled or not.
+/// Stops skipping records that the group has already processed, and notes that their list must be removed from the
+/// commit metadata.
 void drop_filter(assigned_partition& one) {
   one.log.filter.reset();
   if (one.log.ranges_removal == removal::none) one.log.ranges_removal = removal::needed;
@@ -76,7 +78,7 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
 }
 
 fetch_start partition_table::assign(const topic_partition& where, position from) {
-  const assigned_partition* const before = find(where);  // librdkafka's API seeks this way
+  const assigned_partition* const before = find(where);  // librdkafka's API seeks by assigning the partition again
   const bool uses_group = (before && before->uses_group) || is_group_offset(where, from);
   assigned_partition& made = start(where);
   made.uses_group = uses_group;
@@ -102,7 +104,8 @@ std::vector<fetch_start> partition_table::add_found(const std::vector<found_part
   out.reserve(found.size());
   for (const auto& [where, is_new] : found) {
     if (states_.contains(where)) continue;  // kept from the last assignment
-    // Nothing that is written to a new partition may be left out.
+    // A partition that was added to its topic later starts at the earliest offset, so that none of its records are
+    // missed. A start at a timestamp or at the committed offset still applies to it.
     out.push_back(assign(where, is_new && !is_stored && !is_time ? position::oldest() : whole_from_));
     states_[where].chosen_in = whole_chosen_in_;
     if (is_new && is_stored) out.back().otherwise = start_cause::found;
@@ -187,7 +190,7 @@ void partition_table::mark_lost(const partitions& which) {
   for (const topic_partition& where : which) {
     if (assigned_partition* const one = find(where)) one->is_lost = one->ownership_id != 0;
   }
-  ++choices_;  // so that no thread begins another record of them
+  ++choices_;  // makes the loops check their records, so that none of a lost partition is started
 }
 
 partition_table::partitions partition_table::all() const {
@@ -233,7 +236,8 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
-  // A replaced log is still reported, but a start that the application has chosen is no skip by the consumer.
+  // A pending move to a recreated topic or another cluster is still reported. A pending move for a missing offset is
+  // dropped: the application now chooses the position, so the consumer skips nothing by itself.
   std::optional<position_move> move = std::move(one->at.unfinished_move);
   if (move && move->cause == client_errc::no_such_offset) move.reset();
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
@@ -245,7 +249,8 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->uses_group = one->uses_group || is_group_offset(where, to);
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
-  if (!is_offset) one->log.recreation = {};  // such a position holds in any topic, so no poll needs to fail
+  // A position that is not an offset is also valid in a recreated topic, so no poll needs to return the error.
+  if (!is_offset) one->log.recreation = {};
   if (!rest) {
     drop_filter(*one);
     uncommitted_.insert(where);
@@ -298,7 +303,7 @@ std::optional<fetch_start> partition_table::carry_over(const topic_partition& wh
 }
 
 void partition_table::restart(const topic_partition& where, assigned_partition& one, const fetched& why) {
-  // The old id holds until a poll reports the new one.
+  // `topic_id` remains the id of the old topic until a poll reports the recreation.
   one.log = {.topic_id = one.users_topic_id(), .recreation = why.failure, .new_topic_id = why.topic_id};
   want_first_position(where);
   const std::int64_t from = one.at.unfinished_move ? one.at.unfinished_move->from : one.at.offset.value_or(-1);
@@ -436,7 +441,8 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
-    // Otherwise the offset may be one of a former log.
+    // This commit makes a commit of the first position unnecessary, unless the partition is changing to another log:
+    // the offset may then belong to the former log.
     if (one && !one->log.recreation && !one->former_log && !one->at.unfinished_move)
       one->log.first = log_state::first_commit::none;
     if (one) one->uses_group = !config_.group_id.empty();

@@ -28,37 +28,42 @@ namespace kafka::client {
 struct log_state {
   /// The id of the topic whose records were last returned. The topic may have been recreated since.
   uuid topic_id = {};
-  /// The id that was known before that: from the assignment, or from before a seek to a position without an offset.
+  /// The topic id to use while `topic_id` is zero. It comes from the assignment, or from before a seek to a position
+  /// that is not an offset.
   uuid known_topic_id = {};
-  /// The topic_recreated that a poll has yet to return, and the id of the new topic.
+  /// The topic_recreated error that a poll has yet to return, and the id of the new topic.
   error recreation = {};
   uuid new_topic_id = {};
   /// Whether the first position has yet to be committed. `automatic`: unless the application makes all commits itself.
   enum class first_commit : std::uint8_t { none, automatic, always };
   first_commit first = first_commit::none;
-  /// A first position was sent. For an added partition that is offset 0, and `first` stays set for the exact one.
+  /// A commit of the first position has been requested. For a partition that was added to its topic, that commit has
+  /// offset 0, and `first` stays set until the exact offset is committed too.
   bool has_sent_first = false;
   /// See consumer_engine::is_at_end.
   bool has_denied_end = false;
-  /// The group's committed offset; -1: none that is known.
+  /// The group's committed offset, or -1 if none is known.
   std::int64_t stored = -1;
   std::optional<std::int64_t> end_offset = {};
   std::optional<std::int64_t> stable_end = {};
-  /// Offsets without a record were passed: markers of transactions, or aborted records.
+  /// The position has skipped offsets without records to return, such as transaction markers or aborted records.
   bool has_passed_offsets = false;
-  /// What the group has handled beyond the position; the loops skip that.
+  /// The records after the position that the group has already processed. Loops skip them.
   std::optional<skip_filter> filter = {};
-  /// The latest commit, for as long as the coordinator may have one whose metadata names handled records.
+  /// The latest commit. It is kept for as long as the coordinator may hold commit metadata that lists processed
+  /// records.
   std::optional<group::stored_offset> ranges_commit = {};
-  /// `needed`: records that this metadata names are going to be returned again. `requested`: polls return nothing until
-  /// it is removed. After a crash, the next owner would otherwise skip later records of the keys that were repeated.
+  /// Whether the list of processed records must be removed from the commit metadata. `needed`: listed records are going
+  /// to be returned again. `requested`: the commit that removes the list is pending, and polls return nothing from the
+  /// partition. Without the removal, the next owner after a crash would skip later records of the keys that were
+  /// repeated.
   enum class removal : std::uint8_t { none, needed, requested };
   removal ranges_removal = removal::none;
 };
 
 /// Where a partition is read. Replaced by a seek, and when its topic is recreated.
 struct position_state {
-  /// Where the records end that were read from the queue. The application may be behind that; see `progress`.
+  /// The offset after the last record that was read from the queue. The application may lag behind it; see `progress`.
   std::optional<std::int64_t> offset = {};
   /// The leader epoch of the batch before `offset`.
   std::int32_t leader_epoch = -1;
@@ -71,9 +76,9 @@ struct position_state {
   event last = event::assigned;
   /// The first offset in a recreated topic or in another cluster is being looked up. `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
-  /// What the application has asked for.
+  /// The position that was requested by the assignment or by the last seek.
   position wanted = position::stored();
-  /// The topic in which this position is known to be valid.
+  /// The id of the topic in which this position is known to be valid. Unset while the position is unconfirmed.
   std::optional<uuid> valid_in = {};
   /// Set if a manual assignment has started at the group's committed offset: the metadata of that commit.
   std::optional<std::string> start_metadata = {};
@@ -86,30 +91,36 @@ struct assigned_partition {
   /// The ownership id that commits of this partition name; see `ownership_ids`. 0: the application assigned it, so no
   /// decision of the group changes it.
   std::uint64_t ownership_id = 0;
-  /// Changes whenever reading goes on elsewhere. What was fetched under another version is outdated.
+  /// Changes whenever fetching restarts, such as after a seek. Results that were fetched under another version are
+  /// outdated.
   std::uint64_t version = 0;
-  /// The version under which the position was last set from outside, and the same when records were last returned.
+  /// The `version` at the last assignment or seek, and the value that `seek_version` had when a poll last read from the
+  /// partition.
   std::uint64_t seek_version = 0;
   std::uint64_t polled_seek_version = 0;
-  /// The turn in which it was last assigned, sought or committed explicitly; see partition_table::end_turn.
+  /// The table's turn in which the partition was last assigned, moved by a seek or committed explicitly; see
+  /// partition_table::end_turn.
   std::uint64_t chosen_in = 0;
   bool paused = false;
   bool suspended = false;  // see partition_table::set_suspended
-  /// The listener has been told that the partition goes.
+  /// The partition is being revoked or is lost, and the rebalance listener is being told.
   bool is_going = false;
-  /// The group has given it to others, which no poll has reported yet.
+  /// The member has lost the partition, but no poll has reported that yet.
   bool is_lost = false;
-  /// It has started at the group's offset, or this consumer has committed one. Otherwise that offset says nothing of
-  /// it.
+  /// The partition has started at the group's committed offset, or this consumer has committed an offset for it. Only
+  /// then does it restart at the group's offset after a failover.
   bool uses_group = false;
-  /// The log that the application still means; see partition_failover::keep_former_log.
+  /// The log that the application's offsets still refer to after a failover or a recreation of the topic; see
+  /// partition_failover::keep_former_log.
   std::optional<group::log_id> former_log;
-  /// The cluster whose records were last returned. A commit of any offset but the position is meant for that one.
+  /// The number of the cluster whose records were last returned. A commit of any offset other than the current position
+  /// is taken to refer to that cluster.
   std::uint64_t read_cluster = 0;
   log_state log;
   position_state at;
 
-  /// The next position is reported as a move. One that is not finished keeps its origin.
+  /// Arranges that the next known position is reported as a position_move from `from`. If a move is already pending,
+  /// its origin is kept.
   void begin_move(const topic_partition& where, std::int64_t from, error cause) {
     at.unfinished_move = {where, at.unfinished_move ? at.unfinished_move->from : from, -1, std::move(cause)};
   }
@@ -118,20 +129,20 @@ struct assigned_partition {
     if (former_log) return former_log->topic;
     return log.topic_id.is_zero() ? log.known_topic_id : log.topic_id;
   }
-  /// The topic that a commit of this offset is meant for; zero: whichever has the name. Until a fetch has shown the id,
-  /// the position is the one that the assignment has brought.
+  /// The id of the topic that a commit of this offset is meant for. Zero means any topic with this name. Until a fetch
+  /// has returned the id, a commit of the current position uses `known_topic_id`.
   [[nodiscard]] const uuid& topic_id_for(std::int64_t offset) const noexcept {
     return log.topic_id.is_zero() && offset == at.offset ? log.known_topic_id : log.topic_id;
   }
 };
 
 /// The partitions that a consumer reads: who chose them, how far polls have read them, how far the application has got,
-/// and what is stored of that. Guarded by the lock of its consumer_reader, except for choices().
+/// and which offsets are committed. Guarded by the lock of its consumer_reader, except for choices().
 class partition_table {
  public:
-  /// What the user has decided about a partition since a poll last returned records of it. `paused`: no more of them
-  /// now, but later. `moved`: they are outdated, and reading continues elsewhere. `lost`: the group has decided, and
-  /// the next keep_alive() tells why.
+  /// What has happened to a partition since a poll last returned records from it. `paused`: its records are not wanted
+  /// for now. `moved`: a seek has made the polled records outdated. `deselected`: it is no longer assigned. `lost`: the
+  /// member has lost it, and the next keep_alive() reports why.
   enum class partition_change : std::uint8_t { none, paused, moved, deselected, lost };
   using partitions = std::vector<topic_partition>;
   using positions = group::offsets::positions;
@@ -140,30 +151,36 @@ class partition_table {
 
   // --- choosing partitions
 
-  /// The application assigns partitions from now on. False while topics are subscribed to. There are none yet, except
-  /// for `kept`, which continue where they are.
+  /// Starts a manual assignment. Returns false while topics are subscribed to. Removes all partitions except those in
+  /// `kept`, which keep their positions.
   [[nodiscard]] bool begin_assignment(const std::set<topic_partition>& kept = {});
-  /// Adds a partition to that assignment.
+  /// Adds a manually assigned partition, and returns from where to fetch it.
   fetch_start assign(const topic_partition& where, position from);
-  /// The application reads whole topics, whose partitions add_found() adds. Returns what identifies this assignment.
+  /// Starts a manual assignment of whole topics, whose partitions add_found() adds later. Returns the id of this
+  /// assignment.
   [[nodiscard]] std::uint64_t assign_topics(position from);
-  /// Does nothing if `assignment` is over. `paused_early`: which of them were paused before they were found.
+  /// Adds the partitions that the metadata has shown for assign_topics(), and returns from where to fetch them. Does
+  /// nothing if `assignment` is no longer the current id. `paused_early` receives the partitions that were paused
+  /// before they were found.
   [[nodiscard]] std::vector<fetch_start> add_found(const std::vector<found_partition>& found, std::uint64_t assignment,
                                                    partitions& paused_early);
   /// Adds a partition that the group has assigned.
   assigned_partition& add(const topic_partition& where, const group::stored_offset& stored, std::uint64_t ownership_id);
-  /// The group assigns partitions from now on: those of these topics; without any, of all that match a pattern. False
-  /// while the application does.
+  /// Lets the group assign partitions from now on. `topics` is empty for a subscription by pattern. Returns false while
+  /// partitions are assigned manually.
   [[nodiscard]] bool subscribe(const std::set<std::string>& topics);
-  /// Nobody chooses partitions any more. True if the application did; there are none then.
+  /// Ends the subscription or the manual assignment. Returns true if it was a manual assignment, whose partitions are
+  /// then removed.
   [[nodiscard]] bool unsubscribe();
-  /// Partitions are assigned manually before the polls have given up those of the group. Later polls report these as
-  /// revoked or lost. Returns them, or nothing if there is no such change.
+  /// Call it before a manual assignment. After an unsubscribe, the table may still hold partitions of the group that no
+  /// poll has given up yet. Returns those partitions, and remembers them so that later polls report them as revoked or
+  /// lost.
   [[nodiscard]] partitions part_from_group();
-  /// Returns the partitions that the listener must be informed of. Removes those from `going` that are assigned
-  /// manually by now, or were never started.
+  /// Marks the partitions in `going` as being revoked or lost, and returns those that the rebalance listener must be
+  /// told of. Removes a partition from `going` if it is assigned manually by now, is not in the table, or was already
+  /// marked.
   [[nodiscard]] partitions take_going(partitions& going);
-  /// All partitions, for a consumer that ends, also those of part_from_group().
+  /// For a consumer that is closing: returns all partitions, including those that part_from_group() has remembered.
   [[nodiscard]] partitions give_up_all();
   void remove(const partitions& which);
   void mark_lost(const partitions& which);
@@ -174,7 +191,7 @@ class partition_table {
 
   // --- one partition
 
-  /// Null if it is not assigned.
+  /// Null if the partition is not assigned.
   [[nodiscard]] assigned_partition* find(const topic_partition& where) {
     const auto found = states_.find(where);
     return found == states_.end() ? nullptr : &found->second;
@@ -183,7 +200,8 @@ class partition_table {
     const auto found = states_.find(where);
     return found == states_.end() ? nullptr : &found->second;
   }
-  /// The partition for which this was fetched; null if that is outdated.
+  /// The partition that a fetch result belongs to. Null if the partition is not assigned, or the result has an outdated
+  /// version.
   [[nodiscard]] assigned_partition* current(const fetched& set) {
     assigned_partition* const one = find(set.partition);
     return one && one->version == set.version ? one : nullptr;
@@ -201,50 +219,57 @@ class partition_table {
     return !one.suspended && one.log.ranges_removal != log_state::removal::requested && is_chosen(one);
   }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& where) const;
-  /// Changes whenever the user moves or pauses a partition, or selects others. Any thread.
+  /// A counter that changes after each seek, pause, resume or change of the assignment or subscription by the
+  /// application, and when partitions are lost. Callable from any thread.
   [[nodiscard]] std::uint64_t choices() const noexcept { return choices_.load(std::memory_order_relaxed); }
   void set_paused(const partitions& which, bool paused);
-  /// Of these partitions, polls return nothing for a while, without a decision of the user. Returns those that change.
+  /// Suspends or resumes partitions; see consumer_reader::set_suspended. Returns the partitions whose fetching must
+  /// stop or resume, which excludes the paused ones.
   [[nodiscard]] partitions set_suspended(const partitions& which, bool suspended);
 
   // --- positions
 
-  /// Reading goes on elsewhere, by the user's decision. An offset is one of the topic that the user knows. With `rest`,
-  /// behind the position only what `rest` does not cover is to be handled. Null if the partition is not assigned.
+  /// Sets a new position. An offset refers to the topic id that the application knows. `rest` lists the records after
+  /// the position that are already processed, and that loops must skip; if it is null, nothing is skipped. Returns null
+  /// if the partition is not assigned.
   assigned_partition* seek(const topic_partition& where, position to, const processed_ranges* rest);
-  /// What was fetched under the present version is outdated from now on. Returns the new version.
+  /// Gives the partition a new version, which makes all earlier fetch results outdated. Returns the new version.
   std::uint64_t renew(assigned_partition& one) noexcept {
     if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
   }
-  /// The same, and returns from where to fetch again. The position must be known or wanted.
+  /// Calls renew(), and returns from where to fetch again: the current position if it is known, otherwise the requested
+  /// one.
   [[nodiscard]] fetch_start fetch_again(const topic_partition& where, assigned_partition& one) {
     const position from = one.at.offset ? position::at(*one.at.offset, one.at.leader_epoch) : one.at.wanted;
     return {.partition = where, .from = from, .version = renew(one), .topic_id = one.log.topic_id};
   }
-  /// The topic was recreated, as `why` says: forgets everything about the old one.
+  /// Resets the partition's log and position, because the fetch result `why` reports that its topic was recreated.
   void restart(const topic_partition& where, assigned_partition& one, const fetched& why);
-  /// A poll returns records, the failure or nothing of this result. Until then, the application means the former log.
+  /// Call it when a poll has read from this fetch result, even if that gave only an error or nothing. Until then, the
+  /// application's offsets refer to the former log.
   void on_returned(assigned_partition& one, const fetched& result, bool has_records);
   /// Whether a poll has reported that the topic was recreated with this id.
   [[nodiscard]] bool has_reported(const std::string& topic, const uuid& id) const {
     return recreated_.contains(topic) && recreated_.at(topic) == id;
   }
-  /// The same for this very partition.
+  /// Like has_reported(), but the poll must have reported the recreation for this particular partition.
   [[nodiscard]] bool has_restarted(const topic_partition& where, const uuid& id) const {
     return restarted_.contains(where) && restarted_.at(where) == id;
   }
   /// Moves the position past all or some of a result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
-  /// Takes the ends of the log from a result, and the first position if there is none yet. Returns from where to fetch
-  /// again if the result must be dropped, because it does not show which of its records are to be skipped.
+  /// Takes the high watermark and the last stable offset from a fetch result, and the first position if there is none
+  /// yet. If the skip_filter needs a probe of the leader epoch to tell which records to skip, returns from where to
+  /// fetch again; the caller must then drop the result.
   [[nodiscard]] std::optional<fetch_start> learn(assigned_partition& one, const fetched& from);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
     return lag_at(one, one.at.offset);
   }
   [[nodiscard]] std::optional<std::int64_t> lag_at(const assigned_partition& one,
                                                    std::optional<std::int64_t> offset) const;
-  /// Moves past a result without records. True if has_notices() then.
+  /// Moves the position past a fetch result without records. Returns true if a poll must now call on_partition_end or
+  /// on_position_moved.
   bool pass(assigned_partition& one, const fetched& empty);
   /// Whether on_position_moved or on_partition_end may have to be called.
   [[nodiscard]] bool has_notices() const noexcept { return has_new_end_ || has_moves(); }
@@ -262,25 +287,29 @@ class partition_table {
 
   [[nodiscard]] partition_failover& failover() noexcept { return failover_; }
   void report_failover() { failover_.report(states_); }
-  /// Replaces the position, because a mirror may have other offsets. Returns where to fetch from; nothing if the group
-  /// takes the partition away, or if there was no position yet.
+  /// Replaces the position after a failover, because the new cluster may have different offsets. Returns where to fetch
+  /// from, or nothing if the group takes the partition away or there was no position yet.
   [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one,
                                                       bool is_of_group);
-  /// False if the application seeks to an offset of `former_log`. It then hears of a move from there.
+  /// Returns false if the seek must be ignored, because its offset refers to `former_log`. After a failover, the
+  /// application is instead told of a position_move from that offset.
   [[nodiscard]] bool admits_seek(const topic_partition& where, assigned_partition& one, position to);
-  /// An application that starts a partition at one of these offsets uses its group.
+  /// Remembers the committed offsets that the application has looked up. A partition that later starts at its looked-up
+  /// offset counts as using the group; see assigned_partition::uses_group.
   void on_looked_up(const positions& found);
 
   // --- records that the group has handled beyond its committed offset
 
-  /// Whether a poll may return records of this partition now. `skips`: it passes them through skip_handled(). If not,
-  /// `removals` gets an offset to commit, and the partition is not wanted until end_removal().
+  /// Whether a poll may return records of this partition now. `skips` says that the poll filters them with
+  /// skip_handled(). Returns false if the commit metadata lists processed records that would be returned again.
+  /// `removals` then gets a commit without that list, and the partition is not wanted until end_removal().
   [[nodiscard]] bool admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals);
-  /// That commit has succeeded or failed.
+  /// Call it when the commit that admits() has asked for has succeeded or failed.
   void end_removal(const topic_partition& where);
   /// Removes the handled records from the chunks from index `first` on, which were opened from `set`. Returns how many.
   std::size_t skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
-  /// Returns what on_commit_cancelled needs.
+  /// Records that these offsets are being committed. Returns the previous values of log_state::ranges_commit, for
+  /// on_commit_cancelled().
   positions on_commit_requested(const positions& what);
   void on_commit_cancelled(const positions& what, const positions& before);
   void on_committed(const positions& what);
@@ -289,7 +318,7 @@ class partition_table {
 
   /// Records from `first` on were read from the queue. Call it before the position moves past them.
   void on_read(assigned_partition& one, progress_mark first);
-  /// The application has all records that were read.
+  /// Marks all records that were read from the queue as received by the application.
   void mark_received() noexcept {
     ++received_round_;
     may_have_unreceived_ = false;
@@ -297,40 +326,44 @@ class partition_table {
   [[nodiscard]] bool may_have_unreceived() const noexcept { return may_have_unreceived_; }
   /// The application has processed all records that it has received.
   void mark_processed() noexcept { ++processed_round_; }
-  /// Ignored if the partition was moved, assigned again or recreated since records were read under `seek_version`.
-  /// False if it is not assigned.
+  /// Applies a loop's progress report. The report is ignored if the partition was moved, assigned again or recreated
+  /// since the records were read under `seek_version`. Returns false if the partition is not assigned.
   bool advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
   /// The unprocessed records of these partitions are left to the next owner, so they no longer count as received.
   void withdraw(const partitions& which);
-  /// The records that a running handler has committed are processed, whatever becomes of that handler.
+  /// Marks the records that a running handler has committed as processed, even if that handler fails later.
   void confirm_commits();
-  /// Seeks to the first record that was read but not processed, and takes back a commit of it. Null if there is none.
+  /// Seeks back to the first record that was read but not processed. If the application has committed past that record,
+  /// the loop's next commit moves the offset back. Returns null if there is no such record.
   assigned_partition* rewind(const topic_partition& where);
 
   [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
     return one.at.progress.unprocessed.round == processed_round_;
   }
-  /// Empty while the position is being looked up.
+  /// The offset of the first record that has not reached `stage`. Empty while the position is being looked up.
   [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
-  /// The same as offsets to commit.
+  /// Returns progress_of() for each of these partitions, in the form that a commit needs.
   [[nodiscard]] positions offsets_of(const partitions& which, progress_stage stage) const;
-  /// The offsets for an automatic commit. `only_stored`: only of partitions with an offset stored in the group.
+  /// The offsets for an automatic commit. `only_stored` limits them to partitions for which the group already has a
+  /// committed offset.
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
   [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
-  /// The application polls, or its listener has returned. Until then, it may still choose another position for a
-  /// partition that it has got, sought or committed.
+  /// Call it when the application polls, or its rebalance listener has returned. Until then, the application may still
+  /// choose another position for a partition that was just assigned, moved by a seek or committed.
   void end_turn() noexcept { ++turn_; }
   void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
   [[nodiscard]] bool is_being_chosen(const assigned_partition& one) const noexcept { return one.chosen_in == turn_; }
-  /// The only place that decides when a first position is committed: as soon as it is valid and the application has had
-  /// its turn. Returns each once.
+  /// Returns the first positions that must be committed now, each only once. This is the only place that decides when:
+  /// as soon as the position is known to be valid, and the application has had the chance to choose another one (see
+  /// end_turn).
   [[nodiscard]] positions take_first_positions(bool commits_automatically);
   void want_first_position(const topic_partition& where,
                            log_state::first_commit when = log_state::first_commit::always);
   [[nodiscard]] bool may_have_first_positions() const noexcept { return may_have_first_positions_; }
-  /// These offsets leave out a deleted partition, for which each commit would wait for seconds and then fail. It counts
-  /// as deleted if it is stalled because the metadata lacks it, once the coordinator has rejected a commit as well.
+  /// These two detect deleted partitions, which commits without explicit offsets leave out, because each commit would
+  /// otherwise wait for seconds and then fail. A partition counts as deleted if it is stalled because the metadata
+  /// lacks it, and the coordinator has also rejected a commit for its topic as unknown.
   void on_stalls(const std::vector<stall>& stalls);
   void on_commit_failed(const error& why);
   void begin_loop() noexcept {
@@ -338,7 +371,8 @@ class partition_table {
     may_have_first_positions_ = true;
   }
 
-  /// The ownership ids under which the user knows these partitions. Also fills in their topics and cluster.
+  /// Returns the ownership ids of the assignments that the application has seen for these partitions. Also fills in the
+  /// topic id and the cluster of each offset in `what`.
   [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
 
  private:
@@ -347,7 +381,7 @@ class partition_table {
   [[nodiscard]] assigned_partition& start(const topic_partition& where);
   [[nodiscard]] bool is_group_offset(const topic_partition& where, position from) const;
   void add_move(position_move made);
-  /// The first offset after `unfinished_move` is known.
+  /// Completes `unfinished_move` with the new position `to`, and queues the report of the move if one is needed.
   void finish_move(assigned_partition& one, std::int64_t to);
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.at.progress.unreceived.round == received_round_;
@@ -362,7 +396,7 @@ class partition_table {
     const auto& end = config_.read_committed ? one.log.stable_end : one.log.end_offset;
     return one.at.offset.value_or(-1) >= end.value_or(INT64_MAX) && one.at.reported_end != *one.at.offset;
   }
-  /// Must follow each change of a position, or of the end of a log, after which both may be known.
+  /// Call it after each change of the position or of the end offset, unless one of the two is still unknown.
   void note_if_at_end(const topic_partition& where, const assigned_partition& one) {
     if (config_.on_partition_end && is_at_new_end(one)) unreported_ends_.insert(where);
   }
@@ -388,7 +422,8 @@ class partition_table {
   std::set<topic_partition> parting_;
   /// The names of the topics that were last subscribed to.
   std::optional<std::set<std::string>> subscribed_;
-  /// The assignment of whole topics, and where to begin in them; 0: there is none.
+  /// The id of the assignment of whole topics (0 if there is none), the turn in which it was made, and its start
+  /// position.
   std::uint64_t whole_topics_ = 0;
   std::uint64_t whole_chosen_in_ = 0;
   position whole_from_ = position::stored();

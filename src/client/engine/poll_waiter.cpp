@@ -9,7 +9,8 @@
 namespace kafka::client {
 
 bool poll_waiter::wait(steady_time until, const std::function<bool()>& interrupted) {
-  // A thread that waits for records keeps polling, so that the group sees it, and positions are stored in time.
+  // The wait ends after `sign_interval_`, and the caller polls again. That keeps the member within
+  // max.poll.interval.ms, and lets automatic commits happen on time.
   const bool is_glance = until == steady_time::min();
   const steady_time poll_again = is_glance ? until : after(sign_interval_);
   for (bool late = is_glance;; late = !wakeup_flag_.wait_until(std::min(until, poll_again))) {

@@ -13,51 +13,53 @@
 
 namespace kafka::client {
 
-/// Waits for something to poll, and wakes who waits: one thread in wait(), or a callback of on_ready(). Has the lock of
-/// its consumer_reader. Who waits calls has_ready() and registers under that lock; who has added something under it
-/// calls wake_waiter() afterwards. So nobody misses anything, and no woken thread meets a lock that its waker still
-/// holds.
+/// Lets a thread in wait(), or a callback of on_ready(), wait until there is something to poll. Owns the lock of the
+/// engine that derives from it. The waiter calls has_ready() and registers under that lock. Code that adds something
+/// under the lock calls wake_waiter() after releasing it. So no wakeup is lost, and the woken thread does not block on
+/// a lock that its waker still holds.
 class poll_waiter {
  public:
   poll_waiter(const poll_waiter&) = delete;
   poll_waiter& operator=(const poll_waiter&) = delete;
 
-  /// Waits until a poll may have something or must be called again anyway, or until wakeup(), `until`, or a nudge()
-  /// after which `interrupted` returns true. Returns false in the last three cases. steady_time::min() does not wait.
+  /// Returns true when a poll may have something to return, or when sign_interval() has passed and the caller must poll
+  /// again anyway. Returns false after wakeup(), at `until`, or when `interrupted` returns true, which is checked after
+  /// each nudge(). With `until` = steady_time::min(), it only checks and does not wait.
   bool wait(steady_time until, const std::function<bool()>& interrupted = {});
   enum class ending : std::uint8_t { over, late, interrupted };
-  /// Waits until `is_over` returns true; it is called after each nudge(). Interrupted by `stop`, and by any wakeup()
-  /// after the first `wakeups`. Such a wakeup() also ends the next wait for records: a rebalance listener may have made
-  /// this call inside a poll, which would otherwise continue to wait.
+  /// Waits until `is_over` returns true, which is checked after each nudge(). The wait is interrupted by `stop`, and
+  /// when wakeups() differs from `wakeups`. The wakeup() that causes this also ends the next wait for records: a
+  /// rebalance listener may have made this call inside a poll, which would otherwise continue to wait.
   [[nodiscard]] ending wait_for(const std::function<bool()>& is_over, std::uint32_t wakeups, steady_time until,
                                 const std::stop_token& stop);
-  /// Calls `again`, once, on any thread, as soon as a poll may have something, or after wakeup_ready() (at once if that
-  /// is so already).
+  /// Calls `again` once, on any thread, as soon as a poll may have something to return, or after wakeup_ready(). If
+  /// that is already the case, `again` is called inside this function.
   void on_ready(std::function<void()> again);
-  /// How often a waiting poll runs again, so that the group sees that somebody polls, and positions are stored.
+  /// How often a waiting poll runs again, to stay within max.poll.interval.ms and to make automatic commits on time.
   [[nodiscard]] std::chrono::milliseconds sign_interval() const noexcept { return sign_interval_; }
 
-  /// Async-signal-safe.
+  /// Interrupts the current or the next wait for records, and a current wait_for(). Async-signal-safe.
   void wakeup() noexcept;
-  /// As wakeup(), for who waits with on_ready(). Any thread, but no signal handler.
+  /// Like wakeup(), but also calls a callback that waits in on_ready(). Callable from any thread, but not from a signal
+  /// handler.
   void wakeup_ready() {
     wakeup();
     wake_waiter();
   }
   [[nodiscard]] std::uint32_t wakeups() const noexcept { return wakeups_; }
-  /// Whether wakeup() was called since a poll last ended for it.
+  /// Returns and clears the flag that wakeup() sets.
   [[nodiscard]] bool take_wakeup() noexcept { return woken_.exchange(false); }
   /// Makes a waiting thread check its condition again. Async-signal-safe.
   void nudge() noexcept { wakeup_flag_.wake(); }
 
-  /// Ends the loops of consumer::run, also later ones. Async-signal-safe.
+  /// Ends the running loop of consumer::run, and makes later loops end at once. Async-signal-safe.
   void stop_loops() noexcept {
     loops_stopped_.store(true);
     nudge();
   }
   [[nodiscard]] bool loops_stopped() const noexcept { return loops_stopped_.load(std::memory_order_relaxed); }
-  /// The user has destroyed the consumer, perhaps inside a listener or handler that a call of it has called. That call
-  /// ends soon, and neither throws because of this nor calls anything of the user again.
+  /// Records that the user has destroyed the consumer, perhaps from a listener or handler that runs inside a poll or
+  /// loop. That poll or loop ends soon. It does not throw because of the destruction, and calls no more user code.
   void abandon() noexcept {
     abandoned_.store(true);
     stop_loops();
@@ -71,9 +73,10 @@ class poll_waiter {
 
   /// With the lock held: whether a poll has something to return or to do.
   [[nodiscard]] virtual bool has_ready() = 0;
-  /// Wakes who waits if there is something. Without the lock.
+  /// Wakes the waiting thread or callback if it has a reason to continue. The caller must not hold the lock.
   void wake_waiter();
-  /// With the lock held: from now on, nobody waits any more. wake_waiter() must follow.
+  /// Marks the consumer as closed, so that waits for records end at once. Call it with the lock held, and wake_waiter()
+  /// afterwards.
   void close() noexcept { closed_ = true; }
   [[nodiscard]] std::unique_lock<std::mutex> lock() const { return std::unique_lock(mutex_); }
   /// Calls `function` with the lock held.

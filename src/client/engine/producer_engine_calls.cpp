@@ -16,7 +16,7 @@ error still_waiting() {
   return {client_errc::timed_out, "records are still waiting for topic metadata or buffer space"};
 }
 
-/// `reasons` may have entries without an error.
+/// Builds the error for a record that was cancelled while waiting for `what`. Empty errors in `reasons` are ignored.
 error cancelled_waiting_for(const std::string& what, std::initializer_list<error> reasons) {
   std::string cause = cancelled_by_user().cause() + " while the record was waiting for " + what;
   const char* separator = ": ";
@@ -39,7 +39,8 @@ void producer_engine::post_call(operation_id id, any_event call) {
 }
 
 void producer_engine::defer(lock_type lock, operation_id id, deferred_call call) {
-  // Announced before the check: either the strand looks after the next change, or the check sees that change.
+  // The flag is set before the condition is checked. So a concurrent change is either seen by this check, or makes the
+  // strand check again.
   const bool had_waiting = has_waiting_.exchange(true);
   const bool is_due = call.is_due();
   if (!is_due && !over_) {
@@ -54,9 +55,11 @@ void producer_engine::defer(lock_type lock, operation_id id, deferred_call call)
 
 void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time deadline,
                                     std::function<void(bool)> then) {
-  // The open batches do not linger meanwhile. Nobody waits for this flush.
+  // Send the open batches without lingering while this call waits. The flush has id 0, because no caller waits for its
+  // result.
   if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
-  // A call from the hook or partitioner of a blocked send would wait for itself, and two such calls for each other.
+  // If this thread is itself inside a blocked send (in its hook or partitioner), do not wait for blocked senders. The
+  // call would wait for its own send, and two such calls would wait for each other.
   const bool with_blocked = std::ranges::count(blocked_, std::this_thread::get_id(), &blocked_sender::thread) == 0;
   const auto is_due = [this, with_blocked, turn = next_turn_] { return oldest_turn(with_blocked) >= turn; };
   defer(std::move(lock), id, {deadline, is_due, std::move(then)});
@@ -68,6 +71,8 @@ operation_id producer_engine::await_room(result_callback done) {
   const bool misses_topic = routes_.misses_topic();
   const bool may_fit = !misses_topic && records_.may_have_room();
   lock_type lock(mutex_);
+  // Free memory alone is not enough while this thread's enqueued records for the partition are still waiting: try_send
+  // would fail again, and a loop of try_send and this wait would spin.
   const auto is_due = [this, seen, may_fit, held = last_held_, sender = topic_routes::this_sender()] {
     return (may_fit && !(held && waiting_.has_from(sender, *held))) || admission_.is_closing() || changes_ != seen;
   };
@@ -105,7 +110,8 @@ void producer_engine::finish_readiness(const completed_call& call) {
     lock.unlock();
     return finish_call(call.id, asked ? std::move(failure) : cancelled_by_user());
   }
-  // try_send needs the topics in the producer's own metadata. Asking for them earlier could have created them.
+  // try_send needs the topics in the producer's own metadata. They are requested only now, because that Metadata
+  // request may create a missing topic automatically.
   const auto is_known = [this](const std::string& topic) {
     const topic_route* const route = routes_.current(topic);
     return route && !route->queues.empty();
@@ -206,9 +212,10 @@ void producer_engine::on_begin_result(const error& failure) {
 void producer_engine::on_end_result(error& failure, bool is_commit) {
   const std::lock_guard lock(mutex_);
   failure = admission_.with_known_outcome(std::move(failure), is_commit);
-  // The outcome of its records is decided, so the next transaction's flush must not report their failures.
+  // The commit or abort has decided the outcome of the transaction's records, so a flush in the next transaction must
+  // not report their failures.
   if (!failure) failures_.clear();
-  // Only the core reports these two, on the strand.
+  // Only the core reports these two errors, so this code then runs on the strand and may read `leaves_open_`.
   const bool had_no_effect = failure == client_errc::cancelled || failure == client_errc::invalid_state;
   admission_.on_end_result(had_no_effect && leaves_open_);
 }
@@ -239,7 +246,8 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   }
   admission_.on_end_call();
   if (!end->commit) discard_waiting({client_errc::cancelled, "the transaction was aborted"});
-  // An abort continues after a cancellation, which removes only what is deferred under the call's own id.
+  // An abort must continue after a cancellation. Cancelling removes the deferred call with the operation's id, so an
+  // abort is deferred under a different id.
   const operation_id deferred_as = end->commit ? id : next_operation_id();
   after_waiting(std::move(lock), deferred_as, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
     if (!is_due) return finish_call(id, over_ ? producer_closed() : still_waiting());
@@ -257,7 +265,8 @@ void producer_engine::cancel_transaction_call(operation_id id) {
     const std::lock_guard lock(mutex_);
     deferred_.erase(id);
   }
-  // If the producer ends first, that completes the call, with the outcome that only the core knows.
+  // If the producer shuts down before the core handles this event, the shutdown completes the call, with the outcome
+  // that only the core knows.
   runtime_->post(event::transaction_cancelled{id});
 }
 
@@ -266,7 +275,7 @@ void producer_engine::cancel_transaction_call(operation_id id) {
 void producer_engine::close(sender_id caller, steady_time deadline, result_callback done) {
   lock_type lock(mutex_);
   if (!admission_.close()) {
-    // The first close may have more time than this one, and still sends records.
+    // An earlier close may have a later deadline and may still be sending records, so this call only waits for it.
     const auto then = [this, caller, done = std::move(done)](bool /*is_due*/) {
       if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
       shut_down(producer_closed(), [weak = weak_from_this(), caller, done] {
@@ -288,7 +297,7 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
       if (!is_due && result != client_errc::closed) result = still_waiting();
       // shut_down releases the engine before this runs.
       const auto report = [weak = weak_from_this(), who, done, result = std::move(result)] {
-        // The result also stands for the records that the end has failed.
+        // An error from close also covers the records that the shutdown has failed, so mark their failures as reported.
         if (const auto self = weak.lock(); self && result) (void)self->take_failure(who);
         done(result);
       };
@@ -316,7 +325,8 @@ void producer_engine::shut_down(error why, std::function<void()> done, steady_ti
   {
     const std::lock_guard lock(mutex_);
     over_ = true;
-    // Deferred calls, such as a second close, end only after the terminating push.
+    // Deferred calls, such as a second close, complete only after the terminating telemetry push, so the push must end
+    // by their deadlines.
     for (const auto& [id, call] : deferred_) push_by = std::min(push_by, call.deadline);
     if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
   }

@@ -9,7 +9,7 @@ namespace kafka::client {
 
 namespace {
 
-/// Only for comparing records; never 0.
+/// An approximate size, used only to compare records with each other. Never 0.
 std::size_t size_of(const message& record) noexcept {
   std::size_t bytes = 1 + record.key.size() + record.value.size();
   for (const bytes_view piece : record.value_pieces) bytes += piece.size();
@@ -31,7 +31,8 @@ void producer_engine::follow_hook(send_permit& permit) const {
 
 bool producer_engine::append_hooked(std::span<const message> records, delivery_callback* done, error& failure) {
   send_permit permit = admit();
-  // Once blocked, the call stays so until its last record, so that a commit includes all of them.
+  // Once the call has blocked, it stays registered as a blocked sender until its last record is appended, so that a
+  // transaction commit waits for all of its records.
   blocked_sender sender(permit);
   bool is_blocked = false;
   const auto send = [&](hooked_record& hooked) {
@@ -74,7 +75,7 @@ engine_status producer_engine::check_before_hook(const send_permit& permit, cons
     if (records_.may_have_room() || records_.is_closed()) {
       refused_size_.store(0, std::memory_order_relaxed);
     } else if (size_of(record) >= refused) {
-      // Does not wait, but ends the linger time if only that can free memory.
+      // This call does not block. It ends the linger time of open batches if only sending them can free memory.
       (void)records_.wait_for_room(SIZE_MAX, steady_time{});
       return engine_status::needs_room;
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Records with notes, which go to declared topics.
+// The part of producer_engine that librdkafka's API uses: it sends records with a record_note to a declared_topic.
 #include <chrono>
 #include <utility>
 
@@ -9,8 +9,9 @@ namespace kafka::client {
 
 namespace {
 
-/// How long a sender waits at most while the strand moves the runs of its topic into batches. Without a pause, a fast
-/// sender would keep the strand from ever catching up. With a limit, it does not depend on the partitioner's return.
+/// The longest time that a sender waits while the strand moves the topic's waiting records into batches. Without this
+/// pause, a fast sender would keep the strand from ever catching up. The pause is limited, so that the sender is not
+/// stuck if the strand is blocked inside the user's partitioner.
 constexpr auto drain_wait_max = std::chrono::milliseconds(2);
 
 }  // namespace
@@ -53,7 +54,8 @@ const declared_topic::queue_list* producer_engine::add_to_waiting_run(const send
             : admission_.has_failed()  ? admission_.failure()
                                        : topic.failure();
   const steady_time now = std::chrono::steady_clock::now();
-  // Brokers create only a topic that something waits for.
+  // Keep a failed topic wanted for a while, because the client requests automatic creation only for topics that
+  // something waits for.
   if (declared_topics::take_look_up(topic, now)) want(topic.name(), now + declared_topics::look_up_time);
   if (failure) return nullptr;
 
@@ -72,7 +74,7 @@ void producer_engine::advance_run(lock_type& lock, const waiting_records::record
   if (!queues) return fail_run(*run, topic.failure());
   declared_topics::close_run(*run);
   in_hand_ = run;
-  lock.unlock();  // the partitioner is the user's
+  lock.unlock();  // the user's partitioner must run without the lock
   std::vector<completed_batch> failed =
       declared_.append_run(*run, *queues, std::bind_front(&producer_engine::why_refused, this));
   lock.lock();
@@ -86,7 +88,8 @@ void producer_engine::advance_run(lock_type& lock, const waiting_records::record
 
 void producer_engine::fail_run(waiting_record& run, const error& why) {
   metrics_.count_unbatched_failures(run.topic->name(), run.run->notes.size());
-  end_run(run);  // first: the strand may take the notes at once
+  // This reads the run's notes, so it comes first: after report_run(), the strand may take the notes at any time.
+  end_run(run);
   report_run({run.run, why});
 }
 
@@ -99,7 +102,7 @@ error producer_engine::run_timed_out(const waiting_record& run) const {
 }
 
 void producer_engine::report_run(const completed_batch& failed) {
-  // May run after the engine's end.
+  // This task may run after the engine is destroyed, so it does not capture `this`.
   runtime_->call([done = failed, on_result = on_result_]() mutable {
     if (!done.batch->sealed) seal(*done.batch, compression::none, {});
     on_result(done);

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Records that wait for their topic or for room. A blocked sender appends its records itself, and the strand appends
-// the copies of all others.
+// Records that wait for topic metadata or for buffer space. A blocked sender appends its records itself. Records of
+// calls that do not block are copied, and the strand appends the copies.
 #include <algorithm>
 #include <exception>
 #include <new>
@@ -56,7 +56,8 @@ void producer_engine::drop_claim(std::uint64_t& place) {
 void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
   drop_claim(sender.permit.place);
   const std::lock_guard lock(mutex_);
-  // The caller learns of the failure too late to prevent a commit that already waits for this record.
+  // Fail the transaction here: the sender would learn of the failure too late to prevent a commit that is already
+  // waiting for this record.
   if (why && admission_.awaits(sender.permit)) fail_transaction(why);
   std::erase(blocked_, &sender);
   if (!deferred_.empty()) runtime_->wake();
@@ -132,7 +133,7 @@ void producer_engine::interrupt_blocked(const error& why) {
   records_.wake_waiters();
 }
 
-// --- copies
+// --- copied records of calls that do not block
 
 bool producer_engine::must_wait(std::string_view topic) const {
   if (!has_waiting_) return false;
@@ -229,12 +230,13 @@ void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
 }
 
 error producer_engine::withdraw(std::uint64_t turn) {
-  waiting_records::record_ptr record;  // its callback is destroyed without the lock
+  waiting_records::record_ptr record;  // declared first, so that its callback is destroyed after the unlock
   const std::lock_guard lock(mutex_);
   record = waiting_.remove(turn);
   if (!record) return {};
-  runtime_->wake();  // for the records and calls after it
-  // Not `cancelled`: the transaction's other operations would end with operation_aborted, as if they were meant.
+  runtime_->wake();  // later records and deferred calls may be able to continue now
+  // The error must not be `cancelled`: the transaction's other operations would then end with operation_aborted, as if
+  // the user had cancelled them too.
   fail_transaction({broker_errc::transaction_abortable, "a record in the transaction was cancelled"});
   error why = cancelled_while_waiting(record->kept.record);
   if (record != in_hand_) return why;
@@ -243,7 +245,7 @@ error producer_engine::withdraw(std::uint64_t turn) {
 }
 
 void producer_engine::fail_transaction(const error& why) {
-  // Posted with the lock held, so that the core has it before any commit that follows.
+  // The event is posted with the lock held, so that the core gets it before any later commit.
   if (admission_.on_lost_record()) runtime_->post(event::record_rejected{why});
 }
 
@@ -267,7 +269,7 @@ void producer_engine::report_failed(std::span<failed_record> records, const erro
   }
   if (callbacks.empty()) return;
   ++*posted_reports_;
-  // May run after the engine's end.
+  // This task may run after the engine is destroyed, so it does not capture `this`.
   runtime_->call(
       [callbacks = std::move(callbacks), result = delivery_result(why), log = config_.log, posted = posted_reports_] {
         for (const delivery_callback& done : callbacks) guarded(log, "a delivery callback", [&] { done(result); });
@@ -307,7 +309,8 @@ std::uint64_t producer_engine::oldest_turn(bool with_blocked) const {
 
 void producer_engine::append_waiting(lock_type& lock) {
   lacks_room_ = false;
-  // Not those that come meanwhile: a fast sender would keep the strand from its connections.
+  // Records that arrive during this loop are left for the next step. Otherwise a fast sender would keep the strand from
+  // serving its connections.
   const std::uint64_t end = next_turn_;
   while (const waiting_records::record_ptr record = waiting_.next()) {
     if (record->turn >= end) return runtime_->wake();
@@ -317,7 +320,7 @@ void producer_engine::append_waiting(lock_type& lock) {
     }
     in_hand_ = record;
     record->permit.place = place_;
-    lock.unlock();  // the partitioner is the user's
+    lock.unlock();  // the user's partitioner must run without the lock
     error failure;
     const auto [status, count, wanted_bytes, held_for] =
         append_enqueued(record->permit, record->kept.record, record->done, record->since, failure);
@@ -341,7 +344,9 @@ void producer_engine::append_waiting(lock_type& lock) {
 
 void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
   bool has_expired = false;
-  std::map<std::string, bool, std::less<>> missing;  // as it was before the first record of the topic expired
+  // For each topic: whether it was waiting for metadata before its first record expired. Removing a record resets that
+  // state in `waiting_`.
+  std::map<std::string, bool, std::less<>> missing;
   while (const waiting_records::record_ptr record = waiting_.first_due()) {
     if (record->until > now) {
       runtime_->wake_at(record->until);
@@ -363,7 +368,8 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     if (config_.log) drops_.add(topic, why);
     fail_record(*record, why);
     if (why == client_errc::invalid_argument) {
-      // Only its partition is missing. The records behind it have not been tried, and may be due as well.
+      // The topic exists, and only this record's partition is missing. The topic's later records have not been tried
+      // yet, so try them before they expire too.
       missing.erase(std::string(topic));
       append_waiting(lock);
     }
@@ -384,8 +390,9 @@ void producer_engine::advance_waiting(bool has_delivered) {
   const steady_time now = std::chrono::steady_clock::now();
   append_waiting(lock);
   expire_waiting(lock, now);
-  if (!lacks_room_ || waiting_.empty()) drop_claim(place_);  // its record has expired or was removed
-  if (!on_result_) {                                         // records with notes have no waiting_limit
+  // The strand's claim on buffer space ends if the record that needed the space has expired or was removed.
+  if (!lacks_room_ || waiting_.empty()) drop_claim(place_);
+  if (!on_result_) {  // records with notes have no waiting_limit
     outage_.check(waiting_, lacks_room_, machine_->brokers(), now);
     if (has_delivered) outage_.on_delivery();
     if (!waiting_.empty()) runtime_->wake_at(now + outage_watch::check_interval);

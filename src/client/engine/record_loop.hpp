@@ -22,13 +22,15 @@ class record_loop {
   record_loop(const record_loop&) = delete;
   record_loop& operator=(const record_loop&) = delete;
 
-  /// The engine is about to read the progress, so the loop reports what it has not reported yet. This saves a lock for
-  /// each record. Any thread. Reporting too little can only repeat records.
+  /// Called before the engine reads the progress; the loop must report what it has not reported yet. Reporting on
+  /// demand saves taking a lock for each record. Called from any thread. Reporting too little is safe: records may be
+  /// repeated, but are not lost.
   virtual void report_progress() = 0;
-  /// These partitions go. The loop reports their progress for the last time, and begins no more of their records.
-  /// `may_store` is false if they are already lost. On the polling thread, before the listener.
+  /// Called when these partitions are being revoked or are lost. The loop reports their progress for the last time, and
+  /// starts no more of their records. `may_store` is false if they are lost, so that no commit is possible. Called on
+  /// the polling thread, before the rebalance listener.
   virtual void give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
-  /// The partitions whose records wait for a handler that has not returned for slow_handler. Any thread.
+  /// The partitions whose records wait for a handler that has been running for at least `slow_handler`. Any thread.
   [[nodiscard]] virtual std::vector<stall> slow_handlers(steady_time now) = 0;
 
  protected:

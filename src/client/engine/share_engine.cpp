@@ -11,11 +11,13 @@ namespace kafka::client {
 
 namespace {
 
-/// For users who never ask. The log and the decision_handler get all.
+/// Limits on the errors that are kept for an application that never collects them. Errors beyond the limits are still
+/// logged, or passed to the decision_handler.
 constexpr std::size_t problems_max = 100;
 constexpr std::size_t failed_ranges_max = 10'000;
-/// Each lost connection fails some acknowledgements. An application that lets this many pass without a flush probably
-/// never flushes, like the loops.
+/// Each lost connection fails some acknowledgements, which are kept for the next flush. If the application has never
+/// flushed after this many closed connections, it probably does not collect failures (a loop flushes only at its end),
+/// so no more failures are kept.
 constexpr std::uint64_t unflushed_connections_max = 20;
 
 void check_for_sharing(const consumer_config& config) {
@@ -26,7 +28,7 @@ void check_for_sharing(const consumer_config& config) {
   };
   if (config.offset_reset != offset_reset::latest) refuse("auto.offset.reset");
   if (config.read_committed) refuse("isolation.level");
-  // Assignments identify topics by id.
+  // A share group's assignments identify topics by id, which Metadata responses have from this version on.
   constexpr std::int16_t topic_ids_since = 10;
   protocol::version_limits limits;
   if (const error failure = limits.add(config.connection.api_versions_max)) throw failure;
@@ -122,10 +124,12 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   if (is_closed()) return {{}, {client_errc::closed, "the consumer was closed"}, true};
   if (refusal_) return {{}, refusal_, true};
   if (shut_out_) {
+    // A rejected login beyond rejected_login_timeout is final for a caller that takes no recoverable errors. Otherwise
+    // a loop without on_error would only log the error, and never end.
     const bool is_unheard = !request.hears_problems && exceeds_login_limit(shut_out_, config_.connection.security);
     return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0 || is_unheard};
   }
-  // Records at their last delivery outlast the subscription.
+  // Records that may be at their last delivery attempt stay in the queue after an unsubscribe, and are still returned.
   if (topics_.empty() && queue_.empty())
     return {{}, {client_errc::invalid_state, "the consumer is not subscribed to a topic"}, true};
   poll_result out;
@@ -178,7 +182,8 @@ void share_engine::end_poll() noexcept {
 void share_engine::put_back(acquired_records taken) {
   {
     const auto guard = lock();
-    // Also while closing, which reports a last delivery only if nothing has released it before.
+    // The records are put back even while the consumer is closing: close reports an unprocessed record at its last
+    // delivery attempt only if the record has not been released before.
     queue_.put_back(std::move(taken), false);
     queue_.keep(topics_);
   }

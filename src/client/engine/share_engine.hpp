@@ -27,7 +27,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
   struct poll_request {
     share_demand demand;
-    /// Whether the result may be a problem after which the member goes on.
+    /// Whether the poll may return a recoverable error, after which the member continues.
     bool hears_problems = false;
     /// See acquired_queue::take.
     bool hands_over = true;
@@ -50,54 +50,60 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void set_poll_records_max(std::size_t count) noexcept { poll_records_max_ = count; }
   /// `until`: the deadline of the poll, so that no fetch acquires records after it.
   [[nodiscard]] share_demand usual_demand(steady_time until = never) const noexcept;
-  /// If nothing is there, records are asked for until some arrive, or until end_poll().
+  /// Returns the queued records without blocking. If there are none, the consumer fetches until some arrive, or until
+  /// end_poll().
   [[nodiscard]] poll_result poll_now(const poll_request& request);
-  /// The same, but waits, so not on the strand; see poll_waiter::wait. Its demand ends with it.
+  /// Like poll_now(), but blocks as poll_waiter::wait does, so it must not be called on the strand. The demand for
+  /// records ends when this call returns.
   [[nodiscard]] poll_result poll(poll_request request, steady_time until, const std::function<bool()>& interrupted);
   /// False if another poll or loop has begun and not ended.
   [[nodiscard]] bool begin_poll() noexcept { return !is_polled_.exchange(true); }
   void end_poll() noexcept;
-  /// The two halves of end_poll().
+  /// end_poll() calls these two: the first ends the poll's demand for records, and the second lets begin_poll() succeed
+  /// again.
   void end_demand() noexcept;
   void allow_next_poll() noexcept { is_polled_ = false; }
-  /// For a loop's last poll: the records that it has not started go to the next one, at the same attempt.
+  /// Returns to the queue the records of a loop's last poll that the loop has not started. The next poll gets them,
+  /// with an unchanged delivery count.
   void put_back(acquired_records taken);
-  /// The same for all records of a cancelled poll. If the consumer is closed, returns false and leaves `taken` as it
-  /// is: closing counts these records as received, so the application must get them.
+  /// Like put_back(), for all records of a cancelled poll. If the consumer is closed, returns false and leaves `taken`
+  /// as it is: closing counts these records as received, so the application must get them.
   [[nodiscard]] bool take_back(acquired_records& taken);
 
-  /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes.
-  /// `letter_attempts`: of the handler's dead letters, if it is known to write them.
+  /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes. `letter_attempts` is
+  /// dead_letter_options::attempts if the handler is known to write dead letters, and otherwise 0.
   void begin_loop(int letter_attempts, std::function<void()> on_interrupt = {});
   void interrupt_loop();
-  /// As poll_waiter::stop_loops. A loop acquires nothing more, even if all its threads are busy.
+  /// Like poll_waiter::stop_loops, but also stops acquiring records for a running loop at once, even if all its threads
+  /// are busy.
   void stop_loops() noexcept;
-  /// Until the next poll, nothing is acquired, and records are released that were not shown or wait for a retry.
+  /// Acquires no more records until the next poll. Releases the records that wait for a retry, and those that the
+  /// application has not seen, unless their delivery may be the last.
   void stop_acquiring();
   /// After stop_acquiring() and a flush: the records that were not released, because their delivery may be the last.
   [[nodiscard]] acquired_records take_rest();
   void end_loop();
 
-  /// `done` is called once, on any thread.
+  /// Sends the pending acknowledgements. `done` is called once, on any thread.
   operation_id flush(steady_time until, std::function<void(error)> done);
-  /// Calls its `done` now, with `cancelled`. The decisions are sent all the same.
+  /// Completes the flush immediately, with `cancelled`. Its acknowledgements are still sent.
   void cancel_flush(operation_id id);
-  /// As runtime::ask_instance_id, but fail_calls() does not wait for the runtime's end. Only the first call of `done`
-  /// counts.
+  /// Like runtime::ask_instance_id, but fail_calls() can complete the call before the runtime has shut down. `done` may
+  /// therefore be called twice, and must ignore the second call.
   operation_id ask_instance_id(steady_time until, const runtime::instance_id_callback& done,
                                const std::stop_token& stop);
   /// Ends all flushes and calls of ask_instance_id now.
   void fail_calls(const error& why);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<decided_range> take_failed();
-  /// No error if none is left.
+  /// Removes and returns the oldest recoverable error. Returns an empty error if there is none.
   [[nodiscard]] error take_problem();
   [[nodiscard]] share_metrics metrics() const {
     return runtime_->meter().added_to(locked([&] { return metrics_; }));
   }
 
-  /// Closes the machine. `done` is called once, on any thread; the caller keeps the engine until then, and shuts it
-  /// down.
+  /// Closes the share_machine, which leaves the group. `done` is called once, on any thread. The caller must keep the
+  /// engine alive until then, and call shut_down() afterwards.
   void leave(steady_time until, std::function<void(error)> done);
   void shut_down(error why, std::function<void()> done, steady_time push_by = without_last_push);
 
@@ -110,9 +116,9 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
  private:
   bool has_ready() override;
-  /// Calls the machine on the strand, and lets a step follow.
+  /// Runs `what` on the strand, followed by a step of the core.
   void command(std::function<void(share_machine&)> what);
-  /// These three with the lock held.
+  /// Call these three with the lock held.
   [[nodiscard]] error next_problem();
   void keep(share_results& results);
   void keep_for_flush(decided_range failed);
@@ -126,28 +132,29 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   pending_calls<error, uuid> id_calls_;
   std::atomic<std::size_t> poll_records_max_{config_.poll_records_max};
   std::atomic<bool> is_polled_{false};
-  /// A handler may run a loop of its own.
+  /// The number of running loops. It may exceed 1, because a handler may run a loop of its own.
   std::atomic<int> loops_{0};
 
   // Under the lock.
   std::set<std::string> topics_;
   acquired_queue queue_;
-  /// Records have ended the demand of a poll. It must look again, even if they have left the queue since.
+  /// Set when arriving records have ended a poll's demand. The poll must then wake up even if the records have left the
+  /// queue since, so that it can renew its demand.
   bool has_met_demand_ = false;
   poll_pace pace_;
   std::function<void()> on_interrupt_;
   std::deque<error> problems_;
   bool hears_problems_ = false;
   error refusal_;
-  /// No broker accepts this client at present. The next poll fails with it.
+  /// Why no broker accepts this client at present. The next poll returns this error and clears it.
   error shut_out_;
   std::vector<decided_range> failed_;
-  /// How many connections had been closed before the first of these.
+  /// How many connections had been closed when the first entry of `failed_` was added.
   std::uint64_t closed_before_failed_ = 0;
   bool has_flushed_ = false;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
-  /// The first failed decision that no call has returned. Closing returns it.
+  /// The first failed acknowledgement that no call has returned. Closing returns it.
   error unreported_;
   error given_up_;
   bool has_left_ = false;

@@ -28,13 +28,14 @@ struct topic_route {
   steady_time failure_as_of{};
   /// Null if there are no partitions.
   std::unique_ptr<partition_chooser> chooser;
-  /// What it was made from. A later view that says the same takes the route over.
+  /// The metadata from which this route was built. The route is reused as long as later cluster views have the same
+  /// metadata.
   topic_view reported;
   std::shared_ptr<const std::map<std::int32_t, std::string>> racks;
 };
 
-/// The routes of all topics. Never changed once the sending threads can see it: the next table shares what stayed the
-/// same, which is why the topics are spread over many small maps.
+/// The routes of all topics. A table is never changed once the sending threads can see it. The topics are spread over
+/// many small maps, so that the next table can share the maps that have not changed.
 class route_table {
  public:
   using routes = std::map<std::string, std::shared_ptr<const topic_route>, std::less<>>;
@@ -72,10 +73,11 @@ class topic_routes {
   /// Null if the topic is not known. Valid until this thread uses a producer again.
   [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
   [[nodiscard]] static sender_id this_sender() noexcept;
-  /// Calls the application's partitioner. A route from route_to stays valid even if that function uses a producer.
+  /// Calls the application's partitioner. A route from route_to stays valid even if the partitioner itself uses a
+  /// producer.
   [[nodiscard]] static partition_chooser::choice choose_custom(const topic_route& route,
                                                                std::span<const message> records);
-  /// Whether the record that this thread tried to send last needs newer metadata than the current.
+  /// Whether the record that this thread tried to send last needs newer metadata than the producer has.
   [[nodiscard]] bool misses_topic() const { return remembered().misses_topic; }
   static void set_misses_topic(bool misses) { last_sent().misses_topic = misses; }
   /// The table for a new view. `changed`: the topics that differ from the last view; unset if any may. On the strand.
@@ -84,11 +86,12 @@ class topic_routes {
 
   // --- with the lock
 
-  /// On the strand.
+  /// Makes `table` the current table for all sending threads. Call it on the strand.
   void publish(std::shared_ptr<const route_table> table);
   /// Null if the topic is not known. Valid while the lock is held.
   [[nodiscard]] const topic_route* current(std::string_view topic) const;
-  /// The time since the first call for this partition (-1: any) and this number of known partitions.
+  /// How long this partition has been missing; partition -1 stands for any partition of the topic. The time starts at
+  /// the first call, and again whenever `known_partitions` changes.
   [[nodiscard]] steady_time::duration missing_for(topic_partition wanted, std::size_t known_partitions,
                                                   steady_time now);
   /// The last unknown topic or partition that try_send was called for.
@@ -96,8 +99,8 @@ class topic_routes {
   void set_last_missing(topic_partition wanted) { last_missing_ = std::move(wanted); }
 
  private:
-  /// What a thread remembers of its last send. So sending takes no lock that all threads share, and the topic is not
-  /// looked up for each record.
+  /// Each thread's cache of its last send. It lets a send avoid the lock that all threads share, and a lookup of the
+  /// topic for each record.
   struct last_send {
     std::uint64_t identity = 0;
     std::shared_ptr<const route_table> table;
@@ -105,12 +108,13 @@ class topic_routes {
     const topic_route* route = nullptr;
     /// The record that this thread tried to send last needs a newer table.
     bool misses_topic = false;
-    /// While the thread is inside a partitioner, the tables that it replaces are kept.
+    /// The number of partitioner calls that this thread is inside. During such a call, outdated tables are kept in
+    /// `replaced`, because the interrupted send still uses their routes.
     unsigned partitioners = 0;
     std::vector<std::shared_ptr<const route_table>> replaced;
   };
-  /// A partition that try_send was asked for and brokers do not have: since when, and how many partitions there are
-  /// instead.
+  /// A partition that was passed to try_send but is not in the metadata: since when it has been missing, and how many
+  /// partitions its topic has.
   struct missing_partition {
     steady_time since{};
     std::size_t known_partitions = 0;

@@ -42,14 +42,15 @@ class transaction_admission {
   /// See producer_config::transactions_optional. False if a record was appended without a transaction.
   [[nodiscard]] bool require_transactions();
   void on_begin_call();
-  /// Whether this thread called begin, and nobody has ended that transaction. Its records are meant for it.
+  /// Whether this thread has begun a transaction that no call has ended yet. The thread's records are then meant for
+  /// that transaction.
   [[nodiscard]] bool was_begun_here() const noexcept { return beginner_ == std::this_thread::get_id(); }
   void on_begin_result(bool has_begun);
   /// A commit or an abort was called. Sends that were admitted may still append their records.
   void on_end_call();
   /// Whether a commit, an abort or a close is waiting for the records with this permit.
   [[nodiscard]] bool awaits(const send_permit& permit) const noexcept;
-  /// When this returns, the transaction has all its records, and its permits are void.
+  /// After this call, no more records can be appended to the transaction, even by sends that hold a permit for it.
   void stop_appends();
   void on_end_result(bool stays_open);
   /// The result to report for a commit or an abort. A commit that timed out continues in the core, so a later call that
@@ -60,7 +61,7 @@ class transaction_admission {
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
   /// An accepted record will not be written. True if the core must be notified, which is once per transaction.
   [[nodiscard]] bool on_lost_record();
-  /// False if it was called before.
+  /// Stops admitting records. Returns false if close() was called before.
   bool close();
 
  private:
@@ -74,7 +75,7 @@ class transaction_admission {
   bool uses_transactions_;
   bool is_commit_in_doubt_ = false;
   bool has_lost_record_ = false;
-  std::atomic<std::uint64_t> open_;  // transaction_, or denied
+  std::atomic<std::uint64_t> open_;  // `transaction_` while records are admitted, otherwise send_permit::denied
   std::atomic<bool> is_closing_{false};
   std::atomic<bool> has_failed_{false};
 };

@@ -15,8 +15,9 @@ namespace kafka::client {
 
 /// The failures of records without a callback, until flushes report them. Pure.
 ///
-/// A failure is reported by the next flush, by those in progress at that time, and once to the record's sender. So if A
-/// sends, the record fails, B flushes and then A flushes twice, only A's second flush succeeds.
+/// A failure is reported by the next flush to finish, by the other flushes in progress at that time, and once to the
+/// thread that sent the record. So if thread A sends, the record fails, B flushes and then A flushes twice, only A's
+/// second flush succeeds.
 class unreported_failures {
  public:
   /// Threads may end without a flush, so only this many senders are remembered.
@@ -29,7 +30,8 @@ class unreported_failures {
   };
   [[nodiscard]] reader begin_flush(sender_id sender) const noexcept { return {sender, reports_}; }
 
-  /// `is_stray`: no transaction has admitted the records, so none decides their outcome.
+  /// Records a failure. `is_stray` means that no transaction has admitted the records, so clear() must keep the
+  /// failure.
   void add(std::span<const sender_id> senders, std::uint64_t records, const error& why, bool is_stray = false) {
     first_.add(why, is_stray);
     if (why != client_errc::cancelled) records_ += records;
@@ -54,18 +56,20 @@ class unreported_failures {
     if (error own = take_own(flush.sender)) return own;
     return reports_ != flush.reports_before ? reported_.any : error();
   }
-  /// The first failure among this sender's records that it has not been told of.
+  /// Takes the first failure among this sender's records that has not been reported to the sender.
   [[nodiscard]] error take_own(sender_id sender) {
     if (sender == no_sender) return {};
     if (sender > last_forgotten_) {
       auto own = by_sender_.extract(sender);
       return own ? std::move(own.mapped().any) : error();
     }
-    // Its failure may have been forgotten, and success must be certain. The empty entry says that it has been told.
+    // This sender's entry may have been evicted. Success must never be reported wrongly, so a sender without an entry
+    // gets an evicted failure. The empty entry that remains records that the sender has been told.
     return std::exchange(by_sender_.try_emplace(sender, forgotten_).first->second, {}).any;
   }
 
-  /// For the end of a transaction, which decides the outcome of all its records.
+  /// Forgets all failures except the stray ones. Call it at the end of a transaction, whose result covers all its
+  /// records.
   void clear() {
     for (first_failure* const one : {&first_, &reported_, &forgotten_}) one->any = one->stray;
     for (auto& [sender, own] : by_sender_) own.any = own.stray;
@@ -88,10 +92,10 @@ class unreported_failures {
     error stray;
   };
 
-  first_failure first_;  // since the last flush
+  first_failure first_;  // the first failure since the last flush
   std::uint64_t records_ = 0;
   std::uint64_t stray_records_ = 0;
-  first_failure reported_;  // by the last flush that found one
+  first_failure reported_;  // the failure that a flush has most recently taken from `first_`
   std::uint64_t reports_ = 0;
   std::map<sender_id, first_failure> by_sender_;
   first_failure forgotten_;

@@ -9,7 +9,7 @@ owned_message::owned_message(const message& from) : record(from) {
   std::size_t size = from.topic.size() + from.key.size() + from.value.size();
   for (const bytes_view piece : from.value_pieces) size += piece.size();
   for (const header& one : from.headers) size += one.key.size() + one.value.size();
-  bytes_.reserve(size);  // the views must stay valid
+  bytes_.reserve(size);  // a later reallocation would invalidate the views into `bytes_`
   record.topic = keep(from.topic);
   if (!from.key.is_null()) record.key = keep(from.key);
   if (from.value_pieces.empty()) {
@@ -35,7 +35,8 @@ std::string_view owned_message::keep(std::string_view text) {
 namespace {
 
 std::size_t memory_of(const waiting_record& record) noexcept {
-  // Not the size of the bookkeeping: if that grows, a burst that an application enqueues must still fit.
+  // This is deliberately a constant and not sizeof(waiting_record): if that struct grows, applications must still be
+  // able to enqueue the same number of records.
   constexpr std::size_t bytes_per_record = 192;
   return bytes_per_record + record.kept.size();
 }

@@ -32,7 +32,7 @@ class owned_message {
   owned_message(const owned_message&) = delete;
   owned_message& operator=(const owned_message&) = delete;
 
-  /// The bytes of its topic, key, value and headers.
+  /// The total size of the record's topic name, key, value and headers.
   [[nodiscard]] std::size_t size() const noexcept { return bytes_.size(); }
 
   message record;
@@ -44,44 +44,46 @@ class owned_message {
   std::vector<header> headers_;
 };
 
-/// A record whose call has returned, and that is in no batch yet; or a run of such records with notes.
+/// A record whose send call has returned, but that is not in a batch yet. For a declared_topic, one object holds a
+/// whole run of such records.
 struct waiting_record {
   waiting_record(const message& from, delivery_callback to) : kept(from), done(std::move(to)) {}
 
   owned_message kept;
-  /// May be null.
+  /// Null if the record has no delivery callback.
   delivery_callback done;
   steady_time since{};
-  /// When it fails. Never earlier than for the one before it in its topic.
+  /// When the record times out. Never earlier than for the previous waiting record of its topic.
   steady_time until = never;
-  /// Increases with each record that waits.
+  /// The record's sequence number among the producer's waiting records. Older records have lower numbers.
   std::uint64_t turn = 0;
-  /// Set if the record was removed while somebody tried to append it: why it must not wait any longer.
+  /// Why the record was cancelled or discarded, if that happened while the strand was trying to append it without the
+  /// lock.
   error removed_for;
   send_permit permit;
 
-  // Only of a run, whose `kept` has nothing but the topic.
+  // These members are used only for a run. `kept` then holds nothing but the topic name.
   declared_topic* topic = nullptr;
   std::shared_ptr<producer_batch> run;
-  /// The one that each record names.
+  /// The partition that each record of the run specifies, if any.
   std::vector<std::optional<std::int32_t>> partitions;
 };
 
-/// The records of a producer that wait for their topic or for room. Those of one topic keep their order, and a missing
-/// topic delays no other. Pure.
+/// The records of a producer that wait for topic metadata or for buffer space. The records of one topic keep their
+/// order, and a missing topic does not delay other topics. Pure.
 class waiting_records {
  public:
   using record_ptr = std::shared_ptr<waiting_record>;
 
   [[nodiscard]] bool empty() const noexcept { return by_turn_.empty(); }
   [[nodiscard]] std::size_t size() const noexcept { return by_turn_.size(); }
-  /// What counts against the limit: the data of all records, and a fixed amount for each.
+  /// The size that counts against a waiting_limit: the data of all records, plus a fixed amount for each.
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_; }
-  /// Null if there is none.
+  /// The oldest waiting record, or null if there is none.
   [[nodiscard]] record_ptr oldest() const { return empty() ? nullptr : by_turn_.begin()->second; }
-  /// The one whose time is over first; null if there is none.
+  /// The record that times out first, or null if there is none.
   [[nodiscard]] record_ptr first_due() const { return empty() ? nullptr : by_turn_.at(due_.begin()->second); }
-  /// The oldest record that is worth trying; null if there is none.
+  /// The oldest record whose topic is not marked as missing, or null if there is none.
   [[nodiscard]] record_ptr next() const { return ready_.empty() ? nullptr : by_turn_.at(*ready_.begin()); }
   [[nodiscard]] bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
   /// Whether a record of this sender waits that may go to this partition.
@@ -89,11 +91,11 @@ class waiting_records {
   /// Whether the records of the topic wait for its metadata, and not for room.
   [[nodiscard]] bool is_missing(std::string_view topic) const;
 
-  /// Its turn must be higher than all others.
+  /// The record's `turn` must be higher than that of all waiting records.
   void add(record_ptr record);
-  /// Null if no record has this turn.
+  /// Removes and returns the record with this `turn`. Returns null if there is none.
   record_ptr remove(std::uint64_t turn);
-  /// Oldest first.
+  /// Removes and returns all records, the oldest first.
   [[nodiscard]] std::vector<record_ptr> remove_all();
   /// The topic or partition of the record that next() returned is not known. next() skips that topic until
   /// retry_missing(), or until the record is removed.
@@ -102,15 +104,17 @@ class waiting_records {
 
  private:
   struct of_topic {
-    std::set<std::uint64_t> turns;  // never none
+    std::set<std::uint64_t> turns;  // never empty
     /// The number of records by their sender and the partition that they name.
     std::map<std::pair<sender_id, std::optional<std::int32_t>>, std::size_t> counts;
   };
 
   std::map<std::uint64_t, record_ptr> by_turn_;
   std::map<std::string, of_topic, std::less<>> topics_;
-  std::set<std::uint64_t> ready_;                        // the first turns of topics that are not missing
-  std::set<std::pair<steady_time, std::uint64_t>> due_;  // `until` and turn of the first of each topic
+  /// The `turn` of the oldest record of each topic that is not marked as missing.
+  std::set<std::uint64_t> ready_;
+  /// The `until` and `turn` of the oldest record of each topic.
+  std::set<std::pair<steady_time, std::uint64_t>> due_;
   std::size_t bytes_ = 0;
 };
 
