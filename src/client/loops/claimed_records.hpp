@@ -11,9 +11,9 @@
 
 namespace kafka::client {
 
-/// The records that a thread has taken together, so that it needs the common lock once for all of them. It begins one
-/// after the other. Meanwhile, whoever has the lock may learn which are handled, and take back those that are not
-/// begun.
+/// The records that a worker thread has claimed together, so that it takes the loop's lock only once for all of them.
+/// The worker starts them one after the other. Meanwhile, any thread that holds the lock may find out which records are
+/// finished, and take back those that are not started.
 class claimed_records {
  public:
   struct entry {
@@ -21,9 +21,9 @@ class claimed_records {
     record_view record;
   };
 
-  // --- the thread, without the lock
+  // --- for the worker thread, without the lock
 
-  /// Null: none is left.
+  /// Starts the next record and returns it. Returns null if none is left.
   [[nodiscard]] const entry* begin_next() noexcept {
     std::uint64_t now = open_.load(std::memory_order_relaxed);
     do {
@@ -31,18 +31,18 @@ class claimed_records {
     } while (!open_.compare_exchange_weak(now, now + 1, std::memory_order_acq_rel, std::memory_order_relaxed));
     return &entries_[next_in(now)];
   }
-  /// The record that was begun last is handled. Sequentially consistent: either whoever begins to wait for that sees
-  /// it, or the caller then sees the one who waits.
+  /// Marks the record that was started last as finished. The store is sequentially consistent: either a thread that
+  /// begins to wait for the record sees it finished, or the worker afterwards sees that a thread is waiting.
   void finish() noexcept { finished_.store(finished_.load(std::memory_order_relaxed) + 1); }
 
-  // --- anybody, with the lock
+  // --- for any thread, with the lock
 
-  /// Calls `told` for each record that was handled since the last call.
+  /// Calls `reported` for each record that was handled since the last call.
   template <class Told>
   void report(Told&& reported) {
     for (const std::uint32_t end = finished_.load(); reported_ < end; ++reported_) reported(entries_[reported_].ticket);
   }
-  /// Calls `returned` for each record that is not begun, and now never will be.
+  /// Takes back the records that the worker has not started, and calls `returned` for each.
   template <class Returned>
   void take_back(Returned&& returned) {
     std::uint64_t now = open_.load(std::memory_order_relaxed);
@@ -52,18 +52,19 @@ class claimed_records {
     for (std::uint32_t index = next_in(now); index < end_of(now); ++index) returned(entries_[index].ticket);
   }
 
-  /// The record whose handler is running; null if there is none. The thread itself needs no lock for this.
+  /// The record whose handler is running; null if there is none. The worker thread itself needs no lock for this.
   [[nodiscard]] const record_view* running() const noexcept {
     const std::uint32_t index = finished_.load();
     return index < next_in(open_.load()) ? &entries_[index].record : nullptr;
   }
 
-  /// Whether more than the record that is being handled would be found by report() and take_back().
+  /// Whether more than one claimed record is unreported. A slow handler could then hold up records that report() or
+  /// take_back() would hand to the schedule.
   [[nodiscard]] bool hides_more() const noexcept {
     return end_of(open_.load(std::memory_order_relaxed)) > reported_ + 1;
   }
 
-  // --- the thread, with the lock, when nothing of it is open
+  // --- for the worker thread, with the lock, after its previous records were reported or taken back
 
   void clear() noexcept {
     entries_.clear();
@@ -81,7 +82,7 @@ class claimed_records {
   static std::uint64_t both(std::uint32_t next, std::uint32_t end) noexcept { return std::uint64_t{end} << 32U | next; }
 
   std::vector<entry> entries_;
-  /// The index of the next record to begin, and that behind the last one.
+  /// The low 32 bits are the index of the next record to start. The high 32 bits are the index after the last record.
   std::atomic<std::uint64_t> open_{0};
   std::atomic<std::uint32_t> finished_{0};
   std::uint32_t reported_ = 0;

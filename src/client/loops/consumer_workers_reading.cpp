@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The polling thread of run_parallel: from polled batches to records that wait for a thread, and how many of them there
-// may be.
+// The part of run_parallel's polling thread that turns polled batches into records that wait for a worker thread, and
+// that limits their number and memory.
 #include <algorithm>
 #include <functional>
 #include <new>
@@ -12,14 +12,16 @@ namespace kafka::client {
 
 namespace {
 
-/// One partition may have as many unfinished records per thread; all together twice as many.
+/// The number of unfinished records per worker thread that one partition may have. All partitions together may have
+/// twice as many.
 constexpr std::size_t unfinished_max = 1000;
-/// So many records are added under one lock.
+/// How many records are added to the schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;
 constexpr std::chrono::milliseconds look_interval{100};
 constexpr std::chrono::milliseconds idle_interval{1000};
 
-/// Records with the same one are handled in order.
+/// Records for which this returns the same value are handled in order: those with equal keys, and those of one
+/// partition that have no key.
 std::uint64_t order_of(const record_view& record) {
   if (!record.key().is_null()) return std::hash<std::string_view>()(record.key().view());
   return std::hash<std::string_view>()(record.topic()) + static_cast<std::uint64_t>(record.partition());
@@ -45,7 +47,8 @@ bool consumer_workers::is_full() const {
 }
 
 void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
-  // For more than one record, or the threads would call this one for each. Those of held partitions may take long.
+  // Ask to be woken only when a quarter of the records are finished, so that the workers do not wake this thread for
+  // each record. Records of suspended partitions are not counted, because they may take long.
   std::size_t moving = 0;
   for (const auto& [where, one] : readings_) moving += one.is_suspended ? 0 : schedule_.of(one.number).records;
   room_below_ = std::max<std::size_t>(schedule_.all().records - moving / 4, 1);
@@ -54,7 +57,8 @@ void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
 }
 
 void consumer_workers::poll() {
-  errors_.check({});  // before the poll: if on_error throws, no record may be in hand
+  // This comes before the poll, so that no polled records are dropped if on_error throws.
+  errors_.check({});
   std::unique_lock waiting(mutex_);
   const auto pause = [&] {
     wait_for_room(waiting);
@@ -68,7 +72,8 @@ void consumer_workers::poll() {
   const std::size_t room = (limit - std::min(limit, memory_.bytes())) / (2 * record_bytes_) + 1;
   const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max()});
   try {
-    // Before the poll: records that never reached the schedule would count as processed.
+    // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the schedule
+    // would count as processed.
     const std::lock_guard lock(mutex_);
     tasks_.reserve(schedule_.reserve(wanted));
   } catch (const std::bad_alloc&) {
@@ -104,7 +109,7 @@ bool consumer_workers::hold_back(const error& failure) {
     const std::lock_guard lock(mutex_);
     if (!has_unfinished_before(found->second, *next)) return false;
   }
-  found->second.suspended_before = *next;  // for share_room(), which comes before the next poll
+  found->second.suspended_before = *next;  // share_room() suspends the partition before the next poll
   engine_.put_back(failure);
   return true;
 }
@@ -113,8 +118,10 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   const std::uint64_t seek_version = engine_.seek_version_of(where);
   auto found = readings_.find(where);
   if (found != readings_.end()) {
-    const bool is_moved = found->second.seek_version != seek_version;  // since choices were last heeded
-    // A closing loop adds no records, so the line would keep its end. Commits may have passed markers since then.
+    const bool is_moved = found->second.seek_version != seek_version;  // by a seek since the last heed_choices()
+    // A closing loop adds no records to the schedule, so the old `reading` would keep reporting the end of its last
+    // record. An automatic commit may already have passed transaction markers after that offset, and must not be
+    // undone.
     const bool is_passed = is_closing_ && !found->second.is_open;
     if (!is_moved && !is_passed) return found->second;
   }
@@ -132,7 +139,8 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
 void consumer_workers::rewind(const reading& one, const record_view& first) {
   batches spent;
   const std::lock_guard lock(mutex_);
-  gather(spent);  // or a thread would begin what it has taken of the lost records
+  // Take back the claimed records first. Otherwise a worker would start records that the truncation has removed.
+  gather(spent);
   std::vector<key_schedule::ticket> dropped;
   schedule_.rewind(one.number, first.offset(), first.leader_epoch(), dropped);
   release(dropped, spent);
@@ -170,7 +178,9 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
       }
       count += some.size();
       to->polled_end = some.back().record.offset() + 1;
-      if (is_closing_) continue;  // those before them may have been dropped: hand_back() goes back to all of these
+      // A closing loop schedules no more records, because earlier ones may have been dropped. hand_back() rewinds the
+      // partition, so these records are read again.
+      if (is_closing_) continue;
       const std::lock_guard lock(mutex_);
       for (const fresh& one : some) {
         const key_schedule::ticket ticket =
@@ -181,7 +191,7 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
       wake_threads();
       report_load();
     }
-    if (!is_closing_) (void)batch.release();  // by release(), with its last record
+    if (!is_closing_) (void)batch.release();  // consumer_workers::release() frees the batch with its last record
   }
   record_bytes_ = bytes / count + 64;
 }
@@ -191,7 +201,8 @@ void consumer_workers::share_room() {
   std::vector<topic_partition> suspended;
   std::vector<topic_partition> resumed;
   {
-    // A partition may use as much as is free for all others. So one with a slow key never takes all.
+    // A partition is suspended once it uses as much room as is still free, so a partition with a slow key never takes
+    // all the room.
     const std::lock_guard lock(mutex_);
     const key_schedule::load all = schedule_.all();
     const std::size_t limit = bytes_max();
@@ -199,7 +210,8 @@ void consumer_workers::share_room() {
     const std::size_t bytes_free = limit - std::min(limit, all.bytes);
     for (auto& [where, one] : readings_) {
       const key_schedule::load& its = schedule_.of(one.number);
-      const std::size_t weight = one.is_suspended ? 2 : 1;  // not to and fro with each record
+      // Hysteresis, so that a partition is not suspended and resumed with each record.
+      const std::size_t weight = one.is_suspended ? 2 : 1;
       if (!has_unfinished_before(one, one.suspended_before)) one.suspended_before = 0;
       const bool is_over =
           one.suspended_before > 0 || weight * its.records >= records_free || weight * its.bytes >= bytes_free;
@@ -237,7 +249,9 @@ void consumer_workers::squeeze() {
     for (const auto& [lease, one] : buffers) {
       const bool is_running = std::any_of(one.batches.begin(), one.batches.end(),
                                           [](const auto& each) { return each.second.size() < each.first->left; });
-      if (is_running || 2 * one.bytes > lease->bytes()) continue;  // it stays anyway, or is worth it
+      // Copying is useless if a running handler keeps the buffer alive anyway, or if the waiting records fill more than
+      // half of it.
+      if (is_running || 2 * one.bytes > lease->bytes()) continue;
       for (const auto& [batch, tickets] : one.batches) move_out(batch, tickets, spent);
     }
     wake_threads();

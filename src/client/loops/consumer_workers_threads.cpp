@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The threads of run_parallel that call the handler. While all are busy, each needs the lock once for many records, and
-// wakes nobody.
+// The threads of run_parallel that call the handler. While all workers are busy, each takes the lock only once for many
+// records, and wakes no other worker.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -11,15 +11,15 @@ namespace kafka::client {
 
 namespace {
 
-/// What a thread takes together should not take longer than this.
+/// A worker claims only as many records at once as it is expected to handle in this time.
 constexpr std::chrono::microseconds taken_time{100};
 constexpr std::size_t taken_max = 128;
-/// To call another thread costs about as much as this part of taken_time.
+/// Waking another worker costs about `taken_time / call_part`.
 constexpr std::size_t call_part = 10;
-/// How long records may wait behind one that takes unexpectedly long, though a thread is free.
+/// How long claimed records may wait for an unexpectedly slow handler before an idle worker takes them over.
 constexpr std::chrono::milliseconds held_up_max{1};
 
-/// Empty on all other threads than those of run_parallel.
+/// Identifies the worker of run_parallel that runs on this thread. Both pointers are null on other threads.
 struct worker_identity {
   consumer_workers* loop = nullptr;
   const claimed_records* taken = nullptr;
@@ -43,7 +43,8 @@ error consumer_workers::seek(consumer_engine& engine, const topic_partition& par
   const bool is_offset = to.what() == position::kind::absolute;
   const bool retries = is_offset && is_record_of(own, partition) && to.value() <= own->offset();
   if (retries || !is_offset) {
-    // Empty while the position of an earlier seek is being looked up.
+    // offsets_of() returns nothing while the position of an earlier seek is being looked up. The entry that was saved
+    // for that seek then remains.
     for (const auto& [where, first] : engine.offsets_of({partition}, progress_stage::processed))
       loop->unfinished_at_seek_.insert_or_assign(where, position::at(first.offset, first.leader_epoch));
   }
@@ -112,7 +113,7 @@ bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
   if (awaited_ > 0) polling_wakeup_.notify_one();
   while (!is_over_) {
     if (!may_begin()) {
-      engine_.nudge();  // the polling thread has something to heed
+      engine_.nudge();  // the polling thread must handle a stop, an exception, a seek or another change
       polling_wakeup_.notify_one();
     } else if (fill(self)) {
       return true;
@@ -130,7 +131,7 @@ bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
 }
 
 bool consumer_workers::fill(worker& self) {
-  // A fair share, but not less than is worth calling another thread for.
+  // Claim a fair share of the ready records, but at least as many as would justify waking another worker.
   const std::size_t pace = std::min(self.pace, pace_);
   const std::size_t share = std::max({schedule_.ready() / workers_.size(), pace / call_part, std::size_t{1}});
   const std::size_t most = awaited_ > 0 ? 1 : pace;
@@ -145,7 +146,8 @@ bool consumer_workers::fill(worker& self) {
   if (self.taken.size() == 0) return false;
   self.taken.open();
   wake_threads();
-  if (self.taken.hides_more() && !is_watched_ && idle_ > called_) call_thread();  // one that watches this one
+  // Wake an idle worker, which takes over the claimed records if this worker's handler is slow; see rest().
+  if (self.taken.hides_more() && !is_watched_ && idle_ > called_) call_thread();
   return true;
 }
 

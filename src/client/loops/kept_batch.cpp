@@ -12,7 +12,8 @@ namespace kafka::client {
 
 std::shared_ptr<const kept_memory::lease> kept_memory::keep(const shared_bytes& bytes) {
   const std::size_t size = bytes.pinned_bytes();
-  // Slices of one buffer are less than its size apart.
+  // Assume that `bytes` is in the same buffer as in the last call if the buffer sizes are equal, and the addresses are
+  // less than that size apart.
   const bool is_near =
       last_at_ && size == last_size_ && static_cast<std::size_t>(std::abs(bytes.data() - last_at_)) < size;
   auto out = is_near ? last_.lock() : nullptr;

@@ -14,7 +14,7 @@
 namespace kafka::client {
 
 /// The memory that polled records keep alive. It counts buffers, not records: a decompressed batch lives as long as one
-/// of its records, and an uncompressed one keeps the whole response. Only bytes() may be called by any thread.
+/// of its records, and an uncompressed one keeps the whole response. Only bytes() is thread-safe.
 class kept_memory {
  public:
   class lease {
@@ -30,8 +30,8 @@ class kept_memory {
     const std::size_t bytes_;
   };
 
-  /// Counts the buffer of these bytes until the last copy of the pointer is gone. Batches of one response follow each
-  /// other, and share it.
+  /// Counts the buffer that holds `bytes` until the last copy of the returned pointer is destroyed. Consecutive calls
+  /// for batches of one response return the same lease, so their buffer is counted once.
   [[nodiscard]] std::shared_ptr<const lease> keep(const shared_bytes& bytes);
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.load(std::memory_order_relaxed); }
 
@@ -46,14 +46,15 @@ class kept_memory {
 struct kept_batch {
   kept_batch(record_chunk chunk, kept_memory& memory);
 
-  /// Not a `records`, which would keep the views of handled records too.
+  /// This is a record_chunk, because a kafka::records object would also keep a view of each finished record in memory.
   record_chunk content;
   std::shared_ptr<const kept_memory::lease> counted;
-  /// Records that are not handled.
+  /// The number of records that are not yet finished or dropped.
   std::size_t left = 0;
 };
 
-/// The same records, of one batch and in order, in memory that keeps nothing else alive. Null if that is impossible.
+/// Copies the records in `which` into a new batch that keeps no other memory alive. They must belong to `from`, and be
+/// in offset order. Returns null if they cannot be copied.
 [[nodiscard]] std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<record_view>& which,
                                                   buffer_pool& pool, kept_memory& memory);
 

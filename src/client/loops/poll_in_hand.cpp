@@ -83,7 +83,8 @@ void poll_in_hand::report_progress() {
   }
   report();
   if (engine_.choices() == choices_) return;
-  // The handler may be about to unassign a partition that it has moved. Afterwards, its seek could not be detected.
+  // Note seeks now: the handler may be about to unassign a partition in which it has called seek, and the seek could
+  // not be detected afterwards.
   for (auto& [where, one] : parts_) {
     if (engine_.change_since_poll(where) == consumer_engine::partition_change::moved) one.is_gone = true;
   }

@@ -33,15 +33,17 @@ class poll_in_hand final : public record_loop {
   poll_in_hand& operator=(const poll_in_hand&) = delete;
   ~poll_in_hand() = default;
 
-  /// Takes the result of a poll. Call end() before the next poll. After out_of_memory, nothing is in hand.
+  /// Takes the result of a poll. Call end() before the next poll. If this returns out_of_memory, no records are kept,
+  /// and a later poll reads them again.
   [[nodiscard]] error begin(std::vector<record_chunk> polled);
-  /// Unprocessed records will be read again.
+  /// Reports the progress and releases the poll's records. Unprocessed records will be read again.
   void end();
   /// Ends the loop as the destructor does, but keeps the records for a handler that still uses them.
   void detach() noexcept { scope_.reset(); }
   [[nodiscard]] const records& all() const noexcept { return records_; }
 
-  /// Call it for each record of all(), in order. False: skip the record. True: it counts as received.
+  /// Call it for each record of all(), in order. Returns false if the record must be skipped. Otherwise the record now
+  /// counts as received.
   [[nodiscard]] bool receive(const record_view& record) {
     if (engine_.choices() != choices_) heed_choices();
     if (left_in_run_ == 0) begin_run(record);
@@ -51,12 +53,12 @@ class poll_in_hand final : public record_loop {
     last_received_ = &record;
     return true;
   }
-  /// The handler has returned from the last received record.
+  /// Marks the last received record as processed. Call it when the handler has returned.
   void finish() noexcept {
     current_->processed = current_->received;
     current_->unreported.store(last_received_, std::memory_order_release);
   }
-  /// The same for all received records.
+  /// Marks all received records as processed.
   void finish_all() noexcept;
 
   /// Whether the loop must report its progress and contact its group again: ten times a second, or ten times within
@@ -91,7 +93,7 @@ class poll_in_hand final : public record_loop {
     std::size_t reported_processed = 0;
     /// For other threads: the last processed record, until it is reported.
     std::atomic<const record_view*> unreported{nullptr};
-    /// Its remaining records are skipped, even if the partition is assigned again.
+    /// If set, the partition's remaining records of this poll are skipped, even if the partition is assigned again.
     bool is_gone = false;
   };
   /// Consecutive records of one partition.
@@ -110,11 +112,12 @@ class poll_in_hand final : public record_loop {
   const std::function<bool()> is_on_strand_;
   const std::chrono::milliseconds interval_;
   steady_time due_at_{};
-  /// A copy of that for other threads; `never` without records. No record has been finished since this time.
+  /// A copy of `due_at_` for other threads, or `never` while there are no records. If this time has passed, the loop
+  /// has not finished a record since then.
   std::atomic<steady_time> stalls_from_{never};
-  /// consumer_engine::choices() when they were last heeded.
+  /// The value of consumer_engine::choices() at the last heed_choices().
   std::uint64_t choices_ = 0;
-  /// Orders reports, and guards the lifetime of `records_` and `parts_` for other threads.
+  /// Serializes the progress reports, and keeps `records_` and `parts_` alive while another thread reads them.
   std::mutex mutex_;
   records records_;
   std::map<topic_partition, part> parts_;
@@ -123,7 +126,8 @@ class poll_in_hand final : public record_loop {
   std::size_t left_in_run_ = 0;
   part* current_ = nullptr;
   const record_view* last_received_ = nullptr;
-  std::optional<consumer_engine::loop_scope> scope_;  // last, because its destructor asks for the progress
+  /// The last member, because its destructor calls report_progress(), which uses the other members.
+  std::optional<consumer_engine::loop_scope> scope_;
 };
 
 }  // namespace kafka::client

@@ -14,11 +14,12 @@ namespace kafka::client {
 class retry_series {
  public:
   /// Returns how to log this failure, if at all: the first as a warning, then one per `stall_threshold` as an error.
-  /// `is_pending`: the call is only slow so far, which is no reason for a warning.
+  /// `is_pending` means that the operation has not failed but is still running, which is not logged as a warning.
   [[nodiscard]] std::optional<log_level> add(const error& why, bool is_pending, steady_time now) {
     const std::lock_guard lock(mutex_);
     if (first_at_ == never) first_at_ = now;
-    // One failure is no stall, however long the next attempt takes.
+    // Failures count as a stall only once they span `stall_check`. A single failure never does, however long the next
+    // attempt takes.
     stalled_by_ = now - first_at_ >= stall_check ? why : error();
     const bool has_logged = logged_at_ != never;
     const bool lasts = now - (has_logged ? logged_at_ : first_at_) >= stall_threshold;

@@ -10,7 +10,7 @@
 
 namespace kafka::client {
 
-/// The result of a poll, of which each free worker takes the next record.
+/// The records of one poll. Each free worker takes the next one.
 struct share_supply {
   explicit share_supply(acquired_records polled);
 
@@ -22,7 +22,8 @@ struct share_supply {
     }
     return nullptr;
   }
-  /// Returns the records that nobody has taken to the engine. No taken one may still be in work.
+  /// Returns the unstarted records to the engine's queue. Call it only when no handler is running for a record of this
+  /// poll.
   void put_back(share_engine& engine) { engine.put_back(std::move(owner_)); }
 
  private:
@@ -31,10 +32,11 @@ struct share_supply {
   std::atomic<std::size_t> next_{0};
 };
 
-/// How many records a worker will soon need.
+/// Estimates from a worker's recent speed how many records it will soon need.
 class share_appetite {
  public:
-  /// Records that failed count only with their time: a handler that fails fast says nothing about one that works.
+  /// Updates the estimate. Failed records count towards `spent` but not towards `succeeded`, because a quick failure
+  /// says nothing about how long successful handling takes.
   void learn(steady_time::duration spent, std::size_t succeeded) noexcept;
   [[nodiscard]] share_demand demand(const share_engine& engine, std::size_t free_workers) const noexcept;
 
@@ -43,7 +45,8 @@ class share_appetite {
   steady_time valid_until_{};
 };
 
-/// Retries a record whose handler has thrown, unless it has a decision. Returns what to report.
+/// Retries a record whose handler has thrown, unless the handler has already acknowledged the record. Returns the error
+/// to report.
 [[nodiscard]] error retry_after(const acquired_record& record, const std::exception_ptr& thrown);
 
 }  // namespace kafka::client

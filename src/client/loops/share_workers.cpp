@@ -29,7 +29,7 @@ void share_workers::run(std::size_t threads) {
   const error late = finish(threads);
   engine_.end_loop();
   if (late && !has_failed_) report(late);
-  // One at a time: if on_error throws, the next poll or close reports the rest.
+  // Take the errors one at a time, so that the next poll or close reports the rest if on_error throws.
   while (on_error_ && !has_failed_) {
     const error problem = engine_.take_problem();
     if (!problem) break;
@@ -66,7 +66,7 @@ void share_workers::work() noexcept {
   } catch (...) {
     fail(std::current_exception());
   }
-  // Other threads may work on for long.
+  // Stop acquiring records now, because the other threads may stay in their handlers for a long time.
   engine_.stop_acquiring();
 }
 

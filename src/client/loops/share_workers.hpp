@@ -15,7 +15,7 @@
 namespace kafka::client {
 
 /// One call of share_consumer::run_parallel. All threads take records from the result of the last poll, without a lock.
-/// The first that finds none polls for all that are free.
+/// The first thread that finds no record left polls on behalf of all idle threads.
 class share_workers {
  public:
   share_workers(share_engine& engine, const share_consumer::record_handler& handler, std::stop_token stop,
@@ -25,19 +25,20 @@ class share_workers {
   void run(std::size_t threads);
 
  private:
-  /// Calls `each` on so many threads, of which the caller's is one, and waits for them.
+  /// Calls `each` on `threads` threads, including the calling thread, and waits for all of them.
   void on_threads(std::size_t threads, const std::function<void()>& each) noexcept;
   void work() noexcept;
-  /// Null at the end.
+  /// Returns the records of the last poll, and polls first if they are used up. Returns null when the loop must end.
   [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
   /// False if the handler threw.
   bool handle(const acquired_record& record);
-  /// After the threads: sends the decisions, and handles the records that cannot be released. Returns why not all
-  /// decisions have ended.
+  /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
+  /// because their delivery may be the last. Returns the error of a flush that did not complete.
   [[nodiscard]] error finish(std::size_t threads) noexcept;
-  /// What `on_error` throws goes to fail().
+  /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
+  /// fail().
   void report(const error& problem);
-  /// Ends all threads; run() throws the first of these.
+  /// Makes all threads stop. run() rethrows the first exception that was passed here.
   void fail(std::exception_ptr thrown) noexcept;
   [[nodiscard]] bool is_over() const noexcept {
     return has_failed_ || stop_.stop_requested() || engine_.loops_stopped() || engine_.is_closed();
