@@ -9,9 +9,9 @@
 
 namespace kafka::client {
 
-/// A machine that the core runs without knowing it, so that programs which do not use it do not link it. Its requests
-/// have owner::attached, and it paces them itself. Its engine calls it, and takes its results, between the steps of the
-/// core.
+/// A machine that the core runs only through this interface, so that programs which do not use the machine do not link
+/// it. Its requests have owner::attached, and the core does not pace them. The machine's engine calls the machine, and
+/// takes its results, between the steps of the core.
 class attached_machine {
  public:
   virtual ~attached_machine() = default;
@@ -35,11 +35,11 @@ class attached_machine {
   };
 
   virtual void step(const turn& core) = 0;
-  /// Returns the brokers that the reply names. A step follows.
+  /// Returns the brokers that the response names. The core calls step() afterwards.
   virtual std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) = 0;
   /// When the next step is due.
   [[nodiscard]] virtual steady_time deadline() const = 0;
-  /// The client ends. Nothing is called afterwards.
+  /// Fails all unfinished work, because the client is closing. The core calls nothing afterwards.
   virtual void fail_all(const error& why) = 0;
 };
 

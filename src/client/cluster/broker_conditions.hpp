@@ -9,7 +9,7 @@
 
 namespace kafka::client {
 
-/// What was last told about each broker, for the metrics of producers and consumers.
+/// The last reported state of each broker, for the metrics of producers and consumers.
 class broker_conditions {
  public:
   void update(const broker_condition& broker) { known_[broker.node_id] = broker; }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A coordinator keeps its state in an internal topic. A cluster with fewer brokers than that topic's replication factor
-// cannot create it, and responds for ever as if the coordinator were only starting. So errors name the settings.
+// cannot create it, and responds for ever as if the coordinator were only starting. The client's errors therefore name
+// the broker settings to check.
 #pragma once
 
 #include <string>

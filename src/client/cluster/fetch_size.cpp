@@ -10,18 +10,21 @@ namespace kafka::client {
 namespace {
 
 constexpr std::chrono::seconds usual_transfer{2};
-/// The link is idle for one round trip per response.
+/// The link is idle for one round trip per response, so a transfer should last at least this many round trips.
 constexpr int round_trips_per_transfer = 24;
-/// The same for the last wait in a backlog. It may be an exception, so it counts less than the shortest.
+/// A transfer should also last this many times the latest wait in a backlog. That wait may be an outlier, so its factor
+/// is smaller than that of the round trip, which is the shortest wait.
 constexpr int waits_per_transfer = 8;
-/// On a busy machine, a thread may pause for this long. A single wait that is longer counts with a part.
+/// On a busy machine, a thread may pause for this long. If the latest wait was longer, idle_time() is at least that
+/// wait divided by `single_wait_parts`.
 constexpr std::chrono::milliseconds thread_pause{60};
 constexpr int single_wait_parts = 5;
-/// A burst may pass a slow link at once, so a small response proves little. The larger it is, the less likely that is:
-/// the next one may be so many times as large as it has KiB, or by this factor.
+/// A burst may pass a slow link at once, so a small response says little about the link's speed. A response therefore
+/// raises the limit to at most its own size times this factor, or times its size in KiB if that is more.
 constexpr double small_growth_max = 16;
 constexpr std::size_t fetch_bytes_least = 4U << 10U;
-/// A loss of one part in this many is acceptable, be it a round trip or the rest of a batch.
+/// It is acceptable to waste one part in this many of the link's time, either on round trips or on batches that are cut
+/// off and must be fetched again.
 constexpr int parts_per_loss = 12;
 
 }  // namespace
@@ -39,7 +42,8 @@ void batch_sizes::add(const shared_bytes& set) {
 }
 
 std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
-  // A limit below the size of the first batch returns that batch whole, and nothing else. It may be a smaller one.
+  // A limit below the size of the first batch returns that batch whole, and nothing else. The limit for a single batch
+  // is far below the measured size, because the next batches may be smaller.
   const std::size_t sent = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
   auto needed = static_cast<std::size_t>(std::max(least, 1));
   if (batch_bytes_ != 0 && needed > batch_bytes_) needed = (needed + batch_bytes_ - 1) / batch_bytes_ * batch_bytes_;
@@ -72,8 +76,9 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
   const double counted = static_cast<double>(asked) / static_cast<double>(std::max<std::size_t>(timing.bytes, 1));
-  // Responses also end at the end of a segment, or before a large batch. So one proves little, and a slow one that has
-  // served all partitions is no reason to risk a much slower one.
+  // Responses also end at the end of a segment, or before a large batch, so a single short response at most doubles the
+  // inflation. A slow response that has served all partitions does not raise the inflation, because the next response
+  // could then be much slower.
   const bool inflates = is_cut_short && (starves || 2 * growth >= small_growth_max);
   const double step = !inflates ? 1 : has_inflated_ ? small_growth_max : 2;
   inflation_ = std::clamp(counted, 1.0, inflation_ * step);
@@ -84,7 +89,8 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   if (largest_batch == 0) return;
   const span per_batch = timing.transfer * (static_cast<double>(largest_batch) / static_cast<double>(timing.bytes));
   if (per_batch < slow_batch) return;
-  // Either so many batches that the one which is cut off does not matter, or single ones, which are never cut off.
+  // Request either so many batches that cutting off the last one wastes little, or single batches, which are never cut
+  // off.
   batch_bytes_ = largest_batch;
   double count = target / per_batch;
   if (count < parts_per_loss) {

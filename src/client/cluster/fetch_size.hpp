@@ -19,17 +19,18 @@ struct batch_sizes {
   std::size_t bytes = 0;
   std::size_t records = 0;
 
-  /// The records of one partition.
+  /// Adds the batches in `set`, which holds the records of one partition.
   void add(const shared_bytes& set);
 };
 
-/// Fits the fetches from one broker to the link, so that a response takes about two seconds to arrive. Larger ones
-/// would delay records and other traffic. Smaller ones would leave the link idle between them, so a broker that is
-/// distant, or slow to find its records, gets more time. Only the time from the first byte to the last counts: a long
-/// wait is no reason to request less. Brokers behind one link share it, and each then measures its own part. Pure.
+/// Fits the size of the fetches from one broker to the network link, so that a response takes about two seconds to
+/// arrive. Larger responses would delay records and other traffic. Smaller responses would leave the link idle between
+/// them, so a broker that is distant, or slow to find its records, gets more time. Only the time from the first byte to
+/// the last counts: a long wait is no reason to request less. If several brokers share a link, the fetch_size of each
+/// broker measures that broker's part. Pure.
 ///
-/// For example, the first 256 KiB arrive within a second, so the next fetch asks for 512 KiB. If the broker needs half
-/// a second to read each response from object storage, it asks for 1 MiB instead.
+/// For example, the first 256 KiB arrive within a second, so the next fetch requests 512 KiB. If the broker needs half
+/// a second to read each response from object storage, the next fetch requests 1 MiB instead.
 class fetch_size {
  public:
   /// Responses that take longer would be reported as stalls.
@@ -41,33 +42,34 @@ class fetch_size {
     response_timing timing;
     /// In bytes; may be 0 if the transfer took less than `slow_batch`.
     std::size_t largest_batch = 0;
-    /// Set in a backlog: the part of the wait that neither other responses nor a wait for records can explain.
+    /// Set if the broker has or just had a backlog: the part of the wait for the first byte that is explained neither
+    /// by the transfer of other responses nor by the broker's wait for new records.
     std::optional<steady_time::duration> backlog_wait = {};
-    /// What the request asked for, if the broker has more records now; otherwise 0.
+    /// The request's limit in bytes if the broker still has more records; otherwise 0.
     std::size_t limit = 0;
     /// The response has less than half of what the limits allow.
     bool is_cut_short = false;
-    /// A partition for which the broker has records got none.
+    /// A partition got no records although the broker has some, or the response is smaller than fetch.min.bytes.
     bool starves = false;
   };
 
-  /// The limit for the next response, within these bounds. `most` has precedence.
+  /// The limit in bytes for the next response, between `least` and `most`. If the two conflict, `most` applies.
   [[nodiscard]] std::int32_t limit(std::int32_t least, std::int32_t most) const noexcept;
   /// Reduces a limit to whole batches, if the link is slow enough for that to matter.
   [[nodiscard]] std::int32_t in_whole_batches(std::int32_t bytes) const noexcept;
 
   /// Whether limit() asks for just one batch.
   [[nodiscard]] bool takes_single_batches() const noexcept { return batches_ == 1; }
-  /// How many bytes the broker counts against the limit for each that it sends. It may count decompressed bytes, or
-  /// reserve a part of the limit for remote reads that then time out.
+  /// How many bytes the broker counts against the limit for each byte that it sends. A broker may count decompressed
+  /// bytes, or reserve a part of the limit for remote reads that then time out.
   [[nodiscard]] double inflation() const noexcept { return inflation_; }
   /// How long the link is idle between two responses of a backlog. Zero until the first response.
   [[nodiscard]] steady_time::duration idle_time() const noexcept;
 
   void on_response(const response& seen, steady_time::duration time_max = transfer_max) noexcept;
-  /// Until a response has changed the limit, it is only one of this many parts of the usual first one.
+  /// Divides the initial limit by `parts`, for brokers that may share a link. Does nothing once the limit has changed.
   void divide_first(std::size_t parts) noexcept;
-  /// The next connection may take another path.
+  /// Forgets the measurements after a failure, because the next connection may take another network path.
   void on_failure() noexcept;
 
  private:
@@ -76,7 +78,8 @@ class fetch_size {
   std::size_t bytes_ = first_bytes;
   double inflation_ = 1;
   bool has_inflated_ = false;
-  /// The shortest wait for a first byte. Longer ones include waits for records, or behind other brokers' responses.
+  /// The shortest wait for the first byte of a response. Longer waits include the broker's wait for records, or the
+  /// transfer of other brokers' responses.
   steady_time::duration round_trip_ = steady_time::duration::max();
   /// The last values of response::backlog_wait, newest first.
   std::array<steady_time::duration, 3> waits_{};

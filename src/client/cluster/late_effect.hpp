@@ -8,15 +8,17 @@
 namespace kafka::client {
 
 /// What a request can do if its broker executes it after the client has resent it. Closing a connection cancels
-/// nothing: a broker that has paused still reads what it had received. Later values need stronger evidence.
+/// nothing: a broker that has paused still reads what it had received. The higher the value, the stronger the evidence
+/// that silence_rule needs to close the connection.
 enum class late_effect : std::uint8_t {
-  none,            ///< It only reads, or the broker recognizes it as outdated.
-  disruption,      ///< At worst a rebalance.
+  none,            ///< The request only reads, or the broker recognizes it as outdated.
+  disruption,      ///< At worst, the request causes a rebalance.
   write,           ///< A leader or coordinator writes to its log, which it cannot do once it has been replaced.
-  cluster_change,  ///< Any broker forwards it to the controller, even a fenced one. It always waits for its timeout.
+  cluster_change,  ///< Even a fenced broker forwards the request to the controller. Only its timeout ends it.
 };
 
-/// Follows KafkaApis.scala. silence_rule::effect_of has the cases that depend on a request's contents.
+/// The classification follows Kafka's KafkaApis.scala. silence_rule::effect_of has the cases that depend on a request's
+/// contents.
 constexpr late_effect late_effect_of(api_key key) noexcept {
   using enum api_key;
   // clang-format off

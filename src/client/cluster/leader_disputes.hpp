@@ -13,17 +13,19 @@
 
 namespace kafka::client {
 
-/// The partitions for which brokers report an older leader than the known one. Usually those brokers lag, but a cluster
-/// that was restored from a backup really goes back, and so does a recreated topic without an id. A client that never
-/// believed it would be stuck. So the older leader wins if the known one keeps failing, or has served nothing for a
-/// minute, while no response agrees with it. Pure.
+/// Tracks the partitions for which brokers report an older leader than the one that the client knows. Usually such
+/// brokers lag. But leader epochs really fall in a cluster that was restored from a backup, and in a recreated topic
+/// without an id, and a client that never accepted an older leader would be stuck there. So the older leader is
+/// accepted if the known leader keeps failing, or has served nothing for a minute, while no Metadata response confirms
+/// the known leader. Pure.
 class leader_disputes {
  public:
-  /// While there is a dispute, metadata is requested this often, so that several brokers have a say.
+  /// While there is a dispute, metadata is requested this often, so that several brokers contribute their view.
   static constexpr std::chrono::seconds review_interval{15};
 
-  /// A response reports an older leader. Returns whether that wins. `is_failure`: it counts as a failure of the known
-  /// leader, because there is none. `may_be_recreated`: the topic has no id that would show it.
+  /// Call this when a Metadata response reports an older leader. Returns whether to accept the older leader. With
+  /// `is_failure`, the call counts as a failure of the known leader, because the partition has no leader at present.
+  /// `may_be_recreated` means that the topic has no id that would show a recreation.
   [[nodiscard]] bool on_older(const topic_partition& where, bool is_failure, bool may_be_recreated, steady_time now) {
     dispute& one = open_.try_emplace(where, dispute{now}).first->second;
     if (std::exchange(one.has_failed, false) || is_failure) {
@@ -44,10 +46,11 @@ class leader_disputes {
   [[nodiscard]] bool empty() const noexcept { return open_.empty(); }
 
  private:
-  /// Failures count once between two responses.
+  /// The known leader must fail this often. All failures between two Metadata responses count as one.
   static constexpr unsigned failures_max = 3;
   static constexpr std::chrono::seconds failing_max{3};
-  /// For producers with acks=0, which hear of neither failure nor success.
+  /// After this time, the older leader is accepted without any failure. Producers with acks=0 need this, because they
+  /// learn of neither failure nor success.
   static constexpr std::chrono::seconds unconfirmed_max{60};
 
   struct dispute {

@@ -9,10 +9,11 @@ namespace kafka::client {
 
 namespace {
 
-/// The pause between attempts while no user waits.
+/// The pause between login attempts while no call of the application is waiting.
 constexpr std::chrono::seconds background_pause{10};
 
-/// No pause after the first refusal, which may have been a typing error.
+/// The pause before a call of the application may cause another login attempt. There is none after the first rejection,
+/// whose cause may have been a typing error.
 std::chrono::seconds pause_for_user(unsigned refusals) noexcept {
   if (refusals < 2) return {};
   return std::min(std::chrono::seconds(1 << std::min(refusals - 2, 8U)), background_pause);

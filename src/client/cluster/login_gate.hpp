@@ -7,23 +7,25 @@
 
 namespace kafka::client {
 
-/// Decides when a client that no broker has ever accepted may try again after brokers refused it. Brokers count failed
-/// logins, and many directories lock an account after a few of them; a client opens one connection per broker and lane.
-/// For the other clients, see login_pacer. Pure.
+/// Decides when a client that no broker has ever accepted may try again after brokers have rejected its login. Brokers
+/// count failed logins, and many directories lock an account after a few of them; a client opens one connection per
+/// broker and lane. login_pacer handles clients that were accepted before, until their rejection is final. Pure.
 class login_gate {
  public:
-  /// No broker accepts this client.
+  /// Records that no broker has accepted this client's login, and starts the pause.
   void refused(const error& why, steady_time now);
-  /// A broker accepts it.
+  /// Records that a broker has accepted a login, which ends all pauses.
   void accepted() noexcept { *this = {}; }
-  /// The user made a call. That justifies another attempt, but not for each of several calls in quick succession.
+  /// Records a call of the application. A call justifies another attempt, but several calls in quick succession do not
+  /// justify one each.
   void user_called(steady_time now);
   /// The client has other credentials now, which justify an attempt at once.
   void credentials_changed() noexcept { opens_at_ = {}; }
 
-  /// Why no connection may be opened now. No error: connections may be opened, but only one at a time if is_in_doubt().
+  /// Returns the rejection because of which no connection may be opened now. If the error is empty, connections may be
+  /// opened, but only one at a time while is_in_doubt().
   [[nodiscard]] const error& closed(steady_time now) const noexcept;
-  /// Whether the last attempt was refused.
+  /// Whether the last attempt was rejected.
   [[nodiscard]] bool is_in_doubt() const noexcept { return refusals_ != 0; }
 
  private:

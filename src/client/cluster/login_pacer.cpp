@@ -13,9 +13,10 @@ namespace {
 constexpr std::chrono::milliseconds login_pause_min{250};
 constexpr std::chrono::milliseconds login_pause_max{10'000};
 constexpr unsigned login_pause_doublings = 6;
-/// Of brokers with equal pauses, the one that has waited longest is ahead by this much.
+/// Among brokers with equal pauses, the one whose last rejection is oldest is tried first, by this much.
 constexpr std::chrono::milliseconds head_start{10};
-/// A longer pause ends a series of rejections: the client has not been retrying, so it cannot know that they lasted.
+/// A longer gap between two rejections starts a new series. The client has not been retrying, so it cannot know whether
+/// brokers would have rejected it all that time.
 constexpr std::chrono::minutes rejection_gap_max{1};
 
 }  // namespace

@@ -14,7 +14,8 @@
 
 namespace kafka::client {
 
-/// Whether this is a rejected login that is no longer retried, in a client whose user has limited such retries.
+/// Whether `why` is a rejected login that is no longer retried, in a client with
+/// security_config::rejected_login_timeout.
 [[nodiscard]] inline bool exceeds_login_limit(const error& why, const security_config& config) noexcept {
   return config.rejected_login_timeout && why == client_errc::authentication_failed && !why.retriable();
 }
@@ -36,13 +37,14 @@ class login_pacer {
   /// A connection to this broker is being opened.
   void begin(std::int32_t node_id, steady_time now) noexcept;
   void rejected(std::int32_t node_id, steady_time now, random_source& random);
-  /// If this broker had rejected the client, the cause has probably passed for the others, too.
+  /// Records a successful login. If this broker had rejected the client, the cause has probably passed for the other
+  /// brokers too, so each of them gets one attempt without a pause.
   void accepted(std::int32_t node_id) noexcept;
-  /// The broker is gone, or fails for another reason.
+  /// Forgets the rejections of a broker that is gone, or that now fails for another reason.
   void forget(std::int32_t node_id) noexcept;
   /// Gives each broker one attempt without a pause.
   void release() noexcept;
-  /// A rejection was final. login_gate spaces the attempts now.
+  /// Call this after a final rejection. From then on, login_gate spaces the attempts.
   void give_up() noexcept;
 
   /// Whether a rejection at this time is final.
@@ -57,7 +59,7 @@ class login_pacer {
     bool is_released = false;
   };
 
-  /// When the series reaches the limit to which a rejection at this time belongs; `never` without a limit.
+  /// When the limit is reached for the series that a rejection at `now` would belong to; `never` without a limit.
   [[nodiscard]] steady_time limit_for(steady_time now) const noexcept;
 
   std::optional<std::chrono::milliseconds> limit_;
@@ -66,7 +68,7 @@ class login_pacer {
   bool has_given_up_ = false;
   std::vector<rejecting_broker> brokers_;  // the latest rejection comes last
   steady_time attempted_at_{};
-  /// The same for all brokers, because one with a larger factor would never have its turn.
+  /// The random factor of the pauses. All brokers share it, because a broker with a larger factor would never be tried.
   double jitter_ = 1;
 };
 

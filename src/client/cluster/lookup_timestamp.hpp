@@ -7,7 +7,7 @@
 
 namespace kafka::client {
 
-/// The timestamps with which ListOffsets requests ask for the end of a partition and for its start.
+/// The special timestamps in ListOffsets requests for the end of a partition and for its start.
 inline constexpr std::int64_t latest_timestamp = -1;
 inline constexpr std::int64_t earliest_timestamp = -2;
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the machines of a client and its connections exchange. Only this file includes headers of net.
+// What the machines of a client and its connections exchange. The machines include the headers of net only through this
+// file.
 #pragma once
 
 #include <chrono>
@@ -58,7 +59,7 @@ struct send_request {
 /// each from the front:
 /// - A connection is closed before another one to the same broker is opened. A request for a connection that the same
 ///   step closes must fail as one that was not written.
-/// - A pause concerns the requests that were sent before it.
+/// - A postponement applies only to the requests that were sent before it.
 struct network_actions {
   std::vector<action::write_log> log;
   std::vector<action::close_connection> close;

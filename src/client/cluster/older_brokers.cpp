@@ -32,11 +32,11 @@ bool omit_instance_id(any_request& request, std::int16_t version, std::int16_t s
 }  // namespace
 
 bool fit_to_version(any_request& request, std::int16_t version) {
-  // Since this version OffsetFetch can ask for stable offsets only. Older brokers know no others.
+  // The first version of OffsetFetch with `require_stable`. Older brokers have no notion of unstable offsets.
   constexpr std::int16_t stable_offsets_since = 7;
   auto* const offsets = get_if<protocol::offset_fetch_request>(&request);
   if (offsets) return version < stable_offsets_since && std::exchange(offsets->require_stable, false);
-  // The responses then say that the authorized operations are not known.
+  // Without these flags, the responses report the authorized operations as unknown.
   if (auto* const topics = get_if<protocol::metadata_request>(&request); topics && version < 8)
     topics->include_cluster_authorized_operations = topics->include_topic_authorized_operations = false;
   if (auto* const groups = get_if<protocol::describe_groups_request>(&request); groups && version < 3)

@@ -19,8 +19,9 @@
 
 namespace kafka::client {
 
-/// Decides which failures to connect are logged: each cause once in an outage, and the present one again after ever
-/// longer pauses. A bootstrap server and the broker at its address are one. Pure.
+/// Decides which failures to connect are logged. Each cause is logged once per outage, and the current cause again
+/// after growing pauses. Outages are kept by address, so a bootstrap server and the broker at that address share one.
+/// Pure.
 class outage_log {
  public:
   [[nodiscard]] std::optional<action::write_log> failed(const node& address, const std::string& name, const error& why,
@@ -35,12 +36,12 @@ class outage_log {
     line += " (" + std::to_string(one.failures) + " times in " + std::to_string(lasts.count()) + " s)";
     return action::write_log{log_level::warning, std::move(line)};
   }
-  /// A connection is ready. Returns the line that ends the outage, if there was one.
+  /// Call this when a connection is ready. Returns the log line that ends the outage, if there was an outage.
   [[nodiscard]] std::optional<action::write_log> connected(const node& address, const std::string& name) {
     if (outages_.erase({address.host, address.port}) == 0) return std::nullopt;
     return action::write_log{log_level::info, "connected to " + name + " again"};
   }
-  /// The broker has another address now.
+  /// Forgets the outage of an address that its broker no longer has.
   void forget(const node& address) { outages_.erase({address.host, address.port}); }
 
  private:

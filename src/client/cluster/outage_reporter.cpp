@@ -9,7 +9,7 @@ namespace kafka::client {
 
 namespace {
 
-/// When a broker restarts, others take over within this time.
+/// When a broker restarts, other brokers take over within this time.
 constexpr std::chrono::milliseconds passing{1500};
 /// A new leader, or a new coordinator that loads its state, needs up to this time.
 constexpr std::chrono::milliseconds changing_hands{5000};
@@ -19,7 +19,8 @@ bool is_up_to_user(const error& why) noexcept {
   return needs_help(why) || why == client_errc::authentication_failed;
 }
 
-/// A rejected login is another problem once it is no longer retried.
+/// Whether `why` is a different problem from `before`. A rejected login counts as different once it is no longer
+/// retried.
 bool is_another_problem(const error& before, const error& why) noexcept {
   const bool has_become_final = why == client_errc::authentication_failed && before.retriable() && !why.retriable();
   return has_become_final || why.code() != before.code();
@@ -36,7 +37,8 @@ std::chrono::milliseconds report_delay_for(outage::subject about, const error& w
   return changes_hands ? changing_hands : passing;
 }
 
-/// Names the partitions that are stalled for one reason.
+/// Appends the name of partition number `count` to a list of partitions that are stalled for one reason. The list names
+/// only the first few.
 void add_name(std::string& names, std::size_t count, const std::string& name) {
   constexpr std::size_t named_max = 5;
   if (count <= named_max) names += (count > 1 ? ", " : "") + name;
@@ -106,7 +108,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
     return true;
   });
   const bool is_said = std::any_of(over_.begin(), over_.end(), [&](const outage& end) { return end.about == about; });
-  // Stalled partitions are reported together, so their end is that of the last one.
+  // Stalled partitions are reported together, so the end of the stall is reported only when the last one has recovered.
   const bool goes_on = about == outage::subject::stalled && has_reported(about);
   if (has_ended && !is_said && !goes_on) over_.push_back({about, {}});
   for (auto& [what, why] : present) {

@@ -14,8 +14,8 @@
 
 namespace kafka::client {
 
-/// Whether the cluster accepts this client only after somebody grants a right or changes a setting. Other errors may
-/// pass by themselves.
+/// Whether the cluster accepts this client only after somebody grants a permission or changes a setting. Other errors
+/// may pass by themselves.
 [[nodiscard]] bool needs_help(const error& why) noexcept;
 
 /// Whether the error means that no usable response came, because the connection failed.
@@ -25,33 +25,36 @@ namespace kafka::client {
 /// however long it lasts.
 struct outage {
   enum class subject : std::uint8_t {
-    brokers,  ///< None responds, or none knows where partitions are.
+    brokers,  ///< No broker responds, or no broker knows the leaders of the partitions.
     group,    ///< The coordinator does not admit the member, or does not return its offsets.
     topics,   ///< A topic does not exist, or lacks a partition.
     stalled,  ///< A partition makes no progress, for any other reason.
   };
   subject about{};
-  /// No error: the problem that was last reported of this subject is over.
+  /// The cause. An empty error means that the last reported problem of this subject is over.
   error why;
 };
 
-/// The log line for it.
+/// The log line for the beginning or the end of an outage.
 [[nodiscard]] action::write_log line_of(const outage& reported);
 
-/// Decides when to report a problem: one that may pass is reported only after it has lasted for a while. Pure.
+/// Decides when to report a problem. A problem that may be transient is reported only after it has lasted a while.
+/// Pure.
 class outage_reporter {
  public:
-  /// The present problems, by the name of the topic or stalled partition if they are about one.
+  /// The current problems. The key is the name of the topic or stalled partition, or empty if a problem concerns
+  /// neither.
   using findings = std::map<std::string, error>;
 
   void observe(outage::subject about, findings present, steady_time now);
-  /// The same for a subject that can have only one problem at a time. `has_lasted`: it is to be reported at once.
+  /// Records the current problem, or its absence, for a subject that can have only one at a time. With `has_lasted`, a
+  /// new problem is reported without a delay.
   void observe(outage::subject about, const error& present, steady_time now, bool has_lasted = false);
-  /// Reports present problems once more: the user has asked anew for what they are about.
+  /// Reports the current problems once more, because the application has subscribed or assigned partitions again.
   void ask_again(steady_time now);
-  /// Whether the user knows of a problem that lasts.
+  /// Whether a problem of this subject was reported and has not ended.
   [[nodiscard]] bool has_reported(outage::subject about) const;
-  /// Partitions that are stalled for the same reason are reported together.
+  /// Returns the reports that are due. Partitions that are stalled for the same reason are reported together.
   [[nodiscard]] std::vector<outage> take(steady_time now);
   /// When take() has something to report.
   [[nodiscard]] steady_time deadline() const noexcept { return report_at_; }

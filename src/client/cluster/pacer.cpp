@@ -16,14 +16,15 @@ using std::chrono::milliseconds;
 /// Pauses begin after this many responses without a result. The first failure may be over already, so one retry is
 /// free.
 constexpr unsigned free_answers = 2;
-/// A machine's own pause is accepted if it has at least this fraction of the length that ours would have. The
-/// comparison starts at 100 ms at most, because machines begin with short pauses for failures that pass quickly.
+/// A machine that has waited by itself is not delayed further if it has waited for at least the pacer's backoff divided
+/// by `own_pause_part`. For this comparison the backoff starts at no more than `own_pause_base`, because machines begin
+/// with short pauses for transient failures.
 constexpr int own_pause_part = 4;
 constexpr milliseconds own_pause_base{100};
-/// If an empty response took at least this long, the broker counts as having waited. Some wait for less than
+/// If an empty response took at least this long, the broker counts as having waited. Some brokers wait for less than
 /// max_wait_ms.
 constexpr milliseconds long_poll_min{50};
-/// A question that was not repeated for this long counts as new.
+/// If a request was not repeated for this long, its earlier failures are forgotten.
 constexpr std::chrono::minutes memory{5};
 
 constexpr auto is_fine = [](const auto& one) { return one.error_code == 0; };
@@ -34,7 +35,7 @@ bool any(const List& list, const Wanted& wanted) {
   return std::any_of(list.begin(), list.end(), wanted);
 }
 
-/// The same for the partitions of topics.
+/// Whether any partition of these topics fulfils `wanted`.
 template <class Topics, class Wanted>
 bool any_partition(const Topics& topics, const Wanted& wanted) {
   return any(topics, [&](const auto& topic) { return any(topic.partitions, wanted); });
@@ -179,7 +180,7 @@ void pacer::look_at(const protocol::fetch_response& response, const question& as
       if (one.error_code != 0) {
         has_errors = true;
       } else if (one.records && !one.records->empty()) {
-        known.got_records = true;  // the next request shows whether they were new: its offset is higher then
+        known.got_records = true;  // if the records were new, the next request will have a higher offset
         return;
       } else if (one.preferred_read_replica >= 0 || one.diverging_epoch.epoch >= 0) {
         leads_on = true;
@@ -230,7 +231,8 @@ void pacer::answered(const question& asked, const any_response& response, steady
 }
 
 void pacer::failed(const question& asked, const error& why) {
-  // The next attempt will have another form, which an older broker supports.
+  // A request that could not be encoded causes no backoff, because the next attempt will have another form, which an
+  // older broker supports.
   if (why != client_errc::value_not_encodable) stalled(asked);
 }
 

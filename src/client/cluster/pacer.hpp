@@ -19,18 +19,19 @@ namespace kafka::client {
 ///
 /// The pause counts from the last response, so a machine that waits between its attempts by itself is not delayed
 /// further. These requests are not paced:
-/// - Produce, because its order must stay and its machine waits for each partition.
-/// - Admin calls, because each asks something else, and admin_requests waits between attempts.
-/// - Requests that leave a group or end a session, and those of an attached_machine.
+/// - Produce requests, because their order must be kept, and produce_machine has its own backoff for each partition.
+/// - Admin calls, because each is a different request, and admin_requests waits between attempts.
+/// - Requests that leave a group or end a session, and those of telemetry and of an attached_machine.
 class pacer {
  public:
-  /// What a request asks for, without the parts that change from attempt to attempt: generations, member ids, epochs. A
-  /// client has at most one group and one transactional id, so the API nearly always identifies the question.
+  /// Identifies the repetitions of a request. It omits the parts that change from attempt to attempt: generations,
+  /// member ids and epochs. A client has at most one group and one transactional id, so the API alone is nearly always
+  /// enough.
   struct question {
     owner from{};
     /// The request's type, as its index in any_request.
     std::size_t type = 0;
-    /// The broker that the fetcher asks; any_node for all other owners.
+    /// For owner::fetcher, the broker that gets the request; any_node for all other owners.
     std::int32_t node = any_node;
     /// For Metadata and FindCoordinator: a hash of the names in the request.
     std::uint64_t about = 0;
@@ -45,14 +46,14 @@ class pacer {
   /// Whether the request may be sent at once; otherwise due() says when. Call it once per request, in the order of
   /// sending.
   [[nodiscard]] bool admits(const outgoing& request);
-  /// When a request may be sent that admits() refused.
+  /// When a request for which admits() returned false may be sent.
   [[nodiscard]] steady_time due(const question& asked, steady_time now);
 
   /// A response arrived; `took` is the time since its request was sent.
   void answered(const question& asked, const any_response& response, steady_time::duration took);
   /// The request failed without a response.
   void failed(const question& asked, const error& why);
-  /// Sets the time of everything that was reported since the last call.
+  /// Records `now` as the time of the responses and failures since the last call. Their pauses count from that time.
   void set_time(steady_time now);
 
  private:

@@ -15,7 +15,7 @@
 namespace kafka::client {
 
 /// A request with room for its response, whose type only the sender knows. Administration has dozens of APIs that are
-/// rarely used. With one type for all of them, any_request stays as small as the frequent requests need it.
+/// rarely used. They share this one type, so that they do not increase the size of any_request.
 class remote_call {
  public:
   remote_call() = default;
@@ -25,7 +25,7 @@ class remote_call {
 
   [[nodiscard]] virtual api_key key() const noexcept = 0;
   [[nodiscard]] virtual error encode(std::int16_t version, protocol::encoded_message& out) const = 0;
-  /// Keeps the response.
+  /// Decodes the response, and stores it in this object.
   [[nodiscard]] virtual error decode(const shared_bytes& body, std::int16_t version) = 0;
   /// How long the broker wants no further requests.
   [[nodiscard]] virtual std::int32_t throttle_time_ms() const noexcept = 0;
@@ -55,7 +55,8 @@ class typed_call : public remote_call {
   typename Request::response response;
 };
 
-/// The alternatives of any_request and any_response for remote calls. Both share the call.
+/// The alternatives of any_request and any_response for remote calls. A request and its response point to the same
+/// remote_call.
 struct remote_response {
   std::shared_ptr<remote_call> call;
 };
@@ -75,7 +76,7 @@ template <class Request>
   return call && call->key() == Request::api.key ? static_cast<typed_call<Request>*>(call) : nullptr;
 }
 
-/// The response to a remote call with this type of request; null if `response` is another one.
+/// The response to a remote call with this type of request; null if `response` belongs to any other request.
 template <class Request, class Responses>
 [[nodiscard]] typename Request::response* response_to(Responses& response) noexcept {
   auto* reported = get_if<remote_response>(&response);

@@ -14,22 +14,23 @@ namespace kafka::client {
 
 /// How often a client checks what is stalled.
 constexpr std::chrono::seconds stall_check{1};
-/// After this time the user hears of it. With the time until the first check, that makes at most ten seconds.
+/// A stall is reported to the application after this time. Together with the time until the first check, that makes at
+/// most ten seconds.
 constexpr std::chrono::seconds stall_threshold{8};
 
-/// What a check found.
+/// A stall that a check has found.
 struct found_stall {
   stall what;
-  /// The user hears of the cause in another way.
+  /// The cause is already reported to the application in another way.
   bool is_reported = false;
 };
 
 /// Measures for how long something makes no progress, from regular checks. Pure.
 class stall_clock {
  public:
-  /// `waits`: whether something should happen. `progress` differs after every progress. `step`: the time since the last
-  /// check. It counts only as far as checks are regular, because a process that is stopped cannot make progress.
-  /// `so_far`: how long a wait has lasted that this check is the first to see.
+  /// `waits` tells whether progress is expected at present. `progress` is a value that changes with every progress.
+  /// `step` is the time since the last check; at most two check intervals of it count, because a suspended process
+  /// cannot make progress. If this check is the first to see a wait, `so_far` is how long that wait has already lasted.
   void check(bool waits, std::uint64_t progress, steady_time::duration step,
              steady_time::duration so_far = {}) noexcept {
     const bool goes_on = std::exchange(waits_, waits) && waits && progress == progress_;

@@ -126,7 +126,8 @@ protocol::push_telemetry_request telemetry_machine::make_push(const turn& core) 
   sent_codec_ = choose_codec(subscription_.accepted_compression_types, rejected_codecs_);
   buffer_pool pool(0);
   protocol::growable_buffer compressed(pool);
-  // The broker's limit applies before and after decompression.
+  // The broker's size limit applies before and after decompression, so the payload is sent compressed only if that
+  // makes it smaller.
   if (sent_codec_ != compression::none && !bytes.empty() &&
       !protocol::compress(sent_codec_, protocol::compression_level_default, bytes, compressed) &&
       compressed.size() < bytes.size()) {
@@ -157,7 +158,8 @@ void telemetry_machine::step(const turn& core) {
                    .lane = lane::telemetry,
                    .request = {},
                    .deadline = std::min(core.now + config_.request_timeout, terminate_by_)};
-  // A client that closes waits for no interval, so it can only renew a subscription that a broker has rejected.
+  // A closing client cannot wait for the push interval. It therefore requests a subscription only after a broker has
+  // rejected a push for its subscription id or codec, which allows that request at once.
   if (needs_subscription_ && (!is_closed_ || waits_whole_interval_)) {
     in_flight_ = request_kind::subscription;
     request.request = remote(protocol::get_telemetry_subscriptions_request{.client_instance_id = id_});
@@ -223,7 +225,7 @@ void telemetry_machine::on_rejection(const error& why, steady_time now, network_
     is_stopped_ = true;
     if (!is_closed_) out.log.push_back({log_level::warning, "no longer pushing client metrics: " + why.message()});
   } else if (in_flight_ == request_kind::last_push) {
-    is_stopped_ = true;  // the broker accepts nothing after a terminating push, even if it has rejected that
+    is_stopped_ = true;  // the broker accepts nothing after a terminating push, even after a rejected one
   } else if (is_push &&
              (why == broker_errc::unknown_subscription_id || why == broker_errc::unsupported_compression_type)) {
     if (why == broker_errc::unsupported_compression_type) rejected_codecs_ |= bit_of(sent_codec_);

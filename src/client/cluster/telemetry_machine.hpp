@@ -20,8 +20,8 @@
 namespace kafka::client {
 
 /// Gets the cluster's metrics subscription for this client, and pushes those metrics at its interval (KIP-714). Pure.
-/// Has at most one request in flight, on lane::telemetry of one broker, which it keeps until a request fails. No
-/// failure reaches the application, except through instance_id.
+/// At most one request is in flight, on lane::telemetry. The machine keeps using the same broker until a request fails.
+/// No failure reaches the application, except through instance_id.
 ///
 /// Brokers reject a request that comes within the interval after the previous one, except for the first push after a
 /// subscription and the terminating push. Intervals therefore start when a response arrives.
@@ -82,18 +82,19 @@ class telemetry_machine {
   uuid id_;
   protocol::get_telemetry_subscriptions_response subscription_;
   bool needs_subscription_ = true;
-  /// The broker counts a rejected push, too, so the first one for the next subscription must not be early.
+  /// The broker counts a rejected push, too, so the first push for the next subscription must not be early.
   bool waits_whole_interval_ = false;
   /// Bit N: a broker has rejected codec N.
   unsigned rejected_codecs_ = 0;
-  /// Lowered when a broker rejects a payload as too large.
+  /// The size limit for a payload. It is lowered when a broker rejects a payload as too large.
   std::size_t bytes_max_ = 0;
 
   /// The broker in use, or the one that failed last; -1 at first.
   std::int32_t node_ = -1;
   unsigned failures_ = 0;
   steady_time due_;
-  /// While no broker can be used: a number that grows when that may have changed. Otherwise 0.
+  /// While no broker can be used: the sum of the metadata version and the number of created connections at the last
+  /// attempt. A broker is chosen again when that sum has grown. Otherwise 0.
   std::uint64_t blocked_at_ = 0;
   enum class request_kind : std::uint8_t { none, subscription, push, last_push };
   request_kind in_flight_ = request_kind::none;

@@ -16,7 +16,7 @@ using client_role = telemetry_source::role;
 
 constexpr double us_per_ms = 1000;
 
-/// Gives NAME.total and NAME.rate.
+/// A counter that is pushed as the metrics NAME.total and NAME.rate.
 struct counter_row {
   client_role of;
   meter::counter which;
@@ -38,7 +38,7 @@ constexpr counter_row counter_rows[] = {
     {client_role::share_consumer, meter::heartbeats, "share.coordinator.heartbeat"},
 };
 
-/// Gives NAME.avg and NAME.max.
+/// A series of samples that is pushed as the metrics NAME.avg and NAME.max.
 struct sample_row {
   client_role of;
   meter::sample which;

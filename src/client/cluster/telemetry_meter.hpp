@@ -40,7 +40,7 @@ class telemetry_meter {
   };
   /// Times are in microseconds.
   enum sample : std::uint8_t {
-    latency,  ///< Of Produce, Fetch and ShareFetch.
+    latency,  ///< The latency of Produce, Fetch and ShareFetch requests.
     throttle_time,
     queue_time,
     batch_size,
@@ -70,7 +70,7 @@ class telemetry_meter {
   };
   /// Returns the payload of a push, and starts the next interval.
   [[nodiscard]] std::string collect(const telemetry_source& source, const request& wanted);
-  /// No broker has accepted the last payload, so the next one includes its deltas.
+  /// Call this if no broker has accepted the last payload. The next payload then includes that payload's deltas.
   void roll_back() noexcept { reported_ = reported_before_; }
 
  private:

@@ -13,16 +13,17 @@
 
 namespace kafka::client {
 
-/// What only the engine knows. The counters never decrease.
+/// The counts that only the engine has. The counters never decrease.
 struct application_counts {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;
   /// How long the application was busy with records.
   std::uint64_t handling_us = 0;
-  /// Of a share consumer, in records.
+  /// For a share consumer: the numbers of records whose acknowledgement has a result, and whose acknowledgement has
+  /// failed.
   std::uint64_t acknowledgements = 0;
   std::uint64_t acknowledgement_errors = 0;
-  /// Of a producer: records that failed before they were in a batch.
+  /// For a producer: the number of records that failed before they were in a batch.
   std::uint64_t unbatched_failures = 0;
 };
 
@@ -38,7 +39,8 @@ struct telemetry_source {
   std::string member_id = {};
   /// Called before each push, on the strand; may also update member_id. May be null.
   std::function<application_counts()> read = {};
-  /// `member_id` and a numeric `node.id`, instead of Java's `group_member_id` and `node_id`.
+  /// Whether to use librdkafka's labels, `member_id` and a numeric `node.id`, instead of Java's `group_member_id` and
+  /// `node_id`.
   bool has_librdkafka_labels = false;
 };
 

@@ -11,39 +11,43 @@
 
 namespace kafka::client {
 
-/// What one connection waits for. silence_rule keeps these, and broker_monitor reads them.
+/// The state of one connection, and the responses that it waits for. silence_rule maintains these structs, and
+/// broker_monitor reads them.
 struct watched_link {
   struct awaited {
     request_id id = 0;
     api_key key{};
-    /// The end of the time for which the broker may hold this response, or an earlier one.
+    /// Until when the broker may legitimately hold back this response, or an earlier response on the connection. The
+    /// wait of JoinGroup and SyncGroup for other members is not included.
     steady_time due{};
     late_effect effect = late_effect::none;
     bool expects_response = true;
-    /// For records without idempotence: the bit_of() each topic.
+    /// For a Produce request without idempotence: the union of bit_of() for its topics. Otherwise 0.
     std::uint64_t topics = 0;
   };
 
   connection_id id = 0;
-  /// For a bootstrap server: the broker at that address, or its own negative id if there is none.
+  /// The broker's node id. For a bootstrap server, this is the id of the broker at that address, or the server's
+  /// negative id if no such broker is known.
   std::int32_t node_id = -1;
   client::lane lane = client::lane::control;
-  /// The rule has opened it for probes, and the directory does not know it.
+  /// silence_rule has opened this connection for its probes, and broker_directory does not know the connection.
   bool is_own = false;
   bool is_bootstrap = false;
   bool is_ready = false;
-  /// What its end can cause even without a request in flight.
+  /// What closing the connection can cause even without a request in flight, such as after a Produce with acks=0.
   late_effect lasting_effect = late_effect::none;
   std::int16_t metadata_version = -1;
   std::int16_t lookup_version = -1;
   steady_time opened_at{};
   steady_time heard_at{};
   steady_time paused_until{};
-  /// When its empty fetches make the broker a suspect.
+  /// When silence_rule is to probe another broker about this one, because the connection's fetches have long been
+  /// empty. A share consumer probes even while it receives records.
   steady_time doubted_at = never;
-  /// A probe about that was sent, and nothing has cleared the broker since.
+  /// A probe was sent because `doubted_at` had passed, and nothing has shown since that the broker is healthy.
   bool is_doubted = false;
-  /// In the order of the responses.
+  /// The requests in flight, in the order in which their responses are expected.
   std::vector<awaited> requests = {};
 
   static std::uint64_t bit_of(std::string_view topic) { return 1ULL << std::hash<std::string_view>()(topic) % 64; }
@@ -57,7 +61,7 @@ struct watched_link {
     if (!is_ready) return opened_at;
     return requests.empty() ? never : std::max(requests.front().due, paused_until);
   }
-  /// The worst that closing it now can cause.
+  /// The worst effect that closing the connection now can have.
   [[nodiscard]] late_effect effect() const {
     late_effect worst = lasting_effect;
     for (const awaited& one : requests) worst = std::max(worst, one.effect);
