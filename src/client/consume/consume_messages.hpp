@@ -21,27 +21,28 @@
 
 namespace kafka::client {
 
-/// A partition, and the version that its results carry from now on.
+/// Where to start fetching a partition, and the version that the partition's results carry from now on.
 struct fetch_start {
   topic_partition partition;
   position from;
   std::uint64_t version = 0;
-  /// What applies if `from` yields no usable offset; `no_offset` if `from` is an offset that the group has committed.
-  /// With `failover`, any position but an offset or stored() means that there is none: the topic counts as recreated.
+  /// The cause to pass to start_of() if `from` yields no usable offset. It is `no_offset` if `from` is an offset that
+  /// the group has committed. With `failover`, any position other than an absolute offset or stored() means that the
+  /// partition has no offset in the new cluster, and its topic then counts as recreated.
   start_cause otherwise = start_cause::out_of_range;
-  /// The topic that the offset in `from` belongs to; zero: whichever has the name. If another one has the name by
-  /// now, that is reported as topic_recreated.
+  /// The id of the topic that the offset in `from` belongs to; zero for whichever topic has the name. If the name
+  /// belongs to another id by now, that is reported as topic_recreated.
   uuid topic_id = {};
   /// There is no position to begin with: nothing is fetched until seek().
   bool is_stopped = false;
-  /// Asks for fetched::has_probed_epoch.
+  /// If set, the leader is asked whether its log has the probe's epoch. fetched::has_probed_epoch has the result.
   std::optional<epoch_probe> probe = {};
 };
 
-/// See whole_topics.
+/// A partition that whole_topics has found in the metadata.
 struct found_partition {
   topic_partition partition;
-  /// It came into being after whole_topics::follow(): all its records are new.
+  /// The partition was created after whole_topics::follow(), so all its records are new.
   bool is_new = false;
 };
 
@@ -62,17 +63,17 @@ struct fetched {
   /// -1 if not known yet.
   std::int64_t high_watermark = -1;
   std::int64_t last_stable_offset = -1;
-  /// Charges the budget for the response with these batches; null if there are none. Release it when none of them waits
-  /// for a poll any more.
+  /// Charges the budget for the response with these batches; null if there are none. Release the charge once none of
+  /// the batches is waiting for a poll.
   std::shared_ptr<fetch_charge> charge;
   error failure;
-  /// from_offset is the offset that the group has stored, with this metadata. Empty for most results.
+  /// If `from_offset` is the group's committed offset: the metadata of that commit. Empty for most results.
   std::string stored_metadata = {};
-  /// The oldest offset that the partition has; -1 for results without a fetch.
+  /// The earliest offset that the partition has; -1 for results without a fetch.
   std::int64_t log_start_offset = -1;
   /// The replica that was read in the place of the leader; -1: none.
   std::int32_t follower = -1;
-  /// from_offset is the offset that the group has stored.
+  /// Whether `from_offset` is the group's committed offset.
   bool is_stored = false;
   /// Why next_offset does not follow the last result; see position_move::cause. No error for most results.
   error moved_by = {};
@@ -81,7 +82,7 @@ struct fetched {
   std::optional<bool> has_probed_epoch = {};
 };
 
-/// The committed offsets that a call asked for.
+/// The committed offsets that a call of the application has requested.
 struct completed_lookup {
   operation_id operation = 0;
   group::offsets::positions what;

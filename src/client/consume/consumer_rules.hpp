@@ -10,11 +10,11 @@ namespace kafka::client {
 
 /// Settings of a consumer's machines that consumer_config does not offer. The defaults are those of kafka::consumer.
 struct consumer_rules {
-  /// False: an assignment is reported at once and whole, without the committed offsets.
+  /// If false, an assignment is reported at once and as a whole, without waiting for the committed offsets.
   bool looks_up_assigned_offsets = true;
   bool revokes_deleted_topics = false;
   bool patterns_match_internal_topics = false;
-  /// See group::membership::accept_other_topics. A subscription to a pattern always does.
+  /// See group::membership::accept_other_topics. A subscription to a pattern always accepts other topics.
   bool accepts_other_topics = false;
   /// See group::member_settings.
   bool times_own_session = false;
@@ -24,7 +24,7 @@ struct consumer_rules {
   bool checks_crcs = true;
   /// The pause after a failed fetch, instead of the growing retry back-off.
   std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
-  /// A processor commits the first positions, in its transactions.
+  /// The consumer belongs to a processor, which commits the partitions' first positions itself, in its transactions.
   bool has_first_positions = false;
   /// After a failover, a partition without a usable offset starts at its beginning even without
   /// consumer_config::new_partitions_from_start.

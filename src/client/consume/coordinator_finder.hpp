@@ -16,8 +16,8 @@ namespace kafka::client {
 
 /// Finds the coordinator of a group. Pure.
 ///
-/// At most one request is in flight, and none while the coordinator is known. The pause between requests grows until a
-/// coordinator has responded as one, so brokers that name the wrong node cause no storm of requests.
+/// At most one request is in flight, and none while the coordinator is known. The pause between requests grows until
+/// on_confirmed() is called, so brokers that name the wrong node cause no storm of requests.
 class coordinator_finder {
  public:
   coordinator_finder(const connection_config& config, std::uint64_t seed)
@@ -25,19 +25,19 @@ class coordinator_finder {
 
   [[nodiscard]] bool is_known() const noexcept { return node_id_ >= 0; }
   [[nodiscard]] bool is_asking() const noexcept { return is_in_flight_; }
-  /// -1 while it is not known.
+  /// The coordinator's node id, or -1 while the coordinator is not known.
   [[nodiscard]] std::int32_t node_id() const noexcept { return node_id_; }
-  /// Why it is not known; no error if it is, or if nothing has failed.
+  /// Why the coordinator is not known. Empty if it is known, or if nothing has failed.
   [[nodiscard]] const error& last_failure() const noexcept { return last_failure_; }
 
   /// The request to send to any broker, if one is due.
   [[nodiscard]] std::optional<protocol::find_coordinator_request> next_request(const std::string& group_id,
                                                                                steady_time now);
-  /// Returns the coordinator. Without one, last_failure() says why.
+  /// Returns the coordinator that the response names. If there is none, last_failure() says why.
   [[nodiscard]] std::optional<node> on_reply(const reply& answer, steady_time now);
-  /// The node has responded as the coordinator.
+  /// Call this when the node has responded as the group's coordinator. It resets the backoff.
   void on_confirmed() noexcept { failures_ = 0; }
-  /// The node is not the coordinator any more, or cannot be reached. `why` may be no error.
+  /// The node is not the coordinator any more, or cannot be reached. `why` may be empty.
   void on_lost(const error& why, steady_time now);
   [[nodiscard]] steady_time deadline() const noexcept { return is_known() || is_in_flight_ ? never : retry_at_; }
 

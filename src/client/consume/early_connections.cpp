@@ -11,7 +11,7 @@ namespace {
 
 using node_ids = std::set<std::int32_t>;
 
-/// Nothing until there is metadata for all the topics.
+/// The leaders of all partitions of these topics. Returns no value until there is metadata for all the topics.
 std::optional<node_ids> leaders_of_topics(const std::set<std::string>& topics, const cluster_view& view) {
   if (topics.empty()) return std::nullopt;
   node_ids out;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks up the oldest offsets of a member's first partitions while their committed offsets are being fetched. If the
-// group has none, reading starts one round trip earlier.
+// Looks up the earliest offsets of a member's first partitions while their committed offsets are being fetched. If the
+// group has no committed offsets, reading starts one round trip earlier.
 #include <algorithm>
 
 #include "client/cluster/lookup_timestamp.hpp"
@@ -59,7 +59,7 @@ void fetch_machine::use_lookups_ahead(metadata& cluster, steady_time now) {
       look(*found, cluster);
       const bool wants_oldest = state.now == phase::looking_up && state.wanted.what() == position::kind::oldest;
       if (!wants_oldest || state.asked_by != 0 || !found->second.seen.leader) continue;
-      // From here on it is as if the request had been sent for this partition.
+      // From now on, the partition treats the early ListOffsets request as its own.
       state.asked_by = one.id;
       state.asked_epoch = found->second.seen.leader->leader_epoch;
       is_used = true;

@@ -9,9 +9,11 @@ namespace kafka::client {
 
 namespace {
 
-/// A stop of this length means that the application works in bursts, not that its thread had to wait for a processor.
+/// If a full budget has stopped fetching for this long, the application works in bursts. A shorter stop may only mean
+/// that its thread had to wait for a CPU.
 constexpr auto long_stop = std::chrono::milliseconds(100);
-/// In this time, a very fast application polls what is left when fetching resumes.
+/// In this time, a very fast application polls all records that are still buffered when fetching resumes. Longer round
+/// trips therefore need a larger buffer.
 constexpr auto long_round_trip = std::chrono::milliseconds(5);
 
 }  // namespace
@@ -26,7 +28,7 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
   const auto whole = static_cast<std::size_t>(config_.fetch_bytes_max);
   // Many small responses near the limit would cost more than exceeding it by one response per broker.
   const auto least = std::min(whole, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
-  // Responses that are larger than the wait for them requires would only take memory.
+  // A response need only bring enough records to last until the next one arrives. A larger one would only take memory.
   const double distance = std::max(1.0, std::chrono::duration<double>(from.size.idle_time()) / long_round_trip);
   const double refill = static_cast<double>(budget_->refill_bytes()) / static_cast<double>(brokers);
   const double useful = std::max(distance * refill * from.size.inflation(), 2.0 * config_.fetch_bytes_min);
@@ -38,6 +40,7 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
 void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
   std::size_t left_out = std::exchange(from.backlogs, 0);
   const auto count = [&](fetch_state& state) {
+    // Only a partition that the next fetch from this broker can read counts as a backlog.
     const bool is_served = state.now == phase::fetching && !state.deferred && !state.last_error &&
                            (state.preferred < 0 || state.preferred == sent.node_id);
     if (state.has_backlog && left_out > 0) --left_out;
@@ -45,7 +48,8 @@ void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
     if (state.has_backlog) ++from.backlogs;
   };
   for (entry* one : from.named) count(one->second.state);
-  // A session leaves out partitions without news. These have a backlog only if they had one before.
+  // In a fetch session, a response omits the partitions that have not changed. An omitted partition has a backlog only
+  // if it had one before.
   if (left_out == 0) return;
   looks_ += states_.size();
   for (entry& one : states_) {
@@ -72,8 +76,8 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   seen.starves = std::cmp_less(served, from.backlogs) || std::cmp_less(bytes, config_.fetch_bytes_min);
   from.size.on_response(seen);
   if (bytes > 0) idle_time_ = from.size.idle_time();
-  // An application that has waited for this response needs records to work on while the next one takes as long. Other
-  // brokers may share the link, and then their responses arrive with it.
+  // If the application had to wait for this slow response, it needs enough buffered records to last through the next
+  // one, so the budget grows. Other brokers may share the link, and their responses then arrive at the same time.
   const bool is_slow = had_backlog && seen.timing.wait + seen.timing.transfer >= long_stop;
   if (!is_slow || budget_->used() > bytes) return;
   const auto brokers = std::ranges::count_if(sources_, [](const auto& one) { return one.second.backlogs > 0; });

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Starts a partition with what an offset query has left: its leader, and an open connection to it. Table scans query
-// the offsets, start a partition, and take a short empty poll for its end. Nothing here sends a request or opens a
-// connection that reading would not need anyway.
+// Starts a partition sooner with what an offset query has found: the leader, and an open connection to it. This matters
+// for applications that scan a table: they query the offsets, start a partition, and treat a short empty poll as its
+// end. Nothing here sends a request or opens a connection that reading would not need anyway.
 #include <algorithm>
 
 #include "client/consume/fetch_machine.hpp"
@@ -12,7 +12,8 @@ namespace {
 
 /// A gateway may have dropped a connection that has been idle for longer.
 constexpr auto spare_age_max = std::chrono::seconds(30);
-/// A fetch waits no longer than its partitions have been read. Below this, a new session would gain nothing.
+/// A fetch is abandoned only if its partitions have been read for this long. Its max_wait_ms grows with that time, so
+/// an earlier fetch returns too soon for a new fetch session to gain anything.
 constexpr auto abandon_after = std::chrono::milliseconds(10);
 constexpr std::size_t queried_topics_max = 1000;
 constexpr std::int16_t reliable_epochs_from = 9;  // KAFKA-9212
@@ -37,7 +38,8 @@ void fetch_machine::on_query_reply(const reply& answer, steady_time now) {
   }
   const auto where = brokers_->find(answer.connection);
   if (!where || !holds<protocol::list_offsets_response>(answer.response)) return;
-  // Commits must not wait for a fetch.
+  // In a consumer with a group, the control connection is not used for fetches, because commits must not wait for a
+  // fetch.
   if (where->lane != lane::calls && (where->lane != lane::control || !config_.group_id.empty())) return;
   source& from = sources_[where->node_id];
   from.spare = answer.connection;
@@ -52,7 +54,8 @@ void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, stea
   const partition_view& leader = found->second->view.partitions[index];
   if (leader.leader < 0) return;
   brokers_->connect_early(leader.leader, lane::fetch, now, *network_);
-  // The query's metadata may be old. Only a fetch shows that, because other requests have no topic id.
+  // The query's metadata may be outdated. Only a Fetch response would show that, because the other requests have no
+  // topic id. So the leader is used only if the partition's next request is a Fetch.
   const fetch_state& state = partition.second.state;
   topic_state& seen = partition.second.seen;
   const bool needs_check = state.probe || (state.offset_epoch >= 0 && state.offset_epoch != leader.leader_epoch);
@@ -82,7 +85,7 @@ std::optional<lane> fetch_machine::spare_lane(std::int32_t node_id, const metada
   if (from == sources_.end() || now >= from->second.spare_until) return std::nullopt;
   const auto where = brokers_->find(from->second.spare);
   if (!where || from->second.was_throttled || brokers_->throttles(node_id, now)) return std::nullopt;
-  // Unlike a query, the client's own Metadata request never takes long.
+  // The connection must be idle, except for the client's own Metadata request, which unlike a query never takes long.
   const bool has_metadata = where->lane == lane::control && cluster.asked() != cluster.answered();
   if (brokers_->ready_link(node_id, where->lane).in_flight > (has_metadata ? 1U : 0U)) return std::nullopt;
   return where->lane;
@@ -105,6 +108,8 @@ void fetch_machine::abandon_fetches(const metadata& cluster, steady_time now) {
   for (auto& [id, sent] : in_flight_) {
     if (sent.what != purpose::fetch) continue;
     source& from = sources_.at(sent.node_id);
+    // Abandoning a fetch costs its session. That pays only if the broker is probably waiting for new records, a
+    // partition is waiting to be fetched from that broker, and a spare connection can take the next fetch.
     const bool is_held = !from.awaits_ends && from.backlogs == 0 && now - from.arranged_at >= abandon_after;
     if (!is_held || !from.others_wait || from.has_abandoned || !spare_lane(sent.node_id, cluster, now)) continue;
     const auto needs_it = [asker = sent.asker](const entry& one) { return one.second.state.asked_by == asker; };

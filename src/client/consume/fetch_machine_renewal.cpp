@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What follows most fetch responses: the same fetch again, with new positions for the partitions that had news. Its
-// cost depends on them, and not on how many partitions are read.
+// The fast path after most fetch responses: sends the same fetch again, with new positions for the partitions in the
+// response. Its cost depends on the number of those partitions, and not on how many partitions are read.
 #include <algorithm>
 
 #include "client/consume/fetch_machine.hpp"
@@ -11,10 +11,15 @@ bool fetch_machine::can_renew(const answered_fetch& last, const metadata& cluste
   const auto found = sources_.find(last.node_id);
   if (found == sources_.end()) return false;
   const source& from = found->second;
+  // The last choice of partitions holds only while nothing that decided it has changed. Otherwise the fetch could miss
+  // a seek or a new leader, or leave out a partition that is waiting for this broker. An incremental request also needs
+  // an open fetch session.
   const bool is_same = from.arrangement == arrangement_ && from.view == cluster.view().version && !from.others_wait &&
                        !from.awaits_ends && now < from.chosen_until && from.session.is_open() &&
                        from.sent_last_epoch == from.knows_last_epochs();
   if (!is_same) return false;
+  // step() must plan a partition that needs more than a new offset, such as a backoff, new metadata, a check for
+  // truncation after a leader change, or another broker.
   return std::all_of(from.named.begin(), from.named.end(), [&](const entry* partition) {
     const fetch_state& state = partition->second.state;
     const partition_view& leader = *partition->second.seen.leader;

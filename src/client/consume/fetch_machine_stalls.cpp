@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the partitions that make no progress although there may be records to read, whatever their brokers answer.
+// Finds the partitions that make no progress although there may be records to read, whatever their brokers respond.
 #include <algorithm>
 
 #include "client/consume/fetch_machine.hpp"
@@ -57,7 +57,8 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
 void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
   const auto from = sources_.find(state.source);
   if (from == sources_.end()) return;
-  // At the end, any response will do. Before it, other partitions may take all the room of the responses for a while.
+  // For a partition at its end, any response of its broker counts as progress. Before the end, only full responses
+  // count, because other partitions may take all the room in the responses for a while.
   const turns_seen now{state.source, is_at_end, is_at_end ? from->second.responses : from->second.full_responses};
   const turns_seen before = std::exchange(state.seen_turns, now);
   const bool has_records =
@@ -68,7 +69,7 @@ void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
 
 steady_time fetch_machine::may_stall_from() const {
   if (!is_idle_) return steady_time::min();
-  // The same time at which broker_directory notices a late response, so that one timer serves both.
+  // broker_directory notices a late response at this same time, so that one timer serves both checks.
   steady_time first = never;
   for (const auto& [node_id, from] : sources_) {
     if (from.busy || from.has_abandoned)
@@ -83,12 +84,13 @@ void fetch_machine::check_stalls(const metadata& cluster, const broker_directory
   for (entry& partition : states_) {
     fetch_state& state = partition.second.state;
     const bool fetches = state.now == phase::fetching;
+    // A partition that is paused, needs no request to its broker, or waits for room in the budget is not stalled.
     const bool is_wanted = !partition.second.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;
     const bool is_late = answer_due(state) <= now && !brokers.throttles(state.source, now);
     count_turns(state, is_at_end);
     const bool waits = is_wanted && (!is_at_end || is_late);
-    // An idle consumer may have left out the check that would have found the response late.
+    // An idle consumer may have skipped the check that would have found the response late.
     const bool was_overlooked = was_idle && waits && is_late && answer_due(state) + 2 * stall_check <= now;
     state.stalled.check(waits, state.moves + state.turns_of_others, step,
                         was_overlooked ? stall_check : std::chrono::seconds(0));

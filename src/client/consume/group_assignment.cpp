@@ -67,12 +67,14 @@ void group_assignment::fail(error why) {
 error group_assignment::check_commit(const topic_partition& where, std::uint64_t ownership_id,
                                      const group::membership& member) const {
   if (ownership_id == any_ownership_id) return {};
-  // The partition's new owner has started at the group's committed offset. Another offset would mislead it.
+  // The partition's new owner has started at the group's committed offset. A commit from this member would overwrite
+  // that offset.
   if (ownership_id == 0 || !member.assigned().contains(where)) {
     return error(broker_errc::illegal_generation, to_string(where) + " is not assigned to this member")
         .with_partition(where);
   }
-  // Another member may have had the partition meanwhile, so the group may be further than what was read before.
+  // Another member may have had the partition meanwhile, so the group's offset may be beyond the records that this
+  // member read before.
   const auto current = ownership_ids_.find(where);
   if (current != ownership_ids_.end() && current->second == ownership_id) return {};
   return error(broker_errc::illegal_generation,
@@ -91,7 +93,7 @@ void group_assignment::complete(pending_release what, const error& failure, grou
   if (what.leaves) {
     is_leaving_ = true;
     if (failure) uncommitted_ = offsets_.last_commit_error() ? offsets_.last_commit_error() : failure;
-    if (failure) offsets_.fail_commits(failure);  // the group accepts none from a member that has left
+    if (failure) offsets_.fail_commits(failure);  // the group accepts no commits from a member that has left
     member.leave(now);
     member.revoked(now);
     return;
@@ -104,7 +106,8 @@ void group_assignment::complete(pending_release what, const error& failure, grou
   }
   if (open_revocations_ > 0) --open_revocations_;
   if (overtaken_revocations_ > 0) {
-    // These partitions were lost meanwhile. Those that the member has now under the same names came later.
+    // These partitions were lost meanwhile. If the member owns the same partitions now, it got them from a later
+    // assignment, and must keep them.
     --overtaken_revocations_;
     return;
   }
@@ -129,7 +132,7 @@ void group_assignment::complete_releases(group::membership& member, steady_time 
 }
 
 std::vector<group::offsets::committed> group_assignment::take_committed() {
-  // After the session was closed, no step completes releases.
+  // Once the session is closed, no step completes releases any more, so their results are dropped here.
   for (group::offsets::committed& one : offsets_.take_committed()) {
     if (releases_.erase(one.done) == 0) committed_.push_back(std::move(one));
   }

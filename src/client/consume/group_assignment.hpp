@@ -25,7 +25,8 @@ namespace kafka::client {
 ///
 /// What always holds:
 /// - Each assignment of a partition has a new ownership id, and check_commit() accepts only the current one.
-/// - A partition is reported as assigned when its committed offset is known. One that goes before is never reported.
+/// - A partition is reported as assigned when its committed offset is known. A partition that is revoked or lost before
+///   then is never reported.
 /// - The group learns that partitions are released only when their commits have completed, or when time is up.
 class group_assignment {
  public:
@@ -34,7 +35,7 @@ class group_assignment {
                    bool looks_up_offsets = true)
       : offsets_(offsets), lookups_(lookups), history_(history), looks_up_offsets_(looks_up_offsets) {}
 
-  /// Takes over what has changed of the member's partitions.
+  /// Processes the member's latest assignments, revocations and losses. take_changes() returns the results.
   void update(group::membership& member, const cluster_view& view);
   /// Reports the assigned partitions whose offsets have arrived.
   void on_offsets(group::offsets::positions found, const cluster_view& view);
@@ -50,16 +51,17 @@ class group_assignment {
   void release(std::vector<topic_partition> partitions, steady_time until) {
     wait_for_commits({std::move(partitions), false, until});
   }
-  /// The same for all partitions; then the member leaves.
+  /// Leaves the group when the open commits have completed, at `until` at the latest.
   void leave(steady_time until) { wait_for_commits({{}, true, until}); }
   /// Completes the releases that need not wait any more.
   void complete_releases(group::membership& member, steady_time now);
   [[nodiscard]] bool is_releasing() const noexcept { return !releases_.empty(); }
   /// Whether the member was told to leave.
   [[nodiscard]] bool is_leaving() const noexcept { return is_leaving_; }
-  /// Why leave() has dropped offsets; no error if it has not.
+  /// Why leave() has dropped offsets that were not committed yet; empty if it has dropped none.
   [[nodiscard]] const error& uncommitted() const noexcept { return uncommitted_; }
-  /// The results of commits. `offsets` reports them together with the ends of the waits of this class.
+  /// The results of commits. `offsets_` reports them together with the ends of this class's waits for commits, which
+  /// are filtered out here.
   [[nodiscard]] std::vector<group::offsets::committed> take_committed();
 
  private:
@@ -71,7 +73,7 @@ class group_assignment {
 
   void on_assigned(const std::vector<topic_partition>& partitions, const cluster_view& view);
   void wait_for_commits(pending_release what);
-  /// `failure`: why the wait has ended before the commits did.
+  /// If the wait has ended before the commits had completed, `failure` says why.
   void complete(pending_release what, const error& failure, group::membership& member, steady_time now);
 
   group::offsets& offsets_;
@@ -86,8 +88,8 @@ class group_assignment {
   /// Revocations that were reported and not completed yet, and how many of them were overtaken by a loss.
   std::size_t open_revocations_ = 0;
   std::size_t overtaken_revocations_ = 0;
-  /// By the number under which `offsets_` reports that the wait is over. These numbers are higher than those of
-  /// commits.
+  /// The releases that wait for commits, by the operation id under which `offsets_` reports the end of the wait. These
+  /// ids are higher than the ids of commits.
   std::map<operation_id, pending_release> releases_;
   operation_id next_release_ = operation_id{1} << 63U;
   bool is_leaving_ = false;

@@ -8,10 +8,11 @@ namespace kafka::client {
 
 namespace {
 
-/// After this time the coordinator is asked what the group waits for, so that the response comes before the user would
-/// hear of it.
+/// After this time, the member requests the group's status, so that the response arrives before a stall would be
+/// reported to the application.
 constexpr std::chrono::seconds status_wanted_after{5};
-/// A member may have no partitions for days, because others have them all.
+/// The longest pause between requests for the status. A member may have no partitions for days, because other members
+/// own them all.
 constexpr std::chrono::minutes status_pause_max{5};
 
 bool is_usual_in_rebalance(const error& refusal) {
@@ -24,8 +25,9 @@ void group_stalls::on_refusal(error why) {
   if (!is_usual_in_rebalance(why)) {
     last_refusal_ = std::move(why);
   } else if (!was_refused()) {
-    // It does not hide why the member has to join again. Kafka does not call these errors retriable, but the member
-    // retries, so librdkafka's API must not pass them to the application.
+    // An error that is usual in a rebalance does not replace an unusual one, which shows why the member has to join
+    // again. Kafka does not call these errors retriable, but the member retries, so librdkafka's API must not pass them
+    // to the application.
     last_refusal_ = why.with_severity(error_class::retriable);
   }
 }
@@ -52,7 +54,8 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
                                          const cluster_view& view, steady_time now, steady_time::duration step,
                                          const std::function<error()>& why_waiting) {
   using standing = group::membership::standing;
-  // A membership that may end at the first heartbeat, as the one before it, is no progress yet.
+  // A member whose earlier memberships ended at once has made no progress until a heartbeat succeeds, because the new
+  // membership may end in the same way.
   if (member.standing != standing::unproven || member.lacks_offsets) {
     joining_.check(member.standing == standing::joining || member.lacks_offsets, member.partitions_waiting, step);
   }
@@ -88,9 +91,10 @@ void group_stalls::on_status(std::optional<group_status> status, std::string_vie
   if (!status_) return;
   const std::string state = status_->state;
   if (state != group_status::awaits_joins && state != group_status::awaits_assignment) return;
-  status_.reset();  // meanwhile nobody has partitions
+  status_.reset();  // during a rebalance, the status does not show who owns the partitions
   idle_ = {};
-  // A member that was refused may wait for its own former membership to expire, again and again.
+  // A rebalance does not excuse the wait of a member that was rejected. Such a member may be waiting, again and again,
+  // for its own former membership to expire.
   if (state != awaited_in || was_refused()) return;
   joining_ = {};
   status_pause_ = status_wanted_after;

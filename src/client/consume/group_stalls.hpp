@@ -28,12 +28,12 @@ class group_stalls {
   struct member_state {
     group::membership::standing standing{};
     std::int32_t generation = -1;
-    /// Whether it waits for committed offsets, and for those of how many partitions.
+    /// Whether the member is waiting for committed offsets, and for how many partitions.
     bool lacks_offsets = false;
     std::size_t partitions_waiting = 0;
-    /// It is stable without partitions, and one of Kafka's assignors has decided that.
+    /// The member is stable and has no partitions. False with a custom assignor, which may leave partitions unassigned.
     bool has_nothing = false;
-    /// The group may hold back its request in flight while it waits for other members.
+    /// The coordinator may hold back the response to the member's request while it waits for other members.
     bool awaits_group = false;
   };
 
@@ -41,17 +41,18 @@ class group_stalls {
   void restart() noexcept { joining_ = idle_ = {}; }
   /// The coordinator has responded with this error.
   void on_refusal(error why);
-  /// The last such error since the member was last settled.
+  /// The last error from on_refusal(), where an unusual error has precedence over those of a normal rebalance. A check
+  /// that finds no stall clears it.
   [[nodiscard]] const error& last_refusal() const noexcept { return last_refusal_; }
-  /// Whether that error is no part of a usual rebalance.
+  /// Whether last_refusal() is an error that does not occur in a normal rebalance.
   [[nodiscard]] bool was_refused() const;
 
-  /// Call this regularly; `step` is the time since the last check. `topics`: those that the member subscribes to.
-  /// `why_waiting` explains why it has not joined or has no offsets.
+  /// Call this regularly; `step` is the time since the last check. `topics` are the member's subscribed topics.
+  /// `why_waiting` explains why the member has not joined or has no offsets.
   [[nodiscard]] std::optional<stall> check(const member_state& member, const std::set<std::string>& topics,
                                            const cluster_view& view, steady_time now, steady_time::duration step,
                                            const std::function<error()>& why_waiting);
-  /// Why the group has made no progress for long; no error if it has.
+  /// Why the member has made no progress for `stall_threshold` or longer; empty if it is not stalled.
   [[nodiscard]] const error& stalled() const noexcept { return stalled_; }
 
   /// Whether the member was waiting for something at the last check.
@@ -59,11 +60,12 @@ class group_stalls {
 
   /// Whether to request the group's status now.
   [[nodiscard]] bool take_status_request(steady_time now);
-  /// `awaited_in`: the state in which the group may hold back the member's request in flight; empty: in none.
+  /// `awaited_in` is the group state in which the coordinator may hold back the response to the member's request in
+  /// flight. It is empty if there is no such request.
   void on_status(std::optional<group_status> status, std::string_view awaited_in);
 
  private:
-  /// A partition that no other member has; nothing if there is none, or none is known.
+  /// A partition that no other member owns or will get. No value if there is none, or if the group's status is unknown.
   [[nodiscard]] std::optional<topic_partition> free_partition(const std::set<std::string>& topics,
                                                               const cluster_view& view) const;
 

@@ -51,7 +51,7 @@ std::optional<group_status> status_in(const any_response& response, const std::s
     if (one.member_id == own_member_id) continue;
     if (!out.rebalances) add(one.member_assignment, out.held);
     add(one.member_assignment, out.taken);
-    // In cooperative groups, a member keeps what it is to give up until it joins again.
+    // In cooperative groups, a member keeps the partitions that it must give up until it joins again.
     const subscribed_member asked = group::read_subscription(one.member_id, one.group_instance_id, one.member_metadata);
     out.taken.insert(asked.owned.begin(), asked.owned.end());
   }

@@ -13,21 +13,22 @@
 
 namespace kafka::client {
 
-/// What explains why a member of a group waits for long, or has no partitions.
+/// The parts of a group's description that explain why a member waits for long, or has no partitions.
 struct group_status {
-  /// Of a classic group, in Kafka's words. In these two, it waits for members, which may take minutes.
+  /// The state of a classic group, as Kafka names it. In the two states below, the group waits for its members, which
+  /// may take minutes.
   std::string state;
   static constexpr std::string_view awaits_joins = "PreparingRebalance";
   static constexpr std::string_view awaits_assignment = "CompletingRebalance";
-  /// What other members have, or will get.
+  /// The partitions that other members own or will get.
   std::set<topic_partition> taken;
-  /// Only what they have. Empty during a rebalance, when partitions may be between two members.
+  /// The partitions that other members own now. Empty during a rebalance, when partitions may be between two owners.
   std::set<topic_partition> held;
   bool rebalances = false;
 };
 
 [[nodiscard]] any_request ask_status(const std::string& group_id, group_protocol protocol);
-/// No value if the coordinator does not tell.
+/// Reads the status from the response to ask_status(). No value if the response has an error or lacks the group.
 [[nodiscard]] std::optional<group_status> status_in(const any_response& response, const std::string& own_member_id);
 
 }  // namespace kafka::client

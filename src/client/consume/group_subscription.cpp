@@ -49,7 +49,7 @@ error group_subscription::match_in_client(metadata& cluster, steady_time now) {
   std::string problem;
   auto matcher = own_matcher_ ? own_matcher_ : matcher_of(pattern_, problem);
   if (!matcher) {
-    // The coordinator's patterns have another syntax, and this one was meant for it.
+    // The pattern was meant for the coordinator, whose syntax for patterns differs from the client's.
     return {client_errc::invalid_argument,
             "the coordinator does not support patterns, and the client cannot compile " + pattern_ + ": " + problem};
   }

@@ -17,10 +17,10 @@
 
 namespace kafka::client {
 
-/// What a consumer subscribes to. Passes that to its member, and with it the metadata that the member needs. Pure.
+/// Holds a consumer's subscription, and passes it to the group member with the metadata that the member needs. Pure.
 ///
-/// A subscription has topics or a pattern, never both. The coordinator matches a pattern until it turns out not to
-/// support that; from then on the client does.
+/// A subscription has topics or a pattern, never both. The coordinator matches a pattern unless it turns out not to
+/// support patterns. From then on, the client matches them.
 class group_subscription {
  public:
   /// With `lists_topics`, the client looks up the topics of a pattern once even if the coordinator matches it.
@@ -28,7 +28,7 @@ class group_subscription {
       : lists_topics_(lists_topics), rules_(rules) {}
 
   void set_topics(std::set<std::string> topics, metadata& cluster, steady_time now);
-  /// `own` may be null. Otherwise it replaces the pattern where the client matches.
+  /// If `own` is not null, the client uses it instead of `pattern` whenever the client itself matches topics.
   void set_pattern(std::string pattern, topic_matcher own);
   void on_pattern_unsupported() noexcept { coordinator_can_match_ = coordinator_can_match_ && pattern_.empty(); }
   /// The coordinator does not know a topic id: the topic may have been recreated.
@@ -36,17 +36,18 @@ class group_subscription {
 
   /// Subscribes the member. Returns an error if the client has to match the pattern and cannot.
   [[nodiscard]] error pass_to(group::membership& member, metadata& cluster, steady_time now);
-  /// Call this in each step: passes on what has changed in the cluster. Returns the same error.
+  /// Call this in each step. Passes the changes of the metadata to the member. Returns an error as pass_to() does.
   [[nodiscard]] error update(group::membership& member, metadata& cluster, steady_time now);
 
   [[nodiscard]] bool is_empty() const noexcept { return topics_.empty() && pattern_.empty(); }
-  /// Empty while a pattern selects the topics.
+  /// The subscribed topics. Empty while a pattern selects the topics.
   [[nodiscard]] const std::set<std::string>& topics() const noexcept { return topics_; }
-  /// The same, or the topics that the client has found to match.
+  /// topics(), or the topics that match the pattern if the client does the matching.
   [[nodiscard]] const std::set<std::string>& known_topics(const metadata& cluster) const noexcept {
     return client_matches_ && cluster.matching() ? *cluster.matching() : topics_;
   }
-  /// The same, or the topics of that one lookup. Null while the topics of a pattern are not known.
+  /// Like known_topics(), but if the coordinator matches the pattern, the topics that the lookup for `lists_topics` has
+  /// found. Null while the topics of a pattern are not known.
   [[nodiscard]] const std::set<std::string>* listed_topics(const metadata& cluster) const noexcept;
   /// The latest id of each topic that the metadata follows.
   [[nodiscard]] const group::topic_ids& ids() const noexcept { return ids_; }
@@ -66,7 +67,7 @@ class group_subscription {
 
   consumer_rules rules_;
   bool is_metadata_stale_ = false;
-  /// The version of the view, and what the member wanted of it, when metadata was last passed.
+  /// The version of the view, and the topics and ids that the member wanted, when metadata was last passed to it.
   std::uint64_t passed_version_ = 0;
   group::topic_names passed_topics_;
   std::set<uuid> passed_ids_;

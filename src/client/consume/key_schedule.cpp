@@ -31,7 +31,7 @@ void key_schedule::key_table::erase(std::uint64_t key) {
   const std::size_t mask = entries_.size() - 1;
   std::size_t hole = find(key);
   --count_;
-  // Entries behind it that would no longer be found move up.
+  // Later entries that a search would no longer reach across the hole move into the hole.
   for (std::size_t next = (hole + 1) & mask; entries_[next].last != none; next = (next + 1) & mask) {
     if (((next - home(entries_[next].key)) & mask) < ((next - hole) & mask)) continue;
     entries_[hole] = entries_[next];
@@ -105,7 +105,7 @@ void key_schedule::drop_tail(line which, std::vector<ticket>& dropped) {
     going.push_back(one);
   }
   if (going.empty()) return;
-  // What was dropped was never there: the records end earlier.
+  // The line now ends before the dropped records, as if they had never been added.
   lines_[which].end = slots_[going.back()].offset;
   lines_[which].leader_epoch = slots_[going.back()].epoch_before;
   drop(going);
@@ -124,7 +124,8 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
-  // Ranges apply only if the log has their epoch, so records and gaps that were only read ahead must not raise it.
+  // The next owner uses the ranges only if its log has their leader epoch. So records and gaps that were only read
+  // ahead must not raise that epoch.
   const std::int64_t processed_end = std::max(of.handled_end, skipped_end);
   const auto add_range = [&](std::int64_t until, std::int32_t epoch) {
     if (from >= std::min(until, processed_end)) return;
@@ -192,7 +193,8 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   made.same_key = {last_of_key, none};
   made.same_line = {of.last, none};
   made.of = to;
-  // The previous record's epoch may end in a gap. With this offset, it would look like a truncation (KIP-320).
+  // The previous record's epoch may end in a gap. Paired with this record's offset, that epoch would look like a
+  // truncation (KIP-320).
   made.epoch_before = offset > of.end ? leader_epoch : of.leader_epoch;
   made.bytes = bytes;
   made.now = state::waiting;

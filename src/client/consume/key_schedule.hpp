@@ -10,51 +10,55 @@
 
 namespace kafka::client {
 
-/// Which record a free thread handles next, and how far each partition is done. Pure; the caller keeps the records
-/// themselves, by ticket. Knows no threads: who has taken a record tells when it is handled.
+/// Decides which record a free thread handles next, and tracks how far each partition is processed. Pure: the caller
+/// keeps the records themselves, by ticket, and reports when a record is handled. A record is "in hand" from the time
+/// that a thread takes it until it is finished, failed or put back.
 ///
 /// What always holds:
-/// - Records with equal keys are taken in the order in which they were added, and are in hand of one thread at a time.
-/// - take() returns the record that was added first among all that this permits. So gaps close as soon as possible.
+/// - Records with equal keys are taken in the order in which they were added, and by only one thread at a time.
+/// - take() returns the record that was added first among those whose key is free, so that gaps close soon.
 /// - Everything below the position of a partition is handled, and the record at the position is not.
-/// - Only records that are not handled take memory: one slot each, which is used again.
+/// - Only records that are not handled take memory: one slot each, which is reused afterwards.
 class key_schedule {
  public:
   using ticket = std::uint32_t;
-  /// One partition, from its assignment (or the last seek) on.
+  /// Identifies the queue of one partition's records, from the partition's assignment or its last seek on.
   using line = std::uint32_t;
   static constexpr std::uint32_t none = UINT32_MAX;
 
   /// `from` is the offset of the first record that will be added, or lower.
   [[nodiscard]] line open(std::int64_t from, std::int32_t leader_epoch);
-  /// Forgets the partition. Records in hand stay so until they are finished: until then, others with their keys wait.
-  /// `dropped` gets the tickets of all others.
+  /// Forgets the partition. Its records in hand stay in hand until they are finished, and other records with their keys
+  /// wait until then. The tickets of the partition's remaining records are appended to `dropped`.
   void close(line which, std::vector<ticket>& dropped);
 
   /// The log was truncated, and the next record will have this offset. Forgets the records from there on as close()
   /// does, whether they are handled or not.
   void rewind(line which, std::int64_t offset, std::int32_t leader_epoch, std::vector<ticket>& dropped);
 
-  /// Allocates what is needed to add and finish this many more records. Returns a bound for their tickets.
+  /// Allocates what is needed to add and finish this many more records. Returns an upper bound for their tickets.
   std::size_t reserve(std::size_t more);
-  /// Offsets of a line increase, except after rewind(). Records with an equal `key` are handled in this order, whatever
-  /// their lines.
+  /// Adds a record. The offsets of a line must increase, except after rewind(). Records with an equal `key` are handled
+  /// in the order in which they were added, even if they are in different lines.
   ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
-  /// none: all that is left waits for records in hand.
+  /// Takes the next record that is ready. Returns `none` if no record can be taken now.
   [[nodiscard]] ticket take();
-  /// The next record with the key of one in hand, for the thread that has this one and handles both in order. none:
-  /// there is none, or not for this thread alone.
+  /// Takes the next record with the same key as `after`, for the thread that has `after` in hand and will handle both
+  /// in order. Returns `none` if there is no such record, or if that record is already taken or its line is frozen.
   [[nodiscard]] ticket take_next(ticket after);
-  /// It was taken, but not begun. Of several with one key, the first comes first. False: its line was closed, so that
-  /// it is dropped.
+  /// Returns a record that was taken, but whose handler has not started. Put back several records with one key in the
+  /// order in which they were taken. Returns false if close() or rewind() has removed the record from its line; the
+  /// record is then dropped.
   bool put_back(ticket one);
-  /// It is handled, and so is everything with its key before it. The ticket may be given out again.
+  /// Marks a record as handled. All earlier records with its key must be handled too. The ticket may then be reused.
   void finish(ticket one);
-  /// It was begun and will not be handled. Nothing with its key follows until its line is closed. False: as above.
+  /// Marks a record whose handler has started and failed. Later records with its key are blocked until close() or
+  /// rewind() drops the failed record. Returns false, and drops the record, if it was already removed from its line.
   bool fail(ticket one);
-  /// Drops what lies behind all records of this line that are handled or in hand. What is left closes the gaps.
+  /// Drops the records after the last one of this line that is handled, failed or in hand. The records that remain are
+  /// those needed to close the gaps between handled records.
   void drop_tail(line which, std::vector<ticket>& dropped);
-  /// Nothing of this line is taken any more, until it is closed.
+  /// No more records of this line can be taken until the line is closed.
   void freeze(line which);
 
   /// Records that are not handled, in hand or not, and the sum of their bytes.
@@ -68,22 +72,24 @@ class key_schedule {
   [[nodiscard]] std::size_t ready() const noexcept { return ready_.size(); }
   /// How many records of this line are in hand.
   [[nodiscard]] std::size_t in_hand(line which) const noexcept { return lines_[which].in_hand; }
-  /// Nothing is in hand and nothing can be taken, though records may wait behind one that has failed.
+  /// Whether no record is in hand and none can be taken. Records may still be waiting, such as after a failed record.
   [[nodiscard]] bool is_still() const noexcept { return in_hand_ == 0 && ready_.empty(); }
-  /// The tickets of the records that are not in hand.
+  /// Appends the tickets of the line's unfinished records that are not in hand.
   void append_waiting(line which, std::vector<ticket>& out) const;
   /// Changes with each record of the line that is finished.
   [[nodiscard]] std::uint64_t finished(line which) const noexcept { return lines_[which].finished; }
 
   struct position {
     std::int64_t offset = 0;
-    /// The leader epoch of the record before it; after a gap, that of the record at it.
+    /// The leader epoch of the record before `offset`. After a gap in the offsets, it is the epoch of the record at
+    /// `offset`.
     std::int32_t leader_epoch = -1;
   };
   [[nodiscard]] position position_of(line which) const noexcept;
-  /// Where the records of the line end.
+  /// The offset at which the records that were added to the line end.
   [[nodiscard]] std::int64_t end(line which) const noexcept { return lines_[which].end; }
-  /// What is handled beyond the position. Before `skipped_end`, gaps may be records that were handled earlier.
+  /// The ranges that are handled beyond the line's position. Offsets below `skipped_end` that were never added may be
+  /// records that were handled earlier and then skipped.
   [[nodiscard]] processed_ranges beyond(line which, std::int64_t skipped_end = 0) const;
 
  private:
@@ -94,7 +100,7 @@ class key_schedule {
   };
   struct slot {
     std::int64_t offset = 0;
-    /// Rises with each record that is added.
+    /// The record's sequence number among all added records.
     std::uint64_t turn = 0;
     std::uint64_t key = 0;
     links same_key;
@@ -109,7 +115,8 @@ class key_schedule {
     std::int64_t end = 0;
     std::int32_t leader_epoch = -1;
     std::int64_t handled_end = -1;
-    /// Where the epochs last fell. The records before that offset were read from another log than those after it.
+    /// The offset at which the leader epoch last decreased. The records before that offset were read from another log
+    /// than those after it.
     std::int64_t log_begin = 0;
     ticket first = none;
     ticket last = none;
@@ -118,10 +125,11 @@ class key_schedule {
     std::uint64_t finished = 0;
     bool is_frozen = false;
   };
-  /// The last record of each key that has any, in a hash table with linear probing: no allocation for a key.
+  /// Maps each key with unfinished records to its last record. This is a hash table with linear probing, so that a key
+  /// needs no allocation of its own.
   class key_table {
    public:
-    /// The place of this key, which holds none if it is new.
+    /// The table's entry for this key. For a new key, the entry is inserted with the value `none`.
     [[nodiscard]] ticket& at(std::uint64_t key);
     void erase(std::uint64_t key);
     void reserve(std::size_t more) {
@@ -146,13 +154,13 @@ class key_schedule {
 
   void make_ready(ticket one);
   void put_in_hand(slot& one);
-  /// Removes it from its key and its line, and frees it.
+  /// Removes the record from the lists of its key and of its line, and frees its slot.
   void remove(ticket one);
   void leave_line(slot& one);
   void drop(const std::vector<ticket>& which);
-  /// Takes the records from this offset on out of the line. Those in hand stay with their keys.
+  /// Takes the records from this offset on out of the line. Records in hand keep blocking their keys.
   void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
-  /// After records have left the state `ready` other than by take().
+  /// Removes outdated entries from `ready_`. Call it after records have left the state `ready` other than by take().
   void clean_ready();
 
   std::vector<slot> slots_;
@@ -160,10 +168,10 @@ class key_schedule {
   std::vector<partition> lines_;
   std::vector<line> free_lines_;
   key_table last_of_key_;
-  /// A heap with the earliest turn in front.
+  /// The records that can be taken, as a heap with the lowest slot::turn in front.
   std::vector<std::pair<std::uint64_t, ticket>> ready_;
   std::uint64_t next_turn_ = 0;
-  std::size_t in_hand_ = 0;  // also of closed lines
+  std::size_t in_hand_ = 0;  // includes the records of closed lines
   load all_;
 };
 

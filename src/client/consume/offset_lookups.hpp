@@ -22,8 +22,8 @@ namespace kafka::client {
 /// assigned partitions that start at the group's offset. Pure.
 ///
 /// What always holds:
-/// - A look-up sees this consumer's earlier commits. It is requested only when those of its partition have completed,
-///   and ignores responses to requests that were sent before. Later commits do not delay it.
+/// - A look-up sees this consumer's earlier commits. It is requested only when the earlier commits of its partition
+///   have completed, and ignores the responses to requests that were sent before then. Later commits do not delay it.
 /// - Look-ups of one partition are independent: cancelling one affects no other.
 /// - Only calls fail. A partition needs to know where to start, so its request is repeated after any error.
 class offset_lookups {
@@ -33,23 +33,25 @@ class offset_lookups {
 
   explicit offset_lookups(group::offsets& offsets) : offsets_(offsets) {}
 
-  /// take_results() returns the offsets; at `deadline`, those that are known.
+  /// Starts a look-up for a call. take_results() returns the offsets or, at `deadline`, an error with the offsets that
+  /// are known by then.
   void add_call(operation_id operation, const std::set<topic_partition>& partitions, steady_time deadline);
   void cancel_call(operation_id operation);
-  /// receive() returns the offset.
+  /// Starts a look-up for a partition that the group has assigned. receive() returns the offset.
   void add_assigned(const topic_partition& partition) { assigned_[partition] = start(); }
-  /// False if the partition does not wait for its offset.
+  /// Returns false if the partition was not waiting for its offset.
   bool cancel_assigned(const topic_partition& partition);
-  /// take_manual() returns the offset.
+  /// Starts a look-up for a manually assigned partition. take_manual() returns the offset.
   void add_manual(const topic_partition& partition) { manual_[partition] = start(); }
   void cancel_manual();
-  /// The responses so far do not count for manually assigned partitions.
+  /// Restarts the pending look-ups of manually assigned partitions, so that they ignore the responses to earlier
+  /// requests.
   void repeat_manual() {
     for (auto& [where, one] : manual_) one = start();
   }
   void fail_calls(const error& why);
 
-  /// Requests the offsets that wait for no commit any more.
+  /// Requests the offsets of the look-ups that are no longer waiting for a commit.
   void request();
   /// Handles the responses that have arrived. Returns the offsets of assigned partitions; -1: none is committed.
   [[nodiscard]] positions receive();
@@ -61,16 +63,16 @@ class offset_lookups {
   [[nodiscard]] positions take_manual() { return std::exchange(manual_found_, {}); }
   /// How many partitions cannot be read yet.
   [[nodiscard]] std::size_t partitions_waiting() const noexcept { return assigned_.size() + manual_.size(); }
-  /// Those partitions.
+  /// The partitions that cannot be read yet, because they are waiting for their committed offsets.
   [[nodiscard]] std::vector<topic_partition> waiting() const;
   /// Whether a look-up waited for a commit at the last request().
   [[nodiscard]] bool waits_for_commit() const noexcept { return has_unrequested_; }
 
  private:
   struct lookup {
-    /// The number of the last commit before it.
+    /// The number of the last commit that was requested before this look-up.
     std::uint64_t last_commit = 0;
-    /// The number of the first OffsetFetch whose response counts; none while it waits for a commit.
+    /// The number of the first OffsetFetch whose response counts; `unrequested` while the look-up waits for a commit.
     std::uint64_t first_fetch = unrequested;
   };
   static constexpr std::uint64_t unrequested = UINT64_MAX;
@@ -83,7 +85,8 @@ class offset_lookups {
   };
 
   [[nodiscard]] lookup start() noexcept;
-  /// Moves what the response has for `waiting` to `out`. Returns the partitions for which it has an error.
+  /// Moves the offsets that the response has for the partitions in `waiting` to `out`, and removes their look-ups.
+  /// Returns the waiting partitions for which the response has an error.
   static std::vector<topic_partition> collect(const group::offsets::found& response, lookups& waiting, positions& out);
   void finish(call& one, error failure);
   /// Stops requesting the offset, unless another look-up needs it.

@@ -17,7 +17,7 @@ partition_ages::partition_ages(std::string topic, const std::vector<std::int32_t
 void partition_ages::on_results(const std::vector<offset_result>& results) {
   std::exchange(has_first_records_, true) ? on_later_records(results) : on_first_records(results);
   for (const offset_result& one : results) {
-    // Its leader might delay each further query.
+    // A partition whose query has failed is not queried again, because its leader might delay each further query.
     if (one.failure) committed_.erase(one.partition);
   }
   if (committed_.empty()) undecided_.clear();
@@ -39,8 +39,9 @@ void partition_ages::on_first_records(const std::vector<offset_result>& results)
   }
   for (const offset_result& one : results) {
     if (!has_time(one) || committed_.contains(one.partition)) continue;
-    // A group that commits first positions leaves exactly such offsets when partitions are added, and their records may
-    // have old event times. So as not to skip those, it takes more evidence: the partition began with the others.
+    // When partitions are added, a group that commits first positions has offsets for exactly the lower partitions, and
+    // the records of the added ones may have old event times. To avoid skipping those records, such a partition counts
+    // as old only if its first record is also about as old as the oldest record of the committed partitions.
     const bool looks_added =
         !limits_.expects_idle && committed_.size() > 1 && one.partition > committed_.rbegin()->first;
     if (looks_added && std::abs(one.timestamp - oldest) > limits_.time_to_notice.count()) continue;

@@ -13,13 +13,14 @@
 
 namespace kafka::client {
 
-/// Finds out which partitions without a committed offset are old ones that the group has left idle, as Java's client
-/// and librdkafka can, and not added ones. Pure.
+/// Finds out which partitions without a committed offset are old, as opposed to recently added. An old partition has no
+/// offset if the group has left it idle, which can happen with the Java client and librdkafka. Pure.
 ///
-/// A group needs some time to notice an added partition. If it has committed past a record that was written later than
-/// that after a partition's first record, it had that partition and committed nothing. For example, partition 2 begins
-/// at 09:00, and noticing takes ten minutes. If partition 0 is committed at 50, and its first record after 09:10 has
-/// offset 49 or less, partition 2 is old. Kafka appends partitions, so all lower ones are old too.
+/// A group needs some time to notice an added partition. Add that time to the timestamp of a partition's first record.
+/// If the group has committed past any record that is newer than the sum, it already knew the partition, and just
+/// committed nothing for it. For example, partition 2 begins at 09:00, and noticing takes ten minutes. If partition 0
+/// is committed at 50, and its first record after 09:10 has offset 49 or less, partition 2 is old. Kafka appends
+/// partitions, so all lower ones are old too.
 ///
 /// One query finds the first records. A binary search over their times follows. A failed query proves nothing.
 class partition_ages {
@@ -35,7 +36,7 @@ class partition_ages {
   partition_ages(std::string topic, const std::vector<std::int32_t>& uncommitted,
                  std::map<std::int32_t, std::int64_t> committed, limits with);
 
-  /// The next query, once. Empty while its results are missing, and at the end.
+  /// Returns each offset query once. Empty while the results of the last query are missing, and after the search.
   [[nodiscard]] std::vector<assignment> take_query() { return std::exchange(query_, {}); }
   void on_results(const std::vector<offset_result>& results);
 
@@ -53,7 +54,8 @@ class partition_ages {
   limits limits_;
   std::vector<assignment> query_;
   bool has_first_records_ = false;
-  /// When the group must have noticed each partition, in ascending order.
+  /// The partitions whose age is still open, each with the time by which the group must have noticed it, sorted by
+  /// time.
   std::vector<std::pair<timestamp_ms, std::int32_t>> undecided_;
   std::int32_t old_count_ = 0;
 };

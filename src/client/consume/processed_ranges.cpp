@@ -17,8 +17,8 @@ constexpr std::string_view mark = group::own_metadata_mark;
 constexpr std::string_view version_1 = "1:";
 constexpr std::string_view version_2 = "2:";
 constexpr std::size_t check_bytes = 8;
-/// Of the content before it becomes base64, so that the text takes less than 1400 bytes. Brokers refuse more than
-/// offset.metadata.max.bytes, which is 4096 by default.
+/// The maximum size of the content before base64 encoding, so that the text takes less than 1400 bytes. Brokers reject
+/// more than offset.metadata.max.bytes, which is 4096 by default.
 constexpr std::size_t content_bytes_max = 1000;
 constexpr auto offset_max = static_cast<std::uint64_t>(std::numeric_limits<std::int64_t>::max());
 
@@ -56,7 +56,7 @@ void append(std::string& out, std::uint64_t value) {
   out.append(reinterpret_cast<const char*>(bytes), static_cast<std::size_t>(end - bytes));
 }
 
-/// Reads numbers one after the other; fails for good at the first that is no offset.
+/// Reads a sequence of varints. It does not get past one that is malformed or too large for an offset.
 class number_reader {
  public:
   explicit number_reader(std::string_view bytes) noexcept
@@ -84,7 +84,8 @@ bool processed_ranges::covers(std::int64_t offset, std::int32_t epoch) const noe
 }
 
 void processed_ranges::extend(const processed_ranges& earlier, std::int64_t from) {
-  // Epochs never fall along a partition: behind a newer one, nothing of the earlier records is left.
+  // Leader epochs never decrease along a log. If these ranges have a newer epoch than `earlier`, the log after them no
+  // longer has the records that `earlier` lists.
   if (leader_epoch > earlier.leader_epoch || earlier.end() <= from) return;
   leader_epoch = earlier.leader_epoch;
   for (const offset_range& one : earlier.ranges) {

@@ -44,8 +44,8 @@ void skip_filter::fetch_again() noexcept {
 }
 
 void skip_filter::resume(processed_ranges handled, std::int64_t offset) {
-  // Unchanged ranges still hold for earlier offsets. A loop commits the end of its last record, but goes back to the
-  // next one that is not skipped.
+  // If the ranges are unchanged, `begin_` stays, so that they remain valid for offsets before `offset`. A loop needs
+  // that: it commits the offset after its last record, but resumes at the next record that is not skipped.
   if (!is_parsed_ || offset < begin_ || handled != handled_) {
     if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
     metadata_.clear();
@@ -71,7 +71,7 @@ bool skip_filter::skips(std::int64_t offset, std::int32_t leader_epoch, bytes_vi
     skipped_last_ = false;
     return false;
   }
-  // Offsets between two skipped records have no records any more.
+  // The offsets between two consecutive skipped records no longer have records, so one range can span them.
   const bool continues = std::exchange(skipped_last_, true) || (!handled_.ranges.empty() && handled_.end() >= offset);
   if (!continues) handled_.ranges.push_back({offset, offset});
   handled_.ranges.back().end = std::max(handled_.end(), offset + 1);

@@ -24,7 +24,7 @@ struct fetched;
 /// - A record is skipped only in the log in which it was handled. A leader epoch has one leader, so two logs with a
 ///   record of the same epoch agree up to that record. Until a batch has the epoch that the ranges name, the leader
 ///   must therefore confirm that its log has that epoch. Neither offsets nor epochs may fall.
-/// - No record is skipped after one with the same key was not.
+/// - Once a record has been delivered, no later record with the same key is skipped.
 class skip_filter {
  public:
   /// For reading that starts at a committed offset with this metadata.
@@ -33,14 +33,16 @@ class skip_filter {
   enum class verdict : std::uint8_t {
     accepted,
     rejected,     ///< The ranges do not apply to this log, and the filter must not be used any more.
-    needs_probe,  ///< Only the leader can tell. Drop the set, and fetch again with probe().
+    needs_probe,  ///< Only the leader can confirm the epoch. Drop the set, and fetch again with probe().
   };
   /// Call this with each fetched set, in order, before its records are passed to skips().
   [[nodiscard]] verdict check(const fetched& set, std::string_view group);
   [[nodiscard]] epoch_probe probe() const noexcept { return {handled_.leader_epoch, end()}; }
-  /// Sets that were accepted are fetched again. The log may have changed by then.
+  /// Call this when sets that were already accepted will be fetched again. The log may have changed by then, so it is
+  /// checked again.
   void fetch_again() noexcept;
-  /// Reading goes back to `offset`, after which `handled` is handled. That includes handled() from there on.
+  /// Call this when reading goes back to `offset`. `handled` has the records after `offset` that are already handled,
+  /// and must include the ranges of handled() from there on.
   void resume(processed_ranges handled, std::int64_t offset);
 
   /// Whether any record from this offset on may be skipped.
@@ -48,7 +50,7 @@ class skip_filter {
   /// Call this for every record as long as reaches() is true, in order.
   [[nodiscard]] bool skips(std::int64_t offset, std::int32_t leader_epoch, bytes_view key);
 
-  /// What another member may skip as well.
+  /// The ranges that may be committed, so that the partition's next owner skips them as well.
   [[nodiscard]] const processed_ranges& handled() const noexcept { return handled_; }
   /// The metadata to commit with this offset; may be empty.
   [[nodiscard]] std::string metadata_for(const progress_place& where) const;
@@ -57,14 +59,15 @@ class skip_filter {
   [[nodiscard]] bool parse(const progress_place& where);
   [[nodiscard]] std::int64_t end() const noexcept;
 
-  /// As it was committed with `begin_`. It can be parsed when the id of the topic is known.
+  /// The metadata that was committed with the offset `begin_`. It can be parsed only when the topic id is known.
   std::string metadata_;
   bool is_parsed_ = false;
-  /// The ranges do not hold for a reader that starts earlier: it would repeat records that precede skipped ones.
+  /// The offset from which the ranges are valid. A reader that starts earlier must not use them, because it would
+  /// repeat records that precede skipped ones.
   std::int64_t begin_;
   processed_ranges handled_;
 
-  /// The ranges of a text that needs a check of keys. Records that pass it are added to `handled_`.
+  /// The ranges of a version 1 text, which need a check of keys. Records that pass the check are added to `handled_`.
   processed_ranges unchecked_;
   /// Where the checked records end, and whether the last one was skipped.
   std::int64_t checked_end_ = 0;
@@ -72,7 +75,7 @@ class skip_filter {
   /// Hashes of the keys of checked records that were not skipped. A collision only repeats a record.
   std::unordered_set<std::size_t> delivered_keys_;
 
-  /// No set begins before this offset, unless the log was truncated.
+  /// The offset of the last resume(). No fetched set begins before it, unless the log was truncated.
   std::int64_t resumed_at_ = 0;
   /// Where the accepted sets end, and the epoch of their last batch.
   std::int64_t fetched_end_ = 0;

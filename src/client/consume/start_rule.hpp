@@ -12,14 +12,14 @@ namespace kafka::client {
 
 /// Why a partition has no offset to continue at.
 enum class start_cause : std::uint8_t {
-  out_of_range,  ///< The log does not have its offset.
-  no_offset,     ///< The group has none, and nothing suggests that the partition is newer than the group.
-  presumed_old,  ///< The group has none. The partition may be newer than the group, but that cannot be shown.
-  added,         ///< The group has none, and is older than the partition.
-  reassigned,    ///< The group assigns it anew, after its topic was recreated or the client has failed over.
-  found,         ///< It was created after assign_topics.
-  recreated,     ///< Its topic was recreated while it was assigned.
-  failover,      ///< It was read in another cluster, and this one has no usable offset.
+  out_of_range,  ///< The partition's offset is outside the log.
+  no_offset,     ///< No offset is committed, and nothing suggests that the partition is newer than the group.
+  presumed_old,  ///< No offset is committed. The partition may be newer than the group, but that cannot be shown.
+  added,         ///< No offset is committed, and the partition is newer than the group.
+  reassigned,    ///< The group assigns the partition again after a recreation of its topic or a failover.
+  found,         ///< The partition was created after assign_topics.
+  recreated,     ///< The topic was recreated while the partition was assigned.
+  failover,      ///< The partition was read in another cluster, and the new cluster has no usable offset.
 };
 
 [[nodiscard]] constexpr bool skips_records(offset_reset policy) noexcept {
@@ -35,13 +35,13 @@ struct start_settings {
 };
 
 enum class start_report : std::uint8_t {
-  none,        ///< Nothing beyond the error that has ended the former position, if there was one.
-  recreation,  ///< A poll fails with topic_recreated, and the start is a move.
-  skip,        ///< The start is a move from offset 0, with skipped_by_guess() as its cause.
+  none,        ///< Nothing is reported, except for an error that has ended the former position.
+  recreation,  ///< A poll fails with topic_recreated, and the start is reported as a position_move.
+  skip,        ///< The start is reported as a position_move from offset 0, with skipped_by_guess() as its cause.
 };
 
 struct partition_start {
-  /// Nothing: the partition stops until the application seeks.
+  /// The position to start at. Without a value, the partition stops until the application seeks.
   std::optional<position> from;
   start_report report = start_report::none;
 };
@@ -67,7 +67,7 @@ struct partition_start {
       return {oldest_if(from_start), from_start ? start_report::recreation : start_report::none};
     case start_cause::found:
       return {position::oldest()};
-    // These two replace a position, which offset_reset::none forbids.
+    // The next two causes replace an existing position. offset_reset::none forbids that, so the partition then stops.
     case start_cause::recreated:
       return {oldest_if(by_reset && from_start)};
     case start_cause::failover:

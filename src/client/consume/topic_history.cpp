@@ -17,6 +17,7 @@ void topic_history::update(group::offsets& offsets, bool is_needed) {
   const auto reported = offsets.take_extent();
   if (!reported) return;
   const bool is_before_joining = is_needed && !std::exchange(is_known_, true);
+  // on_status() decides what the gaps mean, because that depends on whether the group has members.
   if (is_before_joining) gaps_ = offsets.gaps();
   for (const auto& [topic, count] : offsets.gaps()) {
     // No earlier client has read a topic that is newer than this member.
@@ -41,7 +42,7 @@ bool topic_history::has_grown() const {
 }
 
 bool topic_history::waits_for_rebalance(steady_time now) {
-  // Longer than the default heartbeat interval, after which most rebalances end.
+  // The retries together take longer than the default heartbeat interval, after which most rebalances end.
   constexpr unsigned retries_max = 10;
   status_at_ = now + std::chrono::milliseconds(500);
   return has_grown() && status_retries_++ < retries_max;
@@ -80,6 +81,8 @@ void topic_history::check_ages(const std::vector<topic_partition>& partitions, c
   const group::offsets::by_topic::value_type* topic = nullptr;
   std::vector<std::int32_t> uncommitted;
   for (const topic_partition& where : partitions) {
+    // One check covers one topic. It is needed only where the group's offsets are the sole evidence of an added
+    // partition.
     if ((topic && topic->first != where.topic) || !is_new_to_group(where) || is_new_to_member(where)) continue;
     const auto committed = offsets.extent_offsets().find(where.topic);
     if (committed == offsets.extent_offsets().end() || committed->second.contains(where.partition)) continue;
@@ -129,7 +132,7 @@ void topic_history::on_assigned(const std::string& topic, const cluster_view& vi
   const topic_view* known = view.find(topic);
   if (known && !first.partitions) first.partitions = known->partitions.size();
   if (std::exchange(first.was_assigned, true) || !known) return;
-  if (!first.id.is_zero() && first.id != known->id) first.partitions = 0;  // recreated while others read it
+  if (!first.id.is_zero() && first.id != known->id) first.partitions = 0;  // recreated while other members read it
   first.id = known->id;
 }
 

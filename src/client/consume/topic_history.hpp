@@ -19,15 +19,16 @@
 
 namespace kafka::client {
 
-/// Tells which assigned partitions are newer than the group's reading of their topic, so that they can be read from
-/// their beginning. Pure.
+/// Finds out which assigned partitions were added after the group had begun to read their topic, so that they can be
+/// read from their beginning. Pure.
 class topic_history {
  public:
   /// The subscription has changed: the group's offsets are requested again.
   void refresh();
-  /// Learns from the group's offsets how many partitions it has read. `is_needed`: whether to request that.
+  /// Learns from the group's committed offsets how many partitions of each topic the group has read. Requests those
+  /// offsets if `is_needed`.
   void update(group::offsets& offsets, bool is_needed);
-  /// Whether the first responses have arrived.
+  /// Whether the group's offsets have arrived, and also its status if that is needed to interpret them.
   [[nodiscard]] bool is_known() const noexcept { return is_known_ && !awaits_status(); }
 
   enum class membership : std::uint8_t { never, earlier, now };
@@ -35,37 +36,41 @@ class topic_history {
   [[nodiscard]] bool awaits_status() const noexcept { return awaits_status_; }
   /// When to request the status.
   [[nodiscard]] steady_time status_due() const noexcept { return awaits_status_ ? status_at_ : never; }
-  /// The status shows a rebalance, and therefore no assignments. True if it is worth requesting again.
+  /// Call this if the group's status shows a rebalance, and therefore no assignments. Returns whether the status is
+  /// worth requesting again.
   [[nodiscard]] bool waits_for_rebalance(steady_time now);
-  /// In a group with members, a gap may be an added partition whose owner has failed before its first commit. Otherwise
-  /// it is attributed to a client that commits only partitions in which it has found records. An offset for only the
-  /// first partition means that the topic had no others, unless the group has never had a member.
-  /// A partition beyond those that the members hold was added, whatever its timestamps are.
+  /// Interprets the group's offsets with its status. A gap is a partition without an offset between partitions that
+  /// have one. In a group with members, a gap may be an added partition whose owner has failed before its first commit.
+  /// Without members, the gap is attributed to a client that commits only partitions in which it has found records. An
+  /// offset for only the first partition means that the topic had no other partitions, unless the group has never had a
+  /// member. A partition above the highest one in `held`, which the members own, was added, whatever its timestamps
+  /// are.
   void on_status(membership members, const std::set<topic_partition>& held = {});
-  /// The protocol whose request describes the group. It need not be that of this member.
+  /// The group protocol that decides which request describes the group. It may differ from this member's protocol.
   [[nodiscard]] group_protocol status_protocol() const noexcept { return status_protocol_; }
   void on_no_classic_group() noexcept { status_protocol_ = group_protocol::consumer; }
 
   /// Why the group has no offset for this partition.
   [[nodiscard]] start_cause cause_of(const topic_partition& where) const;
 
-  /// Begins to check the age of those `partitions` of one topic that only the group's offsets make new ones, unless a
-  /// check is running. Each partition is checked once.
+  /// Starts a partition_ages check for those `partitions` that count as added only because of the group's offsets. A
+  /// check covers one topic, and none starts while another is running. Each partition is checked once.
   void check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
                   partition_ages::limits with);
-  /// While it is true, cause_of() is not final.
+  /// Whether a check of ages is running. Until it ends, the results of cause_of() are not final.
   [[nodiscard]] bool checks_ages() const noexcept { return ages_.has_value(); }
   [[nodiscard]] std::vector<assignment> take_query() { return ages_ ? ages_->take_query() : std::vector<assignment>(); }
   /// Returns the partitions without a committed offset that no longer count as added ones.
   [[nodiscard]] std::vector<topic_partition> on_query_results(const std::vector<offset_result>& results,
                                                               const group::offsets& offsets);
 
-  /// Notes the sizes of the subscribed topics, because a member's first partition of one may be an added one.
+  /// Records the partition counts of the subscribed topics. Waiting for an assignment would be too late, because the
+  /// first partition that a member gets of a topic may be an added one.
   void observe(const std::set<std::string>& topics, const cluster_view& view);
   /// The member has got a partition of this topic.
   void on_assigned(const std::string& topic, const cluster_view& view, group::offsets& offsets);
-  /// Another cluster has replaced the client's. Nothing shows which of its records the group has read, except offsets
-  /// that it has there, so all partitions of the known topics count as added ones.
+  /// Call this after a failover to another cluster. Only the group's offsets in the new cluster show which records it
+  /// has read there, so all partitions of the known topics count as added ones.
   void on_new_cluster() {
     for (auto& [name, first] : topics_) first.partitions = 0;
   }
@@ -77,7 +82,7 @@ class topic_history {
   struct first_seen {
     uuid id;
     std::optional<std::size_t> partitions;
-    bool is_late = false;  // it appeared after the subscription, and other members may have seen it earlier
+    bool is_late = false;  // the topic appeared after the subscription, and other members may have seen it earlier
     bool was_assigned = false;
   };
   /// Whether the group's offsets show that it has read the topic without this partition.

@@ -8,11 +8,12 @@ namespace kafka::client {
 
 namespace {
 
-/// How long a reported topic id counts, if the metadata has the same one and if it has another.
+/// How long a topic id from the coordinator is trusted: `id_trust` if the client's metadata has the same id, and
+/// `disputed_id_trust` if it has another.
 constexpr std::chrono::milliseconds id_trust{1000};
 constexpr std::chrono::milliseconds disputed_id_trust{100};
-/// The coordinator may be the broker that lags. This is less than a revocation waits for its commit with the shortest
-/// session timeout that brokers allow by default.
+/// The longest wait for the metadata to agree with the coordinator, which may itself be the broker that lags. This is
+/// less than a revocation waits for its commit with the shortest session timeout that brokers allow by default.
 constexpr std::chrono::seconds id_dispute_max{2};
 
 }  // namespace
@@ -29,14 +30,14 @@ bool topic_id_gate::admits(const std::set<std::string>& topics, const watched& i
     doubted.push_back(name);
     const report& last = reported_[name];
     const bool differs = group::differ(last.id, known->id);
-    // A deleted topic may be back for the next attempt.
+    // A response without the topic is never reused later, because the topic may have been recreated by then.
     must_ask = must_ask || now > (last.id.is_zero() ? last.at : last.at + (differs ? disputed_id_trust : id_trust));
     is_disputed = is_disputed || differs;
   }
   if (must_ask) {
     std::erase_if(reported_, [now](const auto& one) { return now > one.second.at + id_trust; });
     request_.emplace().allow_auto_topic_creation = false;
-    // All of them, because the others could expire before the response.
+    // Request all these topics, because the ids that are still trusted could expire before the response arrives.
     for (const std::string& name : doubted) request_->topics->emplace_back().name = name;
     asked_ = std::move(doubted);
     return false;

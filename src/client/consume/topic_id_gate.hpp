@@ -18,9 +18,10 @@ namespace kafka::client {
 /// Makes sure that the client and a coordinator that stores offsets by name mean the same topics. Otherwise an old
 /// offset would be committed to a recreated topic, or an offset of the new topic be taken for an old one. Pure.
 ///
-/// A consumer that fetches a topic learns of its deletion at once. One that is paused, has a backlog or has none of its
-/// partitions would not for minutes, so it asks the coordinator for the topic's id. If that is another one, the gate
-/// stays closed until the client's metadata has it too.
+/// A consumer that fetches a topic learns of its deletion at once. A consumer that is paused, has a backlog or owns
+/// none of the topic's partitions would not notice for minutes, so it requests the topic's id from the coordinator. If
+/// that id differs from the client's, the gate stays closed until the client's metadata has it too, or until a short
+/// timeout.
 class topic_id_gate {
  public:
   /// Whether a fetch would have shown that this topic was deleted.
@@ -30,9 +31,9 @@ class topic_id_gate {
   [[nodiscard]] bool admits(const std::set<std::string>& topics, const watched& is_watched, metadata& cluster,
                             steady_time now);
   [[nodiscard]] std::optional<protocol::metadata_request> take_request() { return std::exchange(request_, {}); }
-  /// Null: the request has failed.
+  /// `response` is null if the request has failed.
   void on_response(const protocol::metadata_response* response, steady_time now);
-  /// When admits() must be asked again without any response.
+  /// When to call admits() again even if no response arrives.
   [[nodiscard]] steady_time opens_at() const noexcept;
 
  private:

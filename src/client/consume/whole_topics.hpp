@@ -16,18 +16,18 @@
 namespace kafka::client {
 
 /// Topics of which a consumer reads all partitions without a group assigning them. Finds the partitions that the
-/// cluster has, including later ones. Pure.
+/// cluster has, including those that are added later. Pure.
 class whole_topics {
  public:
   using found = found_partition;
 
-  /// Replaces the topics; none ends this.
+  /// Replaces the topics. With an empty list, no topic is followed any more.
   void follow(const std::vector<std::string>& names, metadata& cluster, steady_time now);
   [[nodiscard]] bool is_empty() const noexcept { return topics_.empty(); }
   [[nodiscard]] bool contains(const std::string& topic) const { return topics_.contains(topic); }
   /// The partitions that no earlier call returned.
   [[nodiscard]] std::vector<found> take_found(const cluster_view& view);
-  /// Adds why topics cannot be read yet.
+  /// Adds the error of each topic that cannot be read yet to `out`.
   void add_missing(const cluster_view& view, outage_reporter::findings& out) const;
 
  private:
