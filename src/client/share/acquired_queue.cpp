@@ -15,11 +15,12 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
   std::vector<record_chunk> chunks;
   for (; count > 0 && !waiting_.empty(); waiting_.pop_front()) {
     leased_chunk& next = waiting_.front();
-    // A loop takes all of a last delivery. If its handler polled the rest, the loop's part would count as received.
+    // A loop takes a whole lease that may be at its last delivery. If the loop's handler polled the rest of that lease,
+    // the loop's earlier records would count as received too.
     if (!hands_over && next.lease->may_be_last()) count = std::max(count, next.chunk.count);
     const std::size_t taken = std::min(count, next.chunk.count);
     const std::int64_t first = next.first_offset();
-    // The ledger withdraws records whose locks are lost.
+    // Skip void records, which have lost their locks and which share_ledger will withdraw, and withdrawn records.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
     // If memory runs out, each record must be either in `out`, which releases it, or still waiting.
     if (chunks.size() == chunks.capacity()) chunks.reserve(2 * chunks.size() + 1);
@@ -33,12 +34,13 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
       break;
     }
   }
-  const std::span<const record_chunk> kept = chunks;  // moving the vector leaves them in place
+  const std::span<const record_chunk> kept = chunks;  // moving the vector leaves its elements in place
   try {
     out.records_ = records(std::move(chunks));
     out.views_.reserve(out.size());
   } catch (const std::bad_alloc&) {
-    // Released records return at once, and would use up their delivery attempts within milliseconds.
+    // Keep the records queued. Released records would be redelivered at once, and would use up their delivery attempts
+    // within milliseconds.
     put_back(std::move(out), hands_over);
     if (wanted <= few) throw;
     return take(few, hands_over);

@@ -121,7 +121,7 @@ class acquisition_reader {
       while (last < limit && ahead.next(record) && record.offset == last + 1) ++last;
       if (last == limit) {
         walk = ahead;
-      } else {  // it has read beyond a hole
+      } else {  // `ahead` may have read past a gap in the offsets
         walk.skip_checked(static_cast<std::size_t>(last - first));
       }
       chunk.count = static_cast<std::size_t>(last - first) + 1;

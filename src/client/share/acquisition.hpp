@@ -17,8 +17,8 @@ struct acknowledged_span {
   acknowledged what{};
 };
 
-/// The offsets that one response has acquired in one partition. Each is either in `records` or in `answered`, unless
-/// the acquired ranges are malformed.
+/// The offsets that one response has acquired in one partition. Each offset is either in `records` or in `answered`,
+/// unless the acquired ranges are malformed.
 struct acquisition {
   std::shared_ptr<const share_lease::origin> from;
   std::vector<leased_chunk> records;
@@ -27,7 +27,7 @@ struct acquisition {
   std::vector<error> problems;
 };
 
-/// Decompresses and validates the batches. They may also contain records that this member has not acquired.
+/// Decompresses and validates the batches. The batches may also contain records that this member has not acquired.
 [[nodiscard]] acquisition read_acquisition(protocol::share_fetch_response::partition& fetched,
                                            std::shared_ptr<const share_lease::origin> from,
                                            protocol::read_limits limits, const opened_batches& opened);

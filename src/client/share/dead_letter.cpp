@@ -45,11 +45,14 @@ bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool
     if (!fails_by_itself) return false;
     state_ = acknowledged::releasing;
   }
-  // The record had a decision before this handler got it.
+  // The record was already acknowledged before this handler got it.
   if (state_ < acknowledged::guarded) return false;
   share_link& link = *lease_.from->link;
   const bool is_closed = link.is_closed;
   const bool is_rejected = state_ == acknowledged::rejecting;
+  // After closing, or after an exception that a cancellation has caused, the record is left for another delivery and
+  // gets no dead letter. The exception is what may be the last delivery, after which the broker would archive the
+  // record.
   const bool is_left_to_others = (is_closed || (is_cancelled && thrown && !is_rejected)) && !lease_.may_be_last();
   if (!is_left_to_others && (lease_.letter || is_rejected || lease_.attempt >= options_.attempts)) {
     reason_ = lease_.letter ? lease_.letter->reason : reason_of(thrown, is_rejected);
@@ -64,7 +67,7 @@ bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool
   if (!is_left_to_others && lease_.attempt + 1 == options_.attempts) {
     lease_.keep(record_.offset(), state_, std::nullopt);
   } else if (state.compare_exchange_strong(state_, thrown ? acknowledged::not_yet : acknowledged::retry)) {
-    lease_.announce();  // after an exception, the code that catches it decides
+    lease_.announce();  // after an exception, the code that catches it acknowledges the record
   }
   return false;
 }
@@ -89,7 +92,8 @@ void dead_letter::on_written(const error& failure, steady_time now) {
     if (lease_.state_of(record_.offset()).compare_exchange_strong(state_, acknowledged::reject)) lease_.announce();
     return;
   }
-  // The loop gets as much time for other records as the write has taken from it.
+  // After a write has blocked and failed, further writes pause for as long as it took, so that the loop gets as much
+  // time for other records.
   const steady_time::duration pause = now - due_at_ >= blocking_write ? now - due_at_ : steady_time::duration();
   if (pause.count() > 0) {
     share_link& link = *lease_.from->link;

@@ -23,18 +23,19 @@ struct letter_handler {
 /// The handler's number of attempts, or 0 if it did not come from with_dead_letters.
 template <class Function>
 [[nodiscard]] int letter_attempts_of(const Function& handler) noexcept {
-  // Without RTTI, libc++ cannot tell. As with a wrapped handler, the first record then reports the number.
+  // Without RTTI, libc++ has no std::function::target(). The number then becomes known with the first record, as it
+  // does for a wrapped handler.
   if constexpr (requires { handler.template target<letter_handler<Function>>(); }) {
     if (const auto* const known = handler.template target<letter_handler<Function>>()) return known->attempts;
   }
   return 0;
 }
 
-/// Applies the rules of with_dead_letters to one call of the handler. From construction on, it holds back a rejection
-/// or release, so that the broker cannot archive the record before its dead letter is written.
+/// Applies the rules of with_dead_letters to one call of the handler. From construction on, it holds back the record's
+/// rejection or release, so that the broker cannot archive the record before its dead letter is written.
 class dead_letter {
  public:
-  /// Throws kafka::error (invalid_argument).
+  /// Throws kafka::error (invalid_argument) if the topic or the handler is missing, or `attempts` is below 1.
   static void check(const dead_letter_options& options, bool has_handler);
 
   dead_letter(const dead_letter_options& options, const acquired_record& record);

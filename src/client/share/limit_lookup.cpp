@@ -14,7 +14,7 @@ constexpr std::int8_t group_resource = 32;
 constexpr const char* group_limit_key = "share.delivery.count.limit";
 /// Before Kafka 4.3, this broker setting applies to all groups.
 constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
-/// The limit can be changed at any time.
+/// How long the result of a lookup is used. An administrator can change the limit at any time.
 constexpr std::chrono::minutes limit_lifetime{1};
 
 /// The group's delivery limit, or 0 if the response does not have it.

@@ -11,7 +11,8 @@ class limit_lookup {
  public:
   explicit limit_lookup(share_context& context) : context_(context) {}
 
-  /// Does nothing until the last result has expired, even if that was a failure.
+  /// Sends DescribeConfigs to `node`. Does nothing while a request is in flight, or until the last result has expired,
+  /// even if that result was a failure.
   void ask(const attached_machine::turn& core, std::int32_t node);
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
   void on_reply(reply& answer);

@@ -16,7 +16,7 @@ namespace {
 struct packed_batch {
   protocol::record_batch batch;
   protocol::batch_records records = {};
-  /// After a failure, the strand tries again, and so gets the error.
+  /// False if decompression has failed. The strand then repeats it in opened_batches::open(), and so gets the error.
   bool is_open = false;
 
   [[nodiscard]] const std::byte* address() const noexcept { return batch.bytes().data(); }
@@ -25,7 +25,7 @@ struct packed_batch {
 /// Appends the compressed batches that have acquired records.
 void find_packed(const protocol::share_fetch_response::partition& fetched, protocol::read_limits limits,
                  std::vector<packed_batch>& out) {
-  limits.checks_crc = false;  // read_acquisition does
+  limits.checks_crc = false;  // read_acquisition checks the CRCs
   auto range = fetched.acquired_records.begin();
   const auto end = fetched.acquired_records.end();
   for (protocol::record_batch_reader reader(fetched.records, limits); reader.next() == protocol::batch_step::batch;) {
@@ -39,7 +39,8 @@ void find_packed(const protocol::share_fetch_response::partition& fetched, proto
 }  // namespace
 
 struct opened_batches::work {
-  /// A task that comes late finds no batch, and so does not use the pool.
+  /// Decompresses batches until none is left. A task that starts late finds no batch, and so does not use `pool`, which
+  /// may be gone by then.
   void take_part(buffer_pool* pool) {
     std::unique_lock lock(mutex);
     while (begun < batches.size()) {
@@ -57,7 +58,7 @@ struct opened_batches::work {
 
   std::mutex mutex;
   std::condition_variable all_ended;
-  std::vector<packed_batch> batches;  // by address
+  std::vector<packed_batch> batches;  // sorted by address
   std::size_t begun = 0;
   std::size_t ended = 0;
 };

@@ -10,11 +10,13 @@
 
 namespace kafka::client {
 
-/// The compressed batches of one ShareFetch response, which the strand and the workers decompress together. A poll is
-/// waiting for them and their locks are running, so there is nothing to do ahead, as there is for other consumers.
+/// The compressed batches of one ShareFetch response, which the strand and the workers decompress together. Other
+/// consumers decompress ahead of the polls. A share consumer cannot, because it fetches only when a poll is already
+/// waiting.
 class opened_batches {
  public:
-  /// Does what no worker has begun, and waits for the rest. So it takes no longer if the workers are busy.
+  /// If the response is worth sharing with workers, decompresses the batches that no worker has begun, and waits for
+  /// the others. Busy workers therefore cause no delay.
   opened_batches(const protocol::share_fetch_response& response, protocol::read_limits limits, buffer_pool& pool,
                  const work_outlet& workers);
   opened_batches(const opened_batches&) = delete;
@@ -28,7 +30,7 @@ class opened_batches {
   struct work;
 
   buffer_pool& pool_;
-  /// Null if nothing was handed over.
+  /// Null if no batches were passed to workers.
   std::shared_ptr<work> work_;
 };
 

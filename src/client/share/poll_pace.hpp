@@ -9,7 +9,8 @@
 
 namespace kafka::client {
 
-/// Adapts demands to the application's polling, so that few records are acquired only to be released again. Pure.
+/// Adapts the share_demand to the application's polling, so that few records are acquired only to be released again.
+/// Pure.
 class poll_pace {
  public:
   /// Call this each time a poll looks for records.
@@ -34,7 +35,8 @@ class poll_pace {
  private:
   /// The minimum duration of a demand. Without it, polls with a very short timeout would never receive a record.
   static constexpr std::chrono::milliseconds demand_min{100};
-  /// At this pace, a large batch is processed well within the time that its records may wait.
+  /// An application that needs less than this per record no longer counts as slow. At this pace, it processes a large
+  /// batch well within the time that the records may wait.
   static constexpr std::chrono::microseconds quick_record{100};
   static constexpr std::chrono::seconds unshown_timeout_max{20};
 
@@ -44,7 +46,8 @@ class poll_pace {
     if (returned_ > 0) {
       is_slow_ = is_slow_ && pause >= returned_ * quick_record;
     } else {
-      // If the application polls briefly and rarely, records wait long enough for its next poll.
+      // If the application polls briefly and rarely, the timeout grows, so that acquired records are kept until its
+      // next poll.
       unshown_timeout_ = std::clamp<steady_time::duration>(was_short_ ? 2 * pause : steady_time::duration(),
                                                            unshown_timeout_min, unshown_timeout_max);
     }

@@ -21,7 +21,7 @@ namespace kafka::client {
 struct share_results {
   std::vector<action::write_log> log;
   std::vector<decided_range> decided;
-  /// Recoverable errors. `log` also has them.
+  /// Recoverable errors. Each is also in `log`.
   std::vector<error> problems;
   /// The group has rejected this member, which does not try again until the next subscription.
   error refusal;
@@ -47,7 +47,7 @@ struct share_context {
   std::map<uuid, std::shared_ptr<const std::string>> names = {};
   share_results out = {};
   steady_time now = {};
-  /// When the application last waited for records or decided one.
+  /// When the application last waited for records or acknowledged one.
   steady_time active_at = {};
   /// When the next step is due. Each step computes it again.
   steady_time deadline = never;
@@ -57,7 +57,7 @@ struct share_context {
   bool renews_locks = true;
   /// When share_link::confirmed_limit expires.
   steady_time confirmed_until = {};
-  /// A ledger needs a current share_link::confirmed_limit.
+  /// A share_ledger needs share_link::confirmed_limit, which has expired, so the step must request it.
   bool needs_limit = false;
   /// Copied from the last demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The state that a share consumer's application threads share with its machines. A "decision" is the application's
-// acknowledgement of a record before it is sent. A record is "shown" once a poll or a handler has received it.
+// The state that a share consumer's application threads share with its machines. The "ledger" is share_ledger. A
+// "decision" is the application's acknowledgement of a record before it is sent. A record is "shown" once a poll or a
+// handler has received it.
 #pragma once
 
 #include <atomic>
@@ -106,8 +107,8 @@ enum class acknowledged : std::uint8_t {
   unused,      ///< Released without a decision of the application.
   unreadable,  ///< Rejected, because the batch is corrupt.
   retry,       ///< To be released after a delay.
-  kept,        ///< A successor of the lease has the record now.
-  collected,   ///< The ledger has taken the decision.
+  kept,        ///< keep() has moved the record to a new lease, the successor.
+  collected,   ///< share_ledger has collected the decision.
   // share_ledger::collect_decisions skips `collected` and the following states.
   delayed,    ///< The ledger keeps the lock until the backoff of a retry ends.
   guarded,    ///< Undecided. A rejection or release will wait for the dead_letter.
@@ -167,7 +168,7 @@ struct share_lease {
     return any;
   }
   /// Notifies the ledger of a change. The accesses are sequentially consistent, so either the ledger sees the change
-  /// after it sets `news`, or this call sees `listening` and wakes it.
+  /// after it has set `news`, or this call sees `listening` and wakes the machine.
   void announce() noexcept {
     if (news != attention::changed && news.exchange(attention::changed) == attention::listening) from->link->wake();
   }
@@ -235,7 +236,7 @@ struct share_lease {
 
   // Only the ledger uses the remaining public members.
 
-  /// How many states are not collected.
+  /// How many of the `states` are not `collected` yet.
   std::size_t open;
   steady_time expires{};
   steady_time renew_at = never;

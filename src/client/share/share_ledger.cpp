@@ -32,7 +32,8 @@ bool ends_locks(const error& why) noexcept {
 }  // namespace
 
 void share_ledger::start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const {
-  // Locks end with their connection, so it must not become idle.
+  // Locks end with their connection, so renewals must also come often enough to keep the connection from being closed
+  // as idle.
   const auto idle = context_.config.connection.connections_max_idle;
   lease.expires = since + duration;
   lease.release_by = lease.expires - duration / 4;
@@ -61,7 +62,8 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
-    // Without renewals, a waiting record that was redelivered is left to expire instead.
+    // If locks are not renewed, a redelivered record that the application does not reach is not released. Its lock
+    // expires instead.
     if (one.lease->deliveries == 1 || context_.renews_locks)
       one.lease->withdraw_at = context_.now + context_.unshown_timeout;
   }
@@ -145,7 +147,7 @@ void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bo
 bool share_ledger::is_overdue(const share_lease& lease) {
   const share_link& link = *context_.link;
   const int possible = link.possible_limit();
-  // Two deliveries must remain: one for the work, and one in case that member ends.
+  // Two deliveries must remain: one for the member that processes the record next, and one in case that member fails.
   const int needed = lease.deliveries + 2;
   if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
   if (!context_.has_reached(lease.withdraw_at)) return false;
@@ -289,6 +291,8 @@ share_ledger::ranges share_ledger::send() {
   std::erase_if(queued_, [&](const entry& one) {
     if ((one.what == acknowledged::renew) != renews) return false;
     auto& spans = out[one.lease->from->key];
+    // If a broker rejects one offset, it rejects all of the request's acknowledgements for that partition. These are
+    // then resent in one request per acquisition, so that one lost lock does not fail the others.
     if (!spans.empty() && (one.goes_alone || sent_.back().goes_alone) && one.lease->from != sent_.back().lease->from)
       return false;
     const std::int8_t type = type_on_wire(one.what);

@@ -57,7 +57,7 @@ class share_ledger {
 
   [[nodiscard]] bool empty() const noexcept { return leases_.empty() && queued_.empty() && sent_.empty(); }
   [[nodiscard]] bool holds_locks() const noexcept;
-  /// The lowest offset of the partition that waits for a decision; INT64_MAX if there is none.
+  /// The lowest offset of the partition whose acknowledgement has not been collected yet; INT64_MAX if there is none.
   [[nodiscard]] std::int64_t first_undecided(const share_key& key) const;
   /// Whether an acknowledgement that was collected before flush `number` has no result yet.
   [[nodiscard]] bool delays_flush(std::uint64_t number) const noexcept;
@@ -81,13 +81,14 @@ class share_ledger {
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
   /// Whether the records have waited too long for the application, and have enough delivery attempts left.
   [[nodiscard]] bool is_overdue(const share_lease& lease);
-  /// Withdraws records that were not shown and should not wait any longer, or queues a successor that is due.
+  /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if the
+  /// lease is a successor whose delay is over, queues its record for the application.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
   void release_open(const std::shared_ptr<share_lease>& lease);
   void report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view why);
   void renew(const std::shared_ptr<share_lease>& lease);
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
-  /// These offsets were acquired again, so their earlier locks are gone.
+  /// Marks the earlier locks of these offsets as lost, because the offsets were acquired again.
   void supersede(const share_key& key, std::int64_t first, std::int64_t last);
   void finish(const entry& one, const error& why);
 

@@ -9,10 +9,12 @@ namespace kafka::client {
 
 namespace {
 
-/// Each probe of an idle broker delays the backlog of another by a round trip.
+/// While one broker has a backlog, the idle brokers get a fetch only this often, because each such probe delays the
+/// backlog by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
-/// A topic may appear long after the member has joined. One heartbeat then starts the initialization of its partitions,
-/// which may have to create the share coordinator's topic, and a later one brings them.
+/// How long a member may lack partitions, although a topic exists, before that is reported as a stall. A topic may
+/// appear long after the member has joined. One heartbeat then starts the initialization of its partitions, which may
+/// have to create the share coordinator's topic, and only a later heartbeat returns the assignment.
 constexpr std::chrono::seconds unassigned_threshold{20};
 
 }  // namespace
@@ -38,7 +40,7 @@ void share_machine::end_demand_at(steady_time until) {
 
 void share_machine::resume() {
   if (!context_.link->is_stopping) return;
-  // With the lock, so that a step which has seen the flag cannot drop the demand that follows.
+  // The flag is cleared under the lock, so that a step which has seen it set cannot drop the demand that follows.
   const std::lock_guard lock(demand_mutex_);
   context_.link->is_stopping = false;
 }
@@ -65,7 +67,8 @@ void share_machine::follow_user(const turn& core) {
     for (const std::string& topic : topics_) core.topics.want(topic, never, core.now);
     core.topics.forget_unless([this](const std::string& topic) { return topics_.contains(topic); });
   }
-  // An inactive member leaves the group, because it may be the only member for its partitions.
+  // An inactive member leaves the group, so that its partitions go to other members: it may be the only one that they
+  // are assigned to.
   const bool rests = !topics_.empty() && context_.has_reached(context_.active_at + context_.config.max_poll_interval);
   if (std::exchange(is_resting_, rests) == rests && !is_new) return;
   if (rests)
@@ -112,7 +115,8 @@ void share_machine::fetch(const turn& core, share_demand demand) {
     }
     return;
   }
-  // Fetch from one broker at a time, or each of them would satisfy the whole demand, or delay the others' batches.
+  // Fetch from one broker at a time. Otherwise each broker would satisfy the whole demand or, on a slow link, delay the
+  // batches of the other brokers.
   if (!context_.has_reached(asked_until_)) return;
   const auto is_busy = [&](auto& one) { return one.second.is_fetching() || one.second.is_receiving(core); };
   if (is_link_narrow && std::ranges::any_of(sessions_, is_busy)) return;

@@ -19,20 +19,20 @@ namespace kafka::client {
 /// and the leases. A step must follow each call.
 class share_machine final : public attached_machine {
  public:
-  /// `wake` requests a step. Any thread may call it, even after the machine is destroyed.
+  /// `wake` requests a step. Any thread may call `wake`, even after the machine is destroyed.
   share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed);
 
   ~share_machine() override { mark_closed(); }
 
-  /// Before the first step.
+  /// Sets the workers that help to decompress batches. Call this before the first step.
   void use(work_outlet workers) noexcept { context_.workers = std::move(workers); }
   /// Turns off automatic renewal, for applications that rely on the expiry of locks.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
   /// See share_link::letter_attempts. Any thread.
   void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
-  /// Sets the demand until it expires or is replaced, so the caller that takes records from the results must end it.
-  /// Returns whether a step must follow. Any thread.
+  /// Sets the demand, which holds until it expires or is replaced. A caller that takes records from the results must
+  /// therefore end the demand. Returns whether a step must follow. Any thread.
   bool want(share_demand demand);
   /// Makes the current demand end no later than `until`. Any thread.
   void end_demand_at(steady_time until);
@@ -46,7 +46,7 @@ class share_machine final : public attached_machine {
   void cancel_flush(operation_id operation) {
     std::erase_if(flushes_, [operation](const waiting_flush& one) { return one.operation == operation; });
   }
-  /// Sends the decisions, releases all other records, ends the sessions and leaves.
+  /// Sends the application's acknowledgements, releases all other records, ends the sessions and leaves the group.
   void close(steady_time until) {
     mark_closed();
     close_by_ = std::min(until, close_by_.value_or(never));
@@ -65,7 +65,8 @@ class share_machine final : public attached_machine {
   struct waiting_flush {
     operation_id operation = 0;
     steady_time until = never;
-    /// 0 until the decisions before it are collected.
+    /// The flush's value of share_context::flushes. 0 until the acknowledgements that the flush must wait for are
+    /// collected.
     std::uint64_t number = 0;
   };
 
@@ -73,7 +74,8 @@ class share_machine final : public attached_machine {
   void place_partitions(const turn& core);
   [[nodiscard]] share_demand present_demand();
   void fetch(const turn& core, share_demand demand);
-  /// Fetches an exact number of records from the least recently used broker that has, or does not have, a backlog.
+  /// Fetches from the least recently used broker whose has_backlog() equals `with_backlog` and that can take a fetch.
+  /// Returns false if there is none.
   bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
   void end_flushes();
   void look_for_outages(const turn& core, bool is_wanted);
@@ -92,7 +94,8 @@ class share_machine final : public attached_machine {
   std::uint64_t view_version_ = 0;
   /// Assigned partitions that have no leader in the metadata.
   outage_reporter::findings unplaced_;
-  /// For exact demands: the broker of the last fetch, and until when other fetches wait for its response.
+  /// While brokers are fetched from one at a time: the broker of the last fetch, and until when other fetches wait for
+  /// its response.
   std::int32_t asked_node_ = -1;
   steady_time asked_until_{};
   steady_time acquired_at_{};

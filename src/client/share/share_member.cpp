@@ -11,7 +11,7 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A member that cannot leave in this time is removed when its session ends. It holds no records meanwhile.
+/// A member that cannot leave in this time is removed when its session ends. The member holds no records meanwhile.
 constexpr auto leave_wait_max = 3s;
 constexpr std::chrono::milliseconds heartbeat_pause_min = 100ms;
 constexpr std::chrono::milliseconds heartbeat_timeout_min = 10s;
@@ -40,7 +40,7 @@ void share_member::step(const attached_machine::turn& core) {
   if (topics_.empty() && may_be_known_ && context_.has_reached(subscribed_at_ + leave_wait_max)) end_membership();
   if (is_gone() || request_ != 0 || !context_.has_reached(send_at_)) return;
   const consumer_config& config = context_.config;
-  // Short enough to find the next coordinator before the session ends.
+  // The timeout is short enough to find the next coordinator before the member's session expires.
   const auto timeout = std::min(config.connection.request_timeout, std::max(heartbeat_timeout_min, 2 * interval_));
   if (coordinator_ < 0) {
     request_ = core.send(any_node, lane::control, protocol::find_coordinator_request{.key = config.group_id}, timeout);
@@ -103,16 +103,18 @@ void share_member::on_heartbeat(const protocol::share_group_heartbeat_response& 
     }
   }
   was_assigned_ = was_assigned_ || !assignment_.empty();
-  // The coordinator needs about a second to assign new members and topics, and the usual interval is five seconds.
+  // The coordinator needs about a second to assign new members and topics, and the usual interval is five seconds. So
+  // heartbeats are more frequent just after the member has joined or subscribed.
   const auto early =
       std::chrono::floor<std::chrono::milliseconds>(context_.now - subscribed_at_) / (assignment_.empty() ? 10 : 1);
   if (!sends_all_) send_at_ = context_.now + std::max(heartbeat_pause_min, std::min(interval_, early));
-  // An assignment is sent once, and may have gone to an earlier heartbeat that arrived late.
+  // The coordinator sends an assignment only once, and may have sent it in response to an earlier heartbeat that
+  // arrived late. A heartbeat with all fields requests it again.
   if (is_new_epoch && !response.assignment) sends_all_ = true;
 }
 
 error share_member::why_unassigned() const {
-  // The first assignment of a cluster waits for the creation of the topic, which takes seconds.
+  // A cluster's first assignment waits for the creation of the share coordinator's topic, which takes seconds.
   constexpr std::chrono::seconds patience{10};
   if (was_assigned_ || epoch_ == 0 || failure_ || context_.now - subscribed_at_ < patience) return {};
   return with_coordinator_advice({broker_errc::coordinator_not_available,
@@ -125,6 +127,7 @@ void share_member::on_failure(const error& why) {
   const bool is_unsupported = why == client_errc::unsupported_version || why == broker_errc::unsupported_version;
   // Joining creates the group, unless a group of another kind has its id.
   const bool is_taken = why == broker_errc::group_id_not_found && was_heartbeat && sent_epoch_ == 0;
+  // These errors end the subscription and are reported to the application. All other errors are retried.
   const bool is_final = is_unsupported || is_taken || why == broker_errc::group_max_size_reached ||
                         why == broker_errc::invalid_request || why == broker_errc::invalid_group_id ||
                         why == client_errc::value_not_encodable;

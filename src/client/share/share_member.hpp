@@ -29,10 +29,11 @@ class share_member {
   [[nodiscard]] const std::set<share_key>& assignment() const noexcept { return assignment_; }
   /// Whether topics or assignment have changed since the last call.
   [[nodiscard]] bool take_change() noexcept { return std::exchange(has_changed_, false); }
-  /// Empty after a successful heartbeat.
+  /// Why the last FindCoordinator or heartbeat request failed. Empty after a successful heartbeat.
   [[nodiscard]] const error& last_failure() const noexcept { return failure_; }
-  /// An error if the member has long been in its group without ever getting a partition. The group coordinator does not
-  /// report that it cannot initialize partitions. Also an error while the subscribed topics do not exist.
+  /// Returns an error if the member has long been in its group without ever getting a partition. That is the only sign
+  /// that the group coordinator cannot initialize partitions. The error is also returned while the subscribed topics do
+  /// not exist.
   [[nodiscard]] error why_unassigned() const;
 
  private:

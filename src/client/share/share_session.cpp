@@ -23,12 +23,13 @@ constexpr milliseconds short_wait_max = 100ms;
 constexpr milliseconds lock_duration_min = 1s;
 constexpr std::int64_t record_locks_min = 100;
 constexpr milliseconds settling = 1s;
-/// Brokers count in whole milliseconds.
+/// A broker's wait may seem this much too short, because brokers count in whole milliseconds.
 constexpr milliseconds timer_error = 2ms;
-/// While it skips offsets without records, a fetch requests one extra record per this many skipped offsets. The excess
-/// over the demand stays small, and the number of fetches grows with the logarithm of the range.
+/// While a session skips offsets without records, each fetch requests one extra record per this many skipped offsets.
+/// The excess over the demand stays small, and the number of fetches grows with the logarithm of the range.
 constexpr std::int64_t skipped_per_extra_record = 32;
-/// The pause between those fetches grows by a millisecond per this many fetches, in case a broker never waits.
+/// The pause between fetches that only skip offsets grows by a millisecond per this many fetches, in case a broker
+/// never waits.
 constexpr std::int64_t skips_per_millisecond = 128;
 
 template <class Topic>
@@ -119,10 +120,11 @@ void share_session::fit_to_link(share_fetch_request& request, std::int32_t& reco
   const std::int32_t most = context_.config.fetch_bytes_max;
   const auto limit = static_cast<std::uint64_t>(request.max_bytes);
   const auto least = static_cast<std::uint64_t>(request.min_bytes);
-  // A broker divides max_bytes equally among the partitions. It returns nothing for a part that is smaller than a
-  // batch, and removes the batch that it has cut off only behind two complete ones. It also counts at most one part
-  // per partition against min_bytes. So each part gets room for three batches and for min_bytes, and the number of
-  // records limits the response instead. While their size is unknown, that is one batch.
+  // A broker divides max_bytes equally among the partitions. It returns nothing for a partition whose part is smaller
+  // than a batch, and drops a batch that it has cut off only if two complete batches precede it. It also counts at most
+  // one part per partition against min_bytes. So each part gets room for three batches and for min_bytes, and the
+  // number of records limits the response instead. While the size of records is unknown, one record is requested, which
+  // yields one batch.
   const bool takes_several = last_batches_.records != 0 && !size_.takes_single_batches();
   if (request.max_bytes == most || (!takes_several && least * partitions_.size() <= limit)) return;
   const std::uint64_t fitting = limit * last_batches_.records / std::max<std::size_t>(last_batches_.bytes, 1);
@@ -133,6 +135,8 @@ void share_session::fit_to_link(share_fetch_request& request, std::int32_t& reco
 }
 
 bool share_session::fetch(const turn& core, share_demand demand, milliseconds wait) {
+  // Renewals are sent in a ShareAcknowledge request of their own. Retried acknowledgements must complete before a
+  // fetch, or they could apply to a new delivery of the same records.
   if (request_ != 0 || epoch_ == 0 || ledger_.renews_next() || ledger_.repeats()) return false;
   if (!context_.has_reached(std::max(send_at_, fetch_at_))) return false;
   if (std::ranges::none_of(partitions_, [&](const auto& one) { return context_.has_reached(one.second.retry_at); }))
@@ -149,7 +153,8 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   // A waiting fetch delays the results of its acknowledgements, and all later acknowledgements.
   if (sent_decisions_) wait = std::min(wait, short_wait_max);
   if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));
-  // Lock times count from the request, because a broker's wait cannot be distinguished from a delayed response.
+  // Lock times count from the request, because a broker's wait cannot be distinguished from a delayed response. The
+  // wait must therefore be a small part of the lock duration.
   wait_ = std::clamp(wait, short_wait_min, lock_duration_ / 6);
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
@@ -167,6 +172,7 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
 }
 
 bool share_session::has_backlog() noexcept {
+  // A broker that cannot be fetched from now must not count, or it would hold up the fetches from the other brokers.
   if (!has_backlog_ || partitions_.empty() || epoch_ == 0 || failure_ || send_at_ > context_.now) return false;
   return request_ == 0 || !context_.has_reached(sent_at_ + wait_ + response_grace);
 }
@@ -239,7 +245,8 @@ std::vector<node> share_session::on_response(Response& response, const reply& an
   const auto error_of = [&](std::int16_t code, const auto& message) {
     return context_.error_of(code, message, Response::api.key, answer);
   };
-  // The router also observes the throttle time, but a request that waited there would make its locks seem older.
+  // The router also enforces the throttle time. But lock times count from `sent_at_`, so a request that waited in the
+  // router would make its locks seem older than they are.
   send_at_ = context_.now + milliseconds(response.throttle_time_ms);
   if (response.error_code != 0) {
     on_refusal(error_of(response.error_code, response.error_message));
@@ -332,8 +339,8 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
   if (has_acquired) settled_at_ = {};
   const bool is_unreadable = context_.out.problems.size() != problems;
   const bool has_records = context_.out.records.size() != chunks;
-  // The only sign that a broker has skipped aborted records is an early, empty response. It also responds early while
-  // it initializes partitions.
+  // The only sign that a broker has skipped aborted records is an early, empty response. A broker also responds early
+  // while it initializes partitions, so early responses count only from `settled_at_` on.
   const bool is_early = context_.now - sent_at_ + timer_error < wait_ && context_.now >= settled_at_ && !has_failed;
   const bool has_skipped = !has_records && !is_unreadable && (has_acquired || is_early);
   has_backlog_ = !is_unreadable && (has_records || has_skipped);

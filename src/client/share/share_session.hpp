@@ -24,7 +24,8 @@ class share_session {
   share_session(share_context& context, buffer_pool& pool, std::int32_t node)
       : context_(context), pool_(pool), node_(node), ledger_(context) {}
 
-  /// Sets the partitions to fetch from this broker. Locks in other partitions remain as long as it is their leader.
+  /// Sets the partitions to fetch from this broker. Locks in other partitions remain as long as this broker is their
+  /// leader.
   void read(const std::set<share_key>& partitions, const cluster_view& view);
   /// The first part of a step: notices a lost connection, decisions and expired locks.
   void look(const turn& core);
@@ -42,12 +43,12 @@ class share_session {
   [[nodiscard]] bool has_backlog() noexcept;
   /// Whether a fetch is in flight and not overdue.
   [[nodiscard]] bool is_fetching() noexcept;
-  /// Whether a response takes long, and is making progress.
+  /// Whether a response is arriving slowly, but is still making progress.
   [[nodiscard]] bool is_receiving(const turn& core) const {
     return request_ != 0 && !core.brokers.slow_transfer(node_, lane::fetch, core.now).empty();
   }
-  /// This many sessions fetch at once. If they are behind one slow link, all first responses together must arrive
-  /// before their locks expire.
+  /// Tells the session how many sessions fetch at once, which reduces the size of its first fetch. If the brokers share
+  /// a slow link, all first responses together must arrive before their locks expire.
   void share_link(std::size_t sessions) noexcept { size_.divide_first(sessions); }
   /// Whether single batches take so long that their locks could expire if this many brokers sent one at the same time.
   [[nodiscard]] bool needs_link_alone(std::int64_t brokers) const noexcept {
@@ -99,9 +100,10 @@ class share_session {
   /// The session epoch of the next request, or 0 if there is no session.
   std::int32_t epoch_ = 0;
   connection_id connection_ = 0;
-  /// The broker may not have noticed that the last session's connection is gone. A new session would inherit its locks.
+  /// The broker may not have noticed that the last session's connection is gone. A new session would inherit that
+  /// session's locks, so the old session is closed first.
   bool is_left_open_ = false;
-  /// Renewals and exact numbers of records need version 2.
+  /// The broker's version of ShareFetch. Renewals and exact numbers of records need version 2.
   std::int16_t version_ = 0;
   std::chrono::milliseconds lock_duration_{1000};
 
@@ -115,9 +117,9 @@ class share_session {
   std::int32_t asked_records_ = 0;
   std::int32_t asked_bytes_ = 0;
   fetch_size size_;
-  /// Of the last response with records.
+  /// The batch sizes of the last response with records.
   batch_sizes last_batches_;
-  /// How long that took to arrive, if it consisted mostly of one batch; otherwise zero.
+  /// How long the last response with records took to arrive, if it consisted mostly of one batch; otherwise zero.
   steady_time::duration batch_transfer_{};
   bool has_backlog_ = false;
   /// The latest consecutive fetches that only skipped aborted or compacted offsets.
