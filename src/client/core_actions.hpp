@@ -24,14 +24,15 @@
 namespace kafka::client {
 
 namespace action {
-/// The metadata of topics changed; for the threads that send. The view belongs to the core: whoever handles the action
-/// copies what it needs before the next step.
+/// The metadata of topics has changed. The engine passes it on to the threads that send. The view belongs to the core:
+/// whoever handles the action copies what it needs before the next step.
 struct publish_view {
   const cluster_view* view = nullptr;
   /// See metadata::take_changes.
   std::optional<std::vector<std::string>> changed;
 };
-/// core::last_failure() changed; it is the cause for errors of waiting callers. No error: all is well again.
+/// core::last_failure() has changed. The errors of waiting callers name it as their cause. An empty error means that
+/// the failure is over.
 struct report_last_failure {
   error why;
   /// No broker accepts this client: callers need not wait any longer.
@@ -45,7 +46,7 @@ struct change_group {
   assignment_change news;
   std::int32_t generation = -1;
   std::string member_id;
-  /// There is no news except the generation and the member id.
+  /// Only the generation and the member id are reported, and `news` is empty.
   bool renamed = false;
 
   [[nodiscard]] bool is_loss() const noexcept { return news.what == group::membership_news::kind::lost; }
@@ -55,8 +56,8 @@ struct find_partitions {
   std::vector<found_partition> partitions;
   std::uint64_t assignment = 0;
 };
-/// Another cluster has replaced the consumer's. Partitions with an offset are stopped. The group takes its own away,
-/// and the engine moves the others; see fetch_start::follows_failover.
+/// The consumer has failed over to another cluster. Partitions with an offset are stopped. A group member loses its
+/// assigned partitions, and the engine restarts manually assigned ones with start_cause::failover.
 struct replace_cluster {
   /// See cluster_view::cluster_number.
   std::uint64_t number = 0;
@@ -65,10 +66,10 @@ struct replace_cluster {
 };
 }  // namespace action
 
-/// What a step of the core asks of its surroundings. The driver first carries out the network_actions, and then gives
-/// everything to the engine, whose user's callbacks may close the client.
+/// What a step of the core asks of its surroundings. The driver first carries out the network_actions, and then passes
+/// all actions to the engine, because the engine runs the application's callbacks, which may close the client.
 ///
-/// The engine follows the order of the lists, each from the front: whoever is called back finds the topics, the reasons
+/// The engine processes the lists in this order, each from the front, so that a callback finds the topics, the causes
 /// of failures and the metrics up to date. A transaction fails after its records, and before the calls that wait for
 /// it.
 struct actions : network_actions {
@@ -78,10 +79,10 @@ struct actions : network_actions {
   std::vector<observed_request> requests;                 ///< For the metrics.
   std::vector<std::vector<stall>> stalls;                 ///< For the metrics: at most one, all present stalls.
   std::vector<completed_batch> batches;                   ///< Records that were written, or failed.
-  std::vector<error> transaction_failure;                 ///< At most one. No record can be sent until the next begins.
+  std::vector<error> transaction_failure;                 ///< At most one. Sends fail until the next transaction.
   std::vector<completed_transaction_call> transaction_calls;
   std::vector<fetched> fetches;
-  std::vector<action::replace_cluster> new_cluster;  ///< At most one. The fetches are of the former cluster.
+  std::vector<action::replace_cluster> new_cluster;  ///< At most one. `fetches` come from the former cluster.
   std::vector<action::find_partitions> found;        ///< At most one.
   std::vector<outage> outages;
   std::vector<action::change_group> group_changes;
@@ -91,7 +92,7 @@ struct actions : network_actions {
   std::vector<completed_call> calls;
   std::vector<action::complete_flush> flushes;
   std::vector<instance_id_result> instance_ids;
-  bool left_group = false;  ///< The end of event::group_left.
+  bool left_group = false;  ///< event::group_left has completed.
   /// With left_group: why offsets were dropped that were still to be committed.
   error uncommitted;
 

@@ -33,7 +33,8 @@ class core::consumer_machines final : public consumer_part {
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
     fetcher_.restrict_to([this](const topic_partition& where) { return group_->membership().assigned_topic(where); });
-    // The broker may apply a commit after its connection was closed, and so undo a later one.
+    // Queries get their own connections, because a query that times out closes its connection. A broker may still apply
+    // a commit from a closed connection, and so undo a later commit.
     core_.admin_.use_own_lane();
     group_queries_.use_own_lane();
     core_.router_.directory().close_idle_calls();
@@ -81,7 +82,7 @@ class core::consumer_machines final : public consumer_part {
   void take(event::topics_subscribed& event, steady_time now) override {
     core_.on_user_call(now);
     looked_at_ = 0;
-    core_.outages_.observe(outage::subject::group, error(), now);  // so that a new refusal is reported again
+    core_.outages_.observe(outage::subject::group, error(), now);  // so that a new rejection is reported again
     core_.outages_.ask_again(now);
     if (!group_) return;
     if (event.topics.empty() && event.pattern.empty()) fetcher_.let_go();
@@ -132,7 +133,8 @@ class core::consumer_machines final : public consumer_part {
 
   void on_reply(owner to, reply& answer, steady_time now) override {
     if (to == owner::admin) {
-      // Its timeout has closed the connection. Repeated on lane::control, it would keep a seek from ever ending.
+      // The query's timeout has closed its connection. If the application repeated the query on lane::control, it would
+      // keep failing the offset lookups of seeks, so later queries get their own lane.
       const bool has_timed_out = answer.failure == client_errc::request_timed_out && answer.connection != 0;
       if (has_timed_out && fetcher_.is_reading()) core_.admin_.use_own_lane();
       return fetcher_.on_query_reply(answer, now);
@@ -149,8 +151,8 @@ class core::consumer_machines final : public consumer_part {
   void step(std::vector<outgoing>& out, steady_time now) override {
     follow_cluster(now);
     if (group_ && !core_.closed_) step_group(out, now);
-    // Only then, because a request that closes a fetch session counts as reading: if a quota for that is used up, the
-    // broker would let everything behind it wait.
+    // The fetch sessions are closed only after the member has left. A request that closes a session counts as a fetch,
+    // so if the fetch quota is used up, the broker would delay all later requests.
     if (core_.leaving_group_ && (!group_ || group_->is_over())) fetcher_.end(now);
     fetcher_.step(core_.metadata_, core_.next_request_, now, out);
     if (group_) share_lane_of_calls(out, now);
@@ -211,10 +213,10 @@ class core::consumer_machines final : public consumer_part {
     const error& stalled = group_ && !core_.outages_.has_reported(outage::subject::brokers) ? group_->stalled() : none;
     const error& refusal = is_refused ? group_->last_failure() : stalled;
     group_is_stalled_ = refusal && (group_is_stalled_ || !is_refused);
-    // What was reported as a stalled group stays that.
+    // A problem that was reported as a stalled group is not reclassified as unreachable brokers.
     const bool is_silence = breaks_connection(refusal) && !group_is_stalled_;
-    // A single broker that fails is no problem while others know which one took over. A login that takes long has not
-    // failed yet.
+    // A single broker that fails is no problem while other brokers know which one has taken over. A login that takes
+    // long has not failed yet.
     const bool is_silent =
         core_.metadata_.asked() != core_.metadata_.answered() && !core_.router_.directory().awaits_login();
     const error& silence = is_silent ? core_.last_failure() : none;
@@ -251,7 +253,8 @@ class core::consumer_machines final : public consumer_part {
   }
 
  private:
-  /// Must precede every request, so that none carries an offset from one cluster to another.
+  /// Handles a failover to another cluster. It must run before any request is built, so that no request carries an
+  /// offset from one cluster to another.
   void follow_cluster(steady_time now) {
     core_.metadata_.learn_cluster(core_.router_.directory().cluster_id());
     const cluster_view& view = core_.metadata_.view();
@@ -264,7 +267,8 @@ class core::consumer_machines final : public consumer_part {
          {broker_errc::inconsistent_cluster_id, "the client has moved to cluster " + view.cluster_id}}};
   }
 
-  /// Seeks and queries need only one connection per leader between them, as in a consumer without a group.
+  /// Moves the fetcher's lookups to lane::calls where possible, so that seeks and the application's queries share one
+  /// connection per leader, as in a consumer without a group.
   void share_lane_of_calls(std::vector<outgoing>& out, steady_time now) {
     for (outgoing& one : out) {
       if (one.from != owner::fetcher || one.lane != lane::control || lost_lookups_at_.contains(one.node)) continue;
@@ -329,15 +333,17 @@ class core::consumer_machines final : public consumer_part {
   core& core_;
   fetch_machine fetcher_;
   std::optional<group_session> group_;
-  /// Runs group_session::take_query().
+  /// Runs the offset queries that group_session::take_query() returns.
   admin_requests group_queries_;
   operation_id last_group_query_ = 0;
   /// The fetcher's requests on lane::calls, with their brokers.
   std::map<request_id, std::int32_t> shared_lookups_;
-  /// The brokers at which one of them failed, so that the next ones take lane::control. Each query that times out
-  /// closes the shared connection, and an application that repeats it would keep a seek from ever ending.
+  /// The brokers at which one of the `shared_lookups_` has failed. Later lookups there use lane::control. Each query
+  /// that times out closes the shared connection, and an application that repeats the query would keep a seek from ever
+  /// completing.
   std::set<std::int32_t> lost_lookups_at_;
-  /// The group's deadline() and may_stall(), which change only with news.
+  /// The cached results of the group's deadline() and may_stall(). They change only in steps with
+  /// core::group_has_news_.
   steady_time group_due_ = never;
   bool group_may_stall_ = false;
   early_connections early_connections_;

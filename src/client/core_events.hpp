@@ -25,14 +25,15 @@ namespace kafka::client {
 
 class admin_operation;
 
-/// Events from the user's side and from the driver. Those of connections are net::connection_event.
+/// Events from the application and from the driver. The events of connections are net::connection_event.
 namespace event {
 /// Time passed, or another thread has left work for a machine.
 struct tick {};
-/// New connections wait for their login, such as for a token, for this reason. No error: none waits any more.
+/// New connections are waiting for something that they need, such as a token for their login. `why` says for what. An
+/// empty error means that the wait is over.
 struct login_awaited {
   error why;
-  /// Whether an attempt has failed. Otherwise it only takes its time.
+  /// Whether an attempt to get what the connections need has failed. If not, the attempt is only slow.
   bool has_failed = false;
 };
 /// The password or the certificate files are no longer those of the last attempt to connect, which was rejected.
@@ -40,7 +41,7 @@ struct credentials_changed {};
 /// Replaces the bootstrap servers; there may be none.
 struct bootstrap_changed {
   std::vector<node> servers;
-  /// Asks for metadata at once, although nobody waits for them.
+  /// Requests metadata at once, although no call is waiting for it.
   bool connects = false;
   /// A broker has accepted another client with the same settings.
   bool was_accepted = false;
@@ -52,12 +53,12 @@ struct admin_call_started {
   std::shared_ptr<admin_operation> call;
   steady_time deadline = never;
 };
-/// The caller no longer needs the result of a call or a flush. Requests of it that have not left are not sent.
+/// The caller no longer needs the result of a call or a flush. Its requests that are still queued are not sent.
 struct operation_cancelled {
   operation_id operation = 0;
 };
-/// The same for a transaction call, which the core need not have seen. It is completed with `cancelled`, and with the
-/// outcome of the transaction so far.
+/// Cancels a transaction call, which the core need not have seen yet. The call is completed with `cancelled`, and with
+/// the outcome of the transaction so far.
 struct transaction_cancelled {
   operation_id operation = 0;
 };
@@ -65,7 +66,7 @@ struct transaction_cancelled {
 struct record_rejected {
   error why;
 };
-/// A caller waits until `until` for the topic to become known. The answer is a change of the cluster_view.
+/// A caller waits until `until` for the topic to become known. The result arrives as a change of the cluster_view.
 struct topic_wanted {
   std::string topic;
   steady_time until = never;
@@ -82,7 +83,7 @@ struct transaction_asked {
   operation_id operation = 0;
   transaction_call::any call;
   steady_time deadline = never;
-  /// If a stop is requested by now, the call is cancelled before it can send anything.
+  /// If a stop has been requested when the core takes this event, the call is cancelled before it can send anything.
   std::stop_token stop = {};
 };
 struct partitions_assigned {
@@ -100,14 +101,15 @@ struct position_sought {
 /// The group assigned partitions to this member; see fetch_machine. The opposite is partitions_given_up.
 struct partitions_added {
   std::vector<fetch_start> partitions;
-  /// For their topics, in the place of consumer_config::offset_reset.
+  /// If set, applies to the topics of these partitions instead of consumer_config::offset_reset.
   std::optional<offset_reset> reset = {};
 };
 struct topics_subscribed {
   std::set<std::string> topics;
   /// If set: subscribes to all topics whose names match, instead.
   std::string pattern = {};
-  /// If set, stands for the pattern unless the coordinator matches it.
+  /// If set, the client uses this function instead of `pattern` whenever the client, and not the coordinator, matches
+  /// topics.
   topic_matcher matcher = {};
 };
 struct user_polled {};
@@ -120,13 +122,14 @@ struct commit_requested {
 };
 struct partitions_given_up {
   std::vector<topic_partition> partitions;
-  /// The group waits for this event. It is informed once all pending offsets are stored, including `last`, or at
-  /// `until`.
+  /// The group has revoked these partitions, and waits for this event. The member confirms the revocation once all
+  /// pending commits have completed, including `last`, or at `until`.
   bool asked_for = false;
   commit_requested last = {};
   steady_time until = never;
 };
-/// The same for a consumer that chooses by itself what it reads: nothing changes of what is fetched.
+/// Confirms a revocation as partitions_given_up does, but does not change what is fetched. This is for a consumer whose
+/// application applies the assignments itself.
 struct revocation_confirmed {
   std::vector<topic_partition> partitions;
   steady_time until = never;
@@ -136,8 +139,8 @@ struct stored_offsets_wanted {
   std::set<topic_partition> partitions;
   steady_time deadline = never;
 };
-/// The consumer ends. It closes its fetch sessions, and leaves its group once all pending offsets are stored, including
-/// `last`, or at `until`. Reported by actions::left_group, even without a group.
+/// The consumer ends. It closes its fetch sessions, and leaves its group once all pending commits have completed,
+/// including `last`, or at `until`. Reported by actions::left_group, even without a group.
 struct group_left {
   commit_requested last = {};
   steady_time until = never;
@@ -146,12 +149,13 @@ struct partitions_paused {
   std::vector<topic_partition> partitions;
   bool paused = true;
 };
-/// A fetched batch could not be opened. The partition stops until the user seeks, or until it is assigned again.
+/// A fetched batch could not be decompressed or parsed. The partition stops until the user seeks, or until it is
+/// assigned again.
 struct partition_stopped {
   topic_partition partition;
   std::uint64_t version = 0;
 };
-/// Asks for the id that the cluster has assigned to this client for telemetry; see actions::instance_ids.
+/// Requests the id that the cluster has assigned to this client for telemetry; see actions::instance_ids.
 struct instance_id_wanted {
   operation_id operation = 0;
   steady_time deadline = never;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The core calls the machines of a producer and of a consumer only through these interfaces. Only add_producer and
-// add_consumer name the implementations, so the linker leaves out those that a program does not add.
+// add_consumer name the implementations, so the linker leaves out the machines that a program does not use.
 #pragma once
 
 #include <iterator>
@@ -36,13 +36,13 @@ class core::producer_part {
   virtual void take(event::operation_cancelled& event, steady_time now) = 0;
   virtual void take(event::closed& event, steady_time now) = 0;
 
-  /// For owner::producer and owner::transaction.
+  /// Handles the replies for owner::producer and owner::transaction.
   virtual void on_reply(owner to, reply& answer, steady_time now) = 0;
   virtual void step(std::vector<outgoing>& out, steady_time now) = 0;
   /// Adds the results of the machines to the actions.
   virtual void collect() = 0;
   virtual void collect_flushes(steady_time now) = 0;
-  /// Reports the batches among the actions.
+  /// Adds the batches that this step has completed to the telemetry metrics.
   virtual void measure(telemetry_meter& meter) const = 0;
   [[nodiscard]] virtual bool has_records() const = 0;
   virtual void check_stalls(steady_time now, steady_time::duration step, std::vector<found_stall>& found) = 0;
@@ -66,20 +66,20 @@ class core::consumer_part {
   virtual void take(event::group_left& event, steady_time now) = 0;
   virtual void take(event::operation_cancelled& event, steady_time now) = 0;
   virtual void take(event::closed& event, steady_time now) = 0;
-  /// False without a group.
+  /// Both functions return false, and do nothing, if the consumer has no group.
   [[nodiscard]] virtual bool commit(event::commit_requested& event) = 0;
   [[nodiscard]] virtual bool look_up(event::stored_offsets_wanted& event) = 0;
 
-  /// For owner::fetcher and owner::group. Replies for owner::admin are only inspected.
+  /// Handles the replies for owner::fetcher and owner::group. Replies for owner::admin are only inspected.
   virtual void on_reply(owner to, reply& answer, steady_time now) = 0;
   virtual void step(std::vector<outgoing>& out, steady_time now) = 0;
   /// Adds the results of fetching to the actions.
   virtual void collect() = 0;
-  /// The same for the group, and for the end of event::group_left.
+  /// Adds the results of the group, and the completion of event::group_left, to the actions.
   virtual void collect_group(steady_time now) = 0;
-  /// Must follow every step with news for the group.
+  /// Caches the group's deadlines. Must be called after every step in which the group may have changed.
   virtual void note_group_deadlines() = 0;
-  /// Reports the state of the group.
+  /// Adds the group's rebalances and assigned partitions to the telemetry metrics.
   virtual void measure(telemetry_meter& meter) = 0;
   /// Looks for problems that keep the consumer from its records.
   virtual void look_for_outages(steady_time now) = 0;

@@ -45,10 +45,11 @@ class core::producer_machines final : public producer_part {
       end->before = records_.next_batch_id();
       if (end->commit) producer_->flush_before(end->before);
     }
-    // A move to another cluster can be noticed only if this one is known.
+    // A move to another cluster can be noticed only if the current cluster's id is known, so request metadata.
     if (std::holds_alternative<transaction_call::init>(event.call) && cluster_id_.empty()) core_.metadata_.invalidate();
     const bool is_cancelled = event.stop.stop_requested();
-    // The other calls take effect as far as they would have after a later cancellation.
+    // A cancelled `begin` is not started. Any other cancelled call is started and then cancelled, so that it has the
+    // same effect as if the cancellation had come later.
     if (!is_cancelled || !std::holds_alternative<transaction_call::begin>(event.call)) {
       transaction_->start(event.operation, std::move(event.call), event.deadline, now);
     }
@@ -141,14 +142,18 @@ class core::producer_machines final : public producer_part {
     steady_time deadline = never;
   };
 
-  /// Every cluster assigns producer ids from the same first number, so an id is valid only where it comes from.
+  /// Handles a move to another cluster. Every cluster assigns producer ids from the same first number, so an id is
+  /// valid only in the cluster that has assigned it.
   void follow_cluster(steady_time now) {
     const broker_directory& brokers = core_.router_.directory();
     const std::uint64_t number = core_.metadata_.view().cluster_number;
     const bool has_other_logs = std::exchange(cluster_number_, number) != number;
+    // Without `checks_cluster_`, a changed cluster id is not trusted. A move is then handled when the metadata's
+    // cluster number changes, which may happen after the id has changed.
     if (brokers.cluster_id() == cluster_id_ && !(has_other_logs && !checks_cluster_)) return;
     if (std::exchange(cluster_id_, brokers.cluster_id()).empty()) {
-      // An idempotent producer asks for its id before it needs metadata, and that cluster may have gone since.
+      // An idempotent producer requests its id before it needs metadata. If the connection that brought the id is gone,
+      // the id may come from another cluster.
       producer_identity& identity = producer_->identity();
       if (identity.source() != 0 && !brokers.find(identity.source())) identity.reset();
       return;
@@ -176,7 +181,8 @@ class core::producer_machines final : public producer_part {
   core& core_;
   accumulator& records_;
   std::optional<transaction> transaction_;
-  /// For producer_config::transactions_optional: replaces the producer, which must not have had a record.
+  /// For producer_config::transactions_optional: replaces the producer with a transactional one. No record may have
+  /// been sent before.
   std::function<void()> make_transactional_;
   /// Never empty after construction.
   std::optional<produce_machine> producer_;
@@ -184,7 +190,8 @@ class core::producer_machines final : public producer_part {
   /// The cluster that the machines work with; empty while it is not known.
   std::string cluster_id_;
   std::uint64_t cluster_number_ = 0;
-  /// If not, a proxy may report changing ids for one cluster, and only other topic ids show a move.
+  /// connection_config::check_cluster. If false, a proxy may report changing cluster ids for one cluster, so only
+  /// changed topic ids show a move.
   bool checks_cluster_ = true;
 };
 
