@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kafka's words for rules, SCRAM users, quotas and the states of transactions.
+// Converts ACLs, SCRAM mechanisms, quota entities and transaction states to text, and parses some of them from text.
 #include <utility>
 
 #include <kafka/access_admin.hpp>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// describe_acls, create_acls, delete_acls. Brokers with ZooKeeper change rules themselves, all others hand them on to
-// the controller.
+// describe_acls, create_acls, delete_acls. A broker that uses ZooKeeper changes ACLs itself. A KRaft broker forwards
+// the change to the controller.
 #include <algorithm>
 
 #include "client/admin/item_operation.hpp"
@@ -10,7 +10,7 @@ namespace kafka::client {
 
 namespace {
 
-/// DescribeAcls and each filter of DeleteAcls have the same members.
+/// Fills a DescribeAcls request or one filter of a DeleteAcls request, which have the same members.
 template <class Filter>
 void fill_filter(const acl_filter& from, Filter& out) {
   out.resource_type_filter = static_cast<std::int8_t>(from.type);
@@ -22,7 +22,8 @@ void fill_filter(const acl_filter& from, Filter& out) {
   out.permission_type = static_cast<std::int8_t>(from.permission);
 }
 
-/// An error if a rule leaves something open, as only filters may. Brokers would refuse the whole request.
+/// Returns an error if the ACL contains `unknown`, or `any` or `match`, which are only valid in filters. A broker would
+/// reject the whole request because of one such ACL.
 error check_rule(const acl_binding& rule) {
   const bool is_open = rule.type <= acl_resource::any || rule.pattern <= acl_pattern::match ||
                        rule.operation <= acl_operation::any || rule.permission <= acl_permission::any;
@@ -33,7 +34,7 @@ error check_rule(const acl_binding& rule) {
   return {};
 }
 
-/// An error if a filter has a value that stands for none. Brokers would close the connection.
+/// Returns an error if a member of the filter is `unknown`. A broker would close the connection on such a request.
 error check_filter(const acl_filter& filter) {
   const bool is_unknown = filter.type == acl_resource::unknown || filter.pattern == acl_pattern::unknown ||
                           filter.operation == acl_operation::unknown || filter.permission == acl_permission::unknown;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What single brokers and the cluster as a whole say of themselves: describe_log_dirs, describe_features,
-// update_features, describe_quorum, list_fenced_brokers, and raw requests.
+// Admin calls about the state of brokers and of the cluster: describe_log_dirs, describe_features, update_features,
+// describe_quorum, list_fenced_brokers, and raw requests.
 #include <algorithm>
 #include <map>
 #include <utility>
@@ -23,7 +23,9 @@ class log_dirs_description : public broker_sweep {
   std::vector<log_directory> result(const error& unfinished) {
     for (broker_failure& one : failures(unfinished)) {
       std::vector<log_directory>& entries = found_[one.broker.id];
-      if (!entries.empty()) continue;  // it had answered before another broker was lost
+      // The sweep repeats its requests when a broker leaves the cluster. If a repeated request failed, keep the
+      // directories from the earlier response.
+      if (!entries.empty()) continue;
       log_directory& entry = entries.emplace_back();
       entry.broker = one.broker.id;
       entry.failure = std::move(one.failure);
@@ -45,7 +47,7 @@ class log_dirs_description : public broker_sweep {
     if (!response) return {client_errc::malformed_response, answer.broker};
     const std::string context = "DescribeLogDirs to " + answer.broker;
     if (response->error_code != 0) return {static_cast<broker_errc>(response->error_code), context};
-    // Before version 3, a broker that refuses the request returns nothing at all.
+    // Before version 3, the response has no top-level error code, and an unauthorized client gets an empty list.
     if (response->results.empty()) return {broker_errc::cluster_authorization_failed, context};
     std::vector<log_directory>& entries = found_[broker];
     entries.clear();
@@ -191,7 +193,8 @@ class quorum_description : public item_operation {
 class fenced_brokers_listing : public item_operation {
  public:
   fenced_brokers_listing() : item_operation(target::any_broker, 1) {
-    // The call has one error for brokers without the API and for those whose versions cannot encode the question.
+    // Report unsupported_version both if the broker lacks DescribeCluster, and if its version of DescribeCluster is too
+    // old to have `include_fenced_brokers`.
     inspect_with([](reply& answer) {
       if (answer.failure == client_errc::value_not_encodable)
         answer.failure = {client_errc::unsupported_version, answer.failure.cause()};
@@ -221,7 +224,8 @@ class fenced_brokers_listing : public item_operation {
   std::vector<node> fenced_;
 };
 
-/// Hands bytes through. The version is fixed, because the bytes are.
+/// Passes the bodies of a request and its response through unchanged. Only one version can be used, because the caller
+/// has already encoded the body.
 class raw_call final : public remote_call {
  public:
   explicit raw_call(raw_request request) : request_(std::move(request)) {}
@@ -265,7 +269,7 @@ class raw_exchange : public admin_operation {
   std::vector<std::byte> result(const error&) { return std::move(call_->response); }
 
  private:
-  /// The metadata say where the broker is.
+  /// A request to a specific broker needs a Metadata response first, which provides the broker's address.
   std::optional<std::int32_t> node_of(std::size_t) const override {
     return broker_ == any_node || knows_brokers_ ? std::optional(broker_) : std::nullopt;
   }
@@ -275,7 +279,7 @@ class raw_exchange : public admin_operation {
   }
   question ask(const items&) override { return {remote_request{call_}, version_}; }
   void on_answer(reply&, const items&) override { complete(0); }
-  /// Only the caller knows whether the request may be sent twice.
+  /// Never resend a request that may have taken effect: only the caller knows whether that is safe.
   bool on_unknown_outcome(const items&) override { return false; }
 
   std::int32_t broker_;

@@ -53,7 +53,8 @@ void broker_sweep::on_metadata(const protocol::metadata_response& response) {
     broker.gone = lost = true;
     complete(item);
   }
-  // What the lost broker answered for may have moved to others that were asked before.
+  // The groups, transactions or replicas of a broker that has left may have moved to brokers that have already
+  // responded, so send the request to those brokers again.
   for (std::size_t item = 1; lost && item < size(); ++item) {
     const known_broker& broker = brokers_[item - 1];
     if (!broker.gone && !broker.who.host.empty()) reopen(item);

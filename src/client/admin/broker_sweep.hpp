@@ -8,40 +8,42 @@
 
 namespace kafka::client {
 
-/// A call that each broker answers for itself, so that the request goes to all of them. The result names the brokers
-/// that could not be asked. The first item is the list of brokers, each other one a broker.
+/// An admin call that sends the same request to every broker, because each broker reports only its own state. The
+/// result names the brokers that failed. Item 0 is the Metadata request that lists the brokers; every further item is
+/// one broker.
 class broker_sweep : public admin_operation {
  protected:
-  /// Without `only`: all brokers.
+  /// `only` has the ids of the brokers that get the request. If it is empty, all brokers do.
   explicit broker_sweep(std::vector<std::int32_t> only = {});
 
   [[nodiscard]] virtual any_request ask_broker() const = 0;
-  /// Takes what a broker answered, or returns the error in it. A retriable one leads to another request.
+  /// Collects the data in a broker's response, or returns the response's error. After a retriable error, the request is
+  /// sent again.
   [[nodiscard]] virtual error take(reply& answer, std::int32_t broker) = 0;
 
-  /// The brokers without an answer.
+  /// The brokers whose request failed or did not finish, sorted by id. Brokers that have left the cluster are omitted.
   [[nodiscard]] std::vector<broker_failure> failures(const error& unfinished) const;
   [[nodiscard]] bool has_items() const final { return size() > 1; }
 
  private:
   struct known_broker {
     node who;
-    /// Metadata name it no more.
+    /// The broker was missing from a later Metadata response.
     bool gone = false;
   };
 
   std::optional<std::int32_t> node_of(std::size_t item) const final;
-  /// Each broker gets a request of its own, also the one that any_node stands for.
+  /// No two items share a request.
   [[nodiscard]] std::size_t turn_of(std::size_t item) const final { return item; }
   question ask(const items& asked) final;
   void on_answer(reply& answer, const items& asked) final;
-  /// A broker that cannot be reached may be gone for good; metadata will show it.
+  /// Requests metadata again, because a broker that cannot be reached may have left the cluster.
   void forget_node(std::size_t item) final;
   void on_metadata(const protocol::metadata_response& response);
   void add(node who, error why = {});
 
   std::vector<std::int32_t> only_;
-  /// By item, without the first.
+  /// `brokers_[i]` is the broker of item `i + 1`.
   std::vector<known_broker> brokers_;
 };
 

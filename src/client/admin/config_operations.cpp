@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// describe_configs and alter_configs: a broker's own configuration is read and changed at that broker, all others
-// anywhere.
+// describe_configs and alter_configs. Requests about the configuration of one broker go to that broker. Requests about
+// all other resources go to any broker.
 #include <algorithm>
 #include <charconv>
 #include <map>
@@ -15,7 +15,8 @@ namespace {
 
 using resource_kind = config_resource::kind;
 
-/// The broker that must answer; nothing if the name is no node id.
+/// The broker that must get the request about this resource, or `any_node`. Returns nullopt if the name of a broker
+/// resource is not a node id.
 std::optional<std::int32_t> broker_of(const config_resource& resource) {
   const bool is_of_broker = resource.type == resource_kind::broker || resource.type == resource_kind::broker_logger;
   if (!is_of_broker || resource.name.empty()) return any_node;
@@ -41,7 +42,7 @@ class resource_operation : public admin_operation {
     }
   }
 
-  /// A request names a resource once, whatever number of items is about it.
+  /// The items that refer to each resource. A request lists a resource only once, even if the caller named it twice.
   using named_resources = std::map<config_resource, items>;
   [[nodiscard]] named_resources by_resource(const items& asked) const {
     named_resources out;
@@ -49,8 +50,8 @@ class resource_operation : public admin_operation {
     return out;
   }
 
-  /// Notes what the broker says about a resource. Returns the items that have their outcome with that; none if the
-  /// resource is to be asked for again.
+  /// Applies the broker's result for one resource to the items that refer to it. Returns the items that are now
+  /// complete, with or without an error; none if the resource will be retried.
   items conclude(const named_resources& asked, std::int8_t type, const std::string& name, std::int16_t code,
                  const std::optional<std::string>& message, const std::string& context) {
     const auto found = asked.find({static_cast<resource_kind>(type), name});
@@ -67,7 +68,7 @@ class resource_operation : public admin_operation {
   std::vector<config_resource> resources_;
 
  private:
-  /// A broker can be asked when metadata have said where it is.
+  /// A request can go to a specific broker only after a Metadata response has listed that broker.
   std::optional<std::int32_t> node_of(std::size_t item) const final {
     const std::int32_t node = *broker_of(resources_[item]);
     return node == any_node || brokers_.contains(node) ? std::optional(node) : std::nullopt;
@@ -153,7 +154,7 @@ class configs_alteration : public resource_operation {
   std::vector<config_result> result(const error& unfinished) { return results<config_result>(resources_, unfinished); }
 
  private:
-  /// A resource that is named several times gets all its changes, in order: a request may name it only once.
+  /// A request may list a resource only once, so all changes of the same resource are merged, in the caller's order.
   question ask(const items& asked) override {
     protocol::incremental_alter_configs_request request;
     request.validate_only = validate_only_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kafka's words for what has a configuration, and for where a value comes from.
+// Converts config resources and config sources to text.
 #include <kafka/config_admin.hpp>
 
 namespace kafka {

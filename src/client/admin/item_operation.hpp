@@ -9,7 +9,7 @@
 
 namespace kafka::client {
 
-/// A call whose items one node answers: the controller, or any broker. Derived classes define the requests and
+/// An admin call whose requests all go to the controller, or all to any broker. Derived classes define the requests and
 /// interpret the responses.
 class item_operation : public admin_operation {
  protected:
@@ -17,10 +17,11 @@ class item_operation : public admin_operation {
 
   item_operation(target where, std::size_t size);
 
-  /// Whether brokers return this error for an item if an earlier request, whose response was lost, did the work.
+  /// Whether `code` is the error that a retry gets if an earlier request has already made the change. It counts as
+  /// success if the outcome of an earlier request is unknown.
   [[nodiscard]] virtual bool shows_done(std::size_t /*item*/, broker_errc /*code*/) const { return false; }
-  /// Whether this error is the answer for an item, although producers and consumers would try again. A topic that does
-  /// not exist is one: producers may create it.
+  /// Whether this error is final for an item, although it is retriable for producers and consumers. For example, a
+  /// producer waits for an unknown topic to be created, but an admin call reports that the topic does not exist.
   [[nodiscard]] virtual bool is_answer(broker_errc code) const {
     return code == broker_errc::unknown_topic_or_partition;
   }
@@ -28,10 +29,11 @@ class item_operation : public admin_operation {
   /// The broker has done what was requested for the item.
   virtual void on_done(std::size_t item) { complete(item); }
 
-  /// Notes what the broker says about an item, after `context`. It gets its outcome unless a retry may help. Returns
-  /// whether the work is done.
+  /// Applies the broker's result for one item: completes the item, or schedules a retry if that may help. `context` is
+  /// put before `message` in the error. Returns whether the item has succeeded.
   bool conclude(std::size_t item, std::int16_t code, const std::optional<std::string>& message, std::string context);
-  /// Notes an error that concerns the whole request about these items. Returns whether there is one.
+  /// Applies the top-level error code of a response to all items in `asked`, which are retried or fail. Returns false,
+  /// and does nothing, if `code` is 0.
   bool refuse_all(const items& asked, std::int16_t code, const std::optional<std::string>& message,
                   std::string context);
   /// Whether an earlier request may have done the work although its response was lost.

@@ -46,7 +46,8 @@ void leader_operation::on_found(reply& answer, const items& wanted) {
 void leader_operation::find_leader(std::size_t item, const topic_description& topic) {
   const topic_partition& where = partitions_[item];
   const error& why = topic.failure;
-  // A topic that was just created has no partitions for a moment. That it does not exist is an answer.
+  // A new topic has no partitions for a moment, so retriable errors are retried below. The exception is
+  // unknown_topic_or_partition: the call reports at once that the topic does not exist.
   if (why && (!why.retriable() || why == broker_errc::unknown_topic_or_partition)) return complete(item, why);
   const auto reported = std::lower_bound(topic.partitions.begin(), topic.partitions.end(), where.partition,
                                          [](const auto& one, std::int32_t wanted) { return one.partition < wanted; });

@@ -12,37 +12,40 @@
 
 namespace kafka::client {
 
-/// A call about partitions that only their leaders answer. Finds the leaders, and again when they move. Derived classes
-/// define the requests and interpret the responses.
+/// An admin call whose requests must go to the leaders of partitions. It looks up the leaders, and does so again when
+/// leadership moves. Derived classes define the requests and interpret the responses.
 class leader_operation : public admin_operation {
  public:
-  /// Before the call begins: asks this broker without a look-up. The leader is looked up if that fails.
+  /// Makes the first request for the partition go to `node`, without a metadata lookup. If that request fails with a
+  /// retriable error, the leader is looked up. Call this before the operation starts.
   void assume_leader(const topic_partition& where, std::int32_t node, std::int32_t epoch) {
     leaders_[where] = {node, epoch};
   }
 
  protected:
-  /// A partition, with the items about it.
+  /// A partition, and the indexes of the items that refer to it.
   struct named_partition {
     const topic_partition& where;
     std::int32_t leader_epoch;
     const items& named;
   };
 
-  /// `partitions`: the partition of each item. Items about the same partition share a request, and an answer.
+  /// `partitions` has the partition of each item. Items with the same partition share one entry of a request, and get
+  /// the same result.
   explicit leader_operation(std::vector<topic_partition> partitions);
 
-  /// The request for partitions of one leader, which come sorted by topic.
+  /// Builds the request to one leader. `led` has that leader's partitions, sorted by topic.
   [[nodiscard]] virtual any_request ask_leader(const std::vector<named_partition>& led) = 0;
-  /// For ask_leader(): looks up an offset of each partition, for the position that the items about it want.
+  /// A helper for ask_leader() that builds a ListOffsets request. `wanted` gets the items of one partition, and returns
+  /// the position to look up for that partition.
   [[nodiscard]] protocol::list_offsets_request list_offsets(const std::vector<named_partition>& led,
                                                             bool read_committed,
                                                             const std::function<position(const items&)>& wanted) const;
-  /// Handles the response to it. Calls conclude() for each partition.
+  /// Handles the response to the request from ask_leader(). Must call conclude() for each partition in the response.
   virtual void take(reply& answer) = 0;
 
-  /// Notes what the leader says about a partition. Returns the items that have their outcome with that; none if the
-  /// partition is to be asked for again.
+  /// Applies the leader's result for one partition to the items that refer to it. Returns the items that are now
+  /// complete, with or without an error; none if the partition will be retried.
   items conclude(const topic_partition& where, std::int16_t code, const std::optional<std::string>& message,
                  const std::string& request);
   [[nodiscard]] const topic_partition& partition(std::size_t item) const { return partitions_[item]; }

@@ -77,7 +77,8 @@ error admin_operation::outcome(std::size_t item, const error& unfinished) const 
   const progress& one = entries_[item];
   if (one.succeeded) return {};
   error why = one.now == stage::done ? one.failure : unfinished;
-  // Each item has a cause of its own.
+  // If the call timed out, report this item's own last error as the cause, because items may be stuck for different
+  // reasons.
   if (one.now != stage::done && unfinished == client_errc::timed_out && one.failure)
     why = {client_errc::timed_out, one.failure.message()};
   const topic_partition* const where = partition_of(item);
@@ -168,7 +169,8 @@ void admin_operation::on_failure(const reply& answer, const items& about, bool l
       for (const std::size_t item : about) go_on(item);
       return;
     }
-    // Perhaps a single item cannot be encoded. Halves find it.
+    // A single item may be the reason why the request cannot be encoded. Split the request in halves until that item is
+    // alone, so that the other items do not fail with it.
     if (why == client_errc::value_not_encodable && about.size() > 1) {
       for (const std::size_t item : about) {
         entries_[item].together = (about.size() + 1) / 2;
@@ -178,6 +180,8 @@ void admin_operation::on_failure(const reply& answer, const items& about, bool l
     }
   }
   const bool may_be_done = !looks_up && answer.outcome != write_outcome::not_written;
+  // If the request may have taken effect, the operation must learn of that even when the error is final, and it may
+  // forbid a retry. So on_unknown_outcome() is called before retriable() is tested.
   const bool again = !(may_be_done && !on_unknown_outcome(about)) && why.retriable();
   for (const std::size_t item : about) {
     if (!is_open(item)) continue;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// describe_producers and abort_transactions: the leaders of partitions know the producers that write to them.
+// describe_producers and abort_transactions. Both go to partition leaders, which keep the state of the producers.
 #include <algorithm>
 
 #include "client/admin/leader_operation.hpp"
@@ -82,7 +82,8 @@ class transactions_abortion : public leader_operation {
       auto& marker = request.markers.emplace_back();
       marker.producer_id = one.producer_id;
       marker.producer_epoch = static_cast<std::int16_t>(one.epoch);
-      // The transaction may be the producer's first here; then no coordinator has ended one yet.
+      // The coordinator epoch is -1 if no coordinator has written a marker for this producer to the partition yet, as
+      // during the producer's first transaction.
       marker.coordinator_epoch = std::max(0, one.coordinator_epoch);
       marker.topics.push_back({where.topic, {where.partition}, {}});
     }

@@ -12,13 +12,14 @@ namespace kafka::client {
 
 namespace {
 
-/// The first item finds the leaders of the topics. Each leader then becomes an item and must respond itself, because a
-/// bootstrap server may advertise addresses that this client cannot reach. If one does not, the leaders are looked up
-/// again.
+/// Item 0 looks up the leaders of the topics. Each leader then becomes an item and must respond to a request of its
+/// own, because a bootstrap server may advertise addresses that this client cannot reach. If a leader does not respond,
+/// the leaders are looked up again.
 class readiness_check : public admin_operation {
  public:
   explicit readiness_check(std::vector<std::string> topics) : admin_operation(1), topics_(std::move(topics)) {
-    // A request that times out closes its connection, which must not be the one on which sends wait for metadata.
+    // Use separate connections. A request that times out closes its connection, and that must not affect the Metadata
+    // requests for which the producer's records wait.
     use_lane(lane::calls);
     for (const std::string& name : topics_) {
       if (error bad = check_name("topic", name)) complete(0, std::move(bad));
@@ -33,7 +34,7 @@ class readiness_check : public admin_operation {
       }
     }
     if (out != client_errc::timed_out || !problem_) return out;
-    // A later request without a response must not hide what the last response said.
+    // Report the problem from the last Metadata response, even if a later request timed out without any response.
     return {client_errc::timed_out, problem_.message() + (has_asked_again_ ? "; then " + out.cause() : "")};
   }
 
@@ -73,7 +74,7 @@ class readiness_check : public admin_operation {
       } else if (targets_[item].is_current) {
         go_on(item);
       } else {
-        targets_[item].node = any_node;  // it needs a new item if it becomes a leader again
+        targets_[item].node = any_node;  // the broker gets a new item if it becomes a leader again
         complete(item);
       }
     }
@@ -85,7 +86,8 @@ class readiness_check : public admin_operation {
     }
   }
 
-  /// Returns why the response does not name a leader for each partition. A refused topic comes before other reasons.
+  /// Adds the partition leaders to `leaders`. Returns an error unless every partition of every topic has a leader. An
+  /// unauthorized or invalid topic takes precedence over errors that may be temporary.
   error find_leaders(const protocol::metadata_response& response, const std::string& broker,
                      std::set<std::int32_t>& leaders) const {
     const std::string request = "Metadata to " + broker;
@@ -111,8 +113,8 @@ class readiness_check : public admin_operation {
   }
 
   std::vector<std::string> topics_;
-  std::vector<target> targets_{target()};  // by item
-  /// What the last lookup found to be wrong.
+  std::vector<target> targets_{target()};  // indexed by item
+  /// The error that find_leaders() found in the last Metadata response, if any.
   error problem_;
   bool has_asked_again_ = false;
 };

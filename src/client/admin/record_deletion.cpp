@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// delete_records: asks each partition's leader to raise the start of the log. Where all records are to go, it asks for
-// the end first: a request that is repeated must not delete what was written since.
+// delete_records makes each partition's leader advance the log start offset. To delete all records of a partition, it
+// looks up the end offset first and sends that offset, so that a retry does not delete records that were written since.
 #include <algorithm>
 #include <cstdint>
 #include <map>
@@ -33,7 +33,7 @@ class record_deletion : public leader_operation {
   }
 
  private:
-  /// What consumers could read when the call began.
+  /// The high watermark of a partition when the call began. A repeated lookup can only lower `offset`.
   struct log_end {
     std::int64_t offset = INT64_MAX;
     bool is_known = false;
@@ -59,7 +59,8 @@ class record_deletion : public leader_operation {
     return remote(std::move(request));
   }
 
-  /// Named twice, the higher offset covers the other, and the end covers all.
+  /// The offset before which records are deleted. If the caller named the partition several times, this is the highest
+  /// of the offsets, or the end offset if any item requests all records.
   [[nodiscard]] std::int64_t highest(const topic_partition& where, const items& named) const {
     if (const auto end = ends_.find(where); end != ends_.end()) return end->second.offset;
     std::int64_t offset = 0;
@@ -80,7 +81,8 @@ class record_deletion : public leader_operation {
     }
   }
 
-  /// A new leader may not know yet how far the log had come, or has lost the end of it.
+  /// After offset_out_of_range, looks up the end offset again and retries, if all records are to be deleted. A new
+  /// leader's high watermark may lag behind that of the old leader, or its log may have been truncated.
   void ask_again(const topic_partition& where, const items& refused) {
     const auto end = ends_.find(where);
     if (end == ends_.end()) return;
@@ -109,7 +111,7 @@ class record_deletion : public leader_operation {
 
   std::vector<records_before> wanted_;
   std::vector<std::int64_t> oldest_;
-  /// Of the partitions whose records are all to be deleted.
+  /// The end offsets of the partitions in which all records are to be deleted.
   std::map<topic_partition, log_end> ends_;
 };
 

@@ -11,7 +11,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A call about partitions, each of which a request may name once.
+/// A call to the controller with one item per partition. A request may list a partition only once, so a duplicate fails
+/// with invalid_argument.
 class partition_operation : public item_operation {
  public:
   explicit partition_operation(std::vector<topic_partition> partitions)
@@ -71,7 +72,7 @@ class leader_election : public partition_operation {
   }
 
   bool shows_done(std::size_t, broker_errc code) const override { return code == broker_errc::election_not_needed; }
-  /// Whether an election can succeed later, only the user can know.
+  /// Failed elections are reported and not retried, because only the user can know whether a later one could succeed.
   bool is_answer(broker_errc code) const override {
     return item_operation::is_answer(code) || code == broker_errc::election_not_needed ||
            code == broker_errc::preferred_leader_not_available || code == broker_errc::eligible_leaders_not_available;
@@ -80,7 +81,8 @@ class leader_election : public partition_operation {
   election kind_;
 };
 
-/// An election wherever one is needed. The response names the partitions.
+/// elect_leaders without a list of partitions: the controller holds an election for every partition that needs one, and
+/// lists those partitions in its response.
 class general_election : public item_operation {
  public:
   explicit general_election(election kind) : item_operation(target::controller, 1), kind_(kind) {}

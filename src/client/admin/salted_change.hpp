@@ -8,7 +8,7 @@
 
 namespace kafka::client {
 
-/// A change with what brokers store of the password.
+/// A change of a SCRAM credential, with the salt and the salted password that are sent instead of the password.
 struct salted_change {
   scram_change change;
   std::string salt;
@@ -17,7 +17,7 @@ struct salted_change {
   error failure;
 };
 
-/// What admin_calls::alter_scram_users does once the passwords are salted.
+/// The second half of admin_calls::alter_scram_users: prepares the call after the passwords have been salted.
 [[nodiscard]] admin_call<std::vector<user_result>> alter_scram_users(std::vector<salted_change> changes);
 
 }  // namespace kafka::client

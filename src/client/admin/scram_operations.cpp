@@ -87,7 +87,8 @@ class scram_users_alteration : public item_operation {
   }
 
  private:
-  /// Brokers take one change of a user at a time. The others follow in the next request.
+  /// Brokers accept only one change per user in a request, so an item waits until the previous change of the same user
+  /// is complete.
   bool waits(std::size_t item) const override { return before_[item] != item && is_open(before_[item]); }
 
   question ask(const items& asked) override {
@@ -127,7 +128,7 @@ class scram_users_alteration : public item_operation {
   }
 
   std::vector<salted_change> changes_;
-  /// By item: the last change of the same user before it, or itself if there is none.
+  /// For each item, the index of the previous item with the same user, or the item's own index if there is none.
   std::vector<std::size_t> before_;
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The start offsets of share groups. Their group coordinators answer, not the share coordinators.
+// Lists, alters and deletes the start offsets of share groups. The requests go to the group coordinator, not to the
+// share coordinators.
 #include "protocol/messages/share_offsets.hpp"
 
 #include <algorithm>
@@ -32,7 +33,8 @@ class share_offset_lookup : public coordinated_operation {
   std::vector<share_group_offsets> result(const error& unfinished) {
     std::vector<share_group_offsets> out;
     for (std::size_t item = 0; item < size(); ++item) {
-      // What is known counts although some partitions have only an error so far.
+      // If the call ends while some partitions are still being retried, return the last response, with its errors per
+      // partition, instead of failing the whole group.
       error failure = is_open(item) && !found_[item].empty() ? error() : outcome(item, unfinished);
       out.push_back({group(item), std::move(found_[item]), std::move(failure)});
     }
@@ -72,7 +74,8 @@ class share_offset_lookup : public coordinated_operation {
   std::vector<std::vector<share_offset>> found_;
 };
 
-/// Changes parts of one group, each with an outcome under its name.
+/// Changes the offsets of one share group. The group is the only item; the results of its partitions or topics are kept
+/// separately, by name.
 class share_group_change : public coordinated_operation {
  protected:
   explicit share_group_change(std::string group) : coordinated_operation({std::move(group)}) { refuse_nameless(); }
@@ -190,7 +193,8 @@ class share_offset_deletion : public share_group_change {
 
   std::vector<std::string> topics_;
   std::map<std::string, uuid> ids_;
-  /// The response to an earlier request was lost.
+  /// An earlier request may have deleted the offsets, but its response was lost. unknown_topic_or_partition then counts
+  /// as success.
   bool may_be_gone_ = false;
 };
 

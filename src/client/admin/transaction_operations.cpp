@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// list_transactions, describe_transactions, fence_producers: coordinators know the transactional ids.
+// list_transactions, describe_transactions and fence_producers. The transaction coordinators serve these calls.
 #include <algorithm>
 #include <map>
 
@@ -94,7 +94,8 @@ class transactions_description : public coordinated_operation {
   std::vector<transaction_description> reported_;
 };
 
-/// A producer that starts under the same id shuts out the one before. Each request is about one id.
+/// Fences the current producer of each transactional id by sending InitProducerId, as a new producer with that id
+/// would. Each request has one id.
 class producers_fencing : public coordinated_operation {
  public:
   explicit producers_fencing(const std::vector<std::string>& ids)
