@@ -12,7 +12,7 @@ namespace kafka::client {
 
 namespace {
 
-/// Event Hubs of the public cloud, and of those of China, the government of the United States, and Germany.
+/// The domains of Azure Event Hubs in the public cloud and in the clouds for China, the US government and Germany.
 constexpr std::array<std::string_view, 4> event_hubs_domains = {
     ".servicebus.windows.net", ".servicebus.chinacloudapi.cn", ".servicebus.usgovcloudapi.net",
     ".servicebus.cloudapi.de"};
@@ -53,7 +53,8 @@ error parse_server(std::string_view part, node& out) {
 
 error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
   out.clear();
-  // Checked before the commas, because a password may contain one. It is not repeated.
+  // Check for credentials before splitting the list, because a password may contain a comma. The error does not quote
+  // the text, so that no password appears in a log.
   if (text.find('@') != std::string_view::npos) {
     return {client_errc::invalid_config,
             "bootstrap.servers: contains a user name before an @; it must be host:port, with the credentials in "
@@ -80,7 +81,7 @@ bool names_event_hubs(std::string_view servers) {
   for (const std::string_view domain : event_hubs_domains) {
     for (std::size_t at = lower.find(domain); at != std::string::npos; at = lower.find(domain, at + 1)) {
       std::size_t end = at + domain.size();
-      if (end < lower.size() && lower[end] == '.') ++end;  // an absolute name
+      if (end < lower.size() && lower[end] == '.') ++end;  // the trailing dot of a fully qualified name
       if (end == lower.size() || lower[end] == ':' || lower[end] == ',') return true;
     }
   }

@@ -14,8 +14,8 @@ namespace kafka::client {
 /// is wrong.
 [[nodiscard]] error parse_bootstrap_servers(std::string_view text, std::vector<node>& out);
 
-/// Whether one of these entries, `host` or `host:port` separated by commas, is a namespace of Azure Event Hubs, in any
-/// of Microsoft's clouds.
+/// Whether any entry of `servers` is an Azure Event Hubs namespace, in any of Microsoft's clouds. The entries are
+/// `host` or `host:port`, separated by commas.
 [[nodiscard]] bool names_event_hubs(std::string_view servers);
 
 }  // namespace kafka::client

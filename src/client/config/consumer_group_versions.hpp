@@ -13,8 +13,8 @@ struct needed_version {
   std::int16_t version;
 };
 
-/// What a member needs with the consumer protocol (KIP-848). Brokers that have the protocol have all of it, but
-/// api.max.versions may rule some out.
+/// The minimum API versions that a group member needs for the consumer protocol (KIP-848). A broker that supports the
+/// protocol has all of these versions, but api.max.versions may exclude some.
 inline constexpr std::array<needed_version, 3> consumer_group_versions{{
     {api_key::consumer_group_heartbeat, 0},
     {api_key::metadata, 12},      // to look up the ids of assigned topics

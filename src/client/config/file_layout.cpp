@@ -13,7 +13,8 @@
 namespace kafka::client {
 namespace {
 
-/// The name in a line such as `[default]`, in lower case; empty for any other property.
+/// If the property is really a section header such as `[default]`, returns the section's name in lower case. Otherwise
+/// returns an empty string.
 std::string section_of(const property& each) {
   std::string text = each.key;
   if (!each.value.empty()) text += ' ' + each.value;
@@ -22,10 +23,10 @@ std::string section_of(const property& each) {
   return to_lower(text.substr(1, end - 1));
 }
 
-/// What Kafka Streams and Kafka Connect put before settings for one kind of client.
+/// A prefix, such as `consumer.`, with which Kafka Streams and Kafka Connect address a setting to one kind of client.
 struct client_prefix {
   std::string_view text;
-  /// Empty: a client that only Streams has.
+  /// The kind of client. Empty for the restore consumer and the global consumer, which only Kafka Streams has.
   std::string_view client;
   int rank = 0;
 };
@@ -38,10 +39,11 @@ constexpr std::array<client_prefix, 9> client_prefixes{{{"consumer.override.", "
                                                         {"consumer.", "consumer", 1},
                                                         {"producer.", "producer", 1},
                                                         {"admin.", "admin", 1}}};
-/// Above the rank of every prefix.
+/// The rank of the client's own section, such as `[consumer]`. Its properties override those in `[default]`, whatever
+/// prefix they have.
 constexpr int section_rank = 4;
 
-/// Sorts a property under one of Kafka's own names, which may have such a prefix.
+/// Passes a property to `sorter`. Its key is a plain Kafka name, which may begin with one of the `client_prefixes`.
 void sort_plain(std::string_view client, property one, int rank, layout_sorter& sorter) {
   const auto prefix = std::find_if(client_prefixes.begin(), client_prefixes.end(), [&](const client_prefix& each) {
     return one.key.starts_with(each.text) && known_name(one.key) != one.key;
@@ -70,7 +72,7 @@ error sort_sections(std::string_view client, std::vector<property> properties, l
   for (property& each : properties) {
     if (std::string name = section_of(each); !name.empty()) {
       section = std::move(name);
-    } else if (has_default && each.key.starts_with(';')) {  // a comment
+    } else if (has_default && each.key.starts_with(';')) {  // in an INI file, a semicolon begins a comment
     } else if (section == "default" || section == client) {
       sort_plain(client, std::move(each), section == client ? section_rank : 0, sorter);
     } else {
@@ -80,7 +82,7 @@ error sort_sections(std::string_view client, std::vector<property> properties, l
   return {};
 }
 
-/// The lines that Spring Boot takes as marks between two documents.
+/// The numbers of the lines (`#---` or `!---`) that separate the documents of a Spring Boot properties file.
 std::vector<std::size_t> document_starts(std::string_view text) {
   std::vector<std::size_t> starts;
   for (std::size_t line = 1; !text.empty(); ++line) {
@@ -92,7 +94,8 @@ std::vector<std::size_t> document_starts(std::string_view text) {
   return starts;
 }
 
-/// Takes one line off `text`, without white space at its end. `indent` is its indentation.
+/// Removes the first line from `text` and returns it without indentation and trailing white space. Sets `indent` to the
+/// number of leading spaces.
 std::string_view take_line(std::string_view& text, std::size_t& indent) noexcept {
   std::string_view line = text.substr(0, text.find('\n'));
   text.remove_prefix(std::min(line.size() + 1, text.size()));
@@ -104,7 +107,7 @@ std::string_view take_line(std::string_view& text, std::size_t& indent) noexcept
 }  // namespace
 
 bool looks_like_yaml(std::string_view text) noexcept {
-  bool opens = false;  // whether the last line is a name without a value
+  bool opens = false;  // whether the previous line is a name without a value
   std::size_t outer = 0;
   while (!text.empty()) {
     std::size_t indent = 0;
@@ -130,7 +133,8 @@ error read_layout(std::string_view client, std::string_view text, std::vector<pr
   } else if (error failure = sort_sections(client, std::move(properties), sorter)) {
     return failure;
   }
-  // There, values may refer to variables anywhere.
+  // Spring Boot and Quarkus allow references to variables inside a longer value. Such references are only replaced if
+  // their providers are declared.
   if (is_of_application && !sorter.has("config.providers"))
     sorter.take({.key = "config.providers", .value = "env,file,directory"}, 0);
   content = sorter.finish();

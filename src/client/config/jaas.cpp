@@ -25,10 +25,10 @@ bool is_word_character(char one) noexcept {
          std::string_view(".-_$").find(one) != std::string_view::npos;
 }
 
-/// Pages and documents have it where a space belongs.
+/// U+00A0 in UTF-8. Text that was copied from a web page or a document often has this character in place of a space.
 constexpr std::string_view no_break_space = "\xC2\xA0";
 
-/// Whether the text begins with a quotation mark as documents have it, such as U+201C.
+/// Whether the text begins with a typographic quotation mark (U+2018 to U+201F), as word processors insert them.
 bool begins_with_typographic_quote(std::string_view text) noexcept {
   return text.size() > 2 && text.starts_with("\xE2\x80") && text[2] >= '\x98' && text[2] <= '\x9F';
 }
@@ -111,7 +111,7 @@ class jaas_scanner {
     return false;
   }
 
-  /// Reads a character such as `\101`, up to `\377`; stops at its last digit.
+  /// Appends the character of an octal escape such as `\101`, up to `\377`. Leaves `at_` on the escape's last digit.
   void put_octal(secret_text& out) {
     const std::size_t digits = text_[at_] <= '3' ? 3 : 2;
     unsigned value = 0;
@@ -167,7 +167,8 @@ error fault(const jaas_scanner& scanner, jaas_token instead, std::string_view ex
   return {client_errc::invalid_config, why + " at character " + std::to_string(scanner.position())};
 }
 
-/// The settings that can also stand in sasl.jaas.config, with the names of the options there.
+/// A setting that can also be given in sasl.jaas.config. `key` is the name of the property, and `option` its name in
+/// sasl.jaas.config.
 struct shared_setting {
   std::string_view key;
   std::string_view option;
@@ -189,7 +190,7 @@ constexpr std::array shared_settings{
     shared_setting{"sasl.kerberos.keytab", "keyTab", &security_config::kerberos_keytab},
 };
 
-/// The login module of Kafka's own for a mechanism; empty if there is none.
+/// The class name of the Java login module for a SASL mechanism, or an empty string if Kafka's Java client has none.
 std::string_view module_of(std::string_view mechanism) noexcept {
   if (mechanism == "PLAIN") return "org.apache.kafka.common.security.plain.PlainLoginModule";
   if (mechanism == "GSSAPI") return kerberos_module;

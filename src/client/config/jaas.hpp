@@ -15,23 +15,24 @@ namespace kafka::client {
 
 inline constexpr std::string_view kerberos_module = "com.sun.security.auth.module.Krb5LoginModule";
 
-/// A login module and its options. Those of Strimzi's OAuth library (`oauth.client.id`) have the names of Kafka's own
-/// (`clientId`) if there are such.
+/// A login module and its options. Options of Strimzi's OAuth library are stored under Kafka's name for the same
+/// option, if there is one: `oauth.client.id` becomes `clientId`.
 struct jaas_entry {
   std::string module;
   std::map<std::string, secret, std::less<>> options;
 };
 
-/// Accepts what Kafka's own parser accepts, except values that begin with a typographic quote, and also no-break spaces
-/// and unquoted values that begin with a digit. Errors (invalid_config) say what is wrong and where, but never quote
-/// the text, which may be a password.
+/// Accepts the same syntax as Kafka's own parser, with these differences: it rejects values that begin with a
+/// typographic quote, and it accepts no-break spaces and unquoted values that begin with a digit. Errors
+/// (invalid_config) say what is wrong and where, but never quote the text, which may contain a password.
 [[nodiscard]] error parse_jaas(std::string_view text, jaas_entry& out);
 
 /// Whether the SASL mechanism is GSSAPI. It is Java's default, so Kerberos settings select it if no mechanism is set.
 [[nodiscard]] bool uses_kerberos(const security_config& config);
 
-/// Removes from `config` what contradicts a property that is set next: the same value in sasl.jaas.config, or the
-/// values that a new sasl.jaas.config has.
+/// Prepares `config` for the property `key`, which the caller is about to set, by removing what would conflict with it.
+/// For sasl.jaas.config, clears the settings that the new text also contains. For any other key, removes the equivalent
+/// option from sasl.jaas.config. For sasl.mechanism, switches to Kafka's login module for that mechanism, if any.
 void yield_login(security_config& config, std::string_view key, std::string_view value);
 
 }  // namespace kafka::client

@@ -18,13 +18,15 @@ std::string row_key_of(const std::string& name) {
   return alias ? std::string(alias->key) : name;
 }
 
-/// The keys that a name may stand for: its own, or else the nearest one and those that follow a mistyped prefix.
+/// The configuration keys that `name` may stand for. A known name has one key. For an unknown name, returns the most
+/// similar key, and the keys that remain after removing prefixes that resemble `consumer.`, `properties.` and the like.
 std::vector<std::string> keys_meant_by(std::string_view name) {
   if (const std::string known = known_name(name); !known.empty()) return {row_key_of(known)};
   std::string dotted(name);
   std::replace(dotted.begin(), dotted.end(), '-', '.');
   std::vector<std::string> keys{row_key_of(std::string(nearest_name(dotted, all_config_keys())))};
-  // Not after any prefix: plug-ins have clients of their own, as in `my.interceptor.security.protocol`.
+  // Only prefixes that resemble these words are removed. Any other prefix may belong to a plug-in with a client of its
+  // own, as in `my.interceptor.security.protocol`.
   const std::vector<std::string_view> prefix_words{"admin",    "consumer",   "override",
                                                    "producer", "properties", "property"};
   constexpr int words_max = 3;
@@ -114,7 +116,8 @@ file_content layout_sorter::finish() {
   for (ranked& each : taken_) {
     if (each.rank == highest[row_key_of(each.what.key)]) content.properties.push_back(std::move(each.what));
   }
-  // Who has servers of its own may well have another protocol, too.
+  // A section, channel or kind of client with its own bootstrap.servers may connect to another cluster, so its
+  // security.protocol is no hint about this client.
   const auto has_servers = [this](const left_out& one) {
     return !one.owner.empty() && std::any_of(left_.begin(), left_.end(), [&](const left_out& each) {
       return each.owner == one.owner && letters_of(each.what.key).ends_with("bootstrapservers");

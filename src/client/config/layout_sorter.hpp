@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the readers of all layouts of files share.
+// Code shared by the readers of all file layouts: plain properties, INI sections, Spring Boot and Quarkus.
 #pragma once
 
 #include <map>
@@ -17,31 +17,36 @@ namespace kafka::client {
 
 constexpr std::string_view servers_key = "bootstrap.servers";
 
-/// Takes the properties of a file one by one, and puts those for the client in order.
+/// Collects the properties of a file one by one, and decides which of the client's properties take precedence.
 class layout_sorter {
  public:
   /// `skipped`: lines for which take() and refuse() do nothing.
   explicit layout_sorter(std::set<std::size_t> skipped) : skipped_(std::move(skipped)) {}
 
-  /// Adds the property to file_content::optional_lines, unless it is for this client and `name`, its key without the
-  /// layout's prefix, is, resembles or ends with a setting of TLS or SASL, or with the servers that a login is meant
-  /// for. `rank`: as for take().
+  /// Adds the property's line to file_content::optional_lines, so that an error in it only causes a warning. There are
+  /// two exceptions for a property of this client: TLS and SASL settings, and bootstrap.servers if the file has
+  /// credentials for those servers. Misspelled names of these settings count too. `name` is the key without the
+  /// layout's prefix, and `rank` is as for take().
   void mark_optional(const property& one, std::string_view name, bool is_for_client, int rank);
-  /// A property for this client. Its key is Kafka's. One of a higher rank replaces those of lower ranks, under any of
-  /// its names. Ranks up to 0 are for all clients and profiles.
+  /// Adds a property that applies to this client. Its key must be a Kafka name, without a prefix. It overrides
+  /// properties of a lower `rank` for the same setting, including aliases. Ranks up to 0 are for properties that apply
+  /// to all clients and profiles.
   void take(property one, int rank);
-  /// A property for somebody else, with the key as the file has it. `owner` names whom. It is empty if that is the same
-  /// application at another time, as with profiles.
+  /// Records a property that does not apply to this client, with the key as it is written in the file. `owner` is the
+  /// section, prefix, channel or kind of client that the property is for. It is empty for the application's own
+  /// properties and those of inactive profiles.
   void leave(property one, std::string owner);
-  /// A name that nobody knows. `shown` is the name in the error; `searched`, its part that may be misspelled.
+  /// Reports an unknown property name as a mistake. The error contains `shown`, and suggests a known name that is
+  /// similar to `searched`.
   void refuse_name(const property& one, std::string_view shown, std::string_view searched);
+  /// Reports a mistake in the property's line.
   void refuse(const property& one, std::string cause);
   /// Like refuse(), but the file still loads, with a warning.
   void skip(const property& one, std::string cause);
 
-  /// Whether something for the client sets this key.
+  /// Whether take() has added a property with this key or one of its aliases.
   [[nodiscard]] bool has(std::string_view key) const;
-  /// Its value so far, or an empty text.
+  /// The value with the highest rank that take() has added for this key so far, or an empty string.
   [[nodiscard]] std::string value_of(std::string_view key) const;
   [[nodiscard]] file_content finish();
 
@@ -55,11 +60,11 @@ class layout_sorter {
     std::string owner;
   };
 
-  /// Whether a login would go to servers that it was not written for if the servers of this rank were skipped.
+  /// Whether skipping the bootstrap.servers of this rank would send credentials to servers that they are not meant for.
   [[nodiscard]] bool has_login_for_servers(int rank) const;
 
   std::set<std::size_t> skipped_;
-  /// By line: the optional properties that choose this client's servers.
+  /// The rank of each optional property that sets this client's bootstrap.servers, by line number.
   std::map<std::size_t, int> servers_ranks_;
   std::set<std::size_t> optional_;
   std::vector<ranked> taken_;
@@ -72,25 +77,27 @@ class layout_sorter {
 
 /// Whether the name, in any spelling, is that of a setting of TLS or SASL.
 [[nodiscard]] bool concerns_security(std::string_view name);
-/// Whether the key is such a name, or selects the servers.
+/// Whether the key is a TLS or SASL setting, or bootstrap.servers or its alias.
 [[nodiscard]] bool is_of_connection(const std::string& key);
 
 /// Whether the property has credentials, or makes the client use them.
 [[nodiscard]] bool is_of_login(const property& one);
 
-/// Whether the key names one client, so that each client of an application has its own value: its id, or its group.
+/// Whether the key identifies a client or its group, such as client.id or group.id. The clients of one application
+/// usually have different values for such a key.
 [[nodiscard]] bool names_one_client(std::string_view key) noexcept;
 
-/// Whether only the running application knows the value, such as `${random.uuid}`. The value is the result of
-/// replace_placeholders.
+/// Whether the value refers to something that only the running application knows, such as `${random.uuid}`. `value`
+/// must be a result of replace_placeholders.
 [[nodiscard]] bool is_made_at_start(std::string_view value) noexcept;
 
-/// Spring Boot. `starts`: the lines at which documents behind the first one begin.
+/// Passes the properties of a Spring Boot file to `sorter`. `starts` has the line numbers of the separators between the
+/// file's documents.
 void read_spring(std::string_view client, const std::vector<std::size_t>& starts, std::vector<property> properties,
                  layout_sorter& sorter);
 [[nodiscard]] bool is_of_spring(std::string_view key) noexcept;
 
-/// Quarkus, with the channels of its messaging.
+/// Passes the properties of a Quarkus file to `sorter`, including those of its messaging channels.
 void read_quarkus(std::string_view client, const std::vector<property>& winning, std::vector<property> properties,
                   layout_sorter& sorter);
 [[nodiscard]] bool is_of_quarkus(const std::vector<property>& properties);

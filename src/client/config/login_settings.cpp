@@ -74,7 +74,8 @@ bool fits(login_module module, std::string_view mechanism) noexcept {
   return module == login_module::scram ? mechanism.starts_with("SCRAM-") : mechanism == mechanisms_of(module);
 }
 
-/// Programs that issue a cloud's tokens on this machine are documented as localhost:14293, without a scheme.
+/// Also accepts a loopback address without a scheme, because the documentation of local token servers for cloud
+/// services gives their address as `localhost:14293`.
 std::optional<http_url> parse_token_url(const std::string& address) {
   if (address.find("://") != std::string::npos) return parse_http_url(address);
   const auto local = parse_http_url("http://" + address);
@@ -122,7 +123,8 @@ class login_reader {
     if (const auto found = options_.find(option); found != options_.end()) member = Text(found->second.reveal());
   }
 
-  /// The one value of a setting and an option. Either of them may be missing.
+  /// Sets `out` to the value of a property (`setting`) or of the equivalent `option` in sasl.jaas.config. Either may be
+  /// missing. Returns an error if both are set and differ.
   template <class Text>
   error merge(std::string_view property, const Text& setting, std::string_view option, Text& out) const {
     out = setting;
@@ -199,7 +201,7 @@ class login_reader {
     return {};
   }
 
-  /// Amazon MSK takes the same signature as a token of OAUTHBEARER, too.
+  /// AWS_MSK_IAM is implemented with OAUTHBEARER, because Amazon MSK also accepts the IAM signature as a bearer token.
   error read_aws(login_settings& out) const {
     aws_access access;
     take("awsProfileName", access.login.profile);
@@ -338,7 +340,7 @@ class login_reader {
 error check_login_setting(const security_config& config, std::string_view key) {
   if (key == "sasl.mechanism" && !config.mechanism.empty()) {
     const error why = net::check_mechanism(config.mechanism);
-    // The setting is right where another build reads the same file.
+    // A mechanism that this build lacks is no error here, because a build that has it may read the same file.
     return why == client_errc::unsupported_feature ? error() : why.with_context("sasl.mechanism");
   }
   jaas_entry ignored;

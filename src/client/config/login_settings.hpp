@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The login settings of a configuration, from all properties that can hold them, checked before anything is sent. Pure.
+// Collects a configuration's SASL settings from all properties that can hold them, and checks them before anything is
+// sent. Does no I/O.
 #pragma once
 
 #include <map>
@@ -26,23 +27,23 @@ struct token_endpoint {
   security_config tls = {};
 };
 
-/// A file with a token, which somebody else keeps up to date.
+/// A file with an OAuth token, which another program keeps up to date.
 struct token_file {
   std::string path = {};
   std::map<std::string, std::string> extensions = {};
 };
 
-/// The login to Amazon MSK with access keys of AWS.
+/// The settings for authenticating to Amazon MSK with AWS access keys.
 struct aws_access {
   net::aws_login_settings login = {};
-  /// The TLS settings for the service that hands out keys of roles.
+  /// The TLS settings for AWS STS, which issues temporary keys for IAM roles.
   security_config tls = {};
 };
 
 /// Where the tickets for GSSAPI come from.
 struct kerberos_settings {
   std::string service = "kafka";
-  /// Empty: that of the keytab or the cache.
+  /// If empty, the principal is taken from the keytab or the ticket cache.
   std::string principal = {};
   /// The path of a keytab; empty: none.
   std::string keytab = {};
@@ -53,24 +54,25 @@ struct kerberos_settings {
 };
 
 struct login_settings {
-  /// Empty: the client does not log in to brokers, and nothing else is set. OAUTHBEARER for AWS_MSK_IAM.
+  /// The SASL mechanism; OAUTHBEARER if the configuration says AWS_MSK_IAM. If it is empty, the client does not use
+  /// SASL, and no other member is set.
   std::string mechanism = {};
-  /// Both are empty if the user's credentials_provider is set.
+  /// For PLAIN and SCRAM, `username` and `password` are empty if the user's credentials_provider is set.
   std::string username = {};
   secret password = {};
-  /// One of these with OAUTHBEARER, unless the user's own token provider is set.
+  /// With sasl.mechanism=OAUTHBEARER, either `endpoint` or `file` is set, unless the user has set a token_provider.
   std::optional<token_endpoint> endpoint = {};
   std::optional<token_file> file = {};
-  /// With AWS_MSK_IAM.
+  /// Set if sasl.mechanism is AWS_MSK_IAM.
   std::optional<aws_access> aws = {};
-  /// With GSSAPI.
+  /// Set if the mechanism is GSSAPI.
   std::optional<kerberos_settings> kerberos = {};
   /// A warning to log once; empty: none.
   std::string warning = {};
 };
 
-/// Whether any build of this client can use one setting, whatever the others are: sasl.mechanism or sasl.jaas.config;
-/// all others can be used. Errors: invalid_config, as below.
+/// Checks the single setting `key`, independently of all other settings and of build options. Only sasl.mechanism and
+/// sasl.jaas.config are checked; any other key passes. Errors: invalid_config, naming the property.
 [[nodiscard]] error check_login_setting(const security_config& config, std::string_view key);
 
 /// Errors: invalid_config, naming the property and what to do; unsupported_feature, naming the build option.

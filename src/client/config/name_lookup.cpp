@@ -46,7 +46,8 @@ std::string with_dots(std::string_view name) {
   return dotted;
 }
 
-/// All names but those of which only the beginning is known.
+/// An index of the known property names by letters_of(). Patterns that end with `*` are not in the index, but has()
+/// matches them too.
 struct known_names {
   known_names() {
     std::vector<std::string_view> names = all_config_keys();

@@ -10,11 +10,11 @@
 namespace kafka::client {
 namespace {
 
-/// A value that needs more replacements has a circle, or references that multiply.
+/// These constants limit the work for one value, whose references may be circular or may expand exponentially.
 constexpr int replacements_max = 1024;
 constexpr int reference_depth_max = 64;
 
-/// Where `one` stands in `text` outside of inner references; npos: nowhere.
+/// The position of the first character `one` in `text` that is not inside a nested `${...}`, or npos.
 std::size_t find_outside(std::string_view text, char one) noexcept {
   std::size_t depth = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -25,7 +25,8 @@ std::size_t find_outside(std::string_view text, char one) noexcept {
   return std::string_view::npos;
 }
 
-/// The environment variable that `name` means: itself, or MY_NAME for my.name. Empty: none is set.
+/// The name of the environment variable for `name`: `name` itself, or else its upper-case form (MY_NAME for my.name).
+/// Returns an empty string if neither variable is set.
 std::string variable_of(const std::string& name) {
   if (std::getenv(name.c_str())) return name;
   std::string upper;
@@ -35,7 +36,7 @@ std::string variable_of(const std::string& name) {
 
 std::string replace_all_in(std::string_view value, const application_values& properties, int depth, int& left);
 
-/// What stands for `${inside}`.
+/// The text that replaces `${inside}`. `left` is the number of replacements that are still allowed.
 std::string replacement_of(std::string_view inside, const application_values& properties, int depth, int& left) {
   const std::size_t colon = std::min(find_outside(inside, ':'), inside.size());
   const std::string name(inside.substr(0, colon));

@@ -13,9 +13,9 @@ namespace kafka::client {
 using application_values = std::map<std::string, std::string, std::less<>>;
 
 /// Replaces each `${NAME}` and `${NAME:default}` by the environment variable NAME, by the property NAME of the file, or
-/// by the default, in this order. A default may contain references, too. Variables, and names that nothing is known of,
-/// become `${env:NAME}`, which load_properties replaces without repeating the value in errors. References in that form
-/// stay as they are.
+/// by the default, in this order. A default may contain references, too. A reference to an environment variable or to
+/// an unknown name is only rewritten to `${env:NAME}`: load_properties resolves that form later, and keeps the value
+/// out of error messages. References that already have that form are not changed.
 [[nodiscard]] std::string replace_placeholders(std::string_view value, const application_values& properties);
 
 }  // namespace kafka::client

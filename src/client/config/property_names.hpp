@@ -10,44 +10,48 @@
 
 namespace kafka::client {
 
-/// Another name for the key of a row: librdkafka's, or an older one of Java's.
+/// Another name for a property of the configuration table: librdkafka's name, or an older name of the Java client.
 struct property_alias {
   std::string_view name;
   std::string_view key;
   /// The factor that converts a number to the unit of the key.
   std::int64_t factor = 1;
-  /// librdkafka has both names, with different meanings. If a file has both, the key takes precedence.
+  /// True if librdkafka has both `name` and `key`, with different meanings. If a file sets both, `key` takes
+  /// precedence.
   bool yields = false;
 };
 [[nodiscard]] std::span<const property_alias> property_aliases() noexcept;
 
 /// A property of other clients that this client has no member for.
 struct memberless_property {
-  /// With `*` at its end: all names with this beginning.
+  /// A name that ends with `*` matches all names with that prefix.
   std::string_view name;
-  /// Why the property is refused, as a sentence. Empty: it is ignored, whatever its value.
+  /// Why the property is rejected, as text for the error. If this is empty, the property is ignored, whatever its
+  /// value.
   std::string_view refusal = {};
   /// Values that are accepted anyway, because the client already behaves that way; separated by spaces. An empty value
   /// is always accepted.
   std::string_view harmless = {};
-  /// `producer` or `consumer`, if only that kind of client has it elsewhere. The others skip it in a file.
+  /// `producer` or `consumer`, if other libraries have the property only for that kind of client. The other kinds of
+  /// clients skip the property when they load a file.
   std::string_view client = {};
 
   [[nodiscard]] bool concerns(std::string_view kind) const noexcept { return client.empty() || client == kind; }
 };
 [[nodiscard]] std::span<const memberless_property> memberless_properties() noexcept;
 
-/// The error with librdkafka's name behind the property that it begins with. Users may have written either of them.
+/// If the error begins with a property that has an alias, adds the alias in parentheses, because the user may have
+/// written either name.
 [[nodiscard]] error with_both_names(const error& failure);
 
-/// Null if the name is not one of those.
+/// find_alias() and find_memberless() return null if their table has no entry for the name.
 [[nodiscard]] const property_alias* find_alias(std::string_view name) noexcept;
 [[nodiscard]] const memberless_property* find_memberless(std::string_view name) noexcept;
 
-/// Whether the value of a memberless property changes nothing here.
+/// Whether a memberless property can be ignored when it has this value.
 [[nodiscard]] bool is_harmless(const memberless_property& property, std::string_view value) noexcept;
 
-/// Whether the name belongs to other software that shares such files with Kafka's clients: schema registries, the
+/// Whether the name belongs to other software that shares properties files with Kafka clients: schema registries, the
 /// serializers that use them, Kafka Streams and Kafka Connect.
 [[nodiscard]] bool is_foreign(std::string_view name) noexcept;
 

@@ -18,7 +18,8 @@
 namespace kafka::client {
 namespace {
 
-/// The attributes of a channel that only the connector needs.
+/// Channel attributes that configure SmallRye's Kafka connector and not the Kafka client. A final `*` matches any
+/// suffix.
 constexpr std::string_view connector_names[] = {
     // both directions
     "client-id-prefix", "cloud-events*", "concurrency", "connector", "enabled", "health-*", "kafka-configuration",
@@ -39,7 +40,8 @@ bool is_for_connector(std::string_view name) noexcept {
   });
 }
 
-/// The profile in `%prod.NAME` or `%{prod,test}.NAME`, which is taken off the key. Empty: the property is for all.
+/// Removes the profile prefix from a key such as `%prod.NAME` or `%{prod,test}.NAME`, and returns the profile or the
+/// list of profiles. Returns an empty string if the key has no such prefix, and so applies to all profiles.
 std::string_view take_profile_off(std::string_view& key) noexcept {
   if (!key.starts_with('%')) return {};
   const std::size_t end = key.starts_with("%{") ? key.find("}.") : key.find('.');
@@ -50,7 +52,7 @@ std::string_view take_profile_off(std::string_view& key) noexcept {
   return profile;
 }
 
-/// Calls `use` with each name in a list with commas.
+/// Calls `use` with each name in a comma-separated list.
 template <class Use>
 void for_each_name(std::string_view list, const Use& use) {
   while (!list.empty()) {
@@ -61,7 +63,7 @@ void for_each_name(std::string_view list, const Use& use) {
   }
 }
 
-/// The profiles that the application runs with: `prod`, unless it says something else, and their parents.
+/// The active profiles and their parents. The profile is `prod`, unless the file or the environment selects others.
 class quarkus_profiles {
  public:
   explicit quarkus_profiles(const std::vector<property>& properties) {
@@ -73,8 +75,9 @@ class quarkus_profiles {
     for_each_name(chosen.empty() ? "prod" : chosen, [&](std::string_view name) { add(properties, name); });
   }
 
-  /// How much a property for one of these profiles counts: those of later profiles override others. Nothing: none of
-  /// them is active. Properties for all have 0.
+  /// The precedence of a property for `profiles`, a comma-separated list. Profiles that were activated later rank
+  /// higher. Returns 0 for an empty list, which stands for all profiles, and nullopt if no profile of the list is
+  /// active.
   [[nodiscard]] std::optional<int> rank_of(std::string_view profiles) const {
     if (profiles.empty()) return 0;
     std::optional<int> rank;
@@ -89,7 +92,8 @@ class quarkus_profiles {
   using names = std::array<std::string_view, 2>;
   static constexpr names parent_names{"quarkus.config.profile.parent", "smallrye.config.profile.parent"};
 
-  /// The last value of the properties, or that of a variable, which wins.
+  /// The value of the last property with one of the `keys`. An environment variable in `variables` overrides that
+  /// value.
   static std::string value_of(const std::vector<property>& properties, const names& keys,
                               const std::array<const char*, 2>& variables) {
     std::string value;
@@ -102,7 +106,7 @@ class quarkus_profiles {
     return value;
   }
 
-  /// Adds a profile behind its parents, which count less: `%NAME.quarkus.config.profile.parent`.
+  /// Activates a profile after its parents (`%NAME.quarkus.config.profile.parent`), so that it overrides them.
   void add(const std::vector<property>& properties, std::string_view name) {
     if (!seen_.emplace(name).second) return;
     for (const property& each : properties) {
@@ -118,18 +122,19 @@ class quarkus_profiles {
   std::vector<std::string> active_;
 };
 
-/// Above the rank of every profile.
+/// The rank of connector-wide properties; those of channels have twice this rank. It exceeds the rank of every profile,
+/// so the scope of a property matters more than its profile.
 constexpr int place_rank = 100;
 
 /// Where a property belongs: to all clients, to all channels or to one of them.
 struct quarkus_place {
   int rank = 0;
-  /// The kind of client; empty: all.
+  /// The kind of client, or empty if the property applies to all kinds.
   std::string_view client = {};
   std::string_view channel = {};
 };
 
-/// Takes the first name off `key`, which may be in quotes, with the dot behind it.
+/// Removes the first segment and the following dot from `key`, and returns the segment without its quotes, if any.
 std::string_view take_name_off(std::string_view& key) noexcept {
   const bool is_quoted = key.starts_with('"');
   const std::size_t end = is_quoted ? key.find("\".", 1) : key.find('.');
@@ -139,7 +144,8 @@ std::string_view take_name_off(std::string_view& key) noexcept {
   return name;
 }
 
-/// Takes everything off `key` that stands before Kafka's name; nothing for keys of others.
+/// Removes the Quarkus prefix from `key`, which leaves the Kafka name, and returns the scope that the prefix denotes.
+/// Returns nullopt if the key has no prefix for Kafka settings.
 std::optional<quarkus_place> take_place_off(std::string_view& key) noexcept {
   if (take_off(key, "kafka.")) return quarkus_place{};
   if (!take_off(key, "mp.messaging.")) return std::nullopt;
@@ -152,7 +158,8 @@ std::optional<quarkus_place> take_place_off(std::string_view& key) noexcept {
   return quarkus_place{2 * place_rank, reads ? "consumer" : "producer", channel};
 }
 
-/// The settings of channels. A client has only one value for each, so that channels must agree.
+/// Collects the settings of all channels and merges them. A client has only one value per setting, so the channels must
+/// agree.
 class channel_settings {
  public:
   void take(property one, std::string_view channel, int rank, std::string shown) {
@@ -207,7 +214,8 @@ class channel_settings {
     });
   }
 
-  /// Leaves the client with the shared servers and the TLS and SASL settings that were written for them.
+  /// Skips the servers and the TLS and SASL settings of all channels, with a warning. The client then uses the shared
+  /// bootstrap.servers, and the shared TLS and SASL settings that belong to those servers.
   void skip_connections(const std::vector<property>& winning, layout_sorter& sorter) {
     const auto overridden = std::ranges::find(winning, servers_key, &property::key);
     const std::string servers = overridden == winning.end() ? sorter.value_of(servers_key) : overridden->value;
@@ -215,7 +223,9 @@ class channel_settings {
       if (!is_of_connection(key)) continue;
       for (const auto& [channel, each] : channels) {
         sorter.skip(each.what, each.shown + ": the channels connect in different ways, so the shared settings apply");
-        // This rejects the file if the client would use plaintext with servers for which a channel does not.
+        // Recording the setting with leave() makes loading fail if a channel selects TLS or SASL, but the client would
+        // connect to the same servers in plaintext. That check exempts channels with servers of their own, so a
+        // channel's bootstrap.servers is not recorded if it equals the client's.
         if (key != servers_key || each.what.value != servers)
           sorter.leave({each.shown, each.what.value, each.what.line}, channel);
       }
@@ -223,7 +233,8 @@ class channel_settings {
     std::erase_if(settings_, [](const auto& each) { return is_of_connection(each.first); });
   }
 
-  /// The login of one channel must not go to the servers of another.
+  /// Skips credentials that only channels without their own bootstrap.servers have, if the client is going to use the
+  /// servers of another channel. Otherwise the credentials would be sent to the wrong cluster.
   void skip_logins_for_other_servers(layout_sorter& sorter) {
     const auto found = settings_.find(std::string(servers_key));
     if (found == settings_.end() || find_different(found->second) != found->second.end()) return;
@@ -238,7 +249,7 @@ class channel_settings {
       if (!is_misdirected(each)) continue;
       const setting& login = each.second.begin()->second;
       sorter.skip(login.what, login.shown + ": belongs to a different channel than " + first.shown);
-      // TLS stays on without the login, unless a shared setting selects the protocol.
+      // Keep TLS, but without SASL. The low rank lets a shared security.protocol override this value.
       if (each.first == "security.protocol" && letters_of(login.what.value) != "saslplaintext")
         sorter.take({each.first, "SSL"}, -1);
     }
@@ -262,6 +273,8 @@ bool is_of_quarkus(const std::vector<property>& properties) {
     const bool has_channel = key.starts_with("mp.messaging.");
     has_names = has_names || has_channel || (take_off(key, "kafka.") && (has_profile || !known_name(key).empty()));
   }
+  // A file with a plain bootstrap.servers is an ordinary properties file, even if it has some names with a Quarkus
+  // prefix. Only kafka.bootstrap.servers overrules that.
   return has_servers || (has_names && !is_plain);
 }
 

@@ -11,7 +11,7 @@ namespace kafka::client {
 
 struct route_settings {
   address_map addresses = {};
-  /// An empty host: no proxy.
+  /// The SOCKS5 proxy. Its host is empty if there is no proxy.
   host_port proxy = {};
 };
 

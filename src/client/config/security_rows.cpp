@@ -57,7 +57,7 @@ constexpr security_row claim_time_row(std::string_view key, std::string_view nam
   return made;
 }
 
-/// White space may be part of a password.
+/// Makes the row keep the white space around its value, because white space may be part of a password.
 constexpr security_row verbatim(security_row made) {
   made.is_verbatim = true;
   return made;
@@ -293,7 +293,7 @@ bool forgot_protocol(const security_config& config) {
   if (config.protocol != security_protocol::plaintext) return false;
   const security_config standard;
   for (const security_row& each : security_rows) {
-    // How long a login may take does not ask for one.
+    // Timeouts and other durations are ignored: setting one does not show that the user wants TLS or SASL.
     const bool is_time =
         std::holds_alternative<std::chrono::milliseconds security_config::*>(each.member) ||
         std::holds_alternative<std::optional<std::chrono::milliseconds> security_config::*>(each.member);

@@ -17,14 +17,15 @@ namespace kafka::client {
 namespace {
 
 constexpr std::string_view spring_prefix = "spring.kafka.";
-/// How the names of environment variables begin, which such files may have, too.
+/// The prefix of Spring's Kafka settings in the form of environment variables. Files may use this form too.
 constexpr std::string_view variable_prefix = "SPRING_KAFKA_";
-/// Of Spring's own names for all clients. The map `properties` for all clients overrides them.
+/// The rank of `spring.kafka.NAME`. Both `spring.kafka.properties.NAME` and the settings for one kind of client
+/// override it.
 constexpr int lowest_rank = -1;
 
 /// A setting of Spring's own whose name or value differs from Kafka's.
 struct spring_name {
-  /// The letters of its name.
+  /// Spring's name for the setting, as letters_of() returns it.
   std::string_view letters;
   std::string_view key;
   spring_type type = spring_type::text;
@@ -41,11 +42,13 @@ constexpr std::array<spring_name, 12> own_names{{
     {"maxpollinterval", "max.poll.interval.ms", spring_type::duration},
     {"sslkeystorelocation", "ssl.keystore.location", spring_type::file},
     {"ssltruststorelocation", "ssl.truststore.location", spring_type::file},
-    // Spring puts a number behind it, for each of its producers another one. A client is one producer.
+    // Spring appends a different number to this prefix for each of its producers. A client here is a single producer,
+    // so it uses the prefix as its id.
     {"transactionidprefix", "transactional.id"},
 }};
 
-/// Settings that only Spring's own classes need, by the letters of their names.
+/// Settings that configure Spring itself and not the Kafka client, in the form of letters_of(). A final `*` matches any
+/// suffix.
 constexpr std::string_view framework_names[] = {"listener*",
                                                 "template*",
                                                 "retrytopic*",
@@ -71,7 +74,7 @@ bool is_for_framework(std::string_view name) {
   });
 }
 
-/// Applications keep the names of their topics beside Spring's settings.
+/// Applications often keep their topic names under `spring.kafka.`, although Spring defines no such settings.
 bool is_for_application(std::string_view letters) noexcept {
   return letters == "topic" || letters == "topics" || letters == "topicname";
 }
@@ -90,7 +93,7 @@ std::string without_brackets(std::string_view name) {
   return out;
 }
 
-/// The name behind `spring.kafka.`; nothing for names of others.
+/// The part of the key after `spring.kafka.` or `SPRING_KAFKA_`, separated by dots. Returns nullopt for other keys.
 std::optional<std::string> name_below(std::string_view key) {
   if (take_off(key, spring_prefix)) return without_brackets(key);
   if (!take_off(key, variable_prefix)) return std::nullopt;
@@ -99,7 +102,7 @@ std::optional<std::string> name_below(std::string_view key) {
   return name;
 }
 
-/// The first of the characters in `wanted` that is in no parentheses.
+/// The position of the first character of `text` that is in `wanted` and outside all parentheses, or npos.
 std::size_t find_outside(std::string_view text, std::string_view wanted) noexcept {
   std::size_t depth = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
@@ -110,7 +113,7 @@ std::size_t find_outside(std::string_view text, std::string_view wanted) noexcep
   return std::string_view::npos;
 }
 
-/// Takes off white space and `!` at the beginning, and white space at the end. Returns whether the `!` negate the rest.
+/// Removes leading white space and `!` characters, and trailing white space. Returns whether the number of `!` was odd.
 bool take_negations_off(std::string_view& text) noexcept {
   bool is_negated = false;
   for (; !text.empty() && std::string_view(" \t!").find(text.front()) != std::string_view::npos; text.remove_prefix(1))
@@ -163,7 +166,7 @@ class spring_documents {
     }
   }
 
-  /// The profile for which the property is, if that is not active.
+  /// If the property is in an inactive document, returns that document's profile expression. Otherwise returns null.
   [[nodiscard]] const std::string* idle_profile(const property& one) const {
     const auto found = idle_.find(document_of(one));
     return found == idle_.end() ? nullptr : &found->second;
@@ -178,11 +181,11 @@ class spring_documents {
   std::map<std::ptrdiff_t, std::string> idle_;
 };
 
-/// The login that `spring.kafka.jaas` describes: Spring gives it to the whole program, so that it counts where
-/// sasl.jaas.config is not set.
+/// Builds sasl.jaas.config from the `spring.kafka.jaas.*` settings. Spring installs them as the JAAS configuration of
+/// the whole program, so they apply only if sasl.jaas.config is not set.
 class spring_login {
  public:
-  /// False if the name is not about it.
+  /// Records a `jaas.*` setting. Returns false if `name` is not such a setting.
   bool take(std::string_view name, const property& one) {
     if (!take_off(name, "jaas.")) return false;
     const std::string letters = letters_of(name);
@@ -203,7 +206,8 @@ class spring_login {
     if (!is_enabled_ || sorter.has("sasl.jaas.config")) return;
     std::string text = module_ + " required";
     for (const auto& [name, value] : options_) {
-      // Outside of the quotes, a password that comes from a variable may have any character.
+      // Pass the credentials as properties of their own. A variable is expanded later, and inside the JAAS text, quotes
+      // or backslashes in its value would not be escaped.
       if (name == "username" || name == "password") {
         sorter.take({"sasl." + name, value, line_}, lowest_rank);
         continue;
@@ -222,8 +226,9 @@ class spring_login {
   std::map<std::string, std::string> options_;
 };
 
-/// Whose setting a name is, and how much it counts. Spring lets those of one client override those for all, and the map
-/// `properties` the settings with names of their own.
+/// The parts of a name of the form `[OWNER.][properties.]NAME`, which determine its precedence. In Spring, a setting
+/// for one kind of client (`owner`) overrides the setting for all clients. At each of these two levels, an entry of the
+/// map `properties` (`is_map`) overrides Spring's own name for the setting.
 struct spring_place {
   std::string_view owner;
   bool is_map = false;
@@ -241,8 +246,9 @@ spring_place place_of(std::string_view name) {
   return place;
 }
 
-/// Whether the line is written for Kafka's client itself, so that a mistake in it is an error: an entry of the map
-/// `properties`, or where and as whom the client connects.
+/// Whether an error in this line must make loading fail, because the line is clearly meant for this client: it is an
+/// entry of the map `properties`, or sets `bootstrap-servers`, `client-id` or `group-id`, either for all clients or for
+/// this kind.
 bool is_binding(std::string_view written, std::string_view client) {
   if (!take_off(written, spring_prefix)) return false;
   (void)take_off(written, std::string(client) + '.');
@@ -250,7 +256,8 @@ bool is_binding(std::string_view written, std::string_view client) {
          written == "group-id";
 }
 
-/// Lists may have one property for each value: `bootstrap-servers[0]`.
+/// Removes a final list index from `name`, and returns whether there was one. A list may have one property per element,
+/// such as `bootstrap-servers[0]`, which without_brackets() has turned into `bootstrap-servers.0`.
 bool take_index_off(std::string_view& name) {
   const std::size_t end = name.find_last_not_of("0123456789");
   if (end == std::string_view::npos || end + 1 == name.size() || name[end] != '.') return false;
@@ -303,6 +310,8 @@ void read_spring(std::string_view client, const std::vector<std::size_t>& starts
       sorter.refuse_name(each, place.is_map ? std::string_view(place.name) : std::string_view(each.key), place.name);
     } else if (is_idle || (!place.owner.empty() && place.owner != client) ||
                (names_one_client(key) && is_made_at_start(each.value))) {
+      // The property is for an inactive profile or another kind of client, or it is an id with a value such as
+      // `${random.uuid}`, which only the running application can resolve.
       sorter.leave(std::move(each), is_idle ? std::string() : std::string(place.owner));
     } else {
       if (own != own_names.end()) each.value = from_spring(own->type, each.value);

@@ -20,7 +20,8 @@ struct measure {
   std::int64_t factor;
 };
 
-/// A whole number with one of the units behind it; without any, in units of 1.
+/// Parses a non-negative integer followed by one of the units in `measures`, and multiplies it by the unit's factor.
+/// Returns nullopt for any other text, and on overflow.
 template <std::size_t Count>
 std::optional<std::int64_t> parse_measure(std::string_view text, const std::array<measure, Count>& measures) {
   std::int64_t number = 0;
@@ -67,7 +68,8 @@ std::string_view parse_word(std::string_view text) {
   return {};
 }
 
-/// The value of the variable, if `value` is nothing but a reference to one.
+/// If `value` is exactly `${env:NAME}` and that variable is set, returns the variable's value. Otherwise returns
+/// `value`.
 std::string_view read_variable(std::string_view value) {
   constexpr std::string_view begin = "${env:";
   if (!value.starts_with(begin) || value.find('}') + 1 != value.size()) return value;

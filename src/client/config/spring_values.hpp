@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Values as Spring Boot writes them.
+// Converts values from Spring Boot's formats to Kafka's.
 #pragma once
 
 #include <cstdint>
@@ -17,7 +17,8 @@ enum class spring_type : std::uint8_t {
   file,      ///< file:/ca.p12
 };
 
-/// The value in Kafka's form. What is none of Spring's forms stays as it is, and Kafka's property refuses it.
+/// Converts the value to Kafka's format. A value in none of Spring's formats is returned unchanged, so that the parser
+/// of the Kafka property can report it.
 [[nodiscard]] std::string from_spring(spring_type type, std::string_view value);
 
 }  // namespace kafka::client

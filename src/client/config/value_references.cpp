@@ -30,7 +30,7 @@ error append_content(const std::string& path, file_texts& texts, std::string& te
   return failure ? refused(path + " " + failure.cause()) : error();
 }
 
-/// Editors and `echo` end a file with a line end, which is not part of a password.
+/// Editors and `echo` end a file with a newline, which is not part of the password in that file.
 void drop_line_end(std::string& text) {
   if (text.ends_with('\n')) text.pop_back();
   if (text.ends_with('\r')) text.pop_back();
@@ -71,11 +71,12 @@ std::size_t length_of(const reference& found) noexcept {
 }  // namespace
 
 error append_file(const std::string& path, file_texts& texts, std::string& text) {
-  // Reading ends here, because the path may name a device that never ends.
+  // The size is limited, because the path may name a device that never reaches its end.
   constexpr std::size_t most = 1U << 20U;
   auto known = texts.find(path);
   if (known == texts.end()) {
-    // Not a stream: those of libc++ do not tell an error, such as reading a directory, from the end of the file.
+    // This uses stdio, because the streams of libc++ do not distinguish an error, such as reading a directory, from the
+    // end of the file.
     const system::owned_file file = system::open_for_reading(path);
     std::string content;
     char piece[4096];

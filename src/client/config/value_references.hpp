@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Values of properties files that stand somewhere else: `${env:NAME}`, `${file:PATH}`. The names are those of Java's
-// config providers.
+// Resolves references to external values in properties files, such as `${env:NAME}` and `${file:PATH}`. The syntax is
+// that of the Java client's config providers.
 #pragma once
 
 #include <cstdint>
@@ -14,17 +14,17 @@
 
 namespace kafka::client {
 
-/// The texts of files that were read, by path. A pipe can be read only once.
+/// The contents of the files that were read, by path. They are kept because a pipe can be read only once.
 using file_texts = std::map<std::string, std::string>;
 
-/// Appends the text of a file, which is read unless `texts` has it. Errors: invalid_argument without the path, for
-/// example if that is a folder.
+/// Appends the contents of a file to `text`. The file is only read if `texts` does not have it yet. Errors:
+/// invalid_argument if the file cannot be read or is larger than 1 MiB; the message does not contain the path.
 [[nodiscard]] error append_file(const std::string& path, file_texts& texts, std::string& text);
 
-/// The references that one properties file may contain.
+/// Resolves the references in the values of one properties file.
 ///
 /// A value that is nothing but a reference is always replaced. References inside a longer value are replaced only if
-/// the file declares their provider in config.providers, as Java demands: elsewhere, such a text stands for itself.
+/// the file declares their provider in config.providers, as in Java. Otherwise they are literal text.
 class value_references {
  public:
   /// `properties` are those of the whole file, with its config.providers. `texts` must outlive this.
@@ -44,7 +44,8 @@ class value_references {
 
   [[nodiscard]] static provider provider_of_class(std::string_view name) noexcept;
   [[nodiscard]] static provider provider_named(std::string_view name) noexcept;
-  /// `whole`: the value consists of this reference alone.
+  /// Looks up a provider by name. If `whole` is true, the reference is the entire value, and then `env`, `file` and
+  /// `directory` need no declaration.
   [[nodiscard]] provider find(std::string_view name, bool whole) const;
   [[nodiscard]] error read(provider from, std::string_view location, std::string& text) const;
 

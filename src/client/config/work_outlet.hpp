@@ -6,16 +6,18 @@
 
 namespace kafka::client {
 
-/// How code without threads reaches those that compress and decompress for its client.
+/// The interface through which code that starts no threads passes compression and decompression to worker threads.
 struct work_outlet {
-  /// Null without workers. Never throws. Call it without a lock, because it may run the task at once. It may also run
-  /// it late or never, so no deadline may depend on a task that has not begun.
-  /// `partition` is any address that identifies one: partitions take turns, and the tasks of each begin in order.
+  /// Submits a task; null if the client has no workers. Never throws. Call it without a lock, because it may run the
+  /// task at once. It may also run the task late or never, so no deadline may depend on a task that has not begun.
+  /// `partition` is any address that identifies the task's partition. Partitions take turns, and the tasks of one
+  /// partition begin in order.
   std::function<void(std::function<void()> task, const void* partition)> post = {};
-  /// How many of the library's threads work at a time; 0 with an executor of the application.
+  /// How many of the library's worker threads run at a time; 0 if the tasks go to the application's executor.
   std::size_t threads = 0;
 
-  /// The application's executor also gets work that costs less than its hand-over.
+  /// Whether all tasks are handed over, even those that cost less than the hand-over. This is the case if the
+  /// application has provided the executor.
   [[nodiscard]] bool takes_all() const noexcept { return post && threads == 0; }
   /// Whether to hand over the decompression of so many fetched bytes.
   [[nodiscard]] bool takes_fetched(std::size_t bytes) const noexcept {
