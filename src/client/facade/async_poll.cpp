@@ -19,7 +19,8 @@
 
 namespace kafka::client {
 
-/// One wait for records. If they are all outdated when the handler is due, another one continues the same async_poll.
+/// One wait for records. If a seek, pause or rebalance has made all the records obsolete by the time the handler would
+/// be called, a new poll_operation continues the same async_poll.
 class poll_operation : public std::enable_shared_from_this<poll_operation> {
  public:
   using handler = async::result_handler<records>;
@@ -58,13 +59,13 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
 
   [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
 
-  /// With the lock of pending_poll.
+  /// The caller must hold `pending_poll::mutex`.
   void begin(handler user) {
     engine_->async_poll().operation = weak_from_this();
     const boost::asio::any_completion_executor executor =
         boost::asio::get_associated_executor(user, executor_of(engine_->running()));
     if (auto slot = boost::asio::get_associated_cancellation_slot(user); slot.is_connected()) {
-      // Never cleared: by the time of the handler, the slot may belong to the next poll.
+      // The slot is never cleared, because it may already belong to the next poll when this poll's handler is called.
       slot.assign([weak = weak_from_this()](boost::asio::cancellation_type type) {
         const auto alive = weak.lock();
         if (!alive || type == boost::asio::cancellation_type::none) return;
@@ -79,7 +80,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     boost::asio::post(strand_of(engine_->running()), [self = shared_from_this()] { self->attempt(); });
   }
 
-  /// Stops waiting. Any thread.
+  /// Ends the wait for records. May be called on any thread.
   void interrupt() {
     state now = state_;
     do {
@@ -91,7 +92,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     done->complete({});
   }
 
-  /// On the client's strand.
+  /// Polls once, and either completes the operation or arranges the next attempt. Runs on the client's strand.
   void attempt() {
     state now = state::waiting;
     if (!state_.compare_exchange_strong(now, state::polling)) return;
@@ -109,7 +110,7 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     if (moment >= std::min(until_, fails_at_)) return finish(std::move(ended));
     now = state::polling;
     if (!state_.compare_exchange_strong(now, state::waiting)) return finish({});
-    // The group must see that somebody polls.
+    // Poll again periodically even without records, so that max.poll.interval.ms does not expire and auto-commit runs.
     const auto pause = engine_->sign_interval();
     const steady_time next = std::min({until_, fails_at_, pause < std::chrono::hours(1) ? after(pause) : never});
     if (next != never) {
@@ -122,7 +123,8 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
       const auto self = weak.lock();
       const auto engine = self ? self->client_.lock() : nullptr;
       if (!engine) return;
-      // Never inside a worker's task, for which the consumer's destructor waits: a poll calls listeners.
+      // This callback may run in a worker's task, where a poll is not safe: a poll calls listeners, a listener may
+      // destroy the consumer, and the destructor waits for the task. So poll directly only on the client's strand.
       if (engine->running().inside()) return self->attempt();
       boost::asio::post(strand_of(engine->running()), [self] { self->attempt(); });
     });
@@ -134,13 +136,15 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     std::exchange(done_, nullptr)->complete(std::move(failure));
   }
 
-  /// The handler owns this object, and may outlive the client's execution context.
+  /// Drops the timer and the engine early, because the completion handler owns this object and may outlive the client's
+  /// execution context.
   void release() {
     timer_.reset();
     engine_.reset();
   }
 
-  /// On the handler's executor. The next poll reads again what the handler does not get.
+  /// Calls the user's handler, on that handler's executor. Polled records that the handler does not get are read again
+  /// by the next poll.
   void deliver(handler user) {
     std::vector<record_chunk> polled = std::exchange(polled_, {});
     records out;
@@ -176,15 +180,15 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
   }
 
   const std::weak_ptr<consumer_engine> client_;
-  std::shared_ptr<consumer_engine> engine_;  // the same, until release()
+  std::shared_ptr<consumer_engine> engine_;  // the same engine as `client_`; null after release()
   error* const failure_;
   const steady_time until_;
   std::uint32_t wakeups_;
   std::shared_ptr<async_operation<>> done_;
   std::vector<record_chunk> polled_;
   error result_;
-  /// Once the group has refused this member for good, no records will come. A poll then fails, but not at once, because
-  /// a loop that polls again would never rest.
+  /// The time at which this poll fails if the group has permanently rejected the member, so that no more records can
+  /// come. The failure is delayed by up to a second, because an application that polls in a loop would otherwise spin.
   steady_time fails_at_ = never;
   std::optional<boost::asio::steady_timer> timer_;
   std::atomic<state> state_{state::waiting};

@@ -19,8 +19,8 @@ namespace kafka::async {
 
 namespace {
 
-/// One async_run. Its strand is the consumer's polling thread. Only handlers on the executor own it, so it ends with
-/// the context, too.
+/// One async_run. Its strand acts as the consumer's polling thread. Only completion handlers on the executor own this
+/// object, so it is destroyed at the latest with the execution context.
 class run_operation final : public client::async_loop, public std::enable_shared_from_this<run_operation> {
  public:
   run_operation(std::shared_ptr<client::consumer_engine> engine, std::shared_ptr<client::async_operation<>> done,
@@ -33,10 +33,10 @@ class run_operation final : public client::async_loop, public std::enable_shared
         pause_(strand_),
         done_(std::move(done)) {}
 
-  /// Returns why the loop cannot start.
+  /// Starts the loop, or returns the reason why it cannot start.
   [[nodiscard]] error start() {
     client::pending_poll& pending = engine_->async_poll();
-    // Held to the end, so that no other thread finds a loop that has not started.
+    // The lock is held until this function returns, so that no other thread finds a loop that has not started.
     const std::lock_guard lock(pending.mutex);
     if (pending.is_closing) return closed();
     if (!pending.operation.expired() || !pending.loop.expired()) {
@@ -58,14 +58,16 @@ class run_operation final : public client::async_loop, public std::enable_shared
     boost::asio::post(strand_, [self = shared_from_this()] { self->advance(); });
   }
   void close(std::function<void()> then) override {
-    // A handler that closes may be waiting for that close, which a cancellation would cut short.
+    // Do not cancel the record handler if the close comes from the loop's strand: the handler may have called
+    // async_close itself, and the cancellation would abort the close that it awaits.
     interrupt(closed(), !strand_.running_in_this_thread(), std::move(then));
   }
 
  private:
   [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
 
-  /// Any thread. With `after_detaching`, the loop leaves the engine without waiting for its handler.
+  /// Ends the loop with the result `why`. May be called on any thread. If `after_detaching` is set, the loop detaches
+  /// from the engine without waiting for the record handler, and then calls that function.
   void interrupt(error why, bool cancels_handler, std::function<void()> after_detaching) {
     is_interrupted_ = true;
     boost::asio::post(
@@ -92,12 +94,12 @@ class run_operation final : public client::async_loop, public std::enable_shared
       cancel_handler();
     }
     if (is_handling_) return;
-    // An interruption that is still on its way brings the result.
+    // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
     if (engine_->loops_stopped() && !is_interrupted_) end_with({});
     if (is_ending_) complete();
   }
 
-  /// Goes on until the handler has records, or the loop has to wait or to end.
+  /// Starts the handler on the remaining records of the last poll, or polls for more. An exception ends the loop.
   void work() try {
     if (!steps_) {
       steps_.emplace(*engine_, options_.on_error, [this] { return strand_.running_in_this_thread(); });
@@ -113,14 +115,15 @@ class run_operation final : public client::async_loop, public std::enable_shared
   void poll() {
     using polled = client::loop_steps::polled;
     next_ = {};
-    if (!must_stop()) (void)engine_->take_wakeup();  // it is meant for polls
+    if (!must_stop()) (void)engine_->take_wakeup();  // discard a wakeup(), which ends polls but not loops
     const polled result = steps_->poll(engine_->config().poll_records_max, [this] { return must_stop(); });
     if (result == polled::again) return must_stop() ? void() : wake();
     if (result == polled::records) {
       next_ = steps_->in_hand().all().begin();
       return start_handler();
     }
-    // The group must see that somebody polls, and nothing else reports a commit that has failed.
+    // Poll again within a second even without records. That keeps max.poll.interval.ms from expiring, and only a poll
+    // reports a failed commit.
     pause_.expires_after(std::min<std::chrono::milliseconds>(engine_->sign_interval(), std::chrono::seconds(1)));
     pause_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
       if (!stopped) self->advance();
@@ -133,19 +136,21 @@ class run_operation final : public client::async_loop, public std::enable_shared
   void start_handler() {
     is_handling_ = true;
     const auto on_end = [self = shared_from_this()](const std::exception_ptr& thrown) {
-      // Later, because the coroutine still refers to the signal.
+      // end_handler() is posted, because the coroutine still refers to the cancellation signal at this point.
       boost::asio::post(self->strand_, [self, thrown] { self->end_handler(thrown); });
     };
     boost::asio::co_spawn(strand_, handle_records(), boost::asio::bind_cancellation_slot(cancel_.slot(), on_end));
   }
 
-  /// Ends when it is time to commit. That also lets the client use the thread if the handler never waits.
+  /// Calls the handler for each remaining record of the poll, but returns early when it is time to commit. That also
+  /// lets the client's own work run on this thread if the handler never suspends.
   boost::asio::awaitable<void> handle_records() {
     client::poll_in_hand& in_hand = steps_->in_hand();
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
       if (!in_hand.receive(*next_)) continue;
       co_await handler_(*next_);
-      // A handler that has awaited with a token bound to another executor returns there.
+      // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
+      // Return to the loop's strand.
       if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
       in_hand.finish();
       if (in_hand.is_sign_due()) {
@@ -169,7 +174,7 @@ class run_operation final : public client::async_loop, public std::enable_shared
     advance();
   }
 
-  /// The first reason counts.
+  /// Makes the loop end with the result `why`, unless an earlier call has already set a result.
   void end_with(error why) {
     if (!std::exchange(is_ending_, true)) outcome_ = std::move(why);
   }
@@ -178,7 +183,8 @@ class run_operation final : public client::async_loop, public std::enable_shared
     if (is_handling_ && !std::exchange(has_cancelled_, true)) cancel_.emit(boost::asio::cancellation_type::terminal);
   }
 
-  /// Commits the records whose handler has returned or committed them. The others are read again.
+  /// Detaches the loop from the engine. Commits each record for which the handler has returned, or which the running
+  /// handler has committed itself. All other records will be read again.
   void detach() {
     if (!std::exchange(is_attached_, false)) return;
     if (is_handling_) engine_->confirm_commits();
@@ -196,7 +202,7 @@ class run_operation final : public client::async_loop, public std::enable_shared
       const std::lock_guard lock(pending.mutex);
       pending.loop.reset();
     }
-    // What the user's functions hold must not outlast the operation.
+    // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
     handler_ = nullptr;
     options_.on_error = nullptr;
     done_->complete(std::move(outcome_));
@@ -208,15 +214,16 @@ class run_operation final : public client::async_loop, public std::enable_shared
   consumer::run_options options_;
   consumer::record_handler handler_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
-  /// Its wait owns the loop.
+  /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
   boost::asio::steady_timer pause_;
   const std::shared_ptr<client::async_operation<>> done_;
-  /// Set before the strand hears of a cancellation or a close, so that the handler gets no further record.
+  /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the
+  /// handler gets no further record.
   std::atomic<bool> is_interrupted_{false};
 
   std::optional<client::loop_steps> steps_;
-  /// The record that the handler has, or gets next.
+  /// The record that is being handled, or else the next record to handle.
   records::iterator next_;
   boost::asio::cancellation_signal cancel_;
   error outcome_;

@@ -27,7 +27,7 @@ class owned_messages {
       for (const header& each : one.headers) bytes += each.key.size() + each.value.size();
       headers += one.headers.size();
     }
-    // The views must stay valid.
+    // Reserve all space first, because a reallocation would invalidate the views that own() creates.
     bytes_.reserve(bytes);
     headers_.reserve(headers);
     for (message& one : records_) own(one);
@@ -64,8 +64,9 @@ class owned_messages {
 
 using send_all_operation = client::async_operation<std::vector<delivery_result>>;
 
-/// Collects the outcomes of one operation's records. Their callbacks have only a plain pointer to it, which fits into a
-/// std::function. So the execution context owns it until the last of them, which may come after a cancellation.
+/// Collects the delivery results of one operation's records. The delivery callbacks hold only a raw pointer to the
+/// collector, so that they fit into a std::function without an allocation. The execution context therefore owns the
+/// collector until the last callback, which may come after a cancellation.
 class outcome_collector final : public client::open_operation {
  public:
   outcome_collector(std::shared_ptr<send_all_operation> operation, std::size_t count)
@@ -93,9 +94,10 @@ class outcome_collector final : public client::open_operation {
 
  private:
   struct entry {
-    /// See producer_engine::enqueue.
+    /// The number that producer_engine::enqueue returned. It identifies a waiting record to withdraw(), and is 0 if the
+    /// record did not have to wait.
     std::atomic<std::uint64_t> turn{0};
-    /// From then on, its result does not change.
+    /// Set after the record's entry in `results_` has been written. That entry does not change afterwards.
     std::atomic<bool> is_reported{false};
     const std::string* topic = nullptr;
   };
@@ -107,7 +109,7 @@ class outcome_collector final : public client::open_operation {
     }
   }
 
-  /// On the client's strand.
+  /// The delivery callback of record `index`. Runs on the client's strand.
   void report(std::size_t index, const delivery_result& result) {
     results_[index] = result;
     entries_[index].is_reported.store(true, std::memory_order_release);
@@ -121,8 +123,8 @@ class outcome_collector final : public client::open_operation {
     std::vector<delivery_result> known(entries_.size(), delivery());
     std::size_t withdrawn = 0;
     const std::string* topic = nullptr;
-    error in_batch;  // of that topic
-    // Backwards, so that no record is written after an earlier one of its topic was withdrawn.
+    error in_batch;  // the error for records of `topic` that are already in a batch
+    // Withdraw the last record first, so that no record is written after an earlier record of its topic was withdrawn.
     for (std::size_t index = entries_.size(); index-- > 0;) {
       const entry& one = entries_[index];
       if (one.is_reported.load(std::memory_order_acquire)) {
@@ -150,15 +152,15 @@ class outcome_collector final : public client::open_operation {
     operation_->complete(std::move(first), std::move(results));
   }
 
-  /// The context owns the operation, too, and destroys its handler.
+  /// Nothing to do: the execution context also owns `operation_`, and destroys the handler through that object.
   void drop_handler() override {}
 
   const std::shared_ptr<send_all_operation> operation_;
   std::vector<delivery_result> results_;
   std::vector<entry> entries_;
-  /// Only if the operation can be cancelled.
+  /// The topic names that `entry::topic` points to. Filled only if the operation can be cancelled.
   std::set<std::string, std::less<>> topics_;
-  /// The callbacks that are still to come.
+  /// The number of delivery callbacks that have not been called yet.
   std::atomic<std::size_t> unreported_;
   /// The last callback or a cancellation completes the operation, whichever is first.
   std::atomic<bool> is_decided_{false};

@@ -25,7 +25,7 @@ class poll_delivery {
   poll_delivery& operator=(const poll_delivery&) = delete;
   ~poll_delivery() { release_engine(); }
 
-  /// Returns the poll's outcome, or nothing if it has to wait.
+  /// Polls once. Returns the result of the poll, which may be success, or nullopt if the poll must keep waiting.
   [[nodiscard]] std::optional<error> attempt(share_engine& engine, const share_engine::poll_request& request) {
     const std::lock_guard lock(mutex_);
     if (is_cancelled_) return client::cancelled_by_user();
@@ -35,13 +35,14 @@ class poll_delivery {
     records_ = std::move(polled.records);
     return std::move(polled.failure);
   }
-  /// Unless the poll has failed, deliver() follows.
+  /// Stops requesting records. If the poll has failed, the next poll may begin at once; otherwise deliver() follows.
   void stop_waiting(bool has_failed) {
     const std::lock_guard lock(mutex_);
     end_demand();
     if (has_failed) release_engine();
   }
-  /// Takes effect at once, so that a poll or close that follows finds the records in the engine.
+  /// Cancels the poll and returns its records to the engine at once, so that a poll or close that follows finds them
+  /// there. If the consumer is already closed, the handler still gets the records.
   void cancel() {
     const std::lock_guard lock(mutex_);
     const auto engine = engine_.lock();
@@ -49,7 +50,7 @@ class poll_delivery {
     end_demand();
     release_engine();
   }
-  /// False if the poll was cancelled.
+  /// Moves the records to `into` and allows the next poll. Returns false if the poll was cancelled.
   [[nodiscard]] bool deliver(acquired_records& into) {
     const std::lock_guard lock(mutex_);
     release_engine();
@@ -72,7 +73,7 @@ class poll_delivery {
   bool is_cancelled_ = false;
 };
 
-/// One async_poll, on the client's strand. Its timer keeps it alive.
+/// One async_poll, which runs on the client's strand. The pending wait of `timer_` keeps this object alive.
 class share_poll : public std::enable_shared_from_this<share_poll> {
  public:
   share_poll(std::shared_ptr<share_engine> engine, result_handler<acquired_records> handler, error* failure)
@@ -128,7 +129,8 @@ class share_poll : public std::enable_shared_from_this<share_poll> {
   boost::asio::steady_timer timer_;
 };
 
-/// A wait on the executor owns the engine meanwhile, so that both end if nobody runs the executor any more.
+/// Leaves the group and then shuts the engine down. Meanwhile, a pending timer wait owns the engine, so the engine is
+/// destroyed with the execution context if the application stops running that context.
 void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::milliseconds timeout,
                      std::shared_ptr<client::async_operation<>> done) {
   const auto strand = client::strand_of(engine->running());
@@ -149,7 +151,7 @@ void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::m
   });
 }
 
-/// Also shortens a close that has begun.
+/// Closes the consumer within `closing_wait_max`. This also shortens a close that is already in progress.
 void close_soon(share_engine& engine) {
   close_on_strand(engine.shared_from_this(), share_engine::closing_wait_max, nullptr);
 }
@@ -210,7 +212,8 @@ void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::v
                                  std::chrono::milliseconds timeout, error* failure) {
   client::start_call<std::vector<decided_range>>(
       engine, std::move(handler), failure, &share_engine::cancel_flush, [&](const auto& done, const std::stop_token&) {
-        // Failed decisions are taken only for a handler that gets them.
+        // take_failed() removes the failed acknowledgements from the engine, so it is only called if the flush has
+        // succeeded and the handler will get them.
         return engine->flush(client::after(timeout), [done, caller = engine.get()](const error& why) {
           done(why, why ? std::vector<decided_range>() : caller->take_failed());
         });

@@ -19,7 +19,8 @@ namespace {
 
 using loop_operation = std::shared_ptr<client::async_operation<>>;
 
-/// One async_run, on a strand of its own. Only handlers on the executor own it, so it ends with the context, too.
+/// One async_run, on a strand of its own. Only completion handlers on the executor own this object, so it is destroyed
+/// at the latest with the execution context.
 class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  public:
   coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, share_consumer::run_options options,
@@ -46,9 +47,9 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  private:
   enum class phase : std::uint8_t {
     polling,
-    stopping,   ///< The handlers in progress end.
-    flushing,   ///< Decisions are sent, and fetches in flight return.
-    last_jobs,  ///< Records that cannot be released are handled.
+    stopping,   ///< Waits for the running handlers to return.
+    flushing,   ///< Sends the acknowledgements, and waits for the fetches in flight.
+    last_jobs,  ///< Handles the records that were not released because this delivery may be their last.
     last_flush,
     over,
   };
@@ -59,7 +60,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     boost::asio::cancellation_signal cancel;
   };
 
-  /// Any thread. The loop advances afterwards.
+  /// Posts `change` to the loop's strand, followed by advance(), unless the loop has ended. May be called on any
+  /// thread.
   template <class Change>
   static void on_strand(const std::weak_ptr<coroutine_loop>& weak, Change change) {
     if (const auto self = weak.lock()) {
@@ -96,7 +98,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       if (ended_jobs_ > 0) appetite_.learn(std::exchange(spent_, {}), std::exchange(succeeded_, 0));
       ended_jobs_ = 0;
       supply_.reset();
-      (void)engine_->take_wakeup();  // it is meant for polls
+      (void)engine_->take_wakeup();  // discard a wakeup(), which ends polls but not loops
       auto polled = engine_->poll_now({appetite_.demand(*engine_, options_.concurrency - jobs_.size()),
                                        static_cast<bool>(options_.on_error), false});
       if (polled.is_final) return end_with(std::move(polled.failure));
@@ -113,11 +115,13 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     return engine_->is_closed() || (phase_ == phase::polling && engine_->loops_stopped());
   }
 
-  /// As a coroutine, so that a handler which throws before it has made its own fails like any other.
+  /// Calls the handler inside a coroutine, so that an exception fails the job in the usual way even if the handler
+  /// throws it before returning its awaitable.
   static boost::asio::awaitable<void> call(const share_consumer::record_handler& handler,
                                            const acquired_record& record) {
     co_await handler(record);
-    // Not in end_job, which runs later: a close in between would release a job that is done.
+    // Accept the record here and not in end_job(), which runs later: a close in between would release a record that has
+    // been processed.
     record.accept();
   }
 
@@ -130,7 +134,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       started->record = record;
       started->began_at = std::chrono::steady_clock::now();
       const auto on_end = [self = shared_from_this(), started](const std::exception_ptr& thrown) {
-        // Later, because the coroutine still refers to the job's signal.
+        // end_job() destroys the job's cancellation signal. It is posted because the coroutine still refers to that
+        // signal.
         boost::asio::post(self->strand_, [self, started, thrown] {
           self->end_job(started, thrown);
           self->advance();
@@ -162,7 +167,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     }
   }
 
-  /// The first error counts.
+  /// Stops polling and acquiring records. The first error that is passed here becomes the result of the loop.
   void end_with(error why) {
     if (!outcome_) outcome_ = std::move(why);
     if (phase_ != phase::polling) return;
@@ -170,7 +175,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     engine_->stop_acquiring();
   }
 
-  /// Cancels the handlers, and waits for nothing else.
+  /// Cancels the running handlers. The loop completes as soon as they have returned, without flushing acknowledgements.
   void cancel_all() {
     if (std::exchange(ends_at_once_, true)) return;
     for (job& one : jobs_) one.cancel.emit(boost::asio::cancellation_type::terminal);
@@ -201,7 +206,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     phase_ = phase::over;
     engine_->end_loop();
     engine_->end_poll();
-    // What the user's functions hold must not outlast the operation.
+    // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
     handler_ = nullptr;
     options_.on_error = nullptr;
     done_->complete(std::move(outcome_));
@@ -212,7 +217,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   share_consumer::run_options options_;
   share_consumer::record_handler handler_;
   const boost::asio::any_io_executor strand_;
-  /// Its wait owns the loop.
+  /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
   const loop_operation done_;
 
@@ -222,7 +227,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;
   client::share_appetite appetite_;
-  // Since the appetite last learned.
+  // Statistics of the jobs that have ended since the last call of `appetite_.learn()`.
   std::size_t ended_jobs_ = 0;
   std::size_t succeeded_ = 0;
   steady_time::duration spent_{};

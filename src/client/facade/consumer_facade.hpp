@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The blocking interface of consumer_engine. It only waits.
+// The blocking interface of consumer_engine. It starts the engine's operations and waits for their results.
 #pragma once
 
 #include <algorithm>
@@ -17,12 +17,14 @@
 
 namespace kafka::client {
 
-/// Calls that may call the user's code hold the facade, because that code may destroy the consumer.
+/// The implementation of kafka::consumer. A member function that may run the user's callbacks holds a shared_ptr to
+/// this object, because a callback may destroy the consumer.
 class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
  public:
   using error_filter = consumer_engine::error_filter;
 
-  /// What the user holds. When he lets go, the consumer ends, though a call may still be in progress.
+  /// Returns the pointer that the user's consumer holds. Releasing that pointer shuts the consumer down, even if a call
+  /// that is still in progress keeps the facade alive.
   [[nodiscard]] static std::shared_ptr<consumer_facade> make(consumer_config config, const consumer_rules& rules = {}) {
     auto whole = std::make_shared<consumer_facade>(std::move(config), rules);
     consumer_facade* const seen = whole.get();
@@ -72,7 +74,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
   void keep_alive() {
     if (origin.is_inherited()) return;
-    // The polling thread serves the group for these.
+    // Do nothing on a worker of run_parallel or on the IO thread: only the polling thread may apply rebalances.
     if (!is_worker() && !engine_->running().inside()) engine_->keep_alive();
   }
 
@@ -87,7 +89,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
   void commit(group::offsets::positions what, std::chrono::milliseconds timeout, const std::stop_token& stop,
               error& failure) {
-    // The core reports a timeout itself, with the reason.
+    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
     failure = get<error>(ask<error>(
         stop, [&](auto done) { engine_->commit_offsets(std::move(what), after(timeout), std::move(done)); }));
   }
@@ -110,7 +112,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   group::offsets::positions committed(const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
                                       const std::stop_token& stop) {
     if (error bad = check_partitions(partitions)) throw bad;
-    // The core reports a timeout itself, with the reason.
+    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
     auto [why, found] = ask<error, group::offsets::positions>(stop, [&](auto done) {
       engine_->look_up({partitions.begin(), partitions.end()}, after(timeout), std::move(done));
     });
@@ -137,7 +139,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   std::vector<offset_result> list_offsets(std::vector<assignment> queries, std::chrono::milliseconds timeout,
                                           const std::stop_token& stop) {
     const steady_time until = after(timeout);
-    // The core reports a timeout itself, with the reason.
+    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
     auto [why, found] = ask<error, std::vector<offset_result>>(
         stop, [&](auto done) { engine_->list_offsets(std::move(queries), until, std::move(done)); });
     if (why) throw why;
@@ -179,12 +181,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   error close(std::chrono::milliseconds timeout) {
     if (origin.is_inherited()) return inherited_client();
     if (is_worker()) {
-      // Called by a handler, for whose end the close would wait.
+      // A handler of run_parallel has called close. Closing here would wait for that handler and deadlock, so only stop
+      // the loop; run_parallel then closes the consumer.
       close_then_ = std::max(timeout, std::chrono::milliseconds(0));
       engine_->stop_loops();
       return {};
     }
-    if (is_closing_.exchange(true)) return {};  // called by a rebalance listener that the outer call has called
+    if (is_closing_.exchange(true)) return {};  // a nested call, from a rebalance listener during close()
     const auto self = shared_from_this();
     error result;
     const steady_time until = after(timeout);
@@ -216,12 +219,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   [[nodiscard]] consumer_engine& engine() noexcept { return *engine_; }
-  /// For a call of the application that throws.
+  /// The engine, for public functions that may throw. Throws if this process has inherited the consumer through fork().
   [[nodiscard]] consumer_engine& own_engine() {
     throw_if_inherited(origin);
     return *engine_;
   }
-  /// For one that cannot fail.
+  /// For public functions that cannot fail: calls `call` with the engine, unless this process has inherited the
+  /// consumer through fork().
   template <class Call>
   auto with_own_engine(const Call& call) {
     return unless_inherited(origin, [&] { return call(*engine_); });
@@ -230,7 +234,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   const process_origin origin;
 
  private:
-  /// Exists during a poll or a loop.
+  /// Records the calling thread in `reading_by_` for the duration of a poll or a loop.
   class reading_call {
    public:
     explicit reading_call(consumer_facade& of) : of_(of) {
@@ -257,8 +261,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     return {client_errc::invalid_state,
             std::string(call) + " was called from a handler or listener, or during another poll or run"};
   }
-  /// A handler may pause all partitions and poll to stay in its group, as is usual with other clients. Any other poll
-  /// could return records out of order.
+  /// Handles a poll from inside a callback. A loop's handler may pause all partitions and poll to stay in its group, as
+  /// is usual with other clients. Every other nested poll is rejected, because it could return records out of order.
   [[nodiscard]] error poll_in_callback(steady_time until, const std::stop_token& stop) {
     if (engine_->is_closed() || engine_->is_rebalancing() || reading_by_ != std::this_thread::get_id() ||
         !engine_->has_paused_all())
@@ -271,26 +275,28 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
       (void)engine_->wait_for(is_closed, wakeups, std::min(until, after(check_interval)), stop);
     }
   }
-  /// Whether another thread is in run_parallel.
+  /// Whether run_parallel is in progress on another thread. The calling thread is then treated as one of its workers.
   [[nodiscard]] bool is_worker() const {
     const std::thread::id parallel_by = parallel_by_;
     return parallel_by != std::thread::id() && parallel_by != std::this_thread::get_id();
   }
   void abandon() {
     engine_->abandon();
-    if (!is_closing_) end();  // a close that is under way goes on, and ends the consumer
+    if (!is_closing_) end();  // otherwise the close() in progress calls end()
   }
-  /// Whether a call that would throw `closed` returns instead, because the user has destroyed the consumer inside it.
+  /// Whether poll must return normally instead of throwing, because the user has destroyed the consumer in a callback
+  /// of that poll.
   [[nodiscard]] bool is_over_for_user(error_filter wanted_errors) const {
     return wanted_errors == error_filter::thrown_only && engine_->is_abandoned();
   }
-  /// The descriptor becomes readable when a poll has something to return, which may be now.
+  /// Resets the descriptor, and makes it readable again as soon as a poll may have something to return.
   void await_signal() {
     signal_->silence();
     engine_->on_ready([signal = signal_] { signal->wake(); });
   }
-  /// Calls `begin`, which starts a request whose result comes on the strand, and waits for that result. The result
-  /// starts with an error: that of this wait, if it ended first.
+  /// Calls `begin` with a completion callback, which the engine calls on the strand, and waits for that callback.
+  /// Returns the callback's arguments, of which the first is an error. That error is `cancelled` if wakeup() or `stop`
+  /// ends the wait first.
   template <class... Told, class Begin>
   std::tuple<Told...> ask(const std::stop_token& stop, Begin&& begin) {
     const auto self = shared_from_this();
@@ -309,7 +315,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
       engine->nudge();
     });
     if (is_worker()) {
-      // The engine wakes only one thread, the polling one. wakeup() is signal-safe, so it cannot notify the others.
+      // A worker has to check periodically. The engine wakes only the polling thread, and wakeup() must be
+      // async-signal-safe, so it cannot notify other threads.
       constexpr std::chrono::milliseconds check_interval{20};
       while (engine_->wakeups() == wakeups && !stop.stop_requested()) {
         if (over->wait_until(after(check_interval))) break;
@@ -323,12 +330,13 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   }
 
   std::shared_ptr<consumer_engine> engine_;
-  std::shared_ptr<system::wakeup_pipe> signal_;  // null until somebody asks for a descriptor
+  std::shared_ptr<system::wakeup_pipe> signal_;  // null until descriptor() is called
   std::atomic<bool> closed_{false};
-  std::atomic<bool> ended_{false};  // and the IO thread is done with everything
+  std::atomic<bool> ended_{false};  // the consumer is closed, and the IO thread has finished the shutdown
   std::atomic<std::thread::id> reading_by_{};
   std::atomic<bool> is_closing_{false};
-  /// The thread that is in run_parallel, and the timeout of a close that follows then; -1: none.
+  /// `parallel_by_` is the thread that is in run_parallel. `close_then_` is the timeout of a close() that a handler has
+  /// requested and that run_parallel performs before it returns, or -1 if there is none.
   std::atomic<std::thread::id> parallel_by_{};
   std::atomic<std::chrono::milliseconds> close_then_{std::chrono::milliseconds(-1)};
 };

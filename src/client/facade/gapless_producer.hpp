@@ -7,8 +7,9 @@
 
 namespace kafka::client {
 
-/// A producer with produce_rules::stops_partition_at_gap, for kafka-cli copy. A purge from a delivery handler would
-/// come too late, because the step that reports a rejected batch may already send the next one.
+/// Creates a producer that sends no more records to a partition after one of that partition's batches has failed
+/// (produce_rules::stops_partition_at_gap). `kafka-cli copy` needs this. A purge from a delivery handler would come too
+/// late, because the step that reports a rejected batch may already send the next batch.
 struct gapless_producer {
   [[nodiscard]] static producer make(producer_config config) { return {gapless_producer(), std::move(config)}; }
 };

@@ -40,7 +40,7 @@ class metric_lister {
     const metric_kind kind = info.name.ends_with("_total") ? metric_kind::counter : metric_kind::gauge;
     pass_on(info, kind, {.sum = value}, first, second);
   }
-  /// A number and no label for each state, because applications may already use any label name for their own.
+  /// Reports the state as a number. A label for the state could clash with a label that an application already adds.
   void add(const metric_info& info, broker_state value, metric_label first) const {
     add(info, static_cast<std::uint64_t>(value), first);
   }
@@ -48,7 +48,8 @@ class metric_lister {
     pass_on(info, metric_kind::summary, value, first, {});
   }
 
-  /// Labels must be UTF-8. Invalid topic names may then have the same label, and a series must not be repeated.
+  /// Labels must be valid UTF-8, so malformed bytes in topic names are replaced. Two names may then get the same label.
+  /// Their values are added up, because a series must not appear twice.
   template <class Topics, class Member>
   void per_topic(const metric_info& info, const Topics& topics, Member member) const {
     std::map<std::string, std::uint64_t> sums;
@@ -68,7 +69,7 @@ class metric_lister {
     }
   }
 
-  /// `names`: for the members of connection_counts, in their order.
+  /// `names` has the metric names for connections created, closed and failed, and for failed logins, in this order.
   void connections(const connection_counts& counts, const std::array<std::string_view, 4>& names) const {
     add({names[0], "{connection}", "Connections that became usable."}, counts.created);
     add({names[1], "{connection}", "Usable connections that were closed."}, counts.closed);

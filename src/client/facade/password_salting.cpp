@@ -24,7 +24,7 @@ std::string make_salt() {
 
 }  // namespace
 
-/// Hashes the passwords with salts of their own, on the caller's thread. Passwords do not go further.
+/// Hashes each password with a new random salt, on the caller's thread. Only the salt and the hash are sent.
 admin_call<std::vector<user_result>> admin_calls::alter_scram_users(const std::vector<scram_change>& changes) {
   std::vector<salted_change> out;
   out.reserve(changes.size());

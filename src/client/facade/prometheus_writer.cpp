@@ -11,7 +11,8 @@ namespace kafka {
 
 namespace {
 
-/// Prometheus reserves names that begin with two underscores, and those of quantiles and buckets.
+/// Whether Prometheus allows this label name. It reserves names that begin with two underscores, `quantile` for
+/// summaries and `le` for histogram buckets.
 bool is_label_name(std::string_view name) {
   const auto is_digit = [](char one) { return one >= '0' && one <= '9'; };
   const auto is_allowed = [&](char one) {
@@ -21,8 +22,8 @@ bool is_label_name(std::string_view name) {
          !name.starts_with("__") && name != "quantile" && name != "le";
 }
 
-/// The labels of the library are rejected even where a metric lacks them, so that an error does not depend on whether
-/// the client has used a topic yet.
+/// Throws if a label name is invalid, repeated, or one that the library uses. The library's names are rejected even for
+/// a metric without that label, so that the error does not depend on whether the client has used a topic yet.
 void check_labels(const label_list& sorted) {
   std::string_view previous;
   for (const auto& [name, value] : sorted) {

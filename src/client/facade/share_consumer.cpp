@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The blocking interface of share_engine. It only waits.
+// The blocking interface of share_engine. It starts the engine's operations and waits for their results.
 #include <kafka/share_consumer.hpp>
 
 #include "base/construct.hpp"
@@ -15,8 +15,9 @@ namespace {
 /// The engine of the single-threaded loop that this thread runs.
 thread_local const client::share_engine* looping_alone = nullptr;
 
-/// The right to wait for records, for one call of poll or run. Two waiting threads would end each other's demand. A
-/// single-threaded loop does not wait while it calls the application, so its callbacks share its right.
+/// The exclusive right to wait for records, held during one call of poll or run. With two waiting threads, the first to
+/// return would stop the fetching for both. A single-threaded loop does not wait while it calls the application, so its
+/// callbacks may poll under the loop's permit.
 class poll_permit {
  public:
   /// Owns the engine, because a callback may destroy the consumer.

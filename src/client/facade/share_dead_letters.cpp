@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Dead letters for brokers that write none themselves.
+// Lets a share consumer write failed records to a dead-letter topic, for brokers that cannot do so themselves.
 #include <charconv>
 
 #include <kafka/admin.hpp>
@@ -23,7 +23,7 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
     return out;
   };
   if (const int own = look_up({config_resource::kind::group, group}, "share.delivery.count.limit")) return own;
-  // Before Kafka 4.3, all groups have the same.
+  // Before Kafka 4.3, a group has no limit of its own, and the broker's setting applies to all groups.
   const std::string broker = std::to_string(cluster.describe_cluster().brokers.at(0).id);
   if (const int common = look_up({config_resource::kind::broker, broker}, "group.share.delivery.count.limit"))
     return common;
