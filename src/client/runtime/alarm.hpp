@@ -14,12 +14,12 @@
 
 namespace kafka::client {
 
-/// Calls a function on an executor at the earliest of the times that were requested. A request is forgotten once the
-/// function has been called for an earlier one, so the function must make it again if it still applies. Thread-safe.
-/// Where the reactor has a timer descriptor, a request from another thread does not wake the executor's thread.
+/// Calls a function on an executor at the earliest of the times passed to ring_by(). Later times may be forgotten, so
+/// the function must call ring_by() again for each deadline that still applies. Thread-safe. Where the reactor has a
+/// timer descriptor, calling ring_by() from another thread does not wake the executor's thread.
 ///
-/// Moving an Asio timer forward cancels its wait, and that does wake the thread. With two timers, a distant deadline
-/// keeps one of them while the near ones, such as the end of each linger time, use the other.
+/// Setting a waiting Asio timer to an earlier time cancels its wait, which does wake the thread. So there are two
+/// timers: a distant deadline stays on one, while near deadlines, such as the end of each linger time, use the other.
 class alarm : public std::enable_shared_from_this<alarm> {
  public:
   alarm(const io::executor_ptr& executor, std::function<void()> ring)

@@ -19,7 +19,8 @@ const watched_link* broker_monitor::find(connection_id connection) const {
 steady_time broker_monitor::overdue_at(std::int32_t node_id, const broker& one) const {
   steady_time first = never;
   for (const watched_link& each : source_->links()) {
-    // The client does not know the timeouts of the other members.
+    // A JoinGroup or SyncGroup response is never overdue: the coordinator holds it while it waits for the other group
+    // members, whose timeouts this client does not know.
     if (each.node_id == node_id && !each.is_own && !each.is_bootstrap && !each.waits_for_members())
       first = std::min(first, each.due());
   }
@@ -76,14 +77,16 @@ void broker_monitor::on_event(connection_id connection, const net::connection_ev
     peer.can_check = true;
   } else if (const auto* failed = std::get_if<net::event::request_failed>(&what); failed && on) {
     if (failed->why == client_errc::connection_lost) peer.has_failed = true;
-    // request_timeout may be shorter than the patience. A call with a very short timeout says nothing about its broker.
+    // A request can time out before it is overdue, because `request_timeout` may be shorter than `patience`. Such a
+    // timeout also counts as a missed response, unless it came so early that it says nothing about the broker.
     const auto half = std::min(patience, source_->brokers().config().request_timeout) / 2;
     const bool is_late = failed->why == client_errc::request_timed_out && on->due() <= now - half;
     if (is_late && !on->waits_for_members()) peer.missed_at = std::min(peer.missed_at, now);
   } else if (const auto* closed = std::get_if<net::event::closed>(&what)) {
     if (!on) peer.checks = 0;
     if (closed->refused != refusal::none) peer.refuses = true;
-    // It is normal that a broker closes an idle connection. One that is at its limit rejects that of a check.
+    // Only a connection of the core that closes before it is ready counts as a failure here. A healthy broker also
+    // closes idle connections, and a broker at its connection limit rejects the extra connection of a check.
     if (on && !on->is_ready) peer.has_failed = true;
     if (!on || peer.has_failed) peer.check_at = now + retry_interval;
   } else {
@@ -113,7 +116,8 @@ void broker_monitor::on_end() {
 
 network_actions broker_monitor::check(steady_time now) {
   const std::lock_guard lock(mutex_);
-  // If a broker is silent because the client has lost its network, the idle ones are not fine either.
+  // A broker may be silent because the client has lost its network. So when one broker does not respond to its check,
+  // check all brokers: otherwise the idle ones would still be reported as fine.
   for (auto& [id, one] : brokers_) {
     if (now < one.suspects_at) continue;
     one.suspects_at = never;
@@ -137,12 +141,14 @@ steady_time broker_monitor::check(std::int32_t node_id, broker& one, steady_time
   }
   if (!is_read_.load(std::memory_order_relaxed)) return now + net::overlap_delay;
   if (now < one.check_at) return one.check_at;
-  // The core may have no reason to connect again to a broker that has failed. Metadata shows when it is back.
+  // The core may have no reason to connect again to a broker that has failed, so only a check can show that the broker
+  // is back. Unless a response is overdue, the check waits until the metadata lists the broker.
   broker_directory& brokers = source_->brokers();
   const node& address = brokers.address_of(node_id);
   const bool needs_check = !one.refuses && (overdue <= now || std::ranges::count(brokers.known(), node_id) != 0);
   if (needs_check && !send_check(address, one, now, out)) {
-    // Without a check, it counts as unreachable only while the whole cluster hangs.
+    // The attempt_budget allows no connection for a check. The wait then counts as an unanswered check only if the
+    // whole cluster seems to hang: handshakes are slow, and no connection has received anything recently.
     const auto works = [now](const watched_link& each) { return now < each.heard_at + retry_interval; };
     const bool hangs = brokers.attempts().is_slow(address, now) && std::ranges::none_of(source_->links(), works);
     if (hangs || one.missed_at == never) one.asked_at = hangs ? std::min(one.asked_at, now) : never;
@@ -154,7 +160,7 @@ steady_time broker_monitor::check(std::int32_t node_id, broker& one, steady_time
 }
 
 bool broker_monitor::send_check(const node& address, broker& one, steady_time now, network_actions& out) {
-  // A handshake is as good as a check.
+  // If the core is already connecting to this broker, that handshake shows whether the broker is alive.
   const auto is_opening = [&](const watched_link& each) {
     return each.node_id == address.id && !each.is_ready && find(each.id);
   };
@@ -168,7 +174,7 @@ bool broker_monitor::send_check(const node& address, broker& one, steady_time no
     opening.port = address.port;
     brokers.attempts().on_open(one.checks, address, now);
   } else if (one.can_check) {
-    // Every broker knows version 0, and it has no content.
+    // The check is ApiVersions v0, which every broker supports and which has an empty body.
     const steady_time limit = deadline_after(now, std::max(brokers.config().request_timeout, check_patience));
     out.send.push_back({one.checks, {.id = next_id_++, .key = api_key::api_versions, .deadline = limit}});
   }
@@ -181,7 +187,9 @@ std::map<std::int32_t, broker_state> broker_monitor::states(steady_time now) con
   const std::lock_guard lock(mutex_);
   std::map<std::int32_t, broker_state> out;
   for (const auto& [id, one] : brokers_) {
-    // Until a check has shown the cause of a delay, the state stays as it was. Before the first call there was none.
+    // An overdue response does not change the state at once, because a check must first show whether the broker is slow
+    // or unreachable. If that is still open after the time that a check needs, the broker counts as slow. This can
+    // happen in the first call of states(), because no checks are sent before it.
     const bool stays_late = one.missed_at <= now - check_patience - check_interval;
     if (one.is_unreachable(now)) {
       out[id] = now < one.removed_at ? broker_state::unreachable : broker_state::fine;

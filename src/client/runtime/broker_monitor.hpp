@@ -22,54 +22,60 @@ struct watched_link;
 /// Derives the state of each broker from the connections that silence_rule watches. The time is an argument. Only
 /// states() may be called outside the strand.
 ///
-/// A broker that hangs keeps its connections open, so on one connection it looks like a slow one. While a response is
-/// overdue, the monitor therefore sends ApiVersions, which needs no permission and no work, on a connection that the
-/// core does not know. These checks begin with the first call of states(), so that an application that reads no metrics
-/// adds no connection to an overloaded broker.
+/// A broker that hangs keeps its connections open, so a single connection cannot tell it from a slow broker. While a
+/// response is overdue, the monitor therefore sends a *check*: an ApiVersions request, which needs no permission and no
+/// work, on a separate connection that the core does not know. Checks begin with the first call of states(), so that an
+/// application that reads no metrics adds no connection to an overloaded broker.
 class broker_monitor {
  public:
   /// A response is overdue this long after the time that its request allows the broker to wait.
   static constexpr std::chrono::milliseconds patience{1000};
-  /// A check may have to connect and log in first, over a long distance.
+  /// A broker is unreachable if a check gets no response for this long. The time allows for connecting and
+  /// authenticating first, over a long distance.
   static constexpr std::chrono::milliseconds check_patience{3500};
-  /// How long a broker stays slow after a late response, so that it is not fine at the start of each request.
+  /// How long a broker is reported as slow after a late response. Without this, its state would return to `fine` at the
+  /// start of each request.
   static constexpr std::chrono::milliseconds slow_period{5000};
-  /// From a sign of life to the next check, and from a failed connection.
+  /// The minimum time from a broker's last sign of life to its next check.
   static constexpr std::chrono::milliseconds check_interval{1000};
+  /// The time until the next check after a failed connection, or after a check without a response.
   static constexpr std::chrono::milliseconds retry_interval{5000};
-  /// Metadata lists neither a broker that is down nor one that was removed. One that has no replicas either counts as
-  /// removed after this time.
+  /// The metadata omits brokers that are down as well as brokers that were removed from the cluster. An omitted broker
+  /// that holds no replicas either counts as removed after this time.
   static constexpr std::chrono::milliseconds removal_patience{60'000};
 
   /// `source` must live until on_end(), after which only the const functions may be called.
   void start(const silence_rule& source) noexcept { source_ = &source; }
-  /// Before the core's actions are carried out.
+  /// Call it with the actions of each step of the core, before they are carried out.
   void on_step(const network_actions& step, steady_time now);
-  /// In each step of the core; does nothing unless the metadata is new.
+  /// Call it in each step of the core. Does nothing unless the metadata has changed.
   void on_metadata(const metadata& cluster, steady_time now);
-  /// For the connections of checks, and for those of the core before it gets the event.
+  /// Call it for each event of a check's connection, and for each event of the core's connections before the core gets
+  /// that event.
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
   /// The client has ended, so nothing is overdue any more.
   void on_end();
 
   /// Whether the events of this connection are for the monitor alone.
   [[nodiscard]] static bool is_check(connection_id connection) noexcept { return connection >= first_check_id; }
-  /// Whether to call check(), and when to wake up for that. Without readers, the steps of the core are enough.
+  /// Whether check() should be called now.
   [[nodiscard]] bool is_due(steady_time now) const noexcept { return now >= deadline_; }
+  /// When to wake up for check(). `never` until states() has been called: no checks are sent before that, so it is
+  /// enough to test is_due() in each step of the core.
   [[nodiscard]] steady_time deadline() const noexcept {
     return is_read_.load(std::memory_order_relaxed) ? deadline_ : never;
   }
   /// Returns what the driver must do for the checks that are due.
   [[nodiscard]] network_actions check(steady_time now);
 
-  /// By node id, for the brokers that the client has tried to use.
+  /// The state of each broker that the client has tried to use, by node id.
   [[nodiscard]] std::map<std::int32_t, broker_state> states(steady_time now) const;
 
  private:
   struct broker {
-    /// How the core last connected to it, which checks repeat.
+    /// The core's last action that opened a connection to this broker. A check opens its connection with a copy.
     action::open_connection opened;
-    /// The connection for checks, or 0, and whether it can take a request.
+    /// The connection for checks, or 0 if there is none. `can_check`: it is ready and has no request in flight.
     connection_id checks = 0;
     bool can_check = false;
     /// Any sign of life resets these four: whether a connection has failed, whether another broker's silence is a
@@ -78,16 +84,19 @@ class broker_monitor {
     bool is_suspected = false;
     steady_time missed_at = never;
     steady_time asked_at = never;
-    /// It has rejected the client's last login. Checks must not add attempts, which can lock an account.
+    /// A connection has ended with a `refusal`, such as a rejected login, and none has become ready since. No checks
+    /// are sent then, because further failed logins can lock an account.
     bool refuses = false;
-    /// When its silence makes the other brokers suspect, unless it has done so already.
+    /// If this broker is still silent at this time, all brokers get `is_suspected`, and so a check. `never` if this is
+    /// not pending.
     steady_time suspects_at = never;
-    /// It is not slow just because it has been unreachable until then.
+    /// When the broker last became reachable again. No response is overdue until `patience` after this time, so that
+    /// the outage does not also make the broker count as slow.
     steady_time returned_at{};
     steady_time check_at{};
     steady_time slow_until{};
     steady_time throttled_until{};
-    /// From when on it counts as removed from the cluster, so that it is no fault if it cannot be reached.
+    /// From this time on, the broker counts as removed from the cluster, and is no longer reported as unreachable.
     steady_time removed_at = never;
 
     [[nodiscard]] bool is_unreachable(steady_time now) const { return has_failed || asked_at <= now - check_patience; }
@@ -97,16 +106,17 @@ class broker_monitor {
 
   /// Null unless the core uses this connection for a broker of the metadata.
   [[nodiscard]] const watched_link* find(connection_id connection) const;
-  /// When the first response of this broker is overdue, or was. Checks do not count.
+  /// The earliest time at which an awaited response of this broker becomes overdue; it may be in the past. Responses to
+  /// checks do not count.
   [[nodiscard]] steady_time overdue_at(std::int32_t node_id, const broker& one) const;
   void on_life(std::int32_t node_id, broker& alive, steady_time now);
-  /// Returns when the broker needs the next look.
+  /// Starts or ends the checks of one broker as needed. Returns when to call this for the broker again.
   [[nodiscard]] steady_time check(std::int32_t node_id, broker& one, steady_time now, network_actions& out);
-  /// False if the client's attempt_budget allows no connection for it.
+  /// Returns false if the check needs a new connection, and the client's attempt_budget allows none.
   [[nodiscard]] bool send_check(const node& address, broker& one, steady_time now, network_actions& out);
 
   const silence_rule* source_ = nullptr;
-  /// Of the connections and the requests of checks.
+  /// The next id for a connection or a request of a check.
   connection_id next_id_ = first_check_id;
   steady_time deadline_ = never;
   std::uint64_t seen_metadata_ = 0;

@@ -16,7 +16,8 @@ std::vector<std::string> canonical_names(const std::string& host, const net::res
   for (std::string& address : names) {
     std::string name = name_of(address);
     if (name == address) continue;
-    // The owner of an address can claim any name for it.
+    // The owner of an address can put any name into reverse DNS, so use the name only if it resolves back to the
+    // address.
     const std::vector<std::string> confirmed = resolve(name).addresses;
     if (std::ranges::find(confirmed, address) != confirmed.end()) address = std::move(name);
   }

@@ -15,8 +15,8 @@
 
 namespace kafka::client {
 
-/// The host names of all addresses of `host`. An address stands for itself if it has no name that resolves back to it.
-/// If `host` cannot be resolved, it is the only result, so that connections to it report the problem. May block.
+/// Returns the host name of each address of `host`, or the address itself if it has no name that resolves back to it.
+/// If `host` cannot be resolved, returns only `host`, so that the attempt to connect reports the problem. May block.
 [[nodiscard]] std::vector<std::string> canonical_names(
     const std::string& host, const net::resolve_function& resolve,
     const std::function<std::string(const std::string&)>& name_of = system::name_of_address);

@@ -14,13 +14,14 @@
 
 namespace kafka::client {
 
-/// What the tasks of a client share with it.
+/// The state that a client shares with its tasks, which may still be queued when the client is gone.
 class codec_workers::link {
  public:
-  /// That of the thread that has created the client.
+  /// The processor affinity and priority of the thread that created the client.
   const worker_pool::scheduling scheduling{};
 
-  /// Null after stop(). A client takes the pool only when it has work, which may be in a child process.
+  /// Returns the shared pool, or null after stop(). The pool is looked up when the first task needs it, and not in the
+  /// constructor, because the process may have forked in between.
   [[nodiscard]] std::shared_ptr<worker_pool> pool() {
     const std::lock_guard lock(mutex_);
     if (!pool_ && !is_stopped_) pool_ = worker_pool::shared(scheduling);
@@ -38,16 +39,17 @@ class codec_workers::link {
   }
 
   void stop() {
-    std::shared_ptr<worker_pool> last;  // joins its threads without the lock
+    // Declared before the lock, so that the pool is released, which may join its threads, after the mutex is unlocked.
+    std::shared_ptr<worker_pool> last;
     std::unique_lock lock(mutex_);
     is_stopped_ = true;
-    // A task may release the last owner of its client.
+    // A task may release the last owner of its client, and so call stop() itself. Waiting for that task would deadlock.
     ended_.wait(lock, [this] { return running_ == (current == this ? 1U : 0U); });
     last.swap(pool_);
   }
 
  private:
-  /// A task that this thread is running.
+  /// Marks this thread as running a task of the client, and reports the end of that task to stop().
   struct visit {
     explicit visit(link& client) : of(client), outer(std::exchange(current, &client)) {}
     visit(const visit&) = delete;

@@ -13,8 +13,8 @@ namespace kafka::client {
 
 class runtime;
 
-/// Where one client compresses or decompresses batches: on the application's executor, on the process's worker_pool,
-/// or on neither. Thread-safe.
+/// Decides where one client compresses or decompresses batches: on the application's executor, on the process's
+/// worker_pool or, if neither is configured, without any workers. Thread-safe.
 class codec_workers {
  public:
   /// `running` must exist until stop().

@@ -15,8 +15,9 @@ namespace kafka::client {
 /// if several threads run the context. Unlike a strand, it never waits for a handler to return. Thread-safe.
 class completion_order {
  public:
-  /// Keeps a number for the next operation that this thread completes. A cancellation first removes its operation from
-  /// the engine, which may let a flush or a close complete on another thread.
+  /// Reserves a place in the order for the next operation that this thread completes. A cancellation needs this: it
+  /// first removes its operation from the engine, which may let a flush or a close complete on another thread. Without
+  /// the reservation, their handlers could overtake the handler of the cancelled operation.
   class reservation {
    public:
     explicit reservation(completion_order& of) noexcept
@@ -47,7 +48,8 @@ class completion_order {
     return held->number_;
   }
   [[nodiscard]] bool is_next(std::uint64_t number) const noexcept { return next_ == number; }
-  /// Calls `resume` once the number is next: inside this call, or inside pass(). If it is null, skips the number.
+  /// Calls `resume` when `number` is next in the order: inside this call, or inside pass(). If `resume` is null, the
+  /// number is skipped.
   void when_next(std::uint64_t number, std::function<void()> resume) {
     {
       const std::lock_guard lock(mutex_);
@@ -56,7 +58,8 @@ class completion_order {
     }
     if (is_next(number)) wake(number);
   }
-  /// The handler with this number has started, or its executor has queued it. Only the first call counts.
+  /// Reports that the handler with this number has started or that its executor has queued it, so the next handler may
+  /// follow. Further calls with the same number do nothing.
   void pass(std::uint64_t number) {
     const std::uint64_t following = number + 1;
     if (next_.compare_exchange_strong(number, following) && waiting_count_ > 0) wake(following);

@@ -37,9 +37,12 @@ class credentials_watch {
 
  private:
   static constexpr std::chrono::milliseconds interval{250};
-  /// Longer than any pause of login_gate and login_pacer.
+  /// How long to keep looking for new credentials after a rejection. It exceeds any pause of login_gate and
+  /// login_pacer.
   static constexpr std::chrono::seconds pause_max{15};
-  /// A provider may return another password at every call, which must not do away with the pauses.
+  /// A provider may return a different password at every call, which would end every pause at once. So from this many
+  /// changes in a series on, each change is followed by `quiet_time` without checks. A series ends after `series_gap`
+  /// without a change.
   static constexpr unsigned quick_changes = 3;
   static constexpr std::chrono::seconds quiet_time{10};
   static constexpr std::chrono::minutes series_gap{1};
@@ -49,7 +52,7 @@ class credentials_watch {
   steady_time until_{};
   steady_time changed_at_{};
   steady_time quiet_until_{};
-  unsigned changes_ = 0;  // in the present series
+  unsigned changes_ = 0;  // the number of changes in the current series
 };
 
 }  // namespace kafka::client

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the calls of a blocking client do in a child process. They must not reach its engine, whose thread is missing
-// there, and whose locks may be held for ever.
+// Guards for the calls of a blocking client that a child process has inherited through fork(). These calls must not
+// reach the engine: its thread does not exist in the child, and its locks may be held for ever.
 #pragma once
 
 #include <kafka/error.hpp>

@@ -23,8 +23,9 @@ namespace kafka::client {
 
 namespace {
 
-/// Counts a thread that uses the library. MIT's library destroys its locks when the process exits, and aborts if it is
-/// used after that, so the exit waits briefly for such threads. One that takes longer is waiting for the network.
+/// Counts a thread that uses the GSS-API library. MIT's library destroys its locks when the process exits, and aborts
+/// if it is used after that, so an exit handler waits briefly for the counted threads. A thread that takes longer is
+/// waiting for the network.
 class gss_user {
  public:
   gss_user() {
@@ -35,8 +36,9 @@ class gss_user {
   gss_user& operator=(const gss_user&) = delete;
   ~gss_user() { count(-1); }
 
-  /// Makes the exit wait for the current threads. A client that a global object owns is used after an earlier wait, and
-  /// an exit handler that is registered then runs after that object's destructor.
+  /// Registers an exit handler that waits for the counted threads, unless one is pending. A client that a global object
+  /// owns may still be in use after an earlier handler has run. A handler that is registered at that point runs after
+  /// the destructor of that object.
   static void await_at_exit() {
     const std::lock_guard lock(all().mutex);
     if (all().count != 0 && !all().is_awaited) all().is_awaited = std::atexit(wait_for_all) == 0;
@@ -63,7 +65,8 @@ class gss_user {
   }
 };
 
-/// The name becomes a part of the broker's principal, so it must resolve back to the address.
+/// Returns the host name of `address`, or `address` if it has none. The name becomes a part of the broker's principal,
+/// so it is used only if it resolves back to the address.
 std::string confirmed_name(const std::string& address) {
   return system::name_of_address(address) == address ? address
                                                      : canonical_names(address, net::resolve_by_system).front();
@@ -117,7 +120,8 @@ class kerberos_service final : public token_supply, public std::enable_shared_fr
     io::executor_ptr strand;
   };
 
-  /// What a thread reports: the login with this number, or with 0 the failure of a refresh.
+  /// What a thread reports: the result of preparing the login with this `number` or, if `number` is 0, the failure of a
+  /// ticket refresh.
   struct result {
     std::uint64_t number = 0;
     error failure = {};
@@ -185,6 +189,8 @@ const system::gss::library& kerberos_library(const kerberos_settings& settings) 
     return any;
   }
   static const system::gss::library with_stores = load(true);
+  // Without `acquire_cred_from`, the library can use only the default ticket cache. Settings that try this cache before
+  // their keytab can still work.
   if (with_stores.acquire_cred_from || (settings.uses_cache && settings.cache.empty())) return with_stores;
   throw error(client_errc::invalid_config,
               "sasl.kerberos.keytab, and keyTab and ticketCache in sasl.jaas.config, need the GSS-API library of MIT "
@@ -195,7 +201,8 @@ login_supply make_kerberos_supply(const system::gss::library& library, kerberos_
                                   const io::executor_ptr& strand, const log_handler& log,
                                   const thread_start_handler& on_thread_start) {
   auto service = std::make_shared<kerberos_service>(library, std::move(settings), strand, log, on_thread_start);
-  // The service owns the connections that wait, so they must not own it.
+  // The service keeps waiting connections alive through their handlers. A strong reference from the connections to the
+  // service would be a cycle.
   const auto source = [weak = std::weak_ptr(service)](const net::login_request& broker,
                                                       kerberos_service::login_handler done) {
     if (const auto alive = weak.lock()) alive->want(broker.host, std::move(done));

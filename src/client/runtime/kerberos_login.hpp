@@ -11,8 +11,8 @@ namespace kafka::client {
 /// that supports these settings.
 [[nodiscard]] const system::gss::library& kerberos_library(const kerberos_settings& settings);
 
-/// The logins with GSSAPI. Each is prepared on a detached thread, so an unresponsive KDC delays neither the strand nor
-/// the end of the client. `library` must outlive those threads.
+/// Creates the supply of GSSAPI logins. Each login is prepared on a detached thread, so an unresponsive KDC delays
+/// neither the strand nor the end of the client. `library` must outlive those threads.
 [[nodiscard]] login_supply make_kerberos_supply(const system::gss::library& library, kerberos_settings settings,
                                                 const io::executor_ptr& strand, const log_handler& log,
                                                 const thread_start_handler& on_thread_start);

@@ -16,11 +16,12 @@ namespace {
 
 using net::kerberos_code;
 
-/// A broker may reject a ticket because its key has changed, which a new ticket fixes. But it may also have other
-/// reasons, so a cache is replaced for this reason only once it has this age.
+/// A broker may reject a ticket because the broker's key has changed, which a new ticket fixes. But a rejection may
+/// have other causes, so a cache with a rejected ticket is replaced only when it is at least this old.
 constexpr std::chrono::seconds rejected_cache_age{5};
 
-/// The library reports a keytab that it cannot read like one without the principal.
+/// Checks that the file is a readable keytab. The GSS-API library reports an unreadable keytab with the same error as a
+/// keytab that lacks the principal.
 error check_keytab(const std::string& path) {
   const system::owned_file file = system::open_for_reading(path);
   std::array<char, 2> version{};
@@ -34,7 +35,8 @@ error check_keytab(const std::string& path) {
                         "export the keytab again, and copy it as a binary file");
 }
 
-/// For credentials that another program is probably about to replace. A retry does not count as a failure at the KDC.
+/// Returns the same error as a retriable one, for credentials that are probably about to be replaced. Retrying is safe,
+/// because the KDC does not count these attempts as failed logins.
 error as_retriable(const error& why) {
   return error_parts::with_fields({why.code(), {}, error_class::retriable}, error_parts::fields_of(why));
 }
@@ -90,11 +92,12 @@ error missing_ticket(client_errc code, const std::string& problem, const std::st
                                                 .lacks_token = true});
 }
 
-/// The library would keep such a cache, and the keys in it, until the process ends.
+/// Owns a ticket cache in memory. Unless the cache is destroyed explicitly, the Kerberos library keeps it, and the keys
+/// in it, until the process ends.
 struct kerberos_tickets::memory_cache {
   explicit memory_cache(const system::gss::library& functions)
       : library(functions), name("MEMORY:asio-kafka-" + std::to_string(reinterpret_cast<std::uintptr_t>(this))) {
-    // If this fails, so does the login, with a better error.
+    // Errors are ignored here: the login then fails too, and reports a better error.
     if (library.init_context(&context) != 0) context = nullptr;
     if (context && library.cc_resolve(context, name.c_str(), &cache) != 0) cache = nullptr;
   }
@@ -182,7 +185,8 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
     out.context = std::make_unique<net::gss_context>(library_);
     out.on_rejected = [from] { from->is_rejected = true; };
     out.server = settings_.service + "/" + host;
-    // Only an empty keytab keeps the library from refreshing an old ticket here. Without one, it asks the KDC first.
+    // Naming an empty keytab is the only way to keep the library from refreshing an old ticket here. If no keytab were
+    // named, the library would contact the KDC first.
     const net::gss_failure failure = out.context->acquire(settings_.principal, from->name, "MEMORY:asio-kafka-empty");
     return failure ? failure : initiate(host, known, out);
   };
@@ -193,6 +197,8 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
     lock.unlock();
     if (previous && now < previous->usable_until && !start_with(previous)) return {};
   }
+  // Mark the cache for replacement, unless a new ticket cannot help: the failure is temporary, or the KDC does not know
+  // the broker's principal.
   if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
   const error why = explain(failure, "service " + out.server, true);
   // With clock skew, a ticket expires earlier than its lifetime says. The next attempt replaces it.
@@ -200,8 +206,9 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
   return is_outdated ? as_retriable(why) : why;
 }
 
-/// Java uses the name of a literal address, but MIT's library does so only if `rdns` is enabled. The address goes
-/// first, since a principal may also contain that.
+/// If `host` is an IP address, Java puts its host name into the broker's principal, but MIT's library does so only if
+/// `rdns` is enabled. So this tries the address first, since a principal may contain an address too, and then the host
+/// name.
 net::gss_failure kerberos_tickets::initiate(const std::string& host, broker& known, net::gssapi_start& out) {
   std::string name = known.host.empty() ? host : known.host;
   net::gss_failure failure = out.context->initiate(settings_.service, name, out.token);
@@ -211,7 +218,8 @@ net::gss_failure kerberos_tickets::initiate(const std::string& host, broker& kno
       failure = out.context->initiate(settings_.service, name, out.token);
     }
   }
-  // The library also reports a failed lookup of SRV records in this way, and the client's realm has worked before.
+  // The library also reports a failed lookup of SRV records as an unknown realm. The client's realm has worked before,
+  // so treat the failure as a temporary DNS problem.
   if (failure.code == kerberos_code::realm_unknown) failure.code = kerberos_code::kdc_not_resolved;
   out.server = settings_.service + "/" + name;
   if (!failure) known.host = std::move(name);

@@ -17,7 +17,7 @@
 
 namespace kafka::client {
 
-/// Why there is no ticket for a login. `advice` may be empty.
+/// Creates the error for a login that cannot get a Kerberos ticket. `advice` may be empty.
 [[nodiscard]] error missing_ticket(client_errc code, const std::string& problem, const std::string& advice);
 
 /// Obtains the Kerberos tickets of one client. Thread-safe. Its calls block for as long as the KDC or DNS takes, but a
@@ -34,8 +34,9 @@ class kerberos_tickets {
 
   kerberos_tickets(const system::gss::library& library, kerberos_settings settings, reverse_lookup name_of);
 
-  /// Prepares a login to the broker on `host`. Errors: connect_failed if the KDC may respond later, else
-  /// authentication_failed. That is retriable if a ticket cache or keytab that has worked before is missing or expired.
+  /// Prepares a login to the broker on `host`. The error is connect_failed if the KDC may respond later, and otherwise
+  /// authentication_failed. The latter is retriable if a ticket cache or keytab that has worked before is missing or
+  /// expired.
   [[nodiscard]] error start_login(const std::string& host, time_point now, net::gssapi_start& out);
   /// Obtains a new ticket with the keytab if half of the current one's lifetime has passed. Otherwise, or if another
   /// thread is doing so, it returns at once.
@@ -44,8 +45,8 @@ class kerberos_tickets {
  private:
   struct memory_cache;
 
-  /// Lets one thread at a time ask the KDC. Threads that waited for a failed attempt share its error, so they neither
-  /// queue up behind an unresponsive KDC nor add to the failures that lock an account.
+  /// Lets one thread at a time contact the KDC. Threads that were waiting while an attempt failed return that attempt's
+  /// error. So they neither queue up for an unresponsive KDC nor add to the failures that lock an account.
   struct turn {
     std::mutex mutex;
     std::atomic<std::uint32_t> failures{0};
@@ -63,7 +64,7 @@ class kerberos_tickets {
   [[nodiscard]] error from_keytab(const std::string& host, broker& known, time_point now, net::gssapi_start& out);
   [[nodiscard]] net::gss_failure initiate(const std::string& host, broker& known, net::gssapi_start& out);
   [[nodiscard]] std::shared_ptr<memory_cache> usable_cache(time_point now);
-  /// Needs the turn `fetches_`.
+  /// Gets a ticket with the keytab, into a new cache that replaces `cache_`. Must be called inside `fetches_.take()`.
   [[nodiscard]] error fetch(time_point now, std::shared_ptr<memory_cache>& out);
   [[nodiscard]] error explain(const net::gss_failure& failure, const std::string& subject, bool has_keytab) const;
 

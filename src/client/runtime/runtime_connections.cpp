@@ -21,7 +21,8 @@ namespace {
 
 /// How long a broker may take for each step of a login.
 constexpr std::chrono::milliseconds login_timeout_max{10'000};
-/// Azure forgets a connection that rests for four minutes, and tells neither side. Microsoft recommends this limit.
+/// Azure drops a connection that is idle for four minutes, without telling either side. Microsoft recommends this
+/// limit.
 constexpr std::chrono::minutes azure_idle_timeout{3};
 
 bool has_tls(security_protocol protocol) noexcept {
@@ -56,7 +57,8 @@ int system_family(address_family family) noexcept {
                                         : system::ipv6_family;
 }
 
-/// Calls a copy of `owned` as long as that exists. Several threads may do so at once.
+/// Returns a handler that calls `*owned` without keeping it alive, and does nothing once it is gone. Each call uses its
+/// own copy, because several threads may call at once.
 thread_start_handler borrow(const std::shared_ptr<const thread_start_handler>& owned) {
   if (!*owned) return {};
   return [weak = std::weak_ptr(owned)](std::string_view purpose) {
@@ -67,7 +69,7 @@ thread_start_handler borrow(const std::shared_ptr<const thread_start_handler>& o
   };
 }
 
-/// librdkafka's 0 means the same as Java's -1.
+/// Both librdkafka's 0 and Java's -1 select the system's default size of a socket buffer.
 std::int32_t buffer_size(std::int32_t configured) noexcept {
   return configured > 0 ? configured : -1;
 }
@@ -99,14 +101,15 @@ connection_supply make_connection_supply(const runtime_options& options, const i
   out.addresses = std::move(routes.addresses);
   out.proxy = {std::move(routes.proxy), options.connection.socks5_username, options.connection.socks5_password};
   auto on_thread_start = std::make_shared<const thread_start_handler>(options.connection.on_thread_start);
-  connection_config named;  // without passwords, because such a thread may outlive the client
+  // A lookup thread may outlive the client, so it gets an otherwise empty configuration, without passwords.
+  connection_config named;
   named.on_thread_start = borrow(on_thread_start);
   out.resolve = [named, family = out.family](const std::string& host) {
     const auto begin = [named] { begin_thread(named, "lookup"); };
     begin();
     return net::resolve_family(host, family, begin);
   };
-  // A user who has chosen a limit may know more.
+  // Azure Event Hubs gets a shorter idle timeout, but only if the user has kept the default of `connections_max_idle`.
   if (options.connection.connections_max_idle == connection_config().connections_max_idle) {
     out.idle_timeout = [usual = options.connection.connections_max_idle](const std::string& host) {
       return names_event_hubs(host) ? azure_idle_timeout : usual;

@@ -62,7 +62,7 @@ net::credentials with_password(const std::string& mechanism, sasl_credentials ac
           .salted = std::make_shared<net::salted_password>()};
 }
 
-/// The logins with the user's credentials_provider. On the strand.
+/// Creates logins with the credentials from the user's credentials_provider. Used on the strand.
 class password_service {
  public:
   password_service(std::string mechanism, credentials_provider provider)
@@ -71,7 +71,8 @@ class password_service {
   void want(const login_done& done) {
     sasl_credentials current;
     const error failure = ask(current);
-    // Otherwise SCRAM keeps the key that it has derived from the password.
+    // Replace the credentials only if they have changed, so that SCRAM can reuse the key that it has derived from the
+    // password.
     if (differs(current)) used_ = with_password(used_.mechanism, std::move(current));
     failure ? done(failure, {}) : answer_with(used_, done);
   }
@@ -102,11 +103,11 @@ class password_service {
   net::credentials used_;
 };
 
-/// Runs a token_source: requests tokens from the user's provider or an OpenID provider, and passes them to the
-/// connections. On the strand, except for answers of the user's provider.
+/// Drives a token_source: requests tokens from the user's provider, a file, an OpenID provider or AWS, and passes them
+/// to the connections. Used on the strand, except that the user's provider may respond on any thread.
 class token_service final : public token_supply, public std::enable_shared_from_this<token_service> {
  public:
-  /// Fetches one token over connections of its own. Destroying the result cancels that.
+  /// Fetches one token over its own HTTP connections. Destroying the returned object cancels the fetch.
   using fetcher = std::function<std::shared_ptr<void>(const token_request& broker, fetched_token done)>;
 
   token_service(const security_config& config, const io::executor_ptr& strand, log_handler log)
@@ -125,9 +126,9 @@ class token_service final : public token_supply, public std::enable_shared_from_
     mailbox_->strand = {};
   }
 
-  /// Tokens come from this in place of the user's provider.
+  /// Takes tokens from `provider` instead of the provider in the configuration.
   void provide_from(token_provider provider) { provider_ = std::move(provider); }
-  /// Tokens come from `source`, as errors call it. Without this call, they come from the provider.
+  /// Takes tokens from `fetch` instead of a provider. `source` is the name of the token's origin in error messages.
   void fetch_from(const std::string& source, fetcher fetch) {
     fetcher_ = std::move(fetch);
     silence_ = silence_of(source);
@@ -143,8 +144,8 @@ class token_service final : public token_supply, public std::enable_shared_from_
   }
 
  private:
-  /// Lets any thread deliver an answer while the service exists. A provider may answer at any time, but an executor
-  /// must not outlive its context.
+  /// Lets any thread post the provider's result to the strand. A provider may respond at any time, but an executor must
+  /// not outlive its context, so the service clears `strand` when it is destroyed.
   struct mailbox {
     std::mutex mutex;
     io::executor_ptr strand;
@@ -239,7 +240,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   token_provider provider_;
   fetcher fetcher_;
   log_handler log_;
-  outage_log outages_;  // of the provider alone
+  outage_log outages_;  // limits the log lines about failed token requests
   std::unique_ptr<io::timer> timer_;
   steady_time armed_for_ = never;
   std::shared_ptr<mailbox> mailbox_;
@@ -247,7 +248,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   std::map<token_source::waiter_id, login_done> waiting_;
   token_source::waiter_id next_waiter_ = 1;
   listener hears_;
-  error silence_;       // why connections wait until the first answer
+  error silence_;       // the reason that is reported for waiting while no request has failed
   error last_failure_;  // why there was no token the last time
   error reported_;
 };
@@ -265,7 +266,8 @@ std::shared_ptr<const net::http_fetch_options> fetch_options(const security_conf
   return out;
 }
 
-/// The same error. It also says what to see to if the endpoint cannot be reached.
+/// Adds the advice to check the endpoint's URL to a retriable error, unless the error already blames the proxy or the
+/// protocol.
 error with_setting(const error& why) {
   const remedy known = error_parts::remedy_of(why);
   if (!why.retriable() || known == remedy::proxy || known == remedy::protocol) return why;
@@ -288,7 +290,8 @@ token_service::fetcher from_oidc(const security_config& config, token_endpoint f
                               ? net::make_assertion(client.assertion, std::chrono::system_clock::now(),
                                                     {random_seed(), random_seed()}, assertion)
                               : error()) {
-      // Key and template were usable before, so they are probably being replaced.
+      // The key and template were usable when the client was created, so they are probably being replaced. Make an
+      // error about them retriable.
       const error passing(client_errc::authentication_failed, why.cause(), error_class::retriable);
       done(error_parts::mended_by(remedy::token_assertion, why == client_errc::invalid_config ? passing : why), {}, {});
       return std::shared_ptr<void>();
@@ -348,7 +351,8 @@ login_supply make_login_supply(const security_config& config, const io::executor
     }
     if (settings.file) service->provide_from(from_file(std::move(*settings.file)));
     if (settings.aws) service->fetch_from("AWS", from_aws(config, std::move(*settings.aws), strand));
-    // Connections that wait for a token are kept by the service, so they must not keep it.
+    // The service keeps connections that wait for a token alive through their handlers. A strong reference from the
+    // connections to the service would be a cycle.
     const auto source = [asked = std::weak_ptr(service)](const net::login_request& broker, login_done done) {
       if (const auto alive = asked.lock()) alive->want(broker, std::move(done));
     };

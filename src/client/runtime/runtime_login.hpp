@@ -13,13 +13,14 @@
 
 namespace kafka::client {
 
-/// The tokens that the connections of one client log in with. The client releases them at its end, on the strand. That
-/// ends all requests for tokens, and connections get no answer any more.
+/// Supplies the OAuth tokens or Kerberos tickets with which the connections of one client authenticate. The client
+/// releases this object on the strand when it shuts down. Connections that still wait for a token are then never called
+/// back.
 class token_supply {
  public:
   virtual ~token_supply() = default;
-  /// Is told why connections wait for a token, and whether an attempt to get one has failed. No error: none waits any
-  /// more. Called from inside calls of the connections.
+  /// Receives the reason why connections are waiting for a token, and whether an attempt to get a token has failed. An
+  /// empty error means that no connection waits any more. May be called from inside a connection's request for a login.
   using listener = std::function<void(const error& why, bool has_failed)>;
   virtual void on_wait(listener hears) = 0;
 };
@@ -33,8 +34,8 @@ struct login_supply {
   std::function<bool()> has_new_password = {};
 };
 
-/// The logins for the connections of one client. Used on `strand`, where all answers are delivered. Throws kafka::error
-/// for a configuration that cannot log in to any broker.
+/// Creates the source of logins for the connections of one client. It is used on `strand`, and calls all handlers
+/// there. Throws kafka::error for a configuration that cannot authenticate to any broker.
 [[nodiscard]] login_supply make_login_supply(const security_config& config, const io::executor_ptr& strand,
                                              const log_handler& log, const thread_start_handler& on_thread_start = {});
 /// The part of a login's lifetime after which to authenticate again. It is random, so that connections do not all do

@@ -34,7 +34,7 @@ class waiting_loop {
 
   [[nodiscard]] const io::executor_ptr& executor() const noexcept { return loop_->executor(); }
 
-  /// False if `last`, or the end of all time allowed, comes first.
+  /// Runs the loop until `happened()` is true. Returns false if `last` or the overall deadline (`ends`) comes first.
   template <class Condition>
   [[nodiscard]] bool until(const Condition& happened, steady_time last = never) {
     while (!happened()) {
@@ -43,9 +43,9 @@ class waiting_loop {
     }
     return true;
   }
-  /// Whether all time allowed has passed.
+  /// Whether the overall deadline has passed.
   [[nodiscard]] bool is_late() const { return std::chrono::steady_clock::now() >= ends_; }
-  /// False if there is not enough time left.
+  /// Runs the loop for `length`. Returns false at once if the pause would reach the overall deadline.
   [[nodiscard]] bool pause(std::chrono::milliseconds length);
 
  private:
@@ -63,7 +63,8 @@ class waiting_loop {
 /// One connection, opened at once. It consists of the same parts as the connections of clients.
 class probe final : net::connection_owner {
  public:
-  /// `addresses`: those of the server. `memory`: what earlier connections to it have learned.
+  /// `addresses` are the resolved addresses of `server`. `memory` holds what earlier connections to that server have
+  /// learned.
   probe(waiting_loop& loop, std::shared_ptr<const net::connection_options> options, const node& server,
         net::broker_identity meant, std::vector<std::string> addresses, std::shared_ptr<net::endpoint_memory> memory);
   probe(const probe&) = delete;

@@ -14,8 +14,8 @@ using std::chrono::milliseconds;
 
 namespace {
 
-/// After this many failures in a row, waiting callers get the error even if it may pass: a call that times out reports
-/// the last error that it got.
+/// After this many failures in a row, waiting callers get the error even if it is retriable. An application's call that
+/// times out reports the last error that it has seen, and so can name the real cause.
 constexpr unsigned quiet_failures = 3;
 
 }  // namespace
@@ -38,7 +38,8 @@ void token_source::want(waiter_id who, const token_request& broker, instant now,
     events_.emplace_back(answer{who, {}, *token_});
     return;
   }
-  // Otherwise every attempt to connect would ask a provider that has refused.
+  // After a non-retriable failure, repeat that error until the backoff ends. Otherwise every attempt to connect would
+  // send another request to a provider that has rejected the client.
   if (last_failure_ && !last_failure_.retriable() && now.steady < retry_at_) {
     events_.emplace_back(answer{who, last_failure_, {}});
     return;
@@ -125,7 +126,8 @@ void token_source::ask(instant now) {
   events_.emplace_back(question{++number_, broker_});
 }
 
-/// When to ask the provider, if nothing changes. It is not asked to replace an expired token that nobody needs.
+/// When to send the next request to the provider, if nothing changes. Without a valid token, a request is sent only
+/// while a caller waits.
 steady_time token_source::next_question() const noexcept {
   if (!waiters_.empty()) return retry_at_;
   return token_ ? std::max(refresh_at_, retry_at_) : never;

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// One token for all connections of a client. Pure: a driver asks the provider, supplies the time and delivers the
-// answers.
+// Keeps one OAuth token for all connections of a client. Pure: a driver calls the token provider, supplies the time and
+// delivers the results.
 #pragma once
 
 #include <chrono>
@@ -18,26 +18,26 @@
 
 namespace kafka::client {
 
-/// Returns the present token, or lets callers wait for the next one. Each caller gets one answer: a token, a final
-/// failure or, after login_connect_timeout plus login_read_timeout, the last retriable failure. A token is replaced
-/// before it expires, whether or not anybody needs it. After each call, deliver the events that next() returns, and
-/// call tick() at deadline().
+/// Returns the current token, or lets callers wait for the next one. Each caller gets one `answer`: a token, a
+/// non-retriable failure, or a retriable failure once several requests in a row have failed or login_connect_timeout
+/// plus login_read_timeout has passed. A token is refreshed before it expires, whether or not anybody needs it. After
+/// each call, deliver the events that next() returns, and call tick() at deadline().
 class token_source {
  public:
   using waiter_id = std::uint64_t;
 
-  /// Ask the provider, and pass its answer to answered() with this number.
+  /// Tells the driver to request a token from the provider, and to pass the result to answered() with this number.
   struct question {
     std::uint64_t number = 0;
     token_request request;
   };
-  /// The answer for a caller of want().
+  /// The result for a caller of want(): a token or an error.
   struct answer {
     waiter_id who = 0;
     error why;
     bearer_token token;
   };
-  /// The provider returned no token; for the log. It is asked again if that may help.
+  /// Reports, for the log, that a request to the provider has failed. The token_source schedules any retry itself.
   struct failure {
     error why;
   };
@@ -45,15 +45,16 @@ class token_source {
 
   token_source(const security_config& config, random_source random);
 
-  /// `broker` is the one that will receive the token. A connection that renews its login needs a token that expires
-  /// after its present one, at `later_than`.
+  /// Requests a token for the caller `who`. `broker` is the broker that will receive it. A connection that
+  /// re-authenticates passes the expiry time of its current token as `later_than`, because it needs a token that
+  /// expires later.
   void want(waiter_id who, const token_request& broker, instant now,
             std::chrono::system_clock::time_point later_than = {});
-  /// The caller gets no answer any more.
+  /// Removes `who` from the waiting callers.
   void forget(waiter_id who);
 
-  /// The provider's answer. A second one, or one that comes too late, changes nothing. A token without an expiry time
-  /// goes to the callers that wait, and is not kept. After an error, the provider is left alone for `pause` at least.
+  /// Takes the provider's result for the request `number`. A duplicate or late result is ignored. A token without an
+  /// expiry time goes to the waiting callers, and is not kept. After an error, no request is sent for at least `pause`.
   void answered(std::uint64_t number, const error& why, const bearer_token& token, instant now,
                 std::chrono::milliseconds pause = {});
 
@@ -77,13 +78,13 @@ class token_source {
   [[nodiscard]] steady_time refresh_time(std::chrono::milliseconds life, steady_time now);
   [[nodiscard]] steady_time next_question() const noexcept;
 
-  security_config config_;  // only its durations
+  security_config config_;  // only the settings for retries and refreshes are set
   std::chrono::milliseconds timeout_;
   random_source random_;
   std::optional<bearer_token> token_;
   steady_time refresh_at_ = never;
   token_request broker_;
-  std::uint64_t number_ = 0;  // of the last question
+  std::uint64_t number_ = 0;  // the number of the last request to the provider
   steady_time answer_until_ = never;
   bool is_asking_ = false;
   bool has_had_token_ = false;
@@ -91,7 +92,7 @@ class token_source {
   error last_failure_;
   steady_time retry_at_{};
   std::vector<waiter> waiters_;
-  std::vector<event> events_;  // those before event_at_ were given out
+  std::vector<event> events_;  // next() has already returned the events before `event_at_`
   std::size_t event_at_ = 0;
 };
 

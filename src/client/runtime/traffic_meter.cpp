@@ -78,7 +78,8 @@ void traffic_meter::begin_request(const action::send_request& send, const broker
   added.known.api = send.request.key;
   added.known.version = send.request.version;
   added.known.request_bytes = send.request.body.size;
-  // Not remembered with the link, because the connection to a bootstrap server may become that of a broker.
+  // The node id is looked up for each request, because a connection to a bootstrap server may later become the
+  // connection of a known broker.
   if (const auto where = brokers.find(send.connection)) added.known.broker.node_id = std::max(where->node_id, -1);
   if (const link* const on = find(send.connection)) {
     added.host = on->host;

@@ -27,27 +27,28 @@ class traffic_meter {
   /// `monitor` must outlive this.
   traffic_meter(std::string client_id, request_observer on_request, log_handler log, const broker_monitor& monitor);
 
-  /// Before any snapshot. The thread must outlive the last one.
+  /// Makes snapshots include the CPU time of `io_thread`. Call it before the first snapshot. The thread object must
+  /// exist as long as snapshots are taken.
   void measure(const system::thread& io_thread) noexcept { io_thread_ = &io_thread; }
-  /// Before the actions are carried out.
+  /// Call it with the actions of each step of the core, before they are carried out.
   void on_step(const network_actions& step, const broker_directory& brokers);
-  /// Before the core gets the event.
+  /// Call it for each event of a connection, before the core gets the event.
   void on_event(connection_id connection, const net::connection_event& what);
   /// The request was taken back before it was sent, and is not reported.
   void forget(request_id request);
   /// The client has ended, and with it all connections and requests.
   void on_end(const error& why);
 
-  /// Reports no more requests. An asynchronous client ends after its destructor, when what the observer refers to may
-  /// be gone.
+  /// Stops the calls of `on_request`. An asynchronous client finishes shutting down after its destructor has returned,
+  /// when the objects that `on_request` refers to may be gone.
   void silence() const noexcept { is_silent_.store(true); }
 
   [[nodiscard]] connection_counts connections() const {
     const std::lock_guard lock(mutex_);
     return counts_;
   }
-  /// Returns the snapshot with its connections, its client id and, if it has them, its cluster id, broker states and
-  /// CPU time.
+  /// Returns `snapshot` with the connection counts and the client id filled in. Also fills in the cluster id, the
+  /// broker states and the IO thread's CPU time, if `Metrics` has members for them.
   template <class Metrics>
   [[nodiscard]] Metrics added_to(Metrics snapshot) const {
     if constexpr (requires { snapshot.broker_states; }) {
@@ -73,7 +74,7 @@ class traffic_meter {
     std::string host;
     std::int32_t port = 0;
     bool is_ready = false;
-    /// The core has asked to close it, so its end is no failure.
+    /// The core has requested the close, so the end of this connection does not count as a failure.
     bool is_closing = false;
   };
   struct open_request {
@@ -95,9 +96,9 @@ class traffic_meter {
   const broker_monitor& monitor_;
   const system::thread* io_thread_ = nullptr;
   std::vector<link> links_;
-  /// Empty without an observer.
+  /// The requests that have not ended yet. Empty if there is no `on_request`.
   std::vector<open_request> requests_;
-  /// From a response until the core's step for it, which shows whether it could be decoded.
+  /// A response that has arrived but is not reported yet. The core's next step shows whether it could be decoded.
   struct arrived_response {
     connection_id connection = 0;
     request_id request = 0;

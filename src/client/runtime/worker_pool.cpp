@@ -36,7 +36,7 @@ std::function<void()> worker_pool::task_queue::pop() {
   return out;
 }
 
-/// Shared with the threads, because a task may destroy the pool.
+/// The state of the pool. The threads share its ownership, because a task may destroy the worker_pool.
 class worker_pool::crew : public std::enable_shared_from_this<crew> {
  public:
   explicit crew(scheduling wanted) : how(std::move(wanted)) {}
@@ -47,7 +47,8 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     std::unique_lock lock(mutex_);
     regular_max_ = std::max(regular_max_, to->running_max_);
     const bool needs_thread = idle_.empty() && alive_ < threads_max_for(*to);
-    // A thread inherits its starter's priority, and few processes may raise one. So the IO thread starts it instead.
+    // A new thread inherits the priority of the thread that starts it, and few processes may raise a priority. So if
+    // the caller's priority is below the pool's, the client's IO thread starts the worker instead.
     const bool delegates = needs_thread && to->io_thread_ && system::thread_priority().is_below(how.priority);
     if (alive_ == 0 && !delegates && !start_thread(to)) return false;
     to->push(task, partition);
@@ -77,12 +78,14 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
 
   void line_up(const std::shared_ptr<task_queue>& tasks) {
     if (tasks->is_ready_ || tasks->waiting_.empty() || tasks->running_ >= tasks->running_max_) return;
-    tasks->served_ = std::max(tasks->served_, last_served_);  // a pause earns no credit
+    // A client that was idle must not save up worker time, or it would keep the other clients waiting afterwards.
+    tasks->served_ = std::max(tasks->served_, last_served_);
     ready_.push_back(tasks);
     tasks->is_ready_ = true;
   }
 
-  /// Whose task a thread that is not busy may begin now; null if there is none.
+  /// The queue from which a free thread should take its next task: of the queues that may use another thread, the one
+  /// that has had the least worker time. Null if there is none.
   [[nodiscard]] std::shared_ptr<task_queue> next_queue() const {
     const std::shared_ptr<task_queue>* next = nullptr;
     for (const auto& one : ready_) {
@@ -96,8 +99,9 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
     return tasks.io_thread_ ? SIZE_MAX : 2 * regular_max_ + busy_for_blocking_;
   }
 
-  /// Only one thread is on its way at a time, and it calls the next. So a burst of tasks costs its sender one system
-  /// call. The thread that was busy last comes first, so that surplus ones reach idle_max. Releases the lock.
+  /// Wakes or starts a worker if a task can run. Only one worker is being woken at a time, and that worker wakes the
+  /// next, so a burst of tasks costs the posting thread one system call. The worker that became idle last is woken
+  /// first, so that surplus workers reach `idle_max` and end. Releases the lock.
   void call_next(std::unique_lock<std::mutex>& lock, bool may_start = true) {
     worker* called = nullptr;
     if (const auto first = is_one_coming_ || is_ending_ ? nullptr : next_queue(); first && !idle_.empty()) {
@@ -177,12 +181,13 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   std::mutex mutex_;
   std::list<worker> workers_;  // only grows, and not after end()
   std::vector<worker*> idle_;
-  /// Those with a task that may run now.
+  /// The queues that have a waiting task and are below their limit of running tasks.
   std::vector<std::shared_ptr<task_queue>> ready_;
   std::chrono::steady_clock::duration last_served_{};
   std::size_t alive_ = 0;
   std::size_t busy_ = 0;
-  /// Clients with an IO thread must not use up the spare threads of the others.
+  /// How many of the busy threads work for clients with an IO thread. The limit for other clients is raised by this
+  /// number, so that clients with an IO thread cannot use up their spare threads.
   std::size_t busy_for_blocking_ = 0;
   std::size_t regular_max_ = 1;
   bool is_one_coming_ = false;

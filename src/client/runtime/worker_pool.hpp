@@ -13,22 +13,25 @@
 
 namespace kafka::client {
 
-/// Threads that start when tasks wait, and end when they are idle. Busy clients get equal shares of their time.
-/// Thread-safe.
+/// A pool of threads that start when tasks wait, and end when they are idle. Busy clients get equal shares of the
+/// threads' time. Thread-safe.
 ///
-/// A client that has tasks while all threads run those of others gets one spare thread. Clients without an IO thread,
-/// of which a process may have thousands, get it only up to twice the number of regular threads.
+/// If all threads are running tasks of other clients, a client with waiting tasks gets one spare thread. A process may
+/// have thousands of clients without an IO thread, so those clients can grow the pool only to twice the number of
+/// regular threads.
 class worker_pool {
  public:
   static constexpr std::chrono::seconds idle_max{5};
 
-  /// The tasks of one client. The pool has no more regular threads than the highest limit of those that have used it.
+  /// The tasks of one client. The number of regular threads is limited to the highest `running_max` of all queues that
+  /// have used the pool.
   class task_queue {
    public:
     using executor = std::function<void(std::function<void()>)>;
 
-    /// `running_max`: at least 1. `on_thread_start` is the first call of a thread that starts for these tasks.
-    /// `io_thread` starts threads for callers with a low priority. It may be null, and must not throw.
+    /// `running_max`, at least 1, limits how many of these tasks run at once. A thread that is started for these tasks
+    /// first calls `on_thread_start`. `io_thread` runs a function on the client's IO thread, which starts workers for
+    /// callers with a low priority. It may be null, and must not throw.
     task_queue(std::size_t running_max, std::function<void()> on_thread_start, executor io_thread)
         : running_max_(running_max), on_thread_start_(std::move(on_thread_start)), io_thread_(std::move(io_thread)) {}
 
@@ -46,8 +49,8 @@ class worker_pool {
     const std::size_t running_max_;
     const std::function<void()> on_thread_start_;
     const executor io_thread_;
-    // With the pool's lock.
-    std::list<partition_tasks> waiting_;  // in the order of their turns; none is empty
+    // The pool's mutex guards the members below.
+    std::list<partition_tasks> waiting_;  // served round robin; each entry has at least one task
     std::unordered_map<const void*, partition_tasks*> by_partition_;
     std::size_t running_ = 0;
     std::chrono::steady_clock::duration served_{};
@@ -55,7 +58,8 @@ class worker_pool {
     bool is_io_thread_called_ = false;
   };
 
-  /// Where and how urgently the threads run. By default, as the thread that creates this object does.
+  /// The processor affinity and the priority of the threads. The defaults are those of the thread that creates this
+  /// object.
   struct scheduling {
     system::processor_set processors;
     system::thread_priority priority;
@@ -63,7 +67,8 @@ class worker_pool {
     friend bool operator==(const scheduling&, const scheduling&) = default;
   };
 
-  /// This process's pool of that kind. It ends with its last owner, so that no thread outlives the clients.
+  /// Returns this process's pool with the scheduling `how`, and creates it if needed. The pool ends with its last
+  /// owner, so that no thread outlives the clients.
   [[nodiscard]] static std::shared_ptr<worker_pool> shared(const scheduling& how);
 
   explicit worker_pool(const scheduling& how);
@@ -72,7 +77,8 @@ class worker_pool {
   /// Waits for all tasks and threads, except for the caller's own.
   ~worker_pool();
 
-  /// Moves from `task`, which must not throw. Returns false instead if there is no thread and none can be started.
+  /// Queues `task`, which must not throw, and moves from it. Returns false and leaves `task` as it is if the pool has
+  /// no thread and cannot start one.
   [[nodiscard]] bool post(const std::shared_ptr<task_queue>& to, std::function<void()>& task,
                           const void* partition = nullptr);
 
