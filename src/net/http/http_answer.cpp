@@ -21,8 +21,8 @@ std::string_view without_padding(std::string_view text) noexcept {
   return trimmed(text, " \t");
 }
 
-/// Parses all of `text` as a number in `base`; false if it is anything else. A number that has 64 bits but does not
-/// fit in `out` gives the largest size, so that 32-bit systems apply the same limits.
+/// Parses all of `text` as a number in `base`; false if it is anything else. A 64-bit number that does not fit in `out`
+/// becomes SIZE_MAX, so that 32-bit systems also reject it as too large rather than as malformed.
 bool read_size(std::string_view text, int base, std::size_t& out) noexcept {
   std::uint64_t number = 0;
   const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), number, base);
@@ -93,7 +93,8 @@ bool http_answer::take_line(std::string_view& line) {
 
 /// Parses one line of the head.
 bool http_answer::read_head() {
-  // A peer with another protocol may never end its first line.
+  // A peer that uses another protocol may never end its first line, so check the first bytes without waiting for that.
+  // If only the first byte of a TLS alert has arrived, wait for the second, so that the error can suggest https.
   constexpr std::string_view begin = "HTTP/1.";
   constexpr std::string_view tls_alert = "\x15\x03";
   if (status_ == 0 && !begin.starts_with(rest().substr(0, begin.size())) && rest() != tls_alert.substr(0, 1)) {

@@ -19,45 +19,48 @@ namespace kafka::net {
 
 struct http_request {
   http_url url = {};
-  /// What errors call the server, such as "token endpoint idp.example".
+  /// The name of the server in error messages, such as "token endpoint idp.example".
   std::string peer = {};
-  /// All bytes to send. They ask the server to close the connection after its response.
+  /// The complete request. Its headers tell the server to close the connection after the response.
   secret text = {};
-  /// Whether no proxy may see the request.
+  /// If true, the request bypasses any proxy that the environment names.
   bool is_direct = false;
-  /// What errors call the server after its address.
+  /// Describes the server in the error for a read timeout: "HOST:PORT: the token endpoint did not respond ...".
   const char* role = "the token endpoint";
   /// The limit for the whole response, in MiB.
   unsigned response_mib_max = 1;
 };
 
-/// A response of limited size. Redirects are not followed.
+/// Parses an HTTP response of limited size. Redirects are not followed.
 class http_answer {
  public:
-  /// `peer` begins the errors.
+  /// `peer` is the name of the server, with which each error message begins. `mib_max` limits the response, in MiB.
   http_answer(std::string peer, bool is_secure, unsigned mib_max = 1);
 
-  /// The response to CONNECT: it ends with its head.
+  /// Makes the response end after its headers, as the response to CONNECT does.
   void expect_no_body() noexcept { has_body_ = false; }
 
   /// Adds received bytes. True when the response has ended; the connection may then be closed.
   [[nodiscard]] bool received(std::string_view bytes);
-  /// The connection was closed. Some responses only end that way.
+  /// Call it when the connection has closed. That ends a body without a declared length; any other incomplete response
+  /// fails.
   void ended();
 
   [[nodiscard]] const std::string& peer() const noexcept { return peer_; }
-  /// After the end of the response: why it cannot be read. connection_lost (retriable), malformed_response,
+  /// Why the response cannot be read, once it has ended: connection_lost (retriable), malformed_response or
   /// limit_exceeded.
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
   [[nodiscard]] int status() const noexcept { return status_; }
   [[nodiscard]] bool is_good() const noexcept { return !failure_ && status_ >= 200 && status_ < 300; }
   [[nodiscard]] std::string_view body() const noexcept { return body_; }
-  /// How long a busy peer wants to be left alone (Retry-After), at most retry_after_max. 0 if it does not say.
+  /// How long to wait before a retry, from the Retry-After header of a 429 or 503 response. At most `retry_after_max`,
+  /// and 0 without such a header.
   [[nodiscard]] std::chrono::seconds retry_after(std::chrono::system_clock::time_point now) const;
-  /// No peer is left alone for longer, whatever it says: the time may be a mistake, and clients wait for it.
+  /// The upper limit for Retry-After. A longer time may be a mistake of the server, and would stall the client.
   static constexpr std::chrono::minutes retry_after_max{10};
-  /// The error for a status that is not good: retriable if the peer is busy or broken, otherwise
-  /// authentication_failed. `words` explain it. Secrets that the peer may repeat must be gone from them.
+  /// The error for a status other than 2xx: the retriable connect_failed for 408, 429 and 5xx, otherwise
+  /// authentication_failed. `words` is appended to the message, so the caller must first remove any secrets that the
+  /// server may have repeated in it.
   [[nodiscard]] error refusal(std::string_view words, std::chrono::system_clock::time_point now) const;
 
  private:
@@ -81,14 +84,14 @@ class http_answer {
   bool is_secure_;
   std::size_t bytes_max_;
   secret_text input_;
-  std::size_t at_ = 0;  // the bytes before it are parsed
+  std::size_t at_ = 0;  // how many bytes of `input_` have been parsed
   state state_ = state::head;
   int status_ = 0;
   bool is_chunked_ = false;
   bool is_sized_ = false;
   bool has_body_ = true;
-  std::string retry_after_;  // as the peer writes it
-  std::size_t size_ = 0;     // of the body, or of the chunk
+  std::string retry_after_;  // the unparsed value of the Retry-After header
+  std::size_t size_ = 0;     // the declared size of the body, or of the current chunk
   secret_text body_;
   error failure_;
 };

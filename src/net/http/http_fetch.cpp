@@ -18,7 +18,7 @@ namespace kafka::net {
 
 namespace {
 
-/// One attempt. Pending operations keep it alive; cancel() drops the callback.
+/// One HTTP request and its response, without retries. Pending operations keep it alive; cancel() drops the callback.
 class attempt : public std::enable_shared_from_this<attempt> {
  public:
   attempt(const io::executor_ptr& executor, std::shared_ptr<const http_fetch_options> options, http_request request,
@@ -48,7 +48,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     }
   }
 
-  /// Gives up at once.
+  /// Fails the request with `why`, without connecting.
   void refuse(const error& why) { finish(why); }
 
   void start() {
@@ -66,7 +66,8 @@ class attempt : public std::enable_shared_from_this<attempt> {
 
   void cancel() {
     done_ = nullptr;
-    names_.cancel(look_up_);  // or it would keep this object, perhaps for longer than the executor exists
+    // The handler of a pending lookup would keep this object alive, perhaps for longer than the executor exists.
+    names_.cancel(look_up_);
     stream_.close();
     timer_->cancel();
   }
@@ -75,13 +76,14 @@ class attempt : public std::enable_shared_from_this<attempt> {
   static steady_time now() { return std::chrono::steady_clock::now(); }
   static std::string peer_of(const http_url& url) { return url.host + ":" + std::to_string(url.port); }
   [[nodiscard]] const http_url& next_hop() const noexcept { return proxy_ ? proxy_->url : request_.url; }
-  /// What is sent now: the request, or first the one that opens the way through a proxy.
+  /// The bytes to send now: the CONNECT request until the tunnel through the proxy is open, otherwise the actual
+  /// request.
   [[nodiscard]] std::string_view outgoing() const noexcept { return (begin_ ? *begin_ : request_.text).reveal(); }
 
   void finish(error why) {
     const http_fetched done = std::exchange(done_, nullptr);
     cancel();
-    // Until the way to an https server is open, only the proxy can fail.
+    // Blame the proxy while it is the only peer: for an http URL, and for an https URL until the tunnel is open.
     if (proxy_ && (begin_ || !request_.url.is_secure)) why = error_parts::mended_by(remedy::proxy, why);
     // Posted, because the result may be known before http_fetch() returns.
     if (done) executor_->post([self = shared_from_this(), done, why] { done(why, self->answer_); });
@@ -146,6 +148,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
       answer_.ended();
       is_complete = true;
     }
+    // If the proxy has accepted CONNECT and the connection is still open, continue with TLS through the tunnel.
     if (is_complete && begin_ && answer_.is_good() && !failure) {
       protect();
     } else if (is_complete) {
@@ -156,7 +159,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     read();
   }
 
-  /// Speaks to the server itself from here on.
+  /// Starts TLS with the server through the proxy's tunnel, and switches from CONNECT to the actual request.
   void protect() {
     begin_.reset();
     written_ = 0;
@@ -187,7 +190,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   std::shared_ptr<const http_fetch_options> options_;
   http_request request_;
   std::optional<http_proxy> proxy_;
-  std::optional<secret> begin_;  // opens the way through the proxy; none from then on
+  std::optional<secret> begin_;  // the CONNECT request, until the proxy has opened the tunnel
   http_fetched done_;            // null after the call or a cancel
   resolver names_;
   resolver::ticket look_up_ = 0;

@@ -15,7 +15,7 @@
 
 namespace kafka::net {
 
-/// The environment of this process.
+/// Returns the value of an environment variable of this process; empty if it is not set.
 [[nodiscard]] std::string variable_of_process(const char* name);
 
 struct http_fetch_options {
@@ -25,15 +25,16 @@ struct http_fetch_options {
   /// The limit from the end of the connect to the end of the response.
   std::chrono::milliseconds read_timeout = std::chrono::seconds(10);
   resolve_function resolve = resolve_by_system;
-  /// Names the proxies.
+  /// Reads environment variables, such as those that name the proxies.
   environment variables = variable_of_process;
 };
 
-/// Called once, on the executor. If there is an error, nothing of `answer` counts but retry_after().
+/// Called once, on the executor. If `why` is an error, only retry_after() of `answer` is meaningful.
 using http_fetched = std::function<void(const error& why, const http_answer& answer)>;
 
-/// Sends a request over a separate connection or a proxy. Must be called on `executor`, a strand. Destroying the
-/// returned object cancels the attempt; this must happen on the strand, too, and `done` is not called then.
+/// Sends a request over a new connection, directly or through a proxy. Must be called on `executor`, a strand.
+/// Destroying the returned object, which must also happen on the strand, cancels the request. `done` is then not
+/// called, unless its call has already been posted.
 [[nodiscard]] std::shared_ptr<void> http_fetch(const io::executor_ptr& executor,
                                                const std::shared_ptr<const http_fetch_options>& options,
                                                http_request request, http_fetched done);

@@ -19,9 +19,9 @@ namespace kafka::net {
 
 namespace {
 
-constexpr std::int32_t usual_port = 1080;  // curl's
+constexpr std::int32_t usual_port = 1080;  // curl's default port for a proxy
 
-/// Whether `network`, an address that may have a number of bits behind a slash, includes the address.
+/// Whether `network`, a single address or a CIDR range such as 10.0.0.0/8, includes `address`, which is in binary form.
 bool includes(std::string_view network, std::string_view address) {
   const std::size_t slash = std::min(network.find('/'), network.size());
   std::array<char, 16> place{};
@@ -63,7 +63,7 @@ named_value first_of(std::initializer_list<const char*> names, const environment
   return {};
 }
 
-/// `to` with its port, also if that is the usual one.
+/// "HOST:PORT" for `to`, even if the port is the default of its scheme.
 std::string host_and_port(const http_url& to) {
   const bool is_address = to.host.find(':') != std::string::npos;
   return (is_address ? "[" + to.host + "]" : to.host) + ":" + std::to_string(to.port);
@@ -77,7 +77,7 @@ error read_proxy(const named_value& variable, http_proxy& out) {
   if (const std::size_t end = text.find("://"); end != std::string_view::npos) {
     const std::string_view scheme = text.substr(0, end);
     if (!equal_ignoring_case(scheme, "http")) {
-      // Behind a colon that ends no scheme there may be a password.
+      // If the text before "://" is not a plain scheme, it may contain a password, so the error must not repeat it.
       const bool is_scheme = scheme.find_first_of(":@/") == std::string_view::npos;
       return refused("specifies a proxy with " +
                      (is_scheme ? "the scheme " + std::string(scheme) : std::string("an unknown scheme")) +
@@ -127,7 +127,8 @@ bool is_listed(std::string_view host, std::string_view list) {
 
 error find_proxy(const http_url& to, const environment& variables, std::optional<http_proxy>& out) {
   out.reset();
-  // HTTP_PROXY does not count: web servers set it for their programs, from a header of whoever sends a request.
+  // HTTP_PROXY in upper case is ignored, because web servers set it for CGI programs from the Proxy header of a
+  // request, which anyone can send.
   named_value found = to.is_secure ? first_of({"https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"}, variables)
                                    : first_of({"http_proxy", "all_proxy", "ALL_PROXY"}, variables);
   if (found.value.empty() || is_listed(to.host, first_of({"no_proxy", "NO_PROXY"}, variables).value)) return {};

@@ -18,11 +18,11 @@ namespace kafka::net {
 using environment = std::function<std::string(const char* name)>;
 
 struct http_proxy {
-  /// Only host and port count.
+  /// Only the host and the port are used.
   http_url url = {};
-  /// What errors call it, such as "the proxy proxy.example:3128 (https_proxy)".
+  /// The name of the proxy in error messages, such as "the proxy proxy.example:3128 (https_proxy)".
   std::string name = {};
-  /// The header with user and password, with its line end. Empty: none.
+  /// The Proxy-Authorization header, including its line end. Empty if the proxy's URL has no credentials.
   secret header = {};
 };
 
@@ -31,14 +31,14 @@ struct http_proxy {
 /// proxy.
 [[nodiscard]] error find_proxy(const http_url& to, const environment& variables, std::optional<http_proxy>& out);
 
-/// Whether a list such as no_proxy has the host: by its name or that of a domain above it, by its address, or by a
-/// network such as 10.0.0.0/8. `*` alone has every host.
+/// Whether a list such as no_proxy matches `host`: by its name, a parent domain, its address, or a network such as
+/// 10.0.0.0/8. A list that is just `*` matches every host.
 [[nodiscard]] bool is_listed(std::string_view host, std::string_view list);
 
-/// An http request as a proxy takes it, with the whole URL.
+/// Rewrites a plain http request for a proxy: adds scheme and host to the request line, and the proxy's credentials.
 [[nodiscard]] secret request_through(const http_proxy& proxy, const http_request& request);
 
-/// The request for a way to an https server.
+/// The CONNECT request that makes the proxy open a tunnel to the https server `to`.
 [[nodiscard]] secret connect_request(const http_proxy& proxy, const http_url& to);
 
 }  // namespace kafka::net

@@ -10,8 +10,8 @@
 
 namespace kafka::net {
 
-/// Writes headers in the order of the calls, and leaves no copy of any part in memory. It escapes nothing: callers
-/// reject line breaks in their input, because only they can name the setting that has one.
+/// Writes headers in the order of the calls, and leaves no copy of any part in memory. It escapes nothing: callers must
+/// reject line breaks in their input, because only they can name the faulty setting in the error.
 class request_writer {
  public:
   /// Writes the request line and the Host header.
