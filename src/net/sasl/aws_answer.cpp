@@ -23,7 +23,7 @@ std::string_view element(std::string_view xml, std::string_view name) {
   return end == std::string_view::npos ? std::string_view() : xml.substr(0, end);
 }
 
-/// Keys without a time serve as long as they are accepted.
+/// Parses the expiry time of access keys. Keys without a valid time are treated as never expiring.
 std::chrono::system_clock::time_point end_of_keys(std::string_view text) {
   const auto end = read_iso_time(text);
   return end ? *end : std::chrono::system_clock::time_point::max();
@@ -74,7 +74,7 @@ error refusal_of(const http_answer& answer, std::chrono::system_clock::time_poin
   for (const auto& [code, meaning] : codes) {
     if (reported != code) continue;
     const error why = answer.refusal(": " + std::string(code) + " (" + std::string(meaning) + ")", now);
-    // Its status is that of a mistake in the request.
+    // STS reports throttling with the HTTP status of a bad request, which would not be retried. Make it retriable.
     return code == "Throttling" ? error(client_errc::connect_failed, why.cause()) : why;
   }
   return answer.refusal({}, now);

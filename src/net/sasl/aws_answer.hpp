@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the services of Amazon Web Services answer to a request for access keys. Pure. No error repeats an answer, since
-// any part of it may be a key.
+// Parses the responses of AWS services to requests for access keys. Pure. No error quotes a response, since any part of
+// it may be a key.
 #pragma once
 
 #include <chrono>
@@ -14,16 +14,18 @@
 
 namespace kafka::net {
 
-/// The keys in an answer of a container's or an instance's service. Without an id if there are none.
+/// Reads the keys from a JSON response of the container credentials service or the EC2 instance metadata service. The
+/// `id` of the result is empty if there are none.
 [[nodiscard]] aws_keys read_json_keys(std::string_view text);
 
-/// The same for the Security Token Service.
+/// Reads the keys from an XML response of the Security Token Service (STS). The `id` of the result is empty if there
+/// are none.
 [[nodiscard]] aws_keys read_xml_keys(std::string_view xml);
 
-/// The first line of an answer, if it can be the name of a role; otherwise empty.
+/// The first line of a response, if it is a valid name for a role; otherwise empty.
 [[nodiscard]] std::string read_role_name(std::string_view text);
 
-/// Why a service gives no keys: the status of its answer and, if it is known, the error code.
+/// The error for an unsuccessful response. It names the HTTP status and, if this client knows it, the AWS error code.
 [[nodiscard]] error refusal_of(const http_answer& answer, std::chrono::system_clock::time_point now);
 
 }  // namespace kafka::net

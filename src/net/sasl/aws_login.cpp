@@ -32,7 +32,7 @@ error no_region() {
   return refused("the broker's name does not contain its AWS region: set AWS_REGION");
 }
 
-/// A line of a request's head.
+/// Formats an HTTP header, without its line end.
 secret header_line(std::string_view name, std::string_view value) {
   secret_text out;
   out += name;
@@ -54,18 +54,20 @@ std::string_view first_in(const aws_profile& profile, const std::array<std::stri
   return found == names.end() ? std::string_view() : *found;
 }
 
-/// Ways to keys that this client lacks. They count before the keys in a profile.
+/// Profile settings for sources of credentials that this client does not support. They take precedence over the access
+/// keys in a profile (but see profile_of()), so such a profile is an error.
 constexpr std::array<std::string_view, 4> foreign_ways{"sso_account_id", "sso_role_name", "login_session",
                                                        "credential_process"};
 
-/// A profile may have nothing but a region.
+/// Whether the profile names any source of credentials. A profile may also have only other settings, such as a region.
 bool leads_to_keys(const aws_profile& profile) {
   constexpr std::array<std::string_view, 5> names{"aws_access_key_id", "role_arn", "web_identity_token_file",
                                                   "sso_session", "sso_start_url"};
   return !first_in(profile, names).empty() || !first_in(profile, foreign_ways).empty();
 }
 
-/// Services that hand out keys without encryption have addresses that no router forwards.
+/// Whether access keys may be requested from `url`. Without TLS, the host must be a loopback address or one of the
+/// local addresses of AWS's credential services, which routers do not forward.
 bool is_safe(const http_url& url) {
   const bool is_number = url.host.find_first_not_of("0123456789.") == std::string::npos;
   return url.is_secure || url.is_loopback() || (is_number && url.host.starts_with("169.254.")) ||
@@ -80,7 +82,7 @@ error check_aws_login() {
 
 std::string aws_region_of(std::string_view host) {
   if (host.ends_with(".cn")) host.remove_suffix(3);
-  // Brokers that are reachable over IPv4 and IPv6 have the first domain.
+  // Dual-stack brokers (IPv4 and IPv6) have names in the domain api.aws.
   const std::string_view domain = host.ends_with(".api.aws") ? ".api.aws" : ".amazonaws.com";
   if (!host.ends_with(domain)) return {};
   host.remove_suffix(domain.size());
@@ -117,7 +119,8 @@ aws_login::step aws_login::search(time now) {
   if (!variables_("AWS_ACCESS_KEY_ID").empty()) return use_variables(now);
   if (const std::string file = variables_("AWS_WEB_IDENTITY_TOKEN_FILE"); !file.empty())
     return use_web_identity(file, {variables_("AWS_ROLE_ARN"), variables_("AWS_ROLE_SESSION_NAME"), {}, {}});
-  // A profile that was named must exist, though it need not lead to keys.
+  // A profile that was named but does not exist is an error, which use_profile() reports. If the profile exists but
+  // names no source of credentials, the search continues.
   if (leads_to_keys(profile_) || (profile_.empty() && chosen_ != "default")) return use_profile(chosen_, now);
   if (!variables_("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI").empty() ||
       !variables_("AWS_CONTAINER_CREDENTIALS_FULL_URI").empty())
@@ -154,7 +157,8 @@ aws_profile aws_login::profile_of(const std::string& name) const {
   aws_profile out;
   if (const auto text = read_secret_file(home_file("AWS_SHARED_CREDENTIALS_FILE", "/.aws/credentials")))
     read_aws_profile(text->reveal(), name, aws_file::credentials, out);
-  // Those keys count before other ways, but the keys in ~/.aws/config behind them.
+  // Access keys in ~/.aws/credentials take precedence over login_session and credential_process. Access keys that are
+  // only in ~/.aws/config do not.
   const bool has_keys = out.contains("aws_access_key_id");
   if (const auto text = read_secret_file(home_file("AWS_CONFIG_FILE", "/.aws/config")))
     read_aws_profile(text->reveal(), name, aws_file::config, out);
@@ -171,7 +175,8 @@ aws_login::step aws_login::use_profile(const std::string& name, time now) {
   if (profile.empty())
     return fail(refused("there is no AWS profile " + name + " in ~/.aws/credentials or ~/.aws/config"));
   if (region_.empty()) region_ = value_of(profile, "region");
-  // A role counts before the keys beside it, except where another role begins with this profile.
+  // A profile's role_arn takes precedence over its access keys, unless the profile was reached as a source_profile.
+  // With a web identity token, the role is assumed with that token instead.
   const bool is_source = !visited_.empty();
   visited_.push_back(name);
   const std::string identity = value_of(profile, "web_identity_token_file");
@@ -217,7 +222,7 @@ aws_login::step aws_login::use_role(const std::string& name, const aws_profile& 
     return fail(refused(what + " has a duration_seconds that is not a number"));
   roles_.push_back(wanted);
   if (!source.empty()) {
-    // Only its own keys may stand in the same profile.
+    // A profile may name itself as its source_profile if it has access keys. Any other repeated profile is a cycle.
     const bool has_keys = source == name && profile.contains("aws_access_key_id");
     if (!has_keys && std::find(visited_.begin(), visited_.end(), source) != visited_.end())
       return fail(refused(what + " has the source_profile " + source + ", which creates a cycle"));
@@ -296,7 +301,8 @@ aws_login::step aws_login::use_instance() {
 aws_login::step aws_login::use_keys(time now) {
   if (region_.empty()) return fail(no_region());
   if (keys_.expires < now + seconds(1)) {
-    // A service may have new ones soon. The environment of a process does not change.
+    // Expired keys from a service are worth a retry, because the service may soon have new keys. Expired keys from the
+    // environment are fatal, because the environment of a process does not change.
     const bool is_from_service = !question_.text.empty();
     return fail({client_errc::authentication_failed,
                  "the AWS access keys expired at " + iso_time(std::chrono::floor<seconds>(keys_.expires)) +
@@ -321,7 +327,7 @@ aws_login::step aws_login::use_keys(time now) {
 aws_login::step aws_login::ask(awaited what, std::string_view method, const service_address& service,
                                const secret& query, const secret& header) {
   const auto url = parse_http_url(service.address);
-  // The address itself may contain a password.
+  // The error names the setting and not the URL, which may contain a password.
   if (!url || !is_safe(*url))
     return fail(
         refused(std::string(service.setting) +
@@ -332,7 +338,8 @@ aws_login::step aws_login::ask(awaited what, std::string_view method, const serv
     return fail(refused(
         "the authorization token for requesting AWS access keys contains a line break or another control character"));
   awaited_ = what;
-  // As in Amazon's own libraries, no proxy sees what a container or an instance is told.
+  // As in Amazon's own libraries, requests to the container and instance services bypass proxies. Only requests to STS
+  // may use a proxy.
   question_ = {.url = *url, .peer = "the AWS service " + url->authority(), .is_direct = what != awaited::keys_as_xml};
   secret_text target;
   target += url->target;

@@ -21,38 +21,39 @@
 
 namespace kafka::net {
 
-/// What the configuration says of the login.
+/// The settings of the client's configuration for AWS_MSK_IAM.
 struct aws_login_settings {
-  /// Empty: the usual places, see aws_login.
+  /// The AWS profile to use. If empty, aws_login searches the usual places for access keys.
   std::string profile = {};
-  /// A role to take on with the keys that were found. Empty: none.
+  /// The ARN of a role to assume with the keys that were found, or empty.
   std::string role = {};
   std::string role_session = {};
   std::string external_id = {};
-  /// The region of the service that hands out roles. Empty: that of the broker.
+  /// The region of the Security Token Service (STS). If empty, the broker's region is used.
   std::string sts_region = {};
-  /// Keys for taking on the role, in place of those that would be found.
+  /// Explicit keys with which to assume the role. If they are set, there is no search for keys.
   aws_keys keys = {};
 };
 
-/// One search for keys. It looks where Amazon's own libraries do, in their order: environment variables, a web identity
-/// (EKS), the chosen profile in ~/.aws/credentials and ~/.aws/config, the container's service (ECS, EKS), the
-/// instance's service (EC2). The last one is asked only if AWS_EC2_METADATA_SERVICE_ENDPOINT or a profile names it:
-/// elsewhere nobody would answer. A profile with a setting that this client lacks is an error, not a reason to look
-/// further.
+/// One search for access keys. It looks where Amazon's own libraries do, in their order: environment variables, a web
+/// identity (EKS), the chosen profile in ~/.aws/credentials and ~/.aws/config, the container credentials service (ECS,
+/// EKS), the instance metadata service (EC2). The metadata service is contacted only if
+/// AWS_EC2_METADATA_SERVICE_ENDPOINT or a profile names it, because outside EC2 the request would get no response. A
+/// profile with a setting that this client does not support is an error, not a reason to look further.
 class aws_login {
  public:
   aws_login(aws_login_settings settings, environment variables, std::string_view broker_host);
 
   enum class step : std::uint8_t { ask, done, failed };
-  /// Begins. ask: send question(), and pass the response to answered(). done: token() is available. failed: see
-  /// failure().
+  /// Starts the search. After `step::ask`, send the request in question() and pass the response to answered(). After
+  /// `step::done`, token() is available. After `step::failed`, see failure().
   [[nodiscard]] step start(std::chrono::system_clock::time_point now);
   [[nodiscard]] step answered(const http_answer& answer, std::chrono::system_clock::time_point now);
 
   [[nodiscard]] const http_request& question() const noexcept { return question_; }
   [[nodiscard]] const bearer_token& token() const noexcept { return token_; }
-  /// authentication_failed, or a retriable error if a server may answer otherwise soon.
+  /// Why there is no token: usually authentication_failed, or malformed_response for an unusable response. The error is
+  /// retriable if a server may soon respond differently.
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
 
  private:
@@ -73,12 +74,12 @@ class aws_login {
   [[nodiscard]] step search(time now);
   [[nodiscard]] step use_variables(time now);
   [[nodiscard]] step use_profile(const std::string& name, time now);
-  /// Takes on the role of a profile, with the keys that the profile says.
+  /// Assumes the role of a profile, with the keys from the profile's source_profile or credential_source.
   [[nodiscard]] step use_role(const std::string& name, const aws_profile& profile, time now);
   [[nodiscard]] step use_web_identity(const std::string& file, const role& wanted);
   [[nodiscard]] step use_container();
   [[nodiscard]] step use_instance();
-  /// Takes on the next role or, after the last one, makes the token.
+  /// Assumes the next role with `keys_` or, if no role is left, creates the token.
   [[nodiscard]] step use_keys(time now);
   [[nodiscard]] step ask(awaited what, std::string_view method, const service_address& service, const secret& query,
                          const secret& header = {});
@@ -95,12 +96,12 @@ class aws_login {
   std::string chosen_;
   aws_profile profile_;
   aws_keys keys_;
-  /// The roles to take on, the last one first.
+  /// The roles that are still to be assumed, as a stack: the last element comes next.
   std::vector<role> roles_;
   /// The profiles that led to the keys.
   std::vector<std::string> visited_;
   awaited awaited_ = awaited::keys_as_json;
-  /// The instance's service, and the header that it requires.
+  /// The URL of the instance metadata service, and the header with the session token that it requires.
   std::string instance_;
   secret instance_pass_;
   http_request question_;
@@ -108,7 +109,7 @@ class aws_login {
   error failure_;
 };
 
-/// Whether this build supports it. If not, the error is unsupported_feature with the name of the build option.
+/// Whether this build supports AWS_MSK_IAM. If not, the error is unsupported_feature with the name of the build option.
 [[nodiscard]] error check_aws_login();
 
 /// The region in the name of a broker of Amazon MSK; empty for other names.

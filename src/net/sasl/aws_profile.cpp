@@ -36,7 +36,7 @@ void read_aws_profile(std::string_view text, std::string_view name, aws_file kin
   const std::string section = (is_config ? "profile " : "") + std::string(name);
   aws_profile found;
   bool is_inside = false;
-  bool has_setting = false;  // behind the last heading
+  bool has_setting = false;  // whether a setting has followed the last heading
   std::size_t level = 0;     // how far the last setting is indented
   while (!text.empty()) {
     const std::size_t end = std::min(text.find('\n'), text.size());
@@ -45,7 +45,8 @@ void read_aws_profile(std::string_view text, std::string_view name, aws_file kin
     text.remove_prefix(std::min(end + 1, text.size()));
     if (line.empty() || line.starts_with('#') || line.starts_with(';')) continue;
     const std::size_t indent = whole.find_first_not_of(blanks);
-    // Lines that are indented further belong to the setting above them: they are for one service.
+    // Skip lines that are indented further than the setting above them. They are nested settings for a single AWS
+    // service.
     if (has_setting && indent > level) continue;
     level = indent;
     has_setting = !line.starts_with('[');

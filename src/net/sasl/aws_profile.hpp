@@ -17,9 +17,9 @@ using aws_profile = std::map<std::string, secret, std::less<>>;
 /// ~/.aws/credentials has headings such as [team], and ~/.aws/config [profile team].
 enum class aws_file : std::uint8_t { credentials, config };
 
-/// Adds the settings of one profile to `out`; those that are there already stay. Headings, comments, quotes and white
-/// space count as in Amazon's own command line. If two headings name the profile, as [default] and [profile default],
-/// the last one counts.
+/// Adds the settings of the profile `name` to `out`, without overwriting existing entries. Headings, comments, quotes
+/// and white space are parsed as by the AWS CLI. If two headings name the profile, such as [default] and [profile
+/// default], only the last section is used.
 void read_aws_profile(std::string_view text, std::string_view name, aws_file kind, aws_profile& out);
 
 }  // namespace kafka::net

@@ -14,10 +14,10 @@ namespace kafka::net {
 
 namespace {
 
-/// What RFC 3986 leaves as it is, beside letters and digits.
+/// The characters, besides letters and digits, that RFC 3986 does not percent-encode.
 constexpr std::string_view unreserved = "-._~";
 constexpr std::string_view algorithm = "AWS4-HMAC-SHA256";
-/// The longest time that Amazon MSK accepts.
+/// The longest lifetime of a token that Amazon MSK accepts.
 constexpr std::chrono::seconds msk_token_lifetime{900};
 
 template <class Text>
@@ -25,7 +25,7 @@ void append_hexadecimal(Text& out, std::string_view bytes) {
   for (const char one : bytes) append_hex_byte(out, one);
 }
 
-/// `20261222T090807Z`
+/// Formats the time as the signature needs it, such as `20261222T090807Z`.
 std::string time_text(std::chrono::system_clock::time_point now) {
   std::string out = iso_time(std::chrono::floor<std::chrono::seconds>(now));
   std::erase_if(out, [](char one) { return one == '-' || one == ':'; });
@@ -52,7 +52,7 @@ secret signed_aws_query(const aws_request& request, const aws_keys& keys, std::c
   const std::string day = time.substr(0, 8);
   const std::string scope = day + "/" + request.region + "/" + request.service + "/aws4_request";
 
-  // The signature covers the parameters in this order, which is that of the map.
+  // The signature needs the parameters sorted by name, which the map ensures.
   std::map<std::string, secret> parameters(request.parameters.begin(), request.parameters.end());
   parameters["X-Amz-Algorithm"] = algorithm;
   parameters["X-Amz-Credential"] = keys.id + "/" + scope;
@@ -89,7 +89,7 @@ secret signed_aws_query(const aws_request& request, const aws_keys& keys, std::c
 }
 
 bearer_token make_msk_token(std::string_view region, const aws_keys& keys, std::chrono::system_clock::time_point now) {
-  // Brokers refuse a token whose keys have ended.
+  // Brokers reject a token whose access keys have expired, so the token must not outlast them.
   const auto lifetime = std::min(msk_token_lifetime, std::chrono::floor<std::chrono::seconds>(keys.expires - now));
   const aws_request request{.host = "kafka." + std::string(region) + ".amazonaws.com",
                             .service = "kafka-cluster",

@@ -18,7 +18,7 @@ struct aws_keys {
   std::string id = {};
   secret key = {};
   secret session_token = {};
-  /// When the service stops accepting them.
+  /// When the keys expire.
   std::chrono::system_clock::time_point expires = std::chrono::system_clock::time_point::max();
 };
 
@@ -30,10 +30,10 @@ struct aws_request {
   std::map<std::string, std::string> parameters;
 };
 
-/// The parameters of a URL, encoded and in order.
+/// Returns the query string of a URL: the parameters, percent-encoded and sorted by name.
 [[nodiscard]] secret aws_query(const std::map<std::string, secret>& parameters);
 
-/// The same for the request, with its signature. The service accepts it for `valid`, counted from `now`.
+/// Returns the query string for `request`, including its signature. The signature expires `valid` after `now`.
 [[nodiscard]] secret signed_aws_query(const aws_request& request, const aws_keys& keys,
                                       std::chrono::system_clock::time_point now, std::chrono::seconds valid);
 

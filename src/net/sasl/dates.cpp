@@ -20,7 +20,7 @@ std::optional<unsigned> number(std::string_view text) noexcept {
   return out;
 }
 
-/// `09:08:07`
+/// Parses a time such as `09:08:07` into the seconds since midnight.
 std::optional<std::chrono::seconds> time_of_day(std::string_view text) noexcept {
   if (text.size() != 8 || text[2] != ':' || text[5] != ':') return std::nullopt;
   const auto hour = number(text.substr(0, 2));
@@ -33,12 +33,12 @@ std::optional<std::chrono::seconds> time_of_day(std::string_view text) noexcept 
 std::optional<std::chrono::sys_days> date(unsigned year, unsigned month, unsigned day) noexcept {
   const std::chrono::year_month_day out{std::chrono::year(static_cast<int>(year)), std::chrono::month(month),
                                         std::chrono::day(day)};
-  // The years that every clock can represent.
+  // Accept only years that system_clock can represent on every platform.
   if (!out.ok() || year < 1970 || year > 2200) return std::nullopt;
   return std::chrono::sys_days(out);
 }
 
-/// `Z`, `+01:00` or `+0100`: how far local time is ahead.
+/// Parses `Z`, `+01:00` or `+0100`, and returns how far the local time is ahead of UTC.
 std::optional<std::chrono::seconds> offset(std::string_view text) noexcept {
   if (text == "Z" || text == "z") return std::chrono::seconds(0);
   if (text.size() < 5 || (text[0] != '+' && text[0] != '-')) return std::nullopt;

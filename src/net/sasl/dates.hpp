@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The texts in which servers that issue tokens and keys tell times. Pure.
+// Parses and formats the timestamps in the responses of servers that issue tokens and keys. Pure.
 #pragma once
 
 #include <chrono>
@@ -9,14 +9,14 @@
 
 namespace kafka::net {
 
-/// `2026-12-22T09:08:07Z`, also with parts of a second, and with an offset such as +01:00 in place of Z. Nothing for
-/// any other text.
+/// Parses a time such as `2026-12-22T09:08:07Z`. Also accepts fractions of a second, and an offset such as +01:00 in
+/// place of Z. Returns nothing for any other text.
 [[nodiscard]] std::optional<std::chrono::sys_seconds> read_iso_time(std::string_view text);
 
 /// A date of HTTP in any of its three forms, such as `Tue, 22 Dec 2026 09:08:07 GMT`. Nothing for any other text.
 [[nodiscard]] std::optional<std::chrono::sys_seconds> read_http_date(std::string_view text);
 
-/// `2026-12-22T09:08:07Z`
+/// Formats a time in UTC, such as `2026-12-22T09:08:07Z`.
 [[nodiscard]] std::string iso_time(std::chrono::sys_seconds time);
 
 }  // namespace kafka::net

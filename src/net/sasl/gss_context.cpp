@@ -65,7 +65,8 @@ secret gss_context::take(gss::buffer& filled) const {
   return out;
 }
 
-/// MIT's library keeps the details of an error per thread, so this must directly follow the call.
+/// Converts the status codes of a GSS-API call. Must directly follow that call on the same thread, because MIT's
+/// library keeps the details of an error per thread.
 gss_failure gss_context::check(gss::status major, gss::status minor) const {
   if ((major & gss_error_bits) == 0) return {};
   const auto describe = [this](gss::status code, int type) {

@@ -67,7 +67,7 @@ class gss_context {
   /// called again with another host.
   [[nodiscard]] gss_failure initiate(const std::string& service, const std::string& host, secret& token);
 
-  // These do not use the network.
+  // The functions below do not use the network.
 
   /// Processes a token of the broker, while the context is not established. The reply may be empty.
   [[nodiscard]] gss_failure proceed(std::string_view token, secret& reply);

@@ -20,7 +20,8 @@ namespace kafka::net {
 
 namespace {
 
-// For a provider that does not report a token's lifetime. No known provider issues tokens with a shorter one.
+// The lifetime that is assumed for a token if neither the token nor the provider's response states one. It is short, so
+// that the token is unlikely to expire earlier.
 constexpr std::chrono::seconds usual_lifetime{300};
 // Longer than the lifetime of any token, and short enough to add to a clock.
 constexpr double lifetime_max = 1e9;
@@ -52,14 +53,15 @@ secret_text user_and_password(const oidc_client& who) {
   return out;
 }
 
-/// What an Authorization header has of the client. Providers may repeat it without the padding.
+/// The client's id and secret in base64, as in the Authorization header, for redacting them from errors. The padding is
+/// removed, because a provider may quote the text without it.
 secret credentials_of(const oidc_client& who) {
   secret_text out;
   append_base64(out, user_and_password(who));
   return secret(trimmed_back(out, "="));
 }
 
-/// Some providers send the number as a string.
+/// Reads `expires_in`, which some providers send as a string. Returns false if it is present but invalid.
 bool read_lifetime(const json_member& found, std::chrono::seconds& out) {
   if (found.is == json_member::kind::missing) {
     out = usual_lifetime;
@@ -71,7 +73,8 @@ bool read_lifetime(const json_member& found, std::chrono::seconds& out) {
   return true;
 }
 
-/// What the provider says of its refusal, such as Azure's AADSTS numbers, without the credentials of the request.
+/// The provider's explanation of a rejection, such as Azure's AADSTS numbers, with the request's credentials redacted.
+/// Updates `mend` if the OAuth error code shows what the user must fix.
 std::string reason_in(const oidc_client& who, const secret& assertion, const http_answer& answer, remedy& mend) {
   std::string reported;
   std::array<json_member, 2> found{{{"error"}, {"error_description"}}};
@@ -103,7 +106,7 @@ error rejection_in(const oidc_client& who, const secret& assertion, const http_a
   const std::string reason = reason_in(who, assertion, answer, mend);
   const bool is_missing = status == 404 || status == 405;
   const error why = answer.refusal(reason + (is_missing ? "; check the token endpoint URL" : ""), now);
-  // Azure's metadata service returns these while it is being updated.
+  // Azure's metadata service returns 404 or 410 while it is being updated, so these are retriable.
   if (is_azure && (status == 404 || status == 410)) return {client_errc::connect_failed, why.cause()};
   return mend == remedy::none ? why : error_parts::mended_by(mend, why);
 }

@@ -23,7 +23,7 @@ enum class oidc_method : std::uint8_t {
   azure_imds,        ///< by running on a machine with a managed identity
 };
 
-/// The client, and the token endpoint that it asks.
+/// The client's OAuth credentials, and the token endpoint from which it requests tokens.
 struct oidc_client {
   http_url url = {};
   std::string client_id = {};
@@ -47,17 +47,18 @@ struct oidc_token {
 /// The complete request. It asks the provider to close the connection after the response.
 [[nodiscard]] secret oidc_request(const oidc_client& who, const secret& assertion = {});
 
-/// The same with its destination. A request to a metadata service bypasses proxies, which would get their own token.
+/// The request of oidc_request(), together with its destination. A request to a metadata service bypasses proxies,
+/// because through a proxy it would reach the metadata service of the proxy's machine.
 [[nodiscard]] http_request oidc_http_request(const oidc_client& who, const secret& assertion);
 
-/// What errors call the provider.
+/// The name of the provider in error messages.
 [[nodiscard]] std::string oidc_peer(const oidc_client& who);
 
-/// Reads the token from the response. It expires when its own claim says so, as in Java's clients, or after the
-/// response's `expires_in`. One that has expired by this machine's clock, which may be wrong, has no such time: it
-/// serves one login, and the broker decides. Errors are final, except connection_lost, and connect_failed for a
-/// provider that is busy or broken. Texts contain the provider's name and its own error message, never a body or
-/// the `assertion` of the request.
+/// Reads the token from the response. The expiry time comes from the token's `exp` claim, as in Java's clients, or else
+/// from the response's `expires_in`. If `exp` has passed by this machine's clock, which may be wrong, the token gets no
+/// expiry time: it is used for one login, and the broker decides. Errors are not retriable, except connection_lost, and
+/// connect_failed for a provider that is busy or broken. Error messages contain the provider's name and its own
+/// explanation, but never the whole body or the `assertion` of the request.
 [[nodiscard]] error read_oidc_token(const oidc_client& who, const http_answer& answer,
                                     std::chrono::system_clock::time_point now, oidc_token& out,
                                     const secret& assertion = {});

@@ -37,9 +37,10 @@ bool has_assertion_key(const security_config& config) noexcept {
   return !config.assertion_key_location.empty() || !config.assertion_key_pem.empty();
 }
 
-/// RFC 7523 requires these claims. It is only a warning, because some providers do without `sub`.
+/// Warns if `iss`, `sub` or `aud` is not set. RFC 7523 requires all three, but this is no error, because some providers
+/// do not need `sub`.
 void warn_of_missing_claims(const assertion_settings& settings, std::string& warning) {
-  if (!settings.template_file.empty()) return;  // it may have them, and may change later
+  if (!settings.template_file.empty()) return;  // the template may have the claims, and may change later
   std::string missing;
   const auto check = [&](std::string_view claim, const std::string& value) {
     if (value.empty())
@@ -53,13 +54,14 @@ void warn_of_missing_claims(const assertion_settings& settings, std::string& war
 
 error read_assertion_settings(const security_config& config, assertion_settings& out, std::string& warning) {
   const bool has_key = has_assertion_key(config);
-  // An error about the file would repeat the assertion. Every JWT begins with the base64 of `{"`.
+  // Detect an assertion that was given in place of the file name, because the error about the missing file would reveal
+  // it. Every JWT begins with "eyJ", the base64 of `{"`.
   if (config.assertion_file.starts_with("eyJ") && std::ranges::count(config.assertion_file, '.') == 2 &&
       config.assertion_file.find('/') == std::string::npos) {
     return {client_errc::invalid_config,
             "sasl.oauthbearer.assertion.file: expects a file name but contains an assertion"};
   }
-  // The same for a key in base64. That of the shortest one has 92 characters.
+  // Likewise, detect a private key in base64 in place of its file name. The shortest key has 92 characters.
   const std::string& key_file = config.assertion_key_location;
   if (key_file.starts_with('M') && key_file.size() >= 92 && key_file.find_first_of(".-_:\\") == std::string::npos) {
     return {client_errc::invalid_config,

@@ -11,7 +11,8 @@
 
 namespace kafka::net {
 
-/// With azure_imds, gives the configured URL in `address` its default and its query. Errors: invalid_config.
+/// With azure_imds, completes the token endpoint's URL in `address`: uses Azure's metadata service if it is empty, and
+/// appends the query from sasl.oauthbearer.config. Errors: invalid_config.
 [[nodiscard]] error complete_metadata_url(const security_config& config, std::string& address);
 
 /// Sets the method and the assertion settings of `who`, whose URL and secret are set. Adds to `warning` what is unsafe

@@ -18,7 +18,8 @@ bool is_scram(std::string_view mechanism) noexcept {
   return mechanism == "SCRAM-SHA-256" || mechanism == "SCRAM-SHA-512";
 }
 
-/// What may be wrong with a refused password: properties files and -X take quotes and white space literally.
+/// Returns a hint for a rejected password that has quotes or white space around it; otherwise empty. Properties files
+/// and -X take both literally.
 std::string_view oddity_of(const secret& password) {
   constexpr std::string_view space = " \t";
   const std::string_view text = password.reveal();

@@ -14,15 +14,15 @@
 
 namespace kafka::net {
 
-/// The key that SCRAM derives from a password. This takes milliseconds by design, so the key is kept for the next login
-/// with the same salt. All connections of a client share one, which is used on the client's strand.
+/// The key that SCRAM derives from a password. Deriving it takes milliseconds by design, so the key is kept for the
+/// next login with the same salt. All connections of a client share one such object, and use it on the client's strand.
 struct salted_password {
   std::string salt;
   std::int32_t iterations = 0;
   secret key;
 };
 
-/// What to log in with, and how. `token` is for OAUTHBEARER; the other mechanisms use a user and a password.
+/// The SASL mechanism and its credentials. OAUTHBEARER uses `token`; PLAIN and SCRAM use `username` and `password`.
 struct credentials {
   std::string mechanism;
   std::string username = {};
@@ -39,7 +39,8 @@ class sasl_login {
   struct step {
     secret next = {};
     bool is_done = false;
-    /// authentication_failed, without the peer's name.
+    /// Why the login has failed: authentication_failed, or connection_lost for a temporary Kerberos failure. The error
+    /// does not name the broker.
     error failure = {};
   };
 
@@ -53,7 +54,8 @@ class sasl_login {
   [[nodiscard]] virtual std::string explain(std::string_view text) const = 0;
 };
 
-/// The cause of an error: "SCRAM-SHA-256 login of alice: WHY".
+/// Formats the cause of a failed login, such as "SCRAM-SHA-256 authentication as alice: WHY". The password and the
+/// token are redacted from `why`.
 [[nodiscard]] std::string login_cause(const credentials& who, std::string_view why);
 
 /// Errors: invalid_config for an unknown mechanism or for credentials that cannot be sent (a NUL in a name),

@@ -11,12 +11,12 @@
 
 namespace kafka::net {
 
-/// A login for which everything that may block has been done.
+/// The state of a GSSAPI login after all steps that may block, such as getting the ticket, are done.
 struct gssapi_start {
-  /// After gss_context::initiate(), which created `token`.
+  /// The security context on which gss_context::initiate() has succeeded, and the first token, which that call created.
   std::unique_ptr<gss_context> context = {};
   secret token = {};
-  /// For errors. The client's principal may be empty.
+  /// The principals of the client and the broker, for error messages. The client's may be empty.
   std::string client = {};
   std::string server = {};
   /// Called if the broker rejects the login; may be empty. It is destroyed after the context, so it can own the ticket

@@ -26,7 +26,7 @@ bool is_token_character(char one) noexcept {
   return is_letter(one) || (one >= '0' && one <= '9') || std::string_view("-._~+/").find(one) != std::string_view::npos;
 }
 
-/// The reason of a refusal, from JSON ({"status":"invalid_token","scope":"kafka"}) or plain text.
+/// Extracts the reason for a rejection from JSON ({"status":"invalid_token","scope":"kafka"}) or plain text.
 std::string reason_in(std::string_view text) {
   std::array<json_member, 4> found{{{"status"}, {"scope"}, {"error"}, {"error_description"}}};
   if (!read_json_object(text, found)) return std::string(text);
@@ -62,8 +62,9 @@ class oauthbearer_login final : public sasl_login {
     return out;
   }
 
-  /// A refusal arrives as an ordinary response. The broker waits for another message before it responds with an error
-  /// code, and only gives the reason there if that message is the byte 0x01.
+  /// The broker rejects a token with a response that has content but no error code. It then waits for another message
+  /// from the client before it responds with an error code. That second response includes the reason only if the
+  /// client's message is the byte 0x01.
   step answered(std::string_view bytes) override {
     if (was_refused_) return {.failure = error(client_errc::authentication_failed, explain({}))};
     if (bytes.empty()) return {.is_done = true};
@@ -122,7 +123,7 @@ std::optional<std::chrono::sys_seconds> expiry_of(std::string_view token) {
   std::array<json_member, 1> found{{{"exp"}}};
   const auto text = decode_base64(claims);
   if (!text || !read_json_object(*text, found) || found[0].is != json_member::kind::number) return std::nullopt;
-  // Some providers write parts of a second.
+  // Some providers write `exp` with fractions of a second.
   const std::optional<double> value = system::parse_double(found[0].text.reveal());
   if (!value) return std::nullopt;
   constexpr double last = 7e9;  // the year 2191, which every clock can represent

@@ -28,7 +28,7 @@ class plain_login final : public sasl_login {
     return out;
   }
 
-  /// Some services send bytes when they accept the login. They have no meaning.
+  /// Any response without an error code means success. Some services send bytes with it, which have no meaning.
   step answered(std::string_view) override { return {.is_done = true}; }
 
   std::string explain(std::string_view text) const override { return login_cause(who_, text); }

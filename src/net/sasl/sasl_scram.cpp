@@ -16,8 +16,9 @@ namespace kafka::net {
 
 namespace {
 
-// With fewer iterations, a fake broker could guess the password from the proof. More would stop the client for seconds.
-// Brokers store 4,096 to 16,384.
+// The iteration counts that the client accepts. Below the minimum, a server that impersonates a broker could guess the
+// password from the client's proof. Above the maximum, deriving the key would block the client for seconds. Kafka
+// itself allows 4,096 to 16,384.
 constexpr std::int32_t iterations_min = 4'096;
 constexpr std::int32_t iterations_max = 1'000'000;
 constexpr std::size_t salt_bytes_max = 1'024;
@@ -78,7 +79,8 @@ class scram_login final : public sasl_login {
  private:
   enum class state : std::uint8_t { started, proved, over };
 
-  /// Answers the salt with the proof that this client knows the password.
+  /// Processes the server's first message, with the salt, and replies with the proof that this client knows the
+  /// password.
   step prove(std::string_view message) {
     std::string_view rest = message;
     const auto nonce = take_scram_attribute(rest, 'r');
@@ -123,7 +125,8 @@ class scram_login final : public sasl_login {
     return {.is_done = true};
   }
 
-  /// Done once for all connections: they share who_.salted.
+  /// Derives the key from the password, unless `who_.salted`, which all connections share, already holds the key for
+  /// this salt and iteration count. Returns false if OpenSSL fails.
   bool salt_password(const std::string& salt, std::int32_t iterations) {
     salted_password& known = *who_.salted;
     if (known.salt == salt && known.iterations == iterations && known.key.reveal().size() == hash_.size()) return true;

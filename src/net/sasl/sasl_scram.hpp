@@ -15,7 +15,8 @@ namespace kafka::net {
 
 /// Whether this build supports SCRAM. If not, the error is unsupported_feature with the name of the build option.
 [[nodiscard]] error check_scram();
-/// What brokers store of a password. `salt`: random bytes. Takes milliseconds by design.
+/// Computes the salted password (RFC 5802), from which brokers derive the credentials that they store. `salt` consists
+/// of random bytes. Takes milliseconds by design.
 [[nodiscard]] error salt_password(std::string_view mechanism, const secret& password, std::string_view salt,
                                   std::int32_t iterations, secret& out);
 [[nodiscard]] error make_scram_login(const credentials& who, std::string_view nonce, std::unique_ptr<sasl_login>& out);

@@ -34,7 +34,7 @@ class scram_hash {
 /// attribute comes first.
 [[nodiscard]] std::optional<std::string_view> take_scram_attribute(std::string_view& message, char name);
 
-/// Both must have the same size.
+/// Returns the bytewise XOR of `left` and `right`, which must have the same size.
 [[nodiscard]] secret exclusive_or(const secret& left, const secret& right);
 
 }  // namespace kafka::net

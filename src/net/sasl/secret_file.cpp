@@ -14,7 +14,7 @@
 namespace kafka::net {
 
 std::optional<secret> read_secret_file(const std::string& path) {
-  // Reading ends here, because the path may name a device that never ends.
+  // Read at most 1 MiB, because the path may name a device that never ends.
   constexpr std::size_t most = 1U << 20U;
   constexpr std::string_view space = " \t\r\n";
   std::ifstream file(system::to_path(path), std::ios::binary);
@@ -28,7 +28,7 @@ error read_token_file(const std::string& path, std::chrono::system_clock::time_p
   const std::string what = "the token file " + path;
   const auto token = read_secret_file(path);
   if (!token) return error(client_errc::authentication_failed, what + " cannot be read").about_file();
-  // A file that is just being written is empty, too.
+  // The error is retriable, because a file is also empty for a moment while it is being rewritten.
   if (token->empty()) return {client_errc::authentication_failed, what + " is empty", error_class::retriable};
   if (error why = check_token(token->reveal())) return why.with_context(what);
   if (const auto end = expiry_of(token->reveal()); end && *end <= now) {
