@@ -21,7 +21,7 @@ class byte_queue {
   [[nodiscard]] std::size_t capacity() const noexcept { return buffer_.capacity(); }
   [[nodiscard]] std::span<const std::byte> content() const noexcept { return {buffer_.data() + begin_, end_ - begin_}; }
 
-  /// Room for at least `count` bytes. They belong to the queue after added().
+  /// Returns space for at least `count` bytes at the end of the queue. After writing into it, call added().
   [[nodiscard]] std::span<std::byte> room(std::size_t count) {
     if (capacity() - end_ < count) make_room(count);
     return {buffer_.data() + end_, capacity() - end_};
@@ -31,7 +31,8 @@ class byte_queue {
     begin_ += std::min(count, end_ - begin_);
     if (begin_ == end_) begin_ = end_ = 0;
   }
-  /// How many bytes fit without moving too many others.
+  /// How many bytes can be added cheaply. The space before the content counts only if the content, which would have to
+  /// be moved, fills at most a quarter of the buffer.
   [[nodiscard]] std::size_t free_bytes() const noexcept {
     const std::size_t waiting = end_ - begin_;
     return capacity() - (waiting <= capacity() / 4 ? waiting : end_);

@@ -8,9 +8,9 @@
 
 namespace kafka::net {
 
-/// Has the last word on each certificate of a peer's chain, the root first; the peer's own has depth 0. `finding` is
-/// OpenSSL's X509_V_ code, which it may change: the certificate is accepted if that is 0 in the end, and no error is
-/// returned.
+/// Makes the final decision on each certificate of a peer's chain, starting with the root; the peer's own certificate
+/// has depth 0. `finding` is OpenSSL's X509_V_* result, which the function may change. The certificate is accepted if
+/// `finding` is 0 afterwards and the function returns no error.
 using certificate_judge = std::function<error(std::string_view der, int depth, int& finding)>;
 
 }  // namespace kafka::net

@@ -31,7 +31,8 @@ constexpr std::size_t hosts_shown_max = 8;
 using asn1_time_ptr = std::unique_ptr<ASN1_TIME, decltype(&ASN1_TIME_free)>;
 using names_ptr = std::unique_ptr<GENERAL_NAMES, decltype(&GENERAL_NAMES_free)>;
 
-/// The peer wrote this text, so line feeds and escape sequences must not get into a log.
+/// Shortens a text from the peer's certificate and replaces its control characters, so that the peer cannot put line
+/// feeds or escape sequences into a log.
 std::string tame(std::string_view text) {
   std::string out(text.substr(0, text_bytes_max));
   if (text.size() > out.size()) out += "...";
@@ -85,7 +86,8 @@ std::string named_hosts(const x509_st& certificate) {
   return text;
 }
 
-/// The hosts in the certificate. Without any, its subject: verifiers then use the common name.
+/// The host names and addresses in the certificate. If it has none, returns its subject, because verifiers then use the
+/// common name.
 std::string hosts_text(const x509_st& certificate) {
   std::string hosts = named_hosts(certificate);
   if (hosts.empty()) hosts.append("\"").append(subject_of(certificate)).append("\"");
@@ -96,7 +98,8 @@ error untrusted(std::string why) {
   return {client_errc::authentication_failed, std::move(why)};
 }
 
-/// A client's error also says what to do; a server's log only says what is wrong.
+/// The error for a certificate that leads to no trusted CA. On a client, it also says which setting to change. On a
+/// server, it only says what is wrong.
 error explain_trust(const certificate_finding& finding, const std::string& owner) {
   const bool is_self_signed = finding.code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
   const std::string issuer = name_text(X509_get_issuer_name(finding.certificate));
@@ -151,7 +154,7 @@ std::vector<shown_certificate> show_certificates(const std::string& pem, std::ch
     int days = 0;
     int seconds = 0;
     ASN1_TIME_diff(&days, &seconds, today.get(), X509_get0_notAfter(one.get()));
-    if (seconds < 0) --days;  // an hour ago means expired
+    if (seconds < 0) --days;  // round down, so that an expiry an hour ago gives a negative number
     const ASN1_TIME* const from_when = X509_get0_notBefore(one.get());
     const bool has_begun = ASN1_TIME_compare(from_when, today.get()) != 1;
     all.push_back({'"' + subject + '"' + (hosts.empty() ? "" : " for " + hosts) +
@@ -182,7 +185,7 @@ error explain(const certificate_finding& finding) {
       return explain_revocation(finding, owner);
     case X509_V_ERR_CERT_HAS_EXPIRED:
     case X509_V_ERR_CERT_NOT_YET_VALID: {
-      // The certificate may be that of an issuer, which somebody else has to renew.
+      // The invalid certificate may belong to an issuer and not to the peer, so the message names its subject.
       const std::string when = untimely(*finding.certificate, finding.now);
       const std::string operated_by =
           is_of_client ? "" : "; " + std::string(name_of(finding.peer)) + "'s operator must renew it";

@@ -30,19 +30,21 @@ struct certificate_finding {
   X509_crl_st* list = nullptr;
 };
 
-/// authentication_failed, in one sentence: what is wrong, and which setting fixes it or who has to.
+/// Returns an authentication_failed error that says in one sentence what is wrong and, where known, which setting fixes
+/// it or who has to act.
 [[nodiscard]] error explain(const certificate_finding& finding);
 
-/// For example "CN=user,O=Example". One line of limited length, whatever the certificate contains.
+/// The certificate's subject, such as "CN=user,O=Example". It is one line of limited length, whatever the certificate
+/// contains.
 [[nodiscard]] std::string subject_of(const x509_st& certificate);
 
 /// A certificate in a form for people.
 struct shown_certificate {
   /// Its subject, hosts and issuer, in one line.
   std::string text;
-  /// Negative if it has expired.
+  /// The whole days until the certificate expires; negative if it has expired.
   std::int64_t days_left = 0;
-  /// When it becomes valid; empty if it has.
+  /// When the certificate becomes valid; empty if that time has passed.
   std::string valid_from = {};
 };
 

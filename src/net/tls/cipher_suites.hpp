@@ -8,13 +8,14 @@ struct ssl_ctx_st;
 
 namespace kafka::net {
 
-/// Of the cipher suites that the system allows for TLS 1.3, asks for AES-128 first, as browsers and Go do. OpenSSL
-/// itself begins with AES-256, which takes up to 1.4 times as long. Proxies and brokers with OpenSSL follow the
-/// client's order; brokers on Java have their own.
+/// Moves AES-128 to the front of the TLS 1.3 cipher suites that the system allows, as browsers and Go do. OpenSSL
+/// itself prefers AES-256, which takes up to 1.4 times as long. Proxies and brokers that use OpenSSL follow the
+/// client's order; Java brokers use their own order.
 void prefer_quick_suites(ssl_ctx_st& context);
 
-/// Allows the cipher suites in `names`. If all names are Java's, no others are allowed: a TLS version without any of
-/// them is switched off. Returns what is wrong with the names; empty if nothing is.
+/// Restricts the cipher suites to `names`. If all names are in Java's form (TLS_...), a TLS version for which no suite
+/// is named is disabled; otherwise that version keeps its default suites. Returns what is wrong with the names, or an
+/// empty string.
 [[nodiscard]] std::string allow_cipher_suites(ssl_ctx_st& context, const std::string& names);
 
 }  // namespace kafka::net

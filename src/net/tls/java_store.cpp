@@ -29,7 +29,7 @@ using byte_vector = std::vector<unsigned char>;
 /// How keytool encrypts private keys in JKS files: Sun's own scheme, which OpenSSL does not know.
 constexpr std::string_view sun_key_protector = "1.3.6.1.4.1.42.2.17.1.1";
 
-/// Wipes the memory when it goes out of scope.
+/// Owns bytes, and wipes them in its destructor.
 class wiped {
  public:
   explicit wiped(byte_vector content) noexcept : content_(std::move(content)) {}
@@ -43,12 +43,12 @@ class wiped {
   byte_vector content_;
 };
 
-/// As Java's characters: UTF-16, big-endian.
+/// Encodes the password as Java's characters: UTF-16, big-endian.
 byte_vector java_text(std::string_view password) {
   unsigned char* text = nullptr;
   int size = 0;
   if (!OPENSSL_utf82uni(password.data(), static_cast<int>(password.size()), &text, &size)) return {};
-  // Two zeros end it.
+  // Drop the two zero bytes with which OpenSSL terminates the text.
   byte_vector out(text, text + std::max(size - 2, 0));
   OPENSSL_clear_free(text, static_cast<std::size_t>(size));
   return out;
@@ -62,7 +62,8 @@ bool hash(const byte_vector& password, const unsigned char* more, std::size_t si
          EVP_DigestFinal_ex(context.get(), out.data(), nullptr) == 1;
 }
 
-/// The content is a salt, the key XORed with a chain of hashes, and a checksum of password and key.
+/// Decrypts a private key of a JKS file; null if the password is wrong or the key is damaged. `content` consists of a
+/// salt, the key XORed with a chain of hashes, and a checksum of the password and the key.
 owned_key unlock(const unsigned char* content, std::size_t size, const secret& password) {
   constexpr std::size_t part = SHA_DIGEST_LENGTH;
   if (size < 2 * part) return nullptr;

@@ -33,7 +33,7 @@ class reader {
     return value;
   }
   std::string_view text() noexcept { return bytes(number(2)); }
-  /// Since version 2, the type comes first, as a text: "X.509".
+  /// Reads a certificate as DER. In version 2 of the format, the name of its type ("X.509") comes first and is skipped.
   std::string_view certificate(std::uint64_t version) noexcept {
     if (version == 2) text();
     return bytes(number(4));

@@ -9,17 +9,18 @@ namespace kafka::net {
 
 struct jks_content {
   struct private_key {
-    /// Encrypted, as DER.
+    /// The encrypted private key, as DER.
     std::string_view locked;
     /// The certificate of the key, then those of its issuers.
     std::vector<std::string_view> chain;
   };
-  /// Trusted certificates as DER. They point into the bytes that were read, as all parts do.
+  /// The trusted certificates, as DER. Like all views in this struct, they point into the bytes passed to read_jks().
   std::vector<std::string_view> certificates = {};
   std::vector<private_key> keys = {};
   /// False if the bytes end early or are invalid. The other members are then meaningless.
   bool is_intact = false;
-  /// A JCEKS file has an entry that only Java can read: a key for symmetric encryption. What follows it is missing.
+  /// Whether a JCEKS file has a key for symmetric encryption, which only Java can read. Parsing stops at that entry, so
+  /// later entries are missing.
   bool has_secret_key = false;
 };
 

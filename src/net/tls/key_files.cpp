@@ -35,7 +35,7 @@ namespace {
 
 constexpr std::size_t file_bytes_max = 16U << 20U;
 
-/// Provides the password of a key to PEM_read_*. Without it, they would ask on the terminal.
+/// Provides the password of a key to OpenSSL's PEM_read_* functions, which would otherwise prompt on the terminal.
 struct pem_password {
   std::string_view text;
   bool was_asked = false;
@@ -95,7 +95,8 @@ error read_store(const key_text& text, bool wants_key, store_content& out) {
   return why.empty() ? error() : unusable(text, why);
 }
 
-/// Puts the key's certificate first, then the issuer of each. Leaves out unrelated certificates.
+/// Builds the chain: the key's own certificate first, and after each certificate its issuer. Leaves out unrelated
+/// certificates.
 error assemble(const key_text& text, owned_key key, std::vector<owned_certificate> certificates, identity& out) {
   const auto own = std::ranges::find_if(
       certificates, [&](const owned_certificate& each) { return X509_check_private_key(each.get(), key.get()) == 1; });
@@ -143,7 +144,8 @@ error read_file(const std::string& property, const std::string& path, key_text& 
   out.path = path;
   const system::owned_file file = system::open_for_reading(path);
   if (!file) return unusable(out, std::generic_category().message(errno));
-  // Without another buffer, and in a single block that is wiped.
+  // The file may hold a private key. Disable stdio's buffer and wipe each block after use, so that no copy stays in
+  // memory.
   std::setvbuf(file.get(), nullptr, _IONBF, 0);
   std::string bytes;
   std::size_t filled = 0;
@@ -198,7 +200,7 @@ error read_certificates(const key_text& text, std::vector<owned_certificate>& ou
 error read_private_key(const key_text& text, owned_key& out) {
   const std::string_view bytes = text.bytes.reveal();
   const format kind = format_of(bytes);
-  // The base64 of DER begins with M.
+  // Wrap DER, or its plain base64 (which begins with M), into a PEM text. Anything else is read as PEM directly.
   if (kind != format::der && (kind != format::unknown || !bytes.starts_with('M'))) return read_pem_key(text, out);
   const std::string label = text.password.empty() ? "PRIVATE KEY-----" : "ENCRYPTED PRIVATE KEY-----";
   secret_text pem;

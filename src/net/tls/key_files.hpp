@@ -39,11 +39,11 @@ struct key_text {
   std::string key_password_property = {};
   std::string path = {};
 
-  /// Their name in errors.
+  /// Names the source of the bytes in error messages.
   [[nodiscard]] std::string origin() const { return path.empty() ? property : property + ": " + path; }
 };
 
-/// invalid_config, with the property and the file of `text` before `why`.
+/// Returns an invalid_config error whose message names the property and the file of `text`, followed by `why`.
 [[nodiscard]] error unusable(const key_text& text, const std::string& why);
 
 /// Reads a file of at most 16 MiB. The error is invalid_config with `property`, the file and the reason.
@@ -62,7 +62,7 @@ struct key_text {
 /// Reads key and chain from one PKCS#12 or JKS file or PEM text.
 [[nodiscard]] error read_identity(const key_text& text, identity& out);
 
-/// Reads key and chain from a PEM text each.
+/// Reads the private key from the PEM text `key`, and its certificates from `chain`.
 [[nodiscard]] error read_identity(const key_text& key, const key_text& chain, identity& out);
 
 }  // namespace kafka::net

@@ -44,7 +44,7 @@ owned_key make_key() {
 bool set_serial(X509& certificate) {
   std::uint64_t serial = 0;
   return RAND_bytes(reinterpret_cast<unsigned char*>(&serial), sizeof serial) == 1 &&
-         // Positive, and not zero.
+         // A serial number must be positive and not zero.
          ASN1_INTEGER_set_uint64(X509_get_serialNumber(&certificate), (serial >> 1U) | 1U) == 1;
 }
 

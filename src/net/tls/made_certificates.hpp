@@ -17,7 +17,7 @@ struct certificate_request {
   std::string name;
   /// The host names, wildcards and addresses for which it is valid.
   std::vector<std::string> hosts = {};
-  /// Whether it may issue others.
+  /// Whether the certificate is a CA's, which may issue other certificates.
   bool is_authority = false;
   std::chrono::system_clock::time_point valid_from = std::chrono::sys_days(std::chrono::year(2000) / 1 / 1);
   std::chrono::system_clock::time_point valid_until = std::chrono::sys_days(std::chrono::year(2100) / 1 / 1);
@@ -30,9 +30,9 @@ struct made_certificate {
   secret key_pem = {};
 };
 
-/// Creates a certificate for a server or a client, with an ECDSA key on P-256. Without `issuer` it signs itself. With
-/// `is_authority` it is then a root, whose `chain_pem` others have to trust. Errors: invalid_argument for an invalid
-/// host, unsupported_feature without OpenSSL.
+/// Creates a certificate for a server or a client, with an ECDSA key on P-256. Without `issuer`, the certificate is
+/// self-signed. If `is_authority` is also set, it is a root CA, whose `chain_pem` peers have to trust. Errors:
+/// invalid_argument for an invalid host, unsupported_feature without OpenSSL.
 [[nodiscard]] made_certificate make_certificate(const certificate_request& request, const made_certificate* issuer,
                                                 error& failure);
 

@@ -38,8 +38,8 @@ void openssl_delete::operator()(x509_st* object) const noexcept {
 
 owned_bio reading(std::string_view text) {
   keep_openssl_at_exit();
-  // OpenSSL rejects the null pointer that an empty view may have.
-  // OpenSSL takes a negative length for a text that ends with a NUL.
+  // OpenSSL rejects the null pointer that an empty view may have. A size above INT_MAX could become negative, which
+  // OpenSSL takes to mean that the text ends with a NUL.
   owned_bio bio(text.size() > INT_MAX
                     ? nullptr
                     : BIO_new_mem_buf(text.empty() ? "" : text.data(), static_cast<int>(text.size())));

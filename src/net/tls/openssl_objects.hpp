@@ -34,10 +34,12 @@ using owned_context = std::unique_ptr<ssl_ctx_st, openssl_delete>;
 using owned_connection = std::unique_ptr<ssl_st, openssl_delete>;
 using owned_certificate = std::unique_ptr<x509_st, openssl_delete>;
 
-/// Reads from `text`, which must stay valid. Throws std::bad_alloc, as do writing() and append_pem().
+/// Returns a BIO that reads from `text`, which must stay valid. Throws std::bad_alloc, as do writing() and
+/// append_pem().
 [[nodiscard]] owned_bio reading(std::string_view text);
 [[nodiscard]] owned_bio writing();
-/// The written bytes. Valid as long as the BIO, which also wipes them in the end.
+/// The bytes that were written to a BIO from writing(). Valid until the BIO is written to again or freed. Freeing the
+/// BIO also wipes the bytes.
 [[nodiscard]] std::string_view written(bio_st& bio);
 
 /// Appends the certificate as PEM.

@@ -37,7 +37,7 @@ void append_lines(std::string& out, std::string_view body) {
   if (column != 0) out += '\n';
 }
 
-/// The text of a std::string, which is wiped.
+/// Copies `text` into a secret, and wipes the original.
 secret taken(std::string& text) {
   const secret out(text);
   std::ranges::fill(text, '\0');
@@ -53,10 +53,12 @@ secret decoded(std::string_view pem) {
   return text ? taken(*text) : secret(pem);
 }
 
-/// Lines without indentation, as OpenSSL wants them.
+/// Removes indentation, replaces escaped line ends with line feeds, and starts each "-----BEGIN" on a new line, as
+/// OpenSSL requires.
 secret with_plain_lines(std::string_view pem) {
   std::string out;
-  out.reserve(pem.size() + pem.size() / pem_beginning.size() + 1);  // does not grow; see below
+  // Reserve enough that the string never reallocates, which would leave a copy of a key in memory.
+  out.reserve(pem.size() + pem.size() / pem_beginning.size() + 1);
   for (std::size_t at = 0; at != pem.size(); ++at) {
     const bool begins_line = out.empty() || out.back() == '\n';
     const std::string_view rest = pem.substr(at);

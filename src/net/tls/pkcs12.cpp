@@ -74,8 +74,9 @@ bool lacks_algorithm() {
 
 enum class outcome { read, wrong_password, wrong_key_password, outdated, damaged };
 
-/// The content of one file. `PKCS12_parse` does less: with a password it refuses files without a checksum, which JDK 18
-/// and later write as trust stores, and it knows no second password for the key.
+/// Reads the content of one PKCS#12 file. OpenSSL's `PKCS12_parse` is not enough: given a password, it rejects files
+/// without a checksum (MAC), which JDK 18 and later write as trust stores, and it supports no separate password for the
+/// key.
 class contents {
  public:
   contents(const terminated& password, const terminated& key_password, bool wants_key, library_context* library)
@@ -107,7 +108,8 @@ class contents {
   }
 
  private:
-  /// No password and an empty one are not the same in these files.
+  /// Whether the password matches the file's checksum. PKCS#12 distinguishes no password from an empty password, so
+  /// both are tried if the password is empty.
   bool fits(PKCS12& file) {
     if (*password_ == '\0' && PKCS12_verify_mac(&file, nullptr, 0) == 1) {
       password_ = nullptr;
@@ -142,8 +144,9 @@ class contents {
 
 #if OPENSSL_VERSION_NUMBER >= 0x30000000L
 
-/// Reads a file that is encrypted with RC2, as by OpenSSL 1 and old versions of Java. OpenSSL has RC2 in a separate
-/// module, which the rest of the process should not get to see.
+/// Reads a file that is encrypted with RC2, as OpenSSL 1 and old versions of Java write them. OpenSSL 3 has RC2 in its
+/// "legacy" provider. That provider is loaded into a private library context, so that the rest of the process is not
+/// affected.
 outcome read_outdated(const key_text& text, const terminated& password, const terminated& key_password, bool wants_key,
                       store_content& out) {
   const std::unique_ptr<OSSL_LIB_CTX, decltype(&OSSL_LIB_CTX_free)> library(OSSL_LIB_CTX_new(), &OSSL_LIB_CTX_free);
@@ -153,7 +156,7 @@ outcome read_outdated(const key_text& text, const terminated& password, const te
   const provider old(OSSL_PROVIDER_load(library.get(), "legacy"), &OSSL_PROVIDER_unload);
   if (!common || !old) return outcome::outdated;
   PKCS12* file = PKCS12_init_ex(NID_pkcs7_data, library.get(), nullptr);
-  // Frees `file` when it fails.
+  // If d2i_PKCS12_bio fails, it frees `file` itself.
   const owned<PKCS12> read(d2i_PKCS12_bio(reading(text.bytes.reveal()).get(), &file));
   return read ? contents(password, key_password, wants_key, library.get()).read(*read, out) : outcome::damaged;
 }

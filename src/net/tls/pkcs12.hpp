@@ -8,7 +8,8 @@
 
 namespace kafka::net {
 
-/// Returns what is wrong and how to fix it; empty if there is no error.
+/// Reads the certificates of a PKCS#12 file and, with `wants_key`, its first private key. Returns what is wrong and how
+/// to fix it; empty if there is no error.
 [[nodiscard]] std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out);
 
 }  // namespace kafka::net

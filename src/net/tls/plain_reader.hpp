@@ -11,7 +11,7 @@ namespace kafka::net {
 /// The maximum content of a TLS record.
 inline constexpr std::size_t tls_record_bytes = 16U << 10U;
 
-/// The plain bytes of a call, in chunks that are worth a TLS record.
+/// Divides the unencrypted buffers of one write into chunks that fill whole TLS records where possible.
 class plain_reader {
  public:
   explicit plain_reader(std::span<const std::span<const std::byte>> pieces) noexcept : pieces_(pieces) { skip_empty(); }

@@ -22,7 +22,8 @@ namespace kafka::net {
 
 namespace {
 
-/// Takes ownership of `list`. False if it is null. Sets `has_delta` if it has only the changes since another list.
+/// Adds `list` to the store and takes ownership of it. Returns false if `list` is null. Sets `has_delta` if it is a
+/// delta list, which has only the changes since a full list.
 bool add_revocation_list(X509_STORE& store, X509_CRL* list, bool& has_delta) {
   if (list && X509_CRL_get_ext_by_NID(list, NID_delta_crl, -1) >= 0) has_delta = true;
   const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> owned(list, &X509_CRL_free);
@@ -30,7 +31,8 @@ bool add_revocation_list(X509_STORE& store, X509_CRL* list, bool& has_delta) {
   return list != nullptr;
 }
 
-/// Whether the bytes begin with a DER sequence that is longer than they are. Text cannot begin like that.
+/// Whether `bytes` begins with a DER sequence whose declared length exceeds the available bytes. A text file cannot
+/// begin like that.
 bool is_truncated_der(std::string_view bytes) {
   if (bytes.size() < 2 || bytes[0] != 0x30 || (static_cast<unsigned char>(bytes[1]) & 0xF8U) != 0x80) return false;
   const auto* next = reinterpret_cast<const unsigned char*>(bytes.data());
@@ -41,9 +43,10 @@ bool is_truncated_der(std::string_view bytes) {
   return (ASN1_get_object(&next, &length, &tag, &tag_class, static_cast<long>(bytes.size())) & failed) != 0;
 }
 
-/// Adds the number of lists in the file, which may be 0, to `count`.
+/// Adds the file's revocation lists to the store, and their number, which may be 0, to `count`.
 error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t& count) {
-  // OpenSSL may use a delta list in place of the full one, and accept what only that one revokes.
+  // Delta lists are rejected: OpenSSL may use a delta list in place of the full list, and then accept a certificate
+  // that only the full list revokes.
   bool has_delta = false;
   const auto check_delta = [&] {
     return has_delta ? unusable(file, "delta revocation lists are not supported: use full lists only") : error();
@@ -54,7 +57,7 @@ error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t&
     std::string_view rest = file.bytes.reveal();
     for (; add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr), has_delta); ++count)
       rest.remove_prefix(rest.size() - BIO_ctrl_pending(der.get()));
-    // Skipping it could accept an intermediate CA that it revokes.
+    // A truncated list is an error. If it were skipped, an intermediate CA that it revokes could be accepted.
     const bool is_truncated = is_truncated_der(rest);
     ERR_clear_error();
     return is_truncated ? unusable(file, "a revocation list cannot be read: the file is truncated") : check_delta();

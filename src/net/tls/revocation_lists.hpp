@@ -10,8 +10,9 @@ struct ssl_ctx_st;
 
 namespace kafka::net {
 
-/// Checks the peers' chains against the lists in a file or directory. Certificates in these files are not trusted. The
-/// error is invalid_config: a list cannot be read, or there is none.
+/// Makes `context` check the peers' certificate chains against the revocation lists in a file or directory.
+/// Certificates in these files do not become trusted. The error is invalid_config if a list cannot be used, or if there
+/// is none.
 [[nodiscard]] error use_revocation_lists(ssl_ctx_st& context, const std::string& location);
 
 /// Whether OpenSSL's X509_V_ERR_* says that there is no usable list for a certificate.

@@ -51,7 +51,8 @@ class parsed_bundle {
   STACK_OF(X509_INFO) * entries_ = nullptr;  // null if the text is damaged
 };
 
-/// A forked child has its own, because the parent's threads may have held this lock or those of the certificates.
+/// The bundle that was parsed last. A forked child has its own cache, because a thread of the parent may have held this
+/// mutex, or a lock of a certificate, during the fork.
 struct bundle_cache {
   /// Held while parsing, so that clients that start together wait for one result.
   std::mutex mutex;
@@ -60,7 +61,8 @@ struct bundle_cache {
 
 constinit std::atomic<bool> was_bundle_cached{false};
 
-/// Without this, a plugin would lose a megabyte whenever it is unloaded. The cache stays usable.
+/// Frees the cached bundle when this module is unloaded. Otherwise a plugin would leak a megabyte each time. The cache
+/// stays usable afterwards.
 struct bundle_release {
   ~bundle_release() {
     // Initializing fails if OpenSSL has been cleaned up, after which its objects cannot be freed.
@@ -74,7 +76,7 @@ struct bundle_release {
 
 bool add_system_bundle(x509_store_st& store, const std::string& path) {
   key_text file;
-  // OpenSSL also takes files that are too large for read_file.
+  // If read_file fails, let OpenSSL read the file itself, because it has no limit on the size.
   if (read_file({}, path, file)) return X509_STORE_load_locations(&store, path.c_str(), nullptr) == 1;
   auto& cache = per_process<bundle_cache>();
   const std::lock_guard lock(cache.mutex);

@@ -38,15 +38,15 @@ constexpr std::size_t incoming_bytes_max = 256U << 10U;
 /// Enough bytes to distinguish TLS from anything else, and to show them in an error.
 constexpr std::size_t greeting_bytes = 8;
 
-/// Shared by the whole process, so that a connection without traffic holds almost no memory. Never destroyed: threads
-/// may outlive main.
+/// The pool for the buffers of all TLS connections. The whole process shares it, so that a connection without traffic
+/// holds almost no memory. It is never destroyed, because threads may outlive main().
 buffer_pool& buffers() {
   static auto* const all = new buffer_pool(4U << 20U);
   return *all;
 }
 
-/// The error queue belongs to the thread, and may contain errors of the user's own calls. Clearing it costs more than
-/// checking it.
+/// Clears OpenSSL's error queue, which belongs to the thread and may contain errors from the application's own calls.
+/// Checks first, because that is cheaper than clearing an empty queue.
 void forget_errors() noexcept {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
@@ -75,7 +75,8 @@ struct tls_channel::state {
 
   void check_host();
   [[nodiscard]] bool shake_hands();
-  /// Evaluates OpenSSL's state after a call that returned `result`: nothing, the end, or a failure.
+  /// Handles an OpenSSL call that returned the unsuccessful `result`. Does nothing if the call only has to wait for IO,
+  /// sets `is_ended` if the peer has closed the TLS connection, and otherwise sets `failure`.
   void look_into(int result);
   [[nodiscard]] bool is_over() const noexcept { return is_ended || is_closed || failure; }
 
@@ -97,8 +98,8 @@ struct tls_channel::state {
   bool is_ended = false;
   bool is_closed = false;
   bool was_asked = false;     // see tls_progress
-  bool was_accepted = false;  // likewise
-  bool is_unlisted = false;   // our certificate
+  bool was_accepted = false;  // see tls_progress
+  bool is_unlisted = false;   // the server has named the CAs that it accepts, and ours is not among them
   error failure;
   /// What is wrong with the peer's certificate, and the chain that it sent. OpenSSL forgets both.
   error objection;
@@ -107,7 +108,8 @@ struct tls_channel::state {
   byte_queue incoming{buffers()};
   std::size_t incoming_wanted = incoming_bytes_min;
   byte_queue outgoing{buffers()};
-  /// The last member, because it must be destroyed first: it may still write then.
+  /// The last member, so that it is destroyed first: OpenSSL may still write to `outgoing` while it frees the
+  /// connection.
   owned_connection connection;
 };
 
@@ -201,9 +203,10 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   const auto* const connection =
       static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto& self = *static_cast<state*>(SSL_get_app_data(connection));
-  // A bad signature leaves errors in the queue, which would be reported in place of the finding.
+  // A bad signature leaves errors in OpenSSL's queue, which would be reported in place of the verification result.
   if (!is_good) ERR_clear_error();
-  // Only the peer's own certificate needs a revocation list. Those of CAs are rejected if a list names them.
+  // Only the peer's own certificate must be covered by a usable revocation list. A CA's certificate (depth above 0) is
+  // accepted without such a list, but still rejected if a list revokes it.
   if (!is_good && X509_STORE_CTX_get_error_depth(check) > 0 && lacks_revocation_list(X509_STORE_CTX_get_error(check))) {
     X509_STORE_CTX_set_error(check, X509_V_OK);
     return 1;
@@ -236,7 +239,8 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
 bool tls_channel::state::shake_hands() {
   if (!is_tls_greeting(greeting)) {
     failure = explain_greeting(progress(), greeting);
-    // Kafka's own response in this case, which plain clients recognize.
+    // A server responds with the TLS alert internal_error, as a Kafka broker does. Plaintext clients recognize from it
+    // that the port uses TLS.
     constexpr std::string_view internal_error("\x15\x03\x03\x00\x02\x02\x50", 7);
     if (is_server) BIO_write(SSL_get_wbio(connection.get()), internal_error.data(), internal_error.size());
     return false;
@@ -319,7 +323,8 @@ std::span<std::byte> tls_channel::prepare() {
   state& self = *state_;
   if (self.incoming.empty() && self.incoming.capacity() != self.incoming_wanted) self.incoming.release();
   if (self.incoming.empty()) return self.incoming.room(self.incoming_wanted);
-  // What waits is less than a TLS record: moving it to the front costs less than a small read.
+  // The buffered bytes are less than one TLS record. Moving them to the front of the buffer is cheaper than a small
+  // read into the space after them.
   const std::size_t behind = self.incoming.capacity() - self.incoming.content().size();
   return self.incoming.room(std::max(behind, incoming_bytes_min));
 }

@@ -15,8 +15,9 @@
 
 namespace kafka::net {
 
-/// A driver moves the encrypted bytes. After every call it sends outgoing(). It writes received bytes into prepare(),
-/// calls commit(), and then decrypt() until that returns 0. The handshake happens during these calls. Single-threaded.
+/// A driver moves the encrypted bytes between this object and the socket. After every call, it sends outgoing(). It
+/// writes received bytes into prepare(), calls commit(), and then calls decrypt() until that returns 0. The handshake
+/// happens during these calls. Single-threaded.
 class tls_channel {
  public:
   /// The client's side. `host` is the name or address from the configuration or from metadata, never a result of DNS.
@@ -55,8 +56,8 @@ class tls_channel {
   /// Why nothing more can be sent or received. authentication_failed: either side refuses a certificate, and the text
   /// says what to do. not_kafka: the peer does not use TLS. connection_lost: an effect of a broken transport.
   [[nodiscard]] const error& failure() const noexcept;
-  /// What is known if the transport ended without an error message before the handshake was done: the port may not use
-  /// TLS.
+  /// The error to report if the socket was closed before the handshake was done. If the peer has sent nothing, the
+  /// error says that the port may not use TLS.
   [[nodiscard]] error ended_early() const;
 
   /// Whether failure() is the rejection of a client certificate whose CA is not among those that the server named.

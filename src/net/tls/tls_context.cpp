@@ -53,13 +53,13 @@ owned_context make_context(const SSL_METHOD* method, error& failure) {
     failure = explain_missing_context();
     return nullptr;
   }
-  // openssl.cnf may demand more.
+  // Require at least TLS 1.2, but keep a higher minimum that openssl.cnf has set.
   if (SSL_CTX_get_min_proto_version(context.get()) < TLS1_2_VERSION)
     SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
   // Kafka does not resume sessions.
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
-  // Not SSL_MODE_RELEASE_BUFFERS: it saves 34 KiB per idle connection, but halves the speed of small requests.
+  // SSL_MODE_RELEASE_BUFFERS is left off: it saves 34 KiB per idle connection, but halves the speed of small requests.
   SSL_CTX_set_mode(context.get(), SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
   return context;
 }
@@ -191,8 +191,8 @@ std::shared_ptr<const tls_context> tls_context::make_server(const std::string& c
         throw std::bad_alloc();
       }
     }
-    // Java's clients present the session tickets that they received. Without a session id context, OpenSSL refuses
-    // these and the connection.
+    // Java's clients present the session tickets that they received. Without a session id context, OpenSSL would fail
+    // the handshake of such a client.
     constexpr std::string_view name = "kafka";
     SSL_CTX_set_session_id_context(context.get(), reinterpret_cast<const unsigned char*>(name.data()), name.size());
     SSL_CTX_set_verify(context.get(),

@@ -18,7 +18,7 @@ struct ssl_ctx_st;
 
 namespace kafka::net {
 
-/// Immutable, and usable for any number of connections.
+/// The TLS settings, certificates and key of one side. Immutable, and usable for any number of connections.
 class tls_context {
  public:
   /// Creates a context from a configuration; null if that fails. The error is invalid_config with the property, the
@@ -52,9 +52,9 @@ class tls_context {
   tls_peer peer_;
 };
 
-/// The context of a client whose files may be replaced at any time. Checks the files before a connection, at most once
-/// a second, and creates another context when they changed. If the files do not match each other, because only some are
-/// replaced yet, the old context stays in use. Used on one strand.
+/// Provides the tls_context of a client whose certificate and key files may be replaced at any time. Checks the files
+/// before a connection, at most once a second, and creates a new context when they have changed. If the files do not
+/// match each other, because only some have been replaced yet, the old context stays in use. Used on one strand.
 class tls_source {
  public:
   /// `failure` says why there is no first context. The object must not be used then.
@@ -63,9 +63,11 @@ class tls_source {
   explicit tls_source(std::shared_ptr<const tls_context> context);
   ~tls_source();
 
-  /// Sets `warning`, once per change, when changed files cannot be used. Later calls try them again.
+  /// Returns the context for a new connection. If changed files cannot be used, returns the previous context and sets
+  /// `warning`, once per change. Later calls try to load the files again.
   [[nodiscard]] std::shared_ptr<const tls_context> current(steady_time now, error& warning);
-  /// Whether the files have changed since current() last looked at them. If so, its next call does that again.
+  /// Whether the files have changed since current() last checked them. If so, the next call of current() checks them
+  /// again, even if less than a second has passed.
   [[nodiscard]] bool has_changed();
 
  private:

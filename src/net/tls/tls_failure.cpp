@@ -15,7 +15,7 @@ namespace kafka::net {
 
 namespace {
 
-/// Whether the alert is about a certificate. TLS libraries use different ones for this.
+/// Whether the alert is about a certificate. TLS libraries differ in which alert they send to reject one.
 bool is_about_certificate(int alert) noexcept {
   return (alert >= SSL_AD_BAD_CERTIFICATE && alert <= SSL_AD_CERTIFICATE_UNKNOWN) || alert == SSL_AD_UNKNOWN_CA ||
          alert == SSL_AD_ACCESS_DENIED || alert == 116;  // certificate_required
@@ -40,7 +40,8 @@ std::string greeting_text(std::string_view greeting) {
 }
 
 bool lacks_certificate(const tls_progress& at, int alert) noexcept {
-  // Kafka sends bad_certificate. OpenSSL's servers send certificate_required or, with TLS 1.2, handshake_failure.
+  // When a required client certificate is missing, Kafka sends the alert bad_certificate. Servers that use OpenSSL send
+  // certificate_required or, with TLS 1.2, handshake_failure.
   return at.was_asked && !at.was_accepted && !SSL_get_certificate(at.connection) &&
          (is_about_certificate(alert) || alert == SSL_AD_HANDSHAKE_FAILURE);
 }

@@ -14,7 +14,7 @@ struct ssl_st;
 
 namespace kafka::net {
 
-/// What a connection knows when it fails.
+/// The state of a TLS connection at the time of a failure, which is needed to explain the failure.
 struct tls_progress {
   const ssl_st* connection = nullptr;
   tls_peer peer = tls_peer::broker;
@@ -30,12 +30,12 @@ struct tls_progress {
   [[nodiscard]] std::string who() const { return std::string(name_of(peer)); }
 };
 
-/// `code`: of OpenSSL's error queue.
+/// Turns `code`, an entry of OpenSSL's error queue, into an error that says what went wrong.
 [[nodiscard]] error explain_tls_failure(const tls_progress& at, unsigned long code);
 
 /// Whether a connection that begins with these bytes uses TLS.
 [[nodiscard]] bool is_tls_greeting(std::string_view greeting) noexcept;
-/// The error for one that does not.
+/// The error for a peer whose first bytes, `greeting`, show that it does not use TLS.
 [[nodiscard]] error explain_greeting(const tls_progress& at, std::string_view greeting);
 
 }  // namespace kafka::net

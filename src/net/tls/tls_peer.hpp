@@ -6,10 +6,10 @@
 
 namespace kafka::net {
 
-/// Whom the errors of a TLS connection are about.
+/// Describes the other side of a TLS connection, so that error messages can name it and the settings that apply to it.
 struct tls_peer {
   std::string_view name;
-  /// What takes the place of a setting for brokers. Null: the same setting.
+  /// Maps the name of a setting for brokers to the corresponding setting for this peer. Null if the names are the same.
   std::string (*own_setting)(std::string_view of_brokers) = nullptr;
 
   static const tls_peer broker;

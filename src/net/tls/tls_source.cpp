@@ -46,10 +46,11 @@ std::shared_ptr<const tls_context> tls_source::current(steady_time now, error& w
   warning = {};
   if (now - looked_at_ < look_again_after) return context_;
   looked_at_ = now;
-  // Checked before the files are read, so that a change during the read counts as another one.
+  // Take the files' versions before reading them, so that the next check notices a change during the read.
   std::vector<file_state> found = look();
   const bool is_change = found != seen_;
-  // A failure may end without a change: a file's mode is corrected, or the process has free descriptors again.
+  // After a failure, try again even if the files are unchanged: a file's permissions may have been corrected, or the
+  // process may have free descriptors again.
   if (!is_change && !has_failed_) return context_;
   seen_ = std::move(found);
   has_failed_ = true;

@@ -34,7 +34,7 @@ error trust_folder(X509_STORE& store, const security_config& config, bool may_be
   std::vector<owned_certificate> certificates;
   for (const std::string& path : files_at(config.ca_location)) {
     key_text file{{}, {}, config.ca_password, "ssl.truststore.password"};
-    // Folders may contain other files, too.
+    // Errors are ignored, because the folder may also contain files that are not certificates.
     if (!read_file("ssl.truststore.location", path, file)) static_cast<void>(read_certificates(file, certificates));
   }
   if (certificates.empty() && !may_be_empty) {
@@ -56,7 +56,7 @@ error trust_file(X509_STORE& store, const security_config& config) {
   return {};
 }
 
-/// Whether OpenSSL can find certificates there: their files have names such as 4042bcee.0.
+/// Whether `folder` has files that OpenSSL can look up by hash, with names such as 4042bcee.0.
 bool has_hashed_files(const std::string& folder) {
   constexpr std::size_t hash_size = 8;
   std::error_code failure;
@@ -84,7 +84,8 @@ error trust_system_store(X509_STORE& store) {
       .about_file();
 }
 
-/// OpenSSL's own functions report success even if there are no certificates.
+/// Trusts the system's CA certificates, and fails if there are none. OpenSSL's own functions for the default paths
+/// would report success in that case.
 error trust_system(SSL_CTX& context) {
   X509_STORE& store = *SSL_CTX_get_cert_store(&context);
   const char* const named_file = std::getenv(X509_get_default_cert_file_env());
@@ -104,7 +105,8 @@ error trust_system(SSL_CTX& context) {
   if (has_hashed_files(folder) || named_folder) {
     found = SSL_CTX_load_verify_locations(&context, nullptr, folder.c_str()) == 1 || found;
   }
-  // The paths built into OpenSSL are those of the system that it was built on, which may be another one.
+  // The paths built into OpenSSL come from the system on which it was built. If they have no certificates here, try the
+  // usual locations of other systems.
   std::string looked_at = file + ", " + folder;
   for (const char* const bundle : system::trusted_bundles()) {
     if (found) break;

@@ -12,8 +12,8 @@ struct ssl_ctx_st;
 
 namespace kafka::net {
 
-/// Trusts the configured authorities or, without any, those of the system. It is an error if there are none,
-/// unless they are those of a folder that may be empty.
+/// Makes `context` trust the configured CA certificates or, if none are configured, the system's. It is an error if no
+/// certificate is found, unless `ca_location` is a folder and `allows_empty_folder` is set.
 [[nodiscard]] error trust(ssl_ctx_st& context, const security_config& config, bool allows_empty_folder);
 
 /// The files in a folder, sorted: any may hold certificates. If `path` is not a folder, only `path` itself.
