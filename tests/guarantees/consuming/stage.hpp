@@ -75,7 +75,7 @@ class stage {
   /// These add a few records, so that the application comes to the action, and wait for its end.
   void while_processing(const std::function<void()>& action);
   void in_turn(const std::function<void()>& action);
-  /// Runs `delay`, in which a record takes longer than max_poll_interval. docs/guarantees.md: before Kafka 4.0, a
+  /// Runs `delay`, in which a record takes longer than max_poll_interval. docs/transactions.md: before Kafka 4.0, a
   /// transaction that times out meanwhile fences its producer, so the application is then started again.
   void outlast(const std::function<void()>& delay);
 
