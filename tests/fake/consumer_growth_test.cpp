@@ -772,9 +772,10 @@ TEST_CASE_METHOD(growth_fixture, "a member with by_duration skips old records if
   CHECK(seen == values{"new"});
 }
 
-/// An earlier run has committed the end of the partition, with metadata. The reader assigns it, without auto_commit.
+/// An earlier run has committed the end of the partition, with an epoch and metadata. The reader assigns the partition,
+/// without auto_commit.
 struct quiet_partition_fixture : growth_fixture {
-  quiet_partition_fixture() { other.commit(std::vector<group_offset>{{where, 1, -1, "checkpoint"}}); }
+  quiet_partition_fixture() { commit_elsewhere(1, "checkpoint"); }
 
   [[nodiscard]] consumer_config manual() const {
     consumer_config out = settings();
@@ -783,60 +784,76 @@ struct quiet_partition_fixture : growth_fixture {
     out.max_poll_interval = 600ms;  // an idle loop wakes three times in this interval
     return out;
   }
+  void commit_elsewhere(std::int64_t offset, const char* metadata) {
+    other.commit(std::vector<group_offset>{{where, offset, 0, metadata}});
+  }
   /// Runs a loop, and returns whether it keeps committing.
   bool loop_renews() {
     const std::ptrdiff_t before = count(api_key::offset_commit);
-    const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
-    return until([&] { return count(api_key::offset_commit) >= before + 3; }, 4s);
+    const std::jthread loop([&](const std::stop_token& stop) {
+      reader.run([](const record_view&) {}, stop, [&](const error&) { ++errors; });
+    });
+    return until([&] { return count(api_key::offset_commit) >= before + 2; }, 12s);
   }
-  [[nodiscard]] std::string metadata() { return other.committed({where}).at(0).metadata; }
+  [[nodiscard]] group_offset committed() { return other.committed({where}).at(0); }
 
   const topic_partition where{"t", 0};
   consumer other{manual()};
   consumer reader{manual()};
+  int errors = 0;
 };
 
 TEST_CASE_METHOD(quiet_partition_fixture,
-                 "a loop renews the offset and metadata of a partition that is quiet from its start") {
+                 "a loop renews the offset, epoch and metadata of a partition that is quiet from its start") {
   const bool looks_up = GENERATE(false, true);
   reader.assign({{"t", 0, looks_up ? position::at(reader.committed({where}).at(0).offset) : position::stored()}});
   CHECK(loop_renews());
   CHECK(stored() == 1);
-  CHECK(metadata() == "checkpoint");
+  CHECK(committed().leader_epoch == 0);
+  CHECK(committed().metadata == "checkpoint");
   append(0, "new");
   CHECK(loop_renews());
   CHECK(stored() == 2);
-  CHECK(metadata().empty());
-}
-
-TEST_CASE_METHOD(quiet_partition_fixture, "a loop does not renew progress of run_parallel that it has not checked") {
-  other.commit(std::vector<group_offset>{{where, 1, -1, "asio-kafka:unchecked"}});
-  reader.assign({{"t", 0, position::at(reader.committed({where}).at(0).offset)}});
-  CHECK(loop_renews());
-  CHECK(metadata().empty());
+  CHECK(committed().metadata.empty());
 }
 
 TEST_CASE_METHOD(quiet_partition_fixture,
                  "a loop does not commit a quiet partition that started apart from its group") {
   reader.assign({{"t", 0, position::newest()}});
   CHECK_FALSE(loop_renews());
+  CHECK(count(api_key::offset_fetch) == 0);
 }
 
-TEST_CASE_METHOD(quiet_partition_fixture,
-                 "a loop does not rewind another consumer in a partition that it does not read") {
-  const bool is_paused = GENERATE(false, true);
-  if (!is_paused)
-    cluster.control(api_key::fetch, [](auto& one) { return one.fail(broker_errc::not_leader_or_follower); });
+TEST_CASE_METHOD(quiet_partition_fixture, "the renewal of a quiet partition does not undo another client's commit") {
   reader.assign({{"t", 0}});
-  if (is_paused) {
-    REQUIRE(poll_until({&reader}, [&] { return reader.is_at_end(where); }));
-    reader.pause({where});
-    CHECK_FALSE(loop_renews());
-  }
+  REQUIRE(loop_renews());
+  reader.pause({where});
   append(0, "new");
-  other.commit(std::vector<group_offset>{{where, 2}});
+  const std::int64_t offset = GENERATE(0, 1, 2);
+  commit_elsewhere(offset, "later");
+  CHECK(loop_renews() == (offset == 1));
+  CHECK_FALSE(reader.close());
+  CHECK(stored() == offset);
+  CHECK(committed().metadata == "later");
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a rejected renewal of a quiet partition fails neither the loop nor close") {
+  const broker_errc code = GENERATE(broker_errc::group_authorization_failed, broker_errc::unknown_member_id,
+                                    broker_errc::coordinator_load_in_progress);
+  cluster.control(api_key::offset_commit, [code](auto& one) { return one.fail(code); });
+  reader.assign({{"t", 0}});
+  REQUIRE(loop_renews());
+  CHECK_FALSE(reader.close());
+  CHECK(errors == 0);
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "close does not wait for the renewal of a quiet partition during an outage") {
+  reader.assign({{"t", 0}});
+  REQUIRE(loop_renews());
+  (void)reader.committed({where});  // waits for the renewal in flight
+  cluster.stop_node(1);
   CHECK_FALSE(loop_renews());
-  CHECK(stored() == 2);
+  CHECK_FALSE(reader.close());
 }
 
 /// Collects the warnings of a consumer whose group has no offset.

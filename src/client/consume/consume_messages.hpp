@@ -67,7 +67,7 @@ struct fetched {
   /// the batches is waiting for a poll.
   std::shared_ptr<fetch_charge> charge;
   error failure;
-  /// If `from_offset` is the group's committed offset: the metadata of that commit. Empty for most results.
+  /// If `from_offset` is the group's committed offset: the metadata of that commit, if run_parallel has written it.
   std::string stored_metadata = {};
   /// The earliest offset that the partition has; -1 for results without a fetch.
   std::int64_t log_start_offset = -1;

@@ -7,6 +7,7 @@
 
 #include "base/assertion.hpp"
 #include "client/cluster/lookup_timestamp.hpp"
+#include "group/own_metadata.hpp"
 
 namespace kafka::client {
 
@@ -118,7 +119,7 @@ void fetch_machine::set_positions(const group::offsets::positions& stored, stead
     if (known.offset < 0) continue;
     fetched_.push_back(news_of(*found));
     fetched_.back().is_stored = true;
-    fetched_.back().stored_metadata = known.metadata;
+    if (group::is_own_metadata(known.metadata)) fetched_.back().stored_metadata = known.metadata;
   }
 }
 

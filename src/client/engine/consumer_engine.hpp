@@ -243,6 +243,10 @@ class consumer_engine final : public consumer_reader {
   void update_progress();
   /// Before the application replaces its partitions.
   void commit_loop_now();
+  /// For a loop without auto_commit: commits the offsets at which its quiet partitions have started again, so that they
+  /// do not expire. Looks them up first, so that it never undoes the commit of another client. Failures are not
+  /// reported, because the application has processed nothing.
+  void renew_group_offsets(steady_time now);
   /// Handles the result of an automatic commit. A failure is reported once, until a commit succeeds again.
   void on_automatic_commit(const error& failure);
   void on_loop_commit(const error& failure);
@@ -322,6 +326,9 @@ class consumer_engine final : public consumer_reader {
   std::set<std::string> whole_topics_;
   steady_time poll_notified_at_{};
   steady_time store_at_{};
+  /// The latest lookup or commit of renew_group_offsets(), or 0, and when the next lookup may start.
+  operation_id renewal_ = 0;
+  steady_time renew_at_{};
   std::size_t open_loop_commits_ = 0;
   bool is_loop_commit_deferred_ = false;
   error loop_failure_;

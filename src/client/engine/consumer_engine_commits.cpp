@@ -11,6 +11,8 @@ namespace {
 
 /// Limits a loop's pending commits, because the loop may finish thousands of polls while one commit is being retried.
 constexpr std::size_t open_loop_commits_max = 4;
+/// How long a renewal's lookup and commit may take together, and so the shortest time between two renewals.
+constexpr std::chrono::seconds renewal_time_max{4};
 
 }  // namespace
 
@@ -114,6 +116,29 @@ void consumer_engine::commit_loop_now() {
 
 void consumer_engine::commit_unassigned(const topic_partition& partition, progress_mark end) {
   locked([&] { post_loop_commit({{partition, {end.offset, end.leader_epoch}}}); });
+}
+
+void consumer_engine::renew_group_offsets(steady_time now) {
+  auto guard = lock();
+  if (config_.auto_commit || now < renew_at_) return;
+  renew_at_ = now + renewal_time_max;
+  // An unfinished renewal is dropped, because the offsets that it has looked up may be outdated by now.
+  const operation_id unfinished = std::exchange(renewal_, 0);
+  guard.unlock();
+  cancel(unfinished);
+  guard.lock();
+  const std::set<topic_partition> quiet = partitions_.awaiting_renewal();
+  if (quiet.empty() || is_closed()) return;
+  renewal_ = look_up(quiet, never, [this, quiet](const error& failure, const group::offsets::positions& found) {
+    if (failure) return;
+    const auto relocked = lock();
+    group::offsets::positions what = partitions_.confirm_renewals(quiet, found);
+    if (what.empty()) return;
+    ownership_ids heard = partitions_.ownership_ids_of(what);
+    event::commit_requested request = commit_of(std::move(what), std::move(heard), never, nullptr);
+    renewal_ = request.operation;
+    runtime_->post(std::move(request));
+  });
 }
 
 // --- results, on the strand

@@ -82,6 +82,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   // Includes positions that did not move: brokers forget an offset that is not stored again for
   // offsets.retention.minutes.
   locked([&] { post_automatic_commit(partitions_.processed(partitions_.all(), !config_.auto_commit)); });
+  renew_group_offsets(now);
   return true;
 }
 
@@ -284,6 +285,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   std::set<topic_partition> skipped = skipped_by_restart(changes);
   event::commit_requested last = remove(all, true, stored_by);
   for (const auto& [where, offset] : last.what) skipped.erase(where);
+  if (renewal_ != 0) runtime_->post(event::operation_cancelled{renewal_});  // closing must not wait for it
   runtime_->post(event::group_left{std::move(last), stored_by});
   guard.unlock();
   if (skipped.empty() || !config_.log) return;

@@ -127,8 +127,7 @@ void consumer_reader::cancel(operation_id id) {
 void consumer_reader::take_stored(group::offsets::committed& done) {
   if (!done.failure && !done.what.empty()) {
     const auto guard = lock();
-    partitions_.on_committed(done.what);
-    commit_failure_ = {};
+    if (partitions_.on_committed(done.what)) commit_failure_ = {};
   }
   if (done.failure) locked([&] { partitions_.on_commit_failed(done.failure); });
   if (const auto call = commits_.take(done.done)) call(std::move(done.failure));

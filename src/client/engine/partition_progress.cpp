@@ -7,7 +7,6 @@
 #include <utility>
 
 #include "client/engine/partition_table.hpp"
-#include "group/own_metadata.hpp"
 
 namespace kafka::client {
 
@@ -119,13 +118,7 @@ partition_table::positions partition_table::processed(const partitions& which, b
   positions out;
   for (const topic_partition& where : which) {
     const assigned_partition* const one = find(where);
-    if (!one) continue;
-    const bool is_quiet = only_stored && one->at.start_metadata && one->at.last == position_state::event::assigned;
-    // A position that has not moved is committed again so that the committed offset does not expire. That starts only
-    // at the end of the log, because an earlier offset could overwrite a higher commit of another consumer. For a
-    // paused partition, the known end may be outdated.
-    const bool starts_renewal = is_quiet && !one->paused && lag_of(*one).value_or(-1) == 0;
-    if (only_stored && one->log.stored < 0 && !starts_renewal) continue;
+    if (!one || (only_stored && one->log.stored < 0)) continue;
     // Do not commit a default start position while the application may still choose another one. Otherwise a consumer
     // that only assigns partitions, such as a lag monitor, would set the start offset of its group.
     const bool has_begun =
@@ -135,8 +128,30 @@ partition_table::positions partition_table::processed(const partitions& which, b
     // offset was committed.
     if (one->at.offset == one->log.stored && !one->log.end_offset) continue;
     add_offset(where, *one, progress_stage::processed, out);
-    if (is_quiet && out.contains(where) && !group::is_own_metadata(*one->at.start_metadata))
-      out[where].metadata = *one->at.start_metadata;
+  }
+  return out;
+}
+
+std::set<topic_partition> partition_table::awaiting_renewal() const {
+  std::set<topic_partition> out;
+  for (const auto& [where, one] : states_) {
+    if (one.at.group_offset) out.insert(where);
+  }
+  return out;
+}
+
+partition_table::positions partition_table::confirm_renewals(const std::set<topic_partition>& which,
+                                                             const positions& found) {
+  positions out;
+  for (const topic_partition& where : which) {
+    assigned_partition* const one = find(where);
+    if (!one) continue;
+    const auto committed = found.find(where);
+    if (committed != found.end() && committed->second.offset == one->at.group_offset) {
+      out.insert(*committed);
+    } else {
+      one->at.group_offset.reset();
+    }
   }
   return out;
 }

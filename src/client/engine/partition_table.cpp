@@ -85,7 +85,7 @@ fetch_start partition_table::assign(const topic_partition& where, position from)
   made.at.wanted = from;
   if (from.what() == position::kind::absolute) made.at.offset = from.value();
   made.at.leader_epoch = from.leader_epoch();
-  if (!from.is_stored() && is_group_offset(where, from)) made.at.start_metadata = looked_up_.at(where).metadata;
+  if (!from.is_stored() && is_group_offset(where, from)) made.at.group_offset = from.value();
   return {where, from, made.version};
 }
 
@@ -277,13 +277,12 @@ bool partition_table::admits_seek(const topic_partition& where, assigned_partiti
 }
 
 void partition_table::on_looked_up(const positions& found) {
-  for (const auto& [where, stored] : found) failover_.on_queried(where, (looked_up_[where] = stored).offset);
+  for (const auto& [where, stored] : found) failover_.on_queried(where, looked_up_[where] = stored.offset);
 }
 
 bool partition_table::is_group_offset(const topic_partition& where, position from) const {
   if (from.is_stored()) return !config_.group_id.empty();
-  return from.what() == position::kind::absolute && looked_up_.contains(where) &&
-         looked_up_.at(where).offset == from.value();
+  return from.what() == position::kind::absolute && looked_up_.contains(where) && looked_up_.at(where) == from.value();
 }
 
 std::optional<fetch_start> partition_table::carry_over(const topic_partition& where, assigned_partition& one,
@@ -360,8 +359,9 @@ std::optional<fetch_start> partition_table::learn(assigned_partition& one, const
     if (one.at.unfinished_move) finish_move(one, from.from_offset);
   }
   note_if_at_end(from.partition, one);
-  if (from.is_stored) one.at.start_metadata = from.stored_metadata;
-  if (group::is_own_metadata(from.stored_metadata)) {
+  if (from.is_stored && from.stored_metadata.empty() && one.at.last == position_state::event::assigned)
+    one.at.group_offset = from.from_offset;
+  if (!from.stored_metadata.empty()) {
     one.log.stored = from.from_offset;
     inherit_ranges(one, {from.from_offset, from.next_epoch, from.stored_metadata});
   }
@@ -446,6 +446,7 @@ partition_table::positions partition_table::on_commit_requested(const positions&
     if (one && !one->log.recreation && !one->former_log && !one->at.unfinished_move)
       one->log.first = log_state::first_commit::none;
     if (one) one->uses_group = !config_.group_id.empty();
+    if (one) one->at.group_offset.reset();
     if (one) keep_committed(*one, offset);
     if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;
     if (one && (one->log.ranges_commit || group::is_own_metadata(offset.metadata))) one->log.ranges_commit = offset;
@@ -460,13 +461,17 @@ void partition_table::on_commit_cancelled(const positions& what, const positions
   }
 }
 
-void partition_table::on_committed(const positions& what) {
+bool partition_table::on_committed(const positions& what) {
+  bool has_progress = false;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
+    if (one && one->at.group_offset == offset.offset) continue;
+    has_progress = true;
     if (!one) continue;
     one->log.stored = offset.offset;
     if (one->log.ranges_commit == offset && !group::is_own_metadata(offset.metadata)) one->log.ranges_commit.reset();
   }
+  return has_progress;
 }
 
 ownership_ids partition_table::ownership_ids_of(positions& what) const {

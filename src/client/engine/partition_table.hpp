@@ -80,8 +80,9 @@ struct position_state {
   position wanted = position::stored();
   /// The id of the topic in which this position is known to be valid. Unset while the position is unconfirmed.
   std::optional<uuid> valid_in = {};
-  /// Set if a manual assignment has started at the group's committed offset: the metadata of that commit.
-  std::optional<std::string> start_metadata = {};
+  /// The group's committed offset, if a manual assignment has started there and this consumer has committed nothing
+  /// since, apart from renewing that offset.
+  std::optional<std::int64_t> group_offset = {};
 };
 
 /// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
@@ -312,7 +313,8 @@ class partition_table {
   /// on_commit_cancelled().
   positions on_commit_requested(const positions& what);
   void on_commit_cancelled(const positions& what, const positions& before);
-  void on_committed(const positions& what);
+  /// Returns false if the commit has only renewed offsets, which says nothing about the application's progress.
+  bool on_committed(const positions& what);
 
   // --- the application's progress, which all commits without explicit offsets read (partition_progress.cpp)
 
@@ -347,6 +349,11 @@ class partition_table {
   /// The offsets for an automatic commit. `only_stored` limits them to partitions for which the group already has a
   /// committed offset.
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
+  /// The partitions that have a position_state::group_offset, which expires unless it is committed again.
+  [[nodiscard]] std::set<topic_partition> awaiting_renewal() const;
+  /// Takes the committed offsets that a lookup of `which` has found, and returns those to commit again. A partition
+  /// whose offset somebody else has changed or deleted is no longer renewed.
+  [[nodiscard]] positions confirm_renewals(const std::set<topic_partition>& which, const positions& found);
   /// The offsets of the partitions that advance() or a seek has changed since the last call.
   [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
   /// Call it when the application polls, or its rebalance listener has returned. Until then, the application may still
@@ -438,7 +445,7 @@ class partition_table {
   partition_failover failover_;
   std::map<std::string, uuid> recreated_;
   std::map<topic_partition, uuid> restarted_;
-  positions looked_up_;
+  std::map<topic_partition, std::int64_t> looked_up_;
 };
 
 }  // namespace kafka::client
