@@ -65,13 +65,23 @@ TEST_CASE("a client whose first bootstrap servers are switched off soon uses ano
   CHECK(self.logins() == 1);
 }
 
-TEST_CASE("a server that has accepted the connection gets ten seconds before another one is tried") {
+TEST_CASE("a server that has accepted the connection gets one second before another one is tried") {
   bootstrapping_fixture self;
   self.ignore(api_key::api_versions, 1);
-  CHECK_FALSE(self.gets_metadata(9900ms));
+  CHECK_FALSE(self.gets_metadata(900ms));
   CHECK(self.client.opened() == 1);
   CHECK(self.gets_metadata(200ms));
   CHECK(self.client.open() == 1);
+  CHECK(self.logins() == 1);
+}
+
+TEST_CASE("two servers that have accepted keep their connections, and no third one is tried before their timeouts") {
+  bootstrapping_fixture self;
+  self.ignore(api_key::api_versions, 2);
+  CHECK_FALSE(self.gets_metadata(9900ms));
+  CHECK(self.client.opened() == 2);
+  CHECK(self.client.open() == 2);
+  CHECK(self.gets_metadata(1500ms));
 }
 
 TEST_CASE("a start makes one login at any distance, also with a wrong password") {
@@ -89,7 +99,9 @@ TEST_CASE("a start makes one login at any distance, also with a wrong password")
   CHECK(self.gets_metadata(6 * round_trip + 10ms) == is_right);
   self.client.run_for(3s);
   CHECK(self.logins() == 1);
-  CHECK(self.client.accepted() == 1);
+  // Here only the response is slow, not the connect, so the first server looks silent.
+  const bool looks_silent = !is_right && round_trip > 1s;
+  CHECK(self.client.accepted() == (looks_silent ? 2U : 1U));
   if (round_trip < 400ms) CHECK(self.client.opened() == 1);
 }
 

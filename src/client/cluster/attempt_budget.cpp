@@ -62,12 +62,11 @@ bool attempt_budget::spend(connection_id connection, steady_time now) {
   return found != attempts_.end() && !is_slow(found->address, now) && take_turn(now);
 }
 
-std::chrono::milliseconds attempt_budget::extra_time(const net::event::accepted& how, bool follows_failure,
-                                                     const connection_config& config, steady_time now) const {
+std::chrono::milliseconds attempt_budget::extra_time(const net::event::accepted& how, const connection_config& config,
+                                                     steady_time now) const {
   const std::chrono::milliseconds usual = std::min(config.request_timeout, config.connect_timeout);
   const std::chrono::milliseconds most = std::max(usual, std::min(config.request_timeout, config.connect_timeout_max));
-  // After a restart, all clients return at once.
-  if (how.was_delayed || follows_failure) return how.was_delayed && follows_failure ? wait_factor * most : most - usual;
+  if (how.was_delayed) return most - usual;
   steady_time::duration longest{};
   for (const attempt& one : attempts_) {
     if (now < one.free_at) longest = std::max(longest, one.wait(now));

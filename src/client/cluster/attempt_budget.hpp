@@ -30,8 +30,8 @@ class attempt_budget {
   /// Whether slow handshakes are a reason to deny attempts to this address.
   [[nodiscard]] bool is_slow(const node& address, steady_time now) const { return is_occupied(address, true, 2, now); }
   /// How much longer than usual the first response may take. A new attempt would start at the end of the same queue.
-  [[nodiscard]] std::chrono::milliseconds extra_time(const net::event::accepted& how, bool follows_failure,
-                                                     const connection_config& config, steady_time now) const;
+  [[nodiscard]] std::chrono::milliseconds extra_time(const net::event::accepted& how, const connection_config& config,
+                                                     steady_time now) const;
 
  private:
   struct attempt {

@@ -132,7 +132,7 @@ class broker_directory {
   /// Returns the state of the connection to (node, lane). Starts to connect if there is none and its back-off is over.
   /// The connection to a bootstrap server becomes that of the broker at the same address, which saves a login.
   [[nodiscard]] state acquire(std::int32_t node_id, lane on, steady_time now, network_actions& out);
-  /// The same for the result of choose(). While that server accepts no connection, further ones are tried.
+  /// The same for the result of choose(). While that server does not respond, further ones are tried.
   [[nodiscard]] state acquire_for_any(std::int32_t node_id, lane on, steady_time now, network_actions& out);
   /// Both close the overlapping attempts that this one has overtaken, so that only one server gets a login.
   void on_accepted(connection_id connection, net::event::accepted how, steady_time now, network_actions& out);

@@ -11,6 +11,9 @@ namespace {
 
 /// How long a login may pause before another one begins. The broker may have to ask a slow directory about the user.
 constexpr std::chrono::milliseconds login_silence_max{8000};
+/// How long a server that has accepted the connection may stay silent before another one is tried. This is longer than
+/// `net::overlap_delay`, because the server may be overloaded, and so may the others.
+constexpr std::chrono::milliseconds accepted_silence_max{1000};
 
 }  // namespace
 
@@ -37,15 +40,15 @@ std::vector<std::int32_t> broker_directory::connecting_nodes(lane on) const {
 steady_time broker_directory::overlap(lane on, steady_time now, network_actions& out) {
   std::vector<std::int32_t> pending = connecting_nodes(on);
   // The delay grows, so that a client without a network does not connect to a whole large cluster.
-  const std::chrono::milliseconds delay = net::overlap_delay * static_cast<int>(pending.size());
+  const int count = static_cast<int>(pending.size());
+  const std::chrono::milliseconds delay = net::overlap_delay * count;
   steady_time due{};
   for (const std::int32_t id : pending) {
     const link& open = ready_link(id, on);
     const bool may_log_in = open.reached == stage::responding || !config_.socks5_username.empty();
-    // A host that has accepted the connection may be overloaded, and so may the others.
-    const auto wait = open.reached == stage::accepted ? config_.connect_timeout
-                      : may_log_in                    ? login_silence_max
-                                                      : delay;
+    const auto wait = may_log_in                        ? login_silence_max
+                      : open.reached == stage::accepted ? accepted_silence_max * count
+                                                        : delay;
     due = std::max(due, deadline_after(std::max(open.quiet_since, login_arrived_at_), wait));
   }
   if (now < due) return due;
@@ -70,8 +73,7 @@ void broker_directory::on_accepted(connection_id connection, net::event::accepte
   const auto where = find(connection);
   if (!where) return;
   const bool must_fail_fast = config_.bootstrap_connect_timeout.count() > 0 && !bootstrap_timeout_.is_made();
-  const bool has_failed = brokers_.at(where->node_id).failures > 0;
-  const auto extra = must_fail_fast ? std::chrono::milliseconds() : attempts_.extra_time(how, has_failed, config_, now);
+  const auto extra = must_fail_fast ? std::chrono::milliseconds() : attempts_.extra_time(how, config_, now);
   if (extra.count() > 0) out.postpone.push_back({connection, extra});
   link& open = ready_link(where->node_id, where->lane);
   open.quiet_since = how.was_delayed ? deadline_after(now, config_.connect_timeout_max - config_.connect_timeout) : now;

@@ -90,17 +90,15 @@ TEST_CASE_METHOD(attempting, "optional attempts without a result are paced until
 }
 
 TEST_CASE_METHOD(attempting, "slow handshakes and a full accept queue lengthen the wait for a first response") {
-  CHECK(budget.extra_time({}, false, {}, now) == 0s);
-  CHECK(budget.extra_time({.was_delayed = true}, false, {}, now) == 20s);
-  CHECK(budget.extra_time({.was_delayed = true}, true, {}, now) == 90s);
-  CHECK(budget.extra_time({}, true, {}, now) == 20s);
+  CHECK(budget.extra_time({}, {}, now) == 0s);
+  CHECK(budget.extra_time({.was_delayed = true}, {}, now) == 20s);
   queue(1);
-  CHECK(budget.extra_time({}, false, {}, now + 5s) == 5s);
+  CHECK(budget.extra_time({}, {}, now + 5s) == 5s);
   now += 20s;
   budget.on_event(1, net::event::closed{}, now);
-  CHECK(budget.extra_time({}, false, {}, now) == 20s);
-  CHECK(budget.extra_time({}, false, {.connect_timeout_max = 10s}, now) == 0s);
-  CHECK(budget.extra_time({}, false, {}, now + 30s) == 0s);
+  CHECK(budget.extra_time({}, {}, now) == 20s);
+  CHECK(budget.extra_time({}, {.connect_timeout_max = 10s}, now) == 0s);
+  CHECK(budget.extra_time({}, {}, now + 30s) == 0s);
 }
 
 /// Attempts to reach two bootstrap servers overlap.
@@ -165,6 +163,16 @@ TEST_CASE("a full accept queue lengthens a handshake, except before the first co
   (void)self.brokers.acquire(-1, lane::fetch, self.now, self.out);
   self.brokers.on_accepted(self.out.open.back().connection, {.was_delayed = true}, self.now, self.out);
   CHECK(self.out.postpone.size() == 1);
+}
+
+TEST_CASE_METHOD(overlapping_servers, "a failed connect does not lengthen the next handshake") {
+  const bool was_delayed = GENERATE(false, true);
+  begin();
+  brokers.closed(second, client_errc::connect_failed, now, out);
+  begin();
+  brokers.on_accepted(second, {was_delayed}, now, out);
+  const auto [connection, extra] = out.postpone.empty() ? action::postpone_answers{} : out.postpone.back();
+  CHECK(extra == (was_delayed ? 20s : 0s));
 }
 
 TEST_CASE_METHOD(overlapping_servers, "a server that is ready gets no overlapping attempt") {
