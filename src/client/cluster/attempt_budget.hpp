@@ -27,6 +27,10 @@ class attempt_budget {
   [[nodiscard]] bool spend(const node& address, steady_time now, std::size_t limit = 2);
   /// The same for a further socket of a connection that no host has accepted yet.
   [[nodiscard]] bool spend(connection_id connection, steady_time now);
+  /// Like spend(), for a server that was never tried. The pauses between attempts without a result do not delay it.
+  [[nodiscard]] bool spend_on_untried(const node& address, steady_time now) {
+    return spend(address, now) || !is_occupied(address, false, 2, now);
+  }
   /// Whether slow handshakes are a reason to deny attempts to this address.
   [[nodiscard]] bool is_slow(const node& address, steady_time now) const { return is_occupied(address, true, 2, now); }
   /// How much longer than usual the first response may take. A new attempt would start at the end of the same queue.

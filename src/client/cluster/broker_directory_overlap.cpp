@@ -54,7 +54,11 @@ steady_time broker_directory::overlap(lane on, steady_time now, network_actions&
   if (now < due) return due;
   const auto next = choose(on, now, pending);
   const bool is_new = next && !brokers_.at(*next).links.contains(on);
-  if (is_new && !attempts_.spend(address_of(*next), now)) return now + delay;
+  if (is_new) {
+    const node& address = address_of(*next);
+    const bool is_untried = brokers_.at(*next).last_tried == steady_time{};
+    if (!(is_untried ? attempts_.spend_on_untried(address, now) : attempts_.spend(address, now))) return now + delay;
+  }
   if (is_new && acquire(*next, on, now, out) == state::connecting) {
     ready_link(*next, on).is_for_any = true;
     pending.push_back(*next);

@@ -175,6 +175,19 @@ TEST_CASE_METHOD(overlapping_servers, "a failed connect does not lengthen the ne
   CHECK(extra == (was_delayed ? 20s : 0s));
 }
 
+TEST_CASE_METHOD(overlapping_servers, "repeated connects to a dead host delay only servers that were tried before") {
+  const bool was_tried = GENERATE(false, true);
+  if (was_tried) {
+    (void)brokers.acquire(-2, lane::control, now, out);
+    brokers.closed(out.open.back().connection, client_errc::connect_failed, now, out);
+  }
+  (void)brokers.acquire_for_any(-1, lane::control, now, out);
+  const connection_id hanging = std::exchange(out, {}).open.back().connection;
+  for (int repeat = 0; repeat < 2; ++repeat) REQUIRE(brokers.attempts().spend(hanging, now += 5s));
+  (void)brokers.acquire_for_any(-1, lane::control, now, out);
+  CHECK(out.open.empty() == was_tried);
+}
+
 TEST_CASE_METHOD(overlapping_servers, "a server that is ready gets no overlapping attempt") {
   (void)brokers.acquire_for_any(-1, lane::control, now, out);
   brokers.ready(out.open.back().connection, {}, out);
