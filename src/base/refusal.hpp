@@ -10,7 +10,7 @@ enum class refusal : std::uint8_t {
   none,
   protection,  ///< A certificate problem, or only one side uses TLS. Another broker may work.
   login,       ///< The broker refused the login. Another broker would count a failed login, too.
-  passing,     ///< Nobody refused: what is in the way passes by itself, such as a name server that is busy.
+  passing,     ///< No rejection, and a retry may work: a name server is busy, or the name has an untried address.
   renewal,     ///< The reauthentication of a connection was rejected. The next login will show whether that lasts.
 };
 

@@ -360,7 +360,11 @@ void connection::deliver() {
     }
     if (auto* end = std::get_if<event::closed>(&event)) {
       end->why = route_.explained(end->why);
-      if (end->why && !session_.was_ready()) dialer_.disappointed(error_parts::without_subject(end->why).cause());
+      if (end->why && !session_.was_ready()) {
+        dialer_.disappointed(error_parts::without_subject(end->why).cause());
+        // The next attempt begins with another address, so a client that fails fast must not give up yet.
+        if (end->refused == refusal::none && dialer_.has_other_address()) end->refused = refusal::passing;
+      }
       shut();
       if (owner_->replace(*this)) return detach();
     }

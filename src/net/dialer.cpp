@@ -32,6 +32,7 @@ dialer::step dialer::resolved(const resolution& found, steady_time now) {
                                               found.problem.empty() ? "the host name has no address" : found.problem});
   }
   std::vector<std::string>& addresses = list_->addresses = found.addresses;
+  std::erase_if(memory_.failed, [&](const std::string& one) { return std::ranges::count(addresses, one) == 0; });
   const auto last = std::find(addresses.begin(), addresses.end(), memory_.address);
   if (last != addresses.end()) std::rotate(addresses.begin(), memory_.worked ? last : last + 1, addresses.end());
   return next_address(now);
@@ -85,6 +86,12 @@ void dialer::note_problem(std::string_view why) {
   const std::string& address = list_->addresses[*at_];
   const bool is_named = options_.peer.starts_with(address + ':') || options_.peer.starts_with('[' + address + "]:");
   list_->problems[*at_].assign(is_named ? "" : address + ": ").append(why);
+  memory_.failed.insert(address);
+}
+
+bool dialer::has_other_address() const {
+  return std::ranges::any_of(list_->addresses,
+                             [this](const std::string& one) { return !memory_.failed.contains(one); });
 }
 
 dialer::step dialer::connect_failed(std::string_view why, steady_time now) {

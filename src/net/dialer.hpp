@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -27,6 +28,8 @@ struct dial_memory {
   unsigned failures = 0;
   /// An overlapping attempt was the first to be accepted, and then failed.
   bool was_misled = false;
+  /// The addresses of the latest lookup at which a connect or a handshake has ever failed.
+  std::set<std::string> failed;
 };
 
 struct dial_options {
@@ -75,6 +78,8 @@ class dialer {
 
   /// Whether the name could not be looked up for a reason that may pass by itself.
   [[nodiscard]] bool is_passing() const noexcept { return is_passing_; }
+  /// Whether the name has an address that has not failed yet, in this attempt or an earlier one.
+  [[nodiscard]] bool has_other_address() const;
 
   /// The next step, if the current one timed out.
   [[nodiscard]] std::optional<step> tick(steady_time now);

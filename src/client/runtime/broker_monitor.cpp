@@ -84,7 +84,7 @@ void broker_monitor::on_event(connection_id connection, const net::connection_ev
     if (is_late && !on->waits_for_members()) peer.missed_at = std::min(peer.missed_at, now);
   } else if (const auto* closed = std::get_if<net::event::closed>(&what)) {
     if (!on) peer.checks = 0;
-    if (closed->refused != refusal::none) peer.refuses = true;
+    if (closed->refused != refusal::none && closed->refused != refusal::passing) peer.refuses = true;
     // Only a connection of the core that closes before it is ready counts as a failure here. A healthy broker also
     // closes idle connections, and a broker at its connection limit rejects the extra connection of a check.
     if (on && !on->is_ready) peer.has_failed = true;

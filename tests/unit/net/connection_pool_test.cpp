@@ -263,6 +263,21 @@ TEST_CASE("no second address is tried while the first has accepted the connectio
   CHECK(with.accepts.size() == 1);
 }
 
+TEST_CASE("a failed handshake counts as a passing failure until every address of the name has failed") {
+  auto options = resolving_to({"127.0.0.2", "127.0.0.3"});
+  options.session.handshake_timeout = 10ms;
+  loopback with(options);
+  const auto port = static_cast<std::uint16_t>(with.port());
+  const tcp::acceptor first(with.io, {asio::ip::make_address("127.0.0.2"), port});
+  const tcp::acceptor second(with.io, {asio::ip::make_address("127.0.0.3"), port});
+  for (std::size_t id = 1; id <= 2; ++id) {
+    with.open(id, "broker.test");
+    with.run_until_reported(id);
+  }
+  CHECK(with.refusals.at(1) == refusal::passing);
+  CHECK(with.refusals.at(2) == refusal::none);
+}
+
 TEST_CASE("without the observer's consent, the second address waits for the timeout of the first") {
   auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
   options.connect_timeout = 1s;

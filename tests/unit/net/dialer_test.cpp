@@ -114,6 +114,23 @@ TEST_CASE("the address that worked comes first next time, behind the one that di
   CHECK(address(moved.resolved({{"10.9.9.9"}, {}}, start)) == "10.9.9.9");
 }
 
+TEST_CASE("a name has another address until each has failed, in any attempt and in any order of the lookups") {
+  net::dial_memory memory;
+  const auto fails_handshake = [&](const net::resolution& found) {
+    dialer dial(options, memory);
+    if (address(dial.resolved(found, start)) == "refusing") (void)dial.connect_failed("refused", start);
+    dial.connected();
+    dial.disappointed();
+    return dial;
+  };
+  CHECK(fails_handshake({{"refusing", "a", "b", "c"}, {}}).has_other_address());
+  CHECK(fails_handshake({{"a", "b", "refusing", "c"}, {}}).has_other_address());
+  CHECK(fails_handshake({{"b", "a", "refusing", "c"}, {}}).has_other_address());
+  CHECK_FALSE(fails_handshake({{"a", "c", "refusing", "b"}, {}}).has_other_address());
+  CHECK_FALSE(fails_handshake({{"moved"}, {}}).has_other_address());
+  CHECK(memory.failed.size() == 1);
+}
+
 TEST_CASE("attempts overlap while no address responds, and fail together as one") {
   net::dial_memory memory;
   dialer first(options, memory);

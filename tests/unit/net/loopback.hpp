@@ -177,6 +177,7 @@ class loopback : public net::connection_observer {
   std::function<void(const std::string&)> on_reported;
   std::map<net::request_id, shared_bytes> bodies;
   std::map<net::connection_id, error> ends;
+  std::map<net::connection_id, refusal> refusals;
   std::vector<net::event::progress> progresses;
   std::vector<net::event::accepted> accepts;
   bool may_overlap = true;
@@ -218,6 +219,7 @@ class loopback : public net::connection_observer {
   static void note(net::connection_id, const net::event::login_wanted&) { FAIL("the connection itself logs in"); }
   void note(net::connection_id connection, const net::event::closed& end) {
     ends[connection] = end.why;
+    refusals[connection] = end.refused;
     tell("closed " + std::to_string(connection));
   }
   void tell(const std::string& what) {
