@@ -75,13 +75,14 @@ TEST_CASE("a server that has accepted the connection gets one second before anot
   CHECK(self.logins() == 1);
 }
 
-TEST_CASE("two servers that have accepted keep their connections, and no third one is tried before their timeouts") {
+TEST_CASE("two servers that have accepted keep their connections until the first times out, and then both end") {
   bootstrapping_fixture self;
   self.ignore(api_key::api_versions, 2);
   CHECK_FALSE(self.gets_metadata(9900ms));
   CHECK(self.client.opened() == 2);
   CHECK(self.client.open() == 2);
-  CHECK(self.gets_metadata(1500ms));
+  CHECK(self.gets_metadata(200ms));
+  CHECK(self.client.open() == 1);
 }
 
 TEST_CASE("a start makes one login at any distance, also with a wrong password") {

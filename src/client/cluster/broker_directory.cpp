@@ -563,6 +563,8 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   entry.refused_for = {};  // who only cannot be reached is tried again after the usual pauses
   is_refused ? on_refusal(entry, refused, why, now) : logins_.forget(where->node_id);
   if (is_refused && gate_.is_in_doubt()) end_overlap(*where, connection, stage::decided, out);
+  if (open.overlaps && open.reached == stage::accepted && why == client_errc::request_timed_out)
+    end_later_attempts(where->lane, connection, out);
   if (gives_names_up(why, now)) give_up(for_good(last_failure_), now);
   give_up(bootstrap_timeout_.failed(where->node_id, entry.name, own, refused, now), now);
   if (gate_.closed(now)) return where;  // calls fail with the reason

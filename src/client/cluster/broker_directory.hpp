@@ -291,6 +291,9 @@ class broker_directory {
   [[nodiscard]] steady_time overlap(lane on, steady_time now, network_actions& out);
   /// Closes the redundant attempts on the lane of a connection that are at an earlier stage.
   void end_overlap(broker_lane ahead, connection_id by, stage reached, network_actions& out);
+  /// Closes the silent attempts that overlapped one which has timed out. They began only a moment later, and if they
+  /// timed out too, choose() would avoid their servers although a new connection may work.
+  void end_later_attempts(lane on, connection_id timed_out, network_actions& out);
   void open_early(std::int32_t node_id, lane on, steady_time now, network_actions& out);
   void close_link(connection_id connection, const char* why, network_actions& out);
   void close_lanes(bool of_telemetry, std::int32_t except, network_actions& out);

@@ -106,4 +106,12 @@ void broker_directory::end_overlap(broker_lane ahead, connection_id by, stage re
   }
 }
 
+void broker_directory::end_later_attempts(lane on, connection_id timed_out, network_actions& out) {
+  for (const std::int32_t id : connecting_nodes(on)) {
+    const link& later = ready_link(id, on);
+    if (later.is_for_any && later.id > timed_out && later.reached == stage::accepted)
+      close_link(later.id, "the attempt that it overlapped has timed out", out);
+  }
+}
+
 }  // namespace kafka::client
