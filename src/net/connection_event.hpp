@@ -45,10 +45,10 @@ struct response {
   friend bool operator==(const response&, const response&) = default;
 };
 /// More bytes of the oldest request have left, or more of its response have arrived. Reported a few times per second,
-/// and only of messages that take long.
+/// and only for messages that take long.
 ///
-/// Before `ready`, it means that the peer has responded in the handshake. Whoever drives the session reports that
-/// before it writes the next step.
+/// Before `ready`, this event means that the peer has responded in the handshake. The session's driver reports it
+/// before writing the next step of the handshake.
 struct progress {
   /// How much of the response has arrived, and its whole size. Both are 0 while the request is being sent.
   std::size_t arrived = 0;
@@ -67,13 +67,13 @@ struct request_failed {
   write_outcome outcome = write_outcome::unknown;
   friend bool operator==(const request_failed&, const request_failed&) = default;
 };
-/// The login expires soon (KIP-368). Whoever drives the session answers with log_in() and credentials that are valid
-/// for longer, or with renewal_failed(), and passes this event on to nobody.
+/// The login expires soon (KIP-368). The session's driver calls log_in() with credentials that are valid for
+/// longer, or calls renewal_failed(). The driver does not pass this event on.
 struct login_wanted {
   friend bool operator==(const login_wanted&, const login_wanted&) = default;
 };
-/// The connection has ended. Each of its unanswered requests was reported as failed before; nothing follows. No error:
-/// it was closed on purpose, or because it was idle.
+/// The connection has ended. Each of its unanswered requests was reported as failed before; nothing follows. `why` is
+/// no error if the connection was closed on purpose, or because it was idle.
 ///
 /// Because of this order, a request that is retried the moment it fails would go to the same connection again. Every
 /// back-off therefore lasts at least a millisecond.

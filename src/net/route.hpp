@@ -17,7 +17,7 @@ struct route {
 
   /// The address from the metadata or from bootstrap.servers. TLS and SASL use this one.
   host_port advertised;
-  /// The same after mapping.
+  /// The advertised address after broker.address.map is applied.
   host_port target;
   /// What the client resolves and opens a socket to: the proxy, or else the target.
   host_port first_hop;

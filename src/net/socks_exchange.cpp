@@ -107,7 +107,7 @@ std::span<std::byte> socks_exchange::prepare() noexcept {
 void socks_exchange::commit(std::size_t count) {
   received_ += count;
   if (is_done() || failure_ || received_ < 2) return;
-  // Some proxies send the version of SOCKS in place of that of RFC 1929.
+  // Some proxies begin the response to a login with the SOCKS version, 5, although RFC 1929 specifies 1.
   if (byte_at(0) != socks::version && (stage_ != stage::login || byte_at(0) != socks::login_version)) {
     const bool is_http = byte_at(0) == 'H' && byte_at(1) == 'T';
     failure_ =
@@ -163,7 +163,7 @@ void socks_exchange::request_connect() {
 }
 
 void socks_exchange::take_reply() {
-  // A proxy that fails may close the connection without sending the rest.
+  // A proxy that reports a failure may close the connection without sending the rest of its reply.
   if (byte_at(1) != 0) {
     failure_ = socks::reply_error(byte_at(1));
     return;

@@ -39,7 +39,7 @@ class socks_exchange {
   [[nodiscard]] std::string_view outgoing() const noexcept { return outgoing_.view().substr(sent_); }
   void sent(std::size_t count) noexcept { sent_ += count; }
 
-  /// The memory to read into; never empty before the end.
+  /// The memory to read into; never empty until is_done() or failure().
   [[nodiscard]] std::span<std::byte> prepare() noexcept;
   void commit(std::size_t count);
 

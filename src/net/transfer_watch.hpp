@@ -11,9 +11,9 @@ namespace kafka::net {
 
 /// The bytes in the buffers of a transport, as far as it can tell.
 struct transport_backlog {
-  /// They have arrived, but were not given to the session yet.
+  /// Bytes that have arrived, but were not given to the session yet.
   std::size_t unread = 0;
-  /// The session has written them, but they have not reached the peer.
+  /// Bytes that the session has written, but that have not reached the peer.
   std::size_t unsent = 0;
 };
 
@@ -21,7 +21,7 @@ struct transport_backlog {
 /// step restarts the timeouts of the requests that wait for these bytes. Pure.
 class transfer_watch {
  public:
-  /// About 1 KiB a second with the default request timeout.
+  /// With the default request timeout, a transfer must move about 1 KiB a second to complete each step in time.
   static constexpr std::size_t step_bytes = 32U << 10U;
   /// How often a message in transit is checked. Most are complete before the first check, and cost nothing.
   static constexpr std::chrono::milliseconds check_interval{250};

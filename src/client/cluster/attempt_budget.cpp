@@ -9,17 +9,20 @@ namespace kafka::client {
 
 namespace {
 
+/// A handshake's duration is multiplied by this, for the occupation of its address and for later handshakes' timeouts.
 constexpr int wait_factor = 3;
 constexpr steady_time::duration occupation_max = std::chrono::seconds(30);
 constexpr std::chrono::seconds slow_handshake{2};
-/// After optional attempts have had no result for this long, pauses separate them, and grow to the same length.
+/// Optional attempts may follow each other at once until they have had no result for this long. Then the pause between
+/// two attempts grows, up to this same duration.
 constexpr steady_time::duration unpaced_time = std::chrono::seconds(3);
 
 }  // namespace
 
 void attempt_budget::on_open(connection_id connection, const node& address, steady_time now) {
   std::erase_if(attempts_, [now](const attempt& one) { return one.ended_at != never && one.free_at <= now; });
-  attempts_.push_back({connection, address, now + net::overlap_delay});  // its host may be about to accept it
+  // The address is occupied for a moment from the start, because its host may be about to accept the connection.
+  attempts_.push_back({connection, address, now + net::overlap_delay});
 }
 
 void attempt_budget::on_event(connection_id connection, const net::connection_event& what, steady_time now) {
@@ -29,8 +32,8 @@ void attempt_budget::on_event(connection_id connection, const net::connection_ev
   if (!is_ready && !is_accepted && !std::holds_alternative<net::event::closed>(what)) return;
   const auto found = std::ranges::find(attempts_, connection, &attempt::connection);
   if (found == attempts_.end() || found->ended_at != never) return;
-  if (!is_accepted && found->accepted_at == never && now < found->free_at)
-    first_at_ = never;  // a refusal is a result too
+  // A connect that fails quickly was probably refused. That shows that the network works, so the pauses end.
+  if (!is_accepted && found->accepted_at == never && now < found->free_at) first_at_ = never;
   (is_accepted ? found->accepted_at : found->ended_at) = now;
   found->free_at = is_accepted ? never : now + std::min(wait_factor * found->wait(now), occupation_max);
 }

@@ -15,17 +15,20 @@ namespace kafka::client {
 
 /// Limits a client's *optional* attempts to connect, which only save time: overlapping ones, probes and checks. Pure.
 ///
-/// An attempt that TCP has accepted costs its broker a handshake, even if the client abandons it. So each one, optional
-/// or not, *occupies* its address while it lasts, and for three times as long afterwards. An occupied address gets no
-/// optional attempt. If two are occupied, the whole cluster may be overloaded, and none does.
+/// An attempt that TCP has accepted costs its broker a handshake, even if the client abandons it. So every such
+/// attempt, optional or not, *occupies* its address during the handshake, and for three times as long afterwards (at
+/// most 30 seconds). An occupied address gets no optional attempt. If two addresses are occupied, the whole cluster may
+/// be overloaded, so no address gets an optional attempt.
 class attempt_budget {
  public:
   void on_open(connection_id connection, const node& address, steady_time now);
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
 
-  /// Whether an optional attempt may begin now. If so, it is counted. `limit` occupied addresses deny it.
+  /// Whether an optional attempt may begin now. If so, the attempt is counted. It is denied if `address` is
+  /// occupied, if `limit` addresses are, or during the pause after earlier attempts without a result.
   [[nodiscard]] bool spend(const node& address, steady_time now, std::size_t limit = 2);
-  /// The same for a further socket of a connection that no host has accepted yet.
+  /// Like the other form, for a further socket of a connection that no host has accepted yet. Here, only slow
+  /// handshakes occupy an address.
   [[nodiscard]] bool spend(connection_id connection, steady_time now);
   /// Like spend(), for a server that was never tried. The pauses between attempts without a result do not delay it.
   [[nodiscard]] bool spend_on_untried(const node& address, steady_time now) {
@@ -54,7 +57,8 @@ class attempt_budget {
   [[nodiscard]] bool take_turn(steady_time now);
 
   std::vector<attempt> attempts_;
-  /// The first optional attempt since anything last arrived, and the earliest time for the next.
+  /// When the first optional attempt since the last result began, and when the next attempt may begin. A result is a
+  /// completed handshake, a response, or a connect that fails quickly.
   steady_time first_at_ = never;
   steady_time next_at_{};
 };

@@ -10,7 +10,7 @@ namespace kafka::client {
 
 namespace {
 
-/// A broker that is started together with its client usually answers within this time.
+/// A broker that is started together with its client usually responds within this time.
 constexpr std::chrono::seconds news_after{1};
 
 std::string_view advice_for(const std::error_code& code) {
@@ -31,7 +31,7 @@ std::string_view advice_for(const std::error_code& code) {
   }
 }
 
-/// Whether an error with this code needs no advice because of `why`.
+/// Whether `why` already names a more specific remedy than advice_for(code) would.
 bool is_explained_by(const error& why, const std::error_code& code) {
   return error_parts::lacks_token(why) || error_parts::remedy_of(why) == remedy::proxy ||
          (code == make_error_code(client_errc::not_kafka) && error_parts::remedy_of(why) != remedy::none);

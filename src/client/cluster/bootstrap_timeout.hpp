@@ -14,10 +14,11 @@
 
 namespace kafka::client {
 
-/// The same error. It also says what to see to if a client reaches no bootstrap server, unless it does already.
+/// Returns `why` with advice on what to check when no bootstrap server is reachable, unless it already has a remedy
+/// that is more specific.
 [[nodiscard]] error with_advice(const error& why);
 
-/// The same error, which ends calls that would otherwise try again.
+/// Returns `why` as a fatal error, so that calls fail instead of retrying.
 [[nodiscard]] error for_good(const error& why);
 
 /// Decides when a client that no broker has ever accepted stops trying; see
@@ -31,17 +32,19 @@ class bootstrap_timeout {
   void begin(steady_time now) noexcept {
     if (began_ == never) began_ = now;
   }
-  /// A broker accepted this client. From now on, outages are waited out.
+  /// A broker accepted this client. From now on, the timeout no longer applies.
   void made() noexcept { is_made_ = true; }
   [[nodiscard]] bool is_made() const noexcept { return is_made_; }
 
-  /// A bootstrap server failed. Returns the reason to give up: none of them works. No error: go on.
+  /// A bootstrap server failed. Returns the reason to give up if the timeout has passed and every server has failed,
+  /// none of them with `refusal::passing`. Otherwise returns no error.
   [[nodiscard]] error failed(std::int32_t server, const std::string& name, const error& why, refusal refused,
                              steady_time now);
-  /// Returns once why no bootstrap server could be reached, a moment after the first attempt. No error: one may still
-  /// be there.
+  /// Returns the failures of all bootstrap servers for the log, as soon as each server has failed and a second has
+  /// passed since the first attempt. Returns no error before that, on later calls, or after made().
   [[nodiscard]] error take_news(steady_time now);
-  /// The same as failed() for what all connections need: a token.
+  /// The client could not get the token that every connection needs. Returns `why` as a fatal error if the timeout has
+  /// passed, and otherwise no error.
   [[nodiscard]] error login_failed(const error& why, steady_time now) const;
 
  private:

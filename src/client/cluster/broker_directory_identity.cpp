@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of broker_directory that decides whom to believe: a broker may belong to another cluster, or lag behind its
-// own.
+// The part of broker_directory that detects brokers which belong to another cluster, or whose metadata lags behind
+// that of their own cluster.
 #include <algorithm>
 
 #include "client/cluster/broker_directory.hpp"
@@ -9,15 +9,15 @@ namespace kafka::client {
 
 namespace {
 
-/// The connections of a starting client follow its metadata within this time and this many round trips. Verifying them
-/// would delay the start, and their addresses have hardly had time to change hands.
+/// A starting client opens its connections within this time, plus this many round trips, after its first metadata.
+/// Verifying their cluster would delay the start, and an address can hardly have passed to another broker so soon.
 constexpr auto trust_min = std::chrono::milliseconds(100);
 constexpr int trusted_round_trips = 12;
 constexpr auto trust_max = std::chrono::seconds(10);
 
-/// A client that doubts its metadata takes turns with at most this many brokers.
+/// A client whose metadata seems outdated alternates between at most this many brokers.
 constexpr std::size_t sources_max = 3;
-/// So many coordinator lookups in a series, over at least this time, are a reason for doubt.
+/// This many coordinator lookups in a series, over at least this time, suggest that the broker's metadata is outdated.
 constexpr unsigned vain_lookups = 3;
 constexpr auto vain_lookups_time = std::chrono::seconds(1);
 /// A longer pause ends a series. This is more than an attempt to reach a coordinator takes by default.

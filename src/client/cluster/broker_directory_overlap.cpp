@@ -9,7 +9,8 @@ namespace kafka::client {
 
 namespace {
 
-/// How long a login may pause before another one begins. The broker may have to ask a slow directory about the user.
+/// How long a login may pause before another server is tried. The broker may have to look up the user in a slow
+/// directory service.
 constexpr std::chrono::milliseconds login_silence_max{8000};
 /// How long a server that has accepted the connection may stay silent before another one is tried. This is longer than
 /// `net::overlap_delay`, because the server may be overloaded, and so may the others.
@@ -80,6 +81,7 @@ void broker_directory::on_accepted(connection_id connection, net::event::accepte
   const auto extra = must_fail_fast ? std::chrono::milliseconds() : attempts_.extra_time(how, config_, now);
   if (extra.count() > 0) out.postpone.push_back({connection, extra});
   link& open = ready_link(where->node_id, where->lane);
+  // A connect that TCP had to repeat suggests a full accept queue, so the next server is tried later.
   open.quiet_since = how.was_delayed ? deadline_after(now, config_.connect_timeout_max - config_.connect_timeout) : now;
   end_overlap(*where, connection, open.reached = stage::accepted, out);
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Follows the traffic, and finds the suspects. silence_rule_probes.cpp decides about them.
+// Follows the traffic, and finds the brokers that may be silent. silence_rule_probes.cpp decides whether to close their
+// connections.
 #include "client/cluster/silence_rule.hpp"
 
 #include <algorithm>
@@ -40,15 +41,15 @@ void silence_rule::await(link& on, link::awaited request) {
 
 late_effect silence_rule::effect_of(const outgoing& request, const net::request& sent) const {
   if (sent.key == api_key::produce && (has_producer_id_ || !sent.expects_response)) return late_effect::none;
-  // Without a transactional id, the broker only hands out a number.
+  // Without a transactional id, the broker only allocates a producer id.
   const auto* const init = get_if<protocol::init_producer_id_request>(&request.request);
   if (init && !init->transactional_id) return late_effect::none;
   // Since KIP-890, each transaction has its own epoch.
   if (sent.key == api_key::end_txn && sent.version >= 5) return late_effect::none;
-  // The coordinator checks no epoch of a member that joins or leaves.
+  // The coordinator does not check the epoch of a member that joins or leaves, so it would execute a late request.
   const auto* const heartbeat = get_if<protocol::consumer_group_heartbeat_request>(&request.request);
   if (heartbeat && heartbeat->member_epoch <= 0) return late_effect::write;
-  // It would get a new member id, and so fence the member that its copy has created.
+  // A static member's late first JoinGroup would get a new member id, and so fence the member that the retry created.
   const auto* const join = get_if<protocol::join_group_request>(&request.request);
   return join && join->group_instance_id && join->member_id.empty() ? late_effect::write : late_effect_of(sent.key);
 }
@@ -106,7 +107,7 @@ void silence_rule::on_event(connection_id connection, const net::connection_even
     on->is_ready = true;
     was_last_login_rejected_ = false;
     on->metadata_version = ready->versions.best(api_key::metadata).value_or(-1);
-    on->lookup_version = ready->versions.best(api_key::find_coordinator, 3).value_or(-1);  // later ones take lists
+    on->lookup_version = ready->versions.best(api_key::find_coordinator, 3).value_or(-1);  // later versions take lists
     setup_ = std::min(setup_.value_or(duration::max()), now - on->opened_at);
     if (on->is_own && can_ask(*on, now)) ask(*on, protocol::metadata_request(), now);
   } else if (const auto* closed = std::get_if<net::event::closed>(&what)) {
@@ -118,7 +119,7 @@ void silence_rule::on_event(connection_id connection, const net::connection_even
       witness_.reset();
     const link ended = std::move(*on);
     links_.erase(links_.begin() + (on - links_.data()));
-    // The broker may limit the connections of each client.
+    // The broker may limit the connections of each client, so a probe's connection must not keep out a needed one.
     if (!ended.is_ready)
       close_if(unneeded, [&](const link& one) { return one.is_own && one.node_id == ended.node_id; });
   }
@@ -160,7 +161,8 @@ void silence_rule::flush(steady_time now) {
     links_.push_back({.id = opening.connection, .opened_at = now});
     if (const auto where = brokers_.find(opening.connection)) links_.back().assign_to(*where);
     check_at_ = std::min(check_at_, now + patience);
-    // When the network returns, an attempt for a probe would compete with this one. A step closes before it opens.
+    // When the network returns, a pending attempt for a probe would compete with this one in the accept queue. The
+    // driver closes before it opens, so it could not close an attempt that this same step has begun.
     close_if(unneeded, [now, id = links_.back().node_id](const link& one) {
       return one.is_own && !one.is_ready && one.node_id == id && one.opened_at < now;
     });
@@ -236,7 +238,7 @@ void silence_rule::review(steady_time now) {
     if (witness_ && witness_->proof == 0) witness_.reset();
     review_empty_fetches(now);
   } else {
-    // Responses that were on their way may have arrived a little later.
+    // A response that arrived just after `last_due` may have been on its way before, so it shows no working connection.
     const auto works = [&](const link& one) {
       return one.opened_at <= last_due && one.heard_at > last_due + patience / 2;
     };
@@ -255,7 +257,7 @@ void silence_rule::review(steady_time now) {
   check_at_ = std::min(check_at_, close_own_at_);
 }
 
-/// Sets no deadline, because each fetch does.
+/// Needs no deadline of its own, because each fetch that is sent schedules a review.
 void silence_rule::review_empty_fetches(steady_time now) {
   link* first = nullptr;
   for (link& one : links_) {
@@ -266,7 +268,7 @@ void silence_rule::review_empty_fetches(steady_time now) {
   if (close_own_at_ != never) close_own_at_ = now + 2 * empty_fetches_max;
   const std::int64_t price = traffic_per_probe * probe_bytes_;
   if (spare_requests_ < traffic_per_probe || spare_bytes_ < price) return;
-  // One more probe can be saved up, because the broker that is asked cannot confirm itself.
+  // One more probe can be saved up, because a probed broker's response cannot clear that broker itself.
   spare_requests_ = std::min(spare_requests_ - traffic_per_probe, traffic_per_probe);
   spare_bytes_ = std::min(spare_bytes_ - price, price);
   suspects_.insert(first->node_id);

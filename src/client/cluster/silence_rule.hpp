@@ -21,12 +21,13 @@ namespace kafka::client {
 /// after any lost connection, so the machines need not know of this. Pure.
 ///
 /// A broker is a *suspect* while one of its responses is overdue, or after its fetches have long been empty. A slow
-/// broker looks the same, so that only causes *probes*: small requests to other brokers. Closing takes evidence:
-/// - Another broker does not list the suspect, lists it at another address, or names another coordinator. That rules
-///   out a late write, but no late cluster change; see late_effect.
-/// - All connections are silent, even the *witness*, whose request takes no time, but a new connection to the witness's
-///   broker works. So the path has probably lost the old ones. A blocked network thread of a broker looks the same, so
-///   that rules out neither.
+/// broker looks the same, so a suspicion only causes *probes*: small requests to other brokers. Closing a connection
+/// takes one of two kinds of evidence:
+/// - Another broker does not list the suspect, lists it at another address, or names another coordinator. The
+///   suspect can then no longer execute a write, but it can still forward a cluster change; see late_effect.
+/// - All connections are silent, even the *witness*, a connection whose request needs no time at the broker. Yet a
+///   new connection to the witness's broker works. So the network has probably lost the old connections. A broker's
+///   blocked network thread looks the same, so the broker may still execute writes and cluster changes.
 ///
 /// If no open connection can take a probe, the rule opens one that the directory does not know. Its failure thus
 /// causes no back-off and no report.
@@ -42,7 +43,7 @@ class silence_rule {
       : brokers_(brokers), random_(seed), out_(out) {}
 
   [[nodiscard]] broker_directory& brokers() const noexcept { return brokers_; }
-  /// All connections except those of telemetry. One that the client closes leaves in the same step.
+  /// All connections except those of telemetry. A connection that the client closes is removed in the same step.
   [[nodiscard]] const std::vector<watched_link>& links() const noexcept { return links_; }
 
   // --- the traffic of the machines (silence_rule.cpp)
@@ -52,7 +53,7 @@ class silence_rule {
   /// The request is no longer in flight.
   void forget(connection_id connection, request_id id);
   void on_event(connection_id connection, const net::connection_event& what, steady_time now);
-  /// Follows on_event() for a response that may be used.
+  /// Call this after on_event(), for a response that was decoded and comes from the client's cluster.
   void on_response(connection_id connection, request_id id, const any_response& response, steady_time now);
   void on_pause(connection_id connection, steady_time until);
   /// Fails the next request for a coordinator that was abandoned, so that its machine looks the coordinator up again.
@@ -60,18 +61,19 @@ class silence_rule {
   /// The requests that wait for these connections must fail too.
   [[nodiscard]] std::vector<abandoned_lane> take_abandoned() noexcept { return std::exchange(abandoned_, {}); }
 
-  /// Precedes the requests of a step. Returns whether leaders may have changed, so that metadata must be requested.
+  /// Call this before the requests of a step are sent. Returns whether leaders may have changed, so that metadata must
+  /// be requested.
   [[nodiscard]] bool check(steady_time now) {
     if (now >= check_at_) review(now);
     return std::exchange(wants_metadata_, false);
   }
-  /// Follows the requests of a step, because they may make a probe unnecessary.
+  /// Call this after the requests of a step are sent, because they may make a probe unnecessary.
   void flush(steady_time now);
   [[nodiscard]] steady_time deadline() const noexcept { return check_at_; }
 
   // --- probes and evidence (silence_rule_probes.cpp)
 
-  /// Follows on_event() for a response that no machine waits for. Returns the pause that the broker requests.
+  /// Call this after on_event(), for a response that no machine waits for. Returns the broker's throttle time.
   [[nodiscard]] std::chrono::milliseconds on_answer(connection_id connection, request_id id, const shared_bytes& body,
                                                     steady_time now);
   void close_own_connections(connection_id except = 0);
@@ -82,18 +84,19 @@ class silence_rule {
 
   /// A response is overdue this long after it was due.
   static constexpr std::chrono::seconds patience{2};
-  /// A probe to a nearby broker that works has its response by then.
+  /// A nearby broker that works responds to a probe within this time.
   static constexpr std::chrono::milliseconds answer_time{1000};
   /// About the size of the headers of a request and its response.
   static constexpr std::int64_t header_bytes = 24;
-  /// Probes about empty fetches are at most this part of the requests and of the bytes.
+  /// A probe about empty fetches is allowed once per this many requests, and per this many times its own bytes.
   static constexpr std::int64_t traffic_per_probe = 12;
   static constexpr const char* unneeded = "the connection is not needed";
 
   struct history {
     steady_time asked_at{};
     bool is_unlisted = false;
-    /// Each doubles the wait for the next, so that misleading evidence cannot keep a slow broker from responding.
+    /// How often the rule has recently closed connections. Each verdict doubles the wait before the next, so that
+    /// misleading evidence cannot keep a slow broker from ever responding.
     unsigned verdicts = 0;
     steady_time judged_at{};
   };
@@ -108,13 +111,14 @@ class silence_rule {
   struct witness {
     connection_id connection = 0;
     std::int32_t node_id = -1;
-    /// A load balancer may have passed it to any broker, which may merely pause. A suspect stands in for that broker,
-    /// and only requests without a late effect are given up.
+    /// The witness is a connection to a bootstrap server whose broker is unknown: a load balancer may have passed it
+    /// to any broker, which may merely be pausing. `node_id` is then a suspect, and only connections without a late
+    /// effect are closed.
     bool is_anonymous = false;
-    /// It speaks for the connections that were open at this time.
+    /// The witness's silence is evidence about the connections that were open at this time.
     steady_time silent_since{};
     steady_time asked_at{};
-    /// The new connection that has reached its broker, and when.
+    /// The new connection that has reached the witness's broker, and the time of its response.
     connection_id proof = 0;
     steady_time proven_at = never;
   };
@@ -138,18 +142,18 @@ class silence_rule {
   [[nodiscard]] bool can_ask(const link& one, steady_time now) const;
   [[nodiscard]] bool can_be_probed(std::int32_t node_id);
   [[nodiscard]] bool ask_elsewhere(bool trusts_bootstrap, steady_time now);
-  /// To the best of these nodes. False if none can be probed.
+  /// Calls connect() for the node that was probed least recently. Returns false if no node can be probed.
   bool connect_to_one(const std::vector<std::int32_t>& nodes, steady_time now);
   void connect(std::int32_t node_id, steady_time now, bool must_be_new = false);
   request_id ask(link& on, const any_request& probe, steady_time now);
   void choose_witness(steady_time now);
-  /// Returns whether the response was evidence.
+  /// Returns whether the response caused connections to a suspect to be closed.
   bool judge(connection_id source, const protocol::metadata_response& response, steady_time now);
   void judge(const role& held, const protocol::find_coordinator_response& response, steady_time now);
   void ask_for_coordinators(link& on, steady_time now);
   void judge_path(steady_time now);
-  /// Closes those of a suspect's connections that `listing` shows to be useless; without it, those that a coordinator
-  /// serves. False if it is no suspect, or must get more time.
+  /// Closes those of a suspect's connections that `listing` shows to be useless. If `listing` is null, closes its
+  /// connections of lane::control and lane::group. Returns false if the broker is no suspect, or must get more time.
   bool abandon(std::int32_t node_id, const protocol::metadata_response* listing, const std::string& evidence,
                steady_time now);
   std::size_t close_if(const std::string& why, const std::function<bool(const link&)>& applies);
@@ -160,7 +164,7 @@ class silence_rule {
   std::vector<link> links_;
   connection_id newest_ = 0;
   request_id next_probe_ = request_id{1} << 61U;
-  std::map<std::int32_t, history> histories_;  // any_node: of the path
+  std::map<std::int32_t, history> histories_;  // the entry for any_node is about the network path
   std::array<role, 2> roles_;                  // by key type
   std::vector<abandoned_lane> abandoned_;
   /// The shortest time that a connection took to become ready. Waits grow with it, for the sake of distant clusters.
@@ -173,7 +177,7 @@ class silence_rule {
   std::set<std::int32_t> suspects_;
   bool has_silent_leaders_ = false;
   steady_time overdue_since_ = never;
-  /// Since when no connection has received anything, if responses are overdue.
+  /// While responses are overdue: since when all connections that were already open have been silent, or `never`.
   steady_time silent_since_ = never;
   std::optional<witness> witness_;
   bool begins_round_ = false;

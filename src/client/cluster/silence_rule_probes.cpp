@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Asks about the suspects that silence_rule.cpp has found, and acts on the evidence.
+// Sends probes about the suspects that silence_rule.cpp has found, and acts on the evidence.
 #include <algorithm>
 #include <tuple>
 
@@ -18,7 +18,7 @@ constexpr std::chrono::minutes own_idle_max{1};
 constexpr std::chrono::minutes verdicts_remembered{5};
 constexpr unsigned verdict_doublings_max = 8;
 
-/// By how much earlier verdicts prolong a wait.
+/// The factor by which recent verdicts lengthen the wait before connections are closed again.
 int backoff_factor(auto& past, steady_time now) {
   if (now - past.judged_at > verdicts_remembered) past.verdicts = 0;
   return 1 << std::min(past.verdicts, verdict_doublings_max);
@@ -69,7 +69,7 @@ void silence_rule::begin_round(steady_time now) {
     check_at_ = std::min(check_at_, follow_up_at_);
   }
   // For a leader, the client's Metadata request is the probe. A bootstrap server may be the suspect under another
-  // name, which is not worth a login at first.
+  // name. At first, the rule probes such a server anyway, because a new connection would cost a login.
   const bool is_asked = has_silent_leaders_ || ask_elsewhere(is_overdue && now - overdue_since_ < 2 * patience, now) ||
                         (may_connect && connect_to_one(brokers_.known(), now));
   if (!is_asked && is_overdue) (void)ask_elsewhere(true, now);
@@ -80,11 +80,11 @@ void silence_rule::follow_up(steady_time now) {
   follow_up_at_ = never;
   const bool is_all_silent = !is_answered_ && silent_since_ != never;
   const bool needs_other = !is_answered_ && (!ask_elsewhere(false, now) || is_all_silent);
-  // The budget may allow only one of these, so they take turns to be first.
+  // attempt_budget may allow only one of these three connections, so each follow-up begins with a different one.
   for (unsigned first = follow_ups_++, turn = first; turn < first + 3; ++turn) {
     if (turn % 3 == 0 && witness_ && witness_->proof == 0) connect(witness_->node_id, now, true);
     if (turn % 3 == 1 && needs_other) connect_to_one(brokers_.known(), now);
-    if (turn % 3 == 2 && is_all_silent) connect_to_one(brokers_.bootstrap_servers(), now);  // all may have moved
+    if (turn % 3 == 2 && is_all_silent) connect_to_one(brokers_.bootstrap_servers(), now);  // brokers may have moved
   }
 }
 
@@ -144,9 +144,9 @@ void silence_rule::connect(std::int32_t node_id, steady_time now, bool must_be_n
   }
   const auto is_opening = [&](const link& one) { return !one.is_own && !one.is_ready && leads_there(one); };
   if (std::ranges::any_of(links_, is_opening)) return;  // net::dialer repeats that attempt
-  // Such a cluster survives the loss of several brokers, which must not use up the budget.
+  // A large cluster survives the loss of several brokers, so their hanging handshakes must not use up the budget.
   const bool is_large = brokers_.known().size() > 3;
-  // TCP retries an attempt ever more rarely, and does not look up the name again.
+  // An old attempt is replaced, because TCP retries it ever more rarely, and does not look up the name again.
   const steady_time recently = now - patience - answer_time - 2 * *setup_;
   if ((earlier != links_.end() && earlier->opened_at > recently) ||
       !brokers_.attempts().spend(*address, now, is_large ? 4 : 2))
@@ -181,7 +181,7 @@ void silence_rule::choose_witness(steady_time now) {
     if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
     const link::awaited& oldest = one.requests.front();
     if (oldest.key == api_key::metadata && oldest.due == now) return 3;
-    // These may wait for a disk or for other brokers.
+    // Produce, Fetch and ListOffsets may wait for a disk or for other brokers.
     const bool may_be_slow = one.carries_records() || oldest.key == api_key::list_offsets;
     return !may_be_slow && one.effect() == late_effect::none ? 1 : 0;
   };
@@ -225,7 +225,8 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
   if (codec_of<protocol::metadata_request>().decode(body, on->metadata_version, response)) return {};
   const auto& listing = *get_if<protocol::metadata_response>(&response);
   probe_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
-  // If the new connection was slow too, the witness may be merely slower. A broker of another cluster is proof too.
+  // If the new connection was slow too, the witness may be merely slower. Even a broker of another cluster proves
+  // that the network works.
   const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
   if (witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
     witness_->proof = connection;
@@ -260,7 +261,7 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
     const auto* const listed = entry_of(id);
     return known && (listed ? !is_same_address(*listed, *known) : id != from);
   };
-  // A broker that is cut off still lists itself.
+  // A broker that is cut off still lists itself, so only another broker's response shows that it is back.
   for (auto& [id, past] : histories_) {
     if (past.is_unlisted && id != from && entry_of(id)) past = {};
   }
@@ -329,7 +330,7 @@ bool silence_rule::abandon(std::int32_t node_id, const protocol::metadata_respon
   for (role& held : roles_) {
     if (held.node_id == node_id) held.refusal = failure;
   }
-  // A silent leader has caused such a request already, and its failed requests cause the next.
+  // A silent leader has already caused a Metadata request, and its failed requests will cause another.
   if (listing && !has_silent_leaders_) wants_metadata_ = true;
   check_at_ = now;
   return true;
