@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The statistics of brokers, for requests that wait for the socket or for their response.
 
+#include <chrono>
 #include <string>
 #include <string_view>
 
@@ -83,6 +84,63 @@ TEST_CASE("an idle producer connects again after its broker has restarted") {
   REQUIRE(comes_to("DOWN"));
   REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), 1) == 0);
   CHECK(comes_to("UP"));
+}
+
+/// A producer that first connects to broker 1 of three, which leads its partition.
+struct probed_producer {
+  probed_producer() {
+    REQUIRE(rd_kafka_mock_partition_set_leader(brokers.brokers.get(), "t", 0, 1) == 0);
+    const std::string all = brokers.address();
+    const std::string first = all.substr(0, all.find(','));
+    rd_kafka_conf_t* const conf =
+        conf_of({{"bootstrap.servers", first.c_str()}, {"statistics.interval.ms", "200"}, {"log_level", "0"}});
+    rd_kafka_conf_set_opaque(conf, &latest);
+    rd_kafka_conf_set_stats_cb(conf, [](rd_kafka_t*, char* json, std::size_t size, void* text) {
+      static_cast<std::string*>(text)->assign(json, size);
+      return 0;
+    });
+    client = make_client(RD_KAFKA_PRODUCER, conf);
+  }
+  void poll_for(std::chrono::seconds time) const {
+    const auto end = std::chrono::steady_clock::now() + time;
+    while (std::chrono::steady_clock::now() < end) rd_kafka_poll(client.get(), 100);
+  }
+  [[nodiscard]] int brokers_up() const {
+    constexpr std::string_view up = R"("state":"UP")";
+    int count = 0;
+    for (std::size_t at = latest.find(up); at != std::string::npos; at = latest.find(up, at + 1)) ++count;
+    return count;
+  }
+
+  cluster brokers{1, 3};
+  std::string latest;
+  owned<rd_kafka_t> client;
+};
+
+TEST_CASE_METHOD(probed_producer, "an idle producer has a broker up after two brokers have restarted in turn") {
+  poll_for(std::chrono::seconds(2));
+  for (int node = 1; node <= 2; ++node) {
+    REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), node) == 0);
+    poll_for(std::chrono::seconds(2));
+    CHECK(brokers_up() >= 1);
+    REQUIRE(rd_kafka_mock_broker_set_up(brokers.brokers.get(), node) == 0);
+  }
+  poll_for(std::chrono::seconds(12));
+  CHECK(brokers_up() >= 1);
+}
+
+TEST_CASE_METHOD(probed_producer,
+                 "an idle producer connects again after closing a spare connection that was its last") {
+  // Two refreshes that change no leader make the producer open a spare connection for metadata.
+  for (int round = 0; round < 2; ++round) {
+    rd_kafka_mock_push_request_errors(brokers.brokers.get(), 0, 1, RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS);
+    REQUIRE(cluster::send(client.get(), "x") == 0);
+    poll_for(std::chrono::seconds(2));
+  }
+  REQUIRE(brokers_up() >= 2);
+  REQUIRE(rd_kafka_mock_broker_set_down(brokers.brokers.get(), 1) == 0);
+  poll_for(std::chrono::seconds(12));
+  CHECK(brokers_up() >= 1);
 }
 
 TEST_CASE("a producer replaces its last idle connection, but at most once a second") {

@@ -260,13 +260,16 @@ class broker_table::observer final : public client::runtime_observer {
     if (end.why == client_errc::malformed_response || end.why == client_errc::not_kafka) ++on.to.receive_errors;
     if (on.is_ready) ++on.to.disconnects;
     table_.update_state(on.to, notices_);
+    // An idle client connects again, too: health checks look for a broker that is up. That also applies if the client
+    // itself has closed a spare connection, which may have outlasted the others. If an attempt fails that a request
+    // was waiting for, that request's retry connects again.
+    const bool is_last = std::ranges::none_of(links_, [&](const auto& one) { return &one.second != &on; });
+    if ((on.is_ready || on.is_early) && is_last && on_step_)
+      notices_.emplace_back([&table = table_] { table.reconnect(); });
     if (on.is_given_up) return;
     // If a request needs the broker, the next attempt reports the failure.
     if (on.is_early && !on.is_ready && end.refused != refusal::login && end.refused != refusal::protection) return;
     if (end.why) table_.on_failure(on.to, end, on.is_ready && !on.has_lost_requests, notices_);
-    // An idle client connects again, too: health checks look for a broker that is up.
-    const bool is_last = std::ranges::none_of(links_, [&](const auto& one) { return &one.second != &on; });
-    if (on.is_ready && is_last && on_step_) notices_.emplace_back([&table = table_] { table.reconnect(); });
   }
 
   broker_table& table_;
