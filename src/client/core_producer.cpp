@@ -77,7 +77,10 @@ class core::producer_machines final : public producer_part {
   void on_reply(owner to, reply& answer, steady_time now) override {
     follow_cluster(now);
     if (to == owner::producer) return core_.learn(producer_->on_reply(answer, core_.metadata_, now), false);
-    if (transaction_) core_.learn(transaction_->on_reply(answer, now), false);
+    if (!transaction_) return;
+    core_.learn(transaction_->on_reply(answer, now), false);
+    // The partition's records are not sent yet, so no Produce response shows that their topic must be created again.
+    if (transaction_->take_unknown_partition() && core_.config_.allow_auto_create_topics) core_.metadata_.invalidate();
   }
 
   void step(std::vector<outgoing>& out, steady_time now) override {

@@ -72,6 +72,8 @@ kafka_add_test(scenarios
     share_last_delivery_test.cpp
     share_queue_test.cpp
     share_records_test.cpp
+    # Deleted topics.
+    core_deleted_topic_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)
 set_target_properties(simulations PROPERTIES UNITY_BUILD_BATCH_SIZE 9)
 kafka_trust_strings(scenarios simulations)

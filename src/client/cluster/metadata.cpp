@@ -62,6 +62,20 @@ void metadata::want(std::string_view topic, steady_time until, steady_time now) 
   if (idle_max_) forget_at_ = std::min(forget_at_, now + *idle_max_);
 }
 
+void metadata::want_created(std::string_view topic, steady_time until, steady_time now) {
+  const auto known = view_.topics.find(topic);
+  if (!allow_auto_create_ || known == view_.topics.end() || known->second.missing_since == never) return;
+  interest& asked = interests_.at(known->first);
+  const steady_time allowed_until = std::max(asked.wanted_until, asked.creates_until);
+  if (allowed_until > now) return;
+  // A broker also reports a topic as missing while it creates it. The records must not fail then only because a
+  // periodic refresh noticed the deletion long ago.
+  if (allowed_until < known->second.missing_since) known->second.missing_since = now;
+  asked.creates_until = until;
+  open_.insert(known->first);
+  insist(asked, now);
+}
+
 void metadata::release_missing(const std::function<bool(const std::string&)>& is_needed, steady_time now) {
   for (const std::string& name : open_) {
     const auto asked = interests_.find(name);
@@ -146,6 +160,7 @@ void metadata::on_response(interest& asked, steady_time now) {
       insisted_due_ = std::min(insisted_due_, next_attempt(asked, now));
     } else {
       asked.insisted_at = none;
+      asked.creates_until = std::min(asked.creates_until, now);
     }
   }
 }
@@ -185,7 +200,7 @@ void metadata::learn_leader(std::string_view topic, std::int32_t partition, std:
 
 bool metadata::is_awaited(const std::string& name, const interest& asked, steady_time now) const {
   if (!asked.looked_up) return true;
-  if (asked.wanted_until <= now) return false;
+  if (std::max(asked.wanted_until, asked.creates_until) <= now) return false;
   const topic_view* known = view_.find(name);
   return !known || known->failure;
 }

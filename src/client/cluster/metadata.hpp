@@ -40,6 +40,9 @@ class metadata {
   /// something that the view lacks, perhaps only another partition. A topic that is known or was refused is then
   /// requested again, after pauses that grow while the responses do not help.
   void want(std::string_view topic, steady_time until, steady_time now);
+  /// Records for this topic wait until `until`. If the topic is missing and may be created, one more request asks the
+  /// broker to create it. Unlike want(), this ends with that request, and does not slow down those for other topics.
+  void want_created(std::string_view topic, steady_time until, steady_time now);
   /// Ends the unlimited waits for missing topics, except those that are needed. A topic that matches the pattern is
   /// still requested, after growing pauses. Call this whenever the view or the needs have changed.
   void release_missing(const std::function<bool(const std::string& topic)>& is_needed, steady_time now);
@@ -138,6 +141,8 @@ class metadata {
   struct interest {
     /// Until when a caller waits for the topic to appear.
     steady_time wanted_until{};
+    /// Until when a request may create the topic because of want_created().
+    steady_time creates_until{};
     steady_time used_at{};
     bool looked_up = false;  // a response has covered it, even if the topic does not exist
     /// By release_missing(), and not wanted without a limit since.

@@ -92,6 +92,8 @@ class transaction {
   [[nodiscard]] const error& purge_reason() const noexcept { return purge_reason_; }
   /// Why nothing more can be sent until the next transaction, or ever; returned only once.
   [[nodiscard]] std::optional<error> take_failure() { return std::exchange(new_failure_, std::nullopt); }
+  /// Whether the coordinator has rejected a partition as unknown since the last call.
+  [[nodiscard]] bool take_unknown_partition() noexcept { return std::exchange(has_unknown_partition_, false); }
 
  private:
   enum class state : std::uint8_t { fresh, initializing, ready, open, committing, aborting, renewing, failed };
@@ -193,6 +195,7 @@ class transaction {
   std::set<topic_partition> added_;
   std::set<topic_partition> to_add_;
   std::vector<topic_partition> adding_;
+  bool has_unknown_partition_ = false;
   std::set<std::string> groups_added_;
   std::optional<transaction_call::send_offsets> offsets_;
   bool offsets_cancelled_ = false;

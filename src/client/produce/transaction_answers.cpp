@@ -227,6 +227,7 @@ void transaction::on_partitions(const protocol::add_partitions_to_txn_response& 
       }
       // The broker refuses the other partitions when one fails; that one has the reason.
       if (code == broker_errc::operation_not_attempted) continue;
+      if (code == broker_errc::unknown_topic_or_partition) has_unknown_partition_ = true;
       error why =
           error(code, "AddPartitionsToTxn of " + to_string(where) + " to " + whole.broker).with_partition(where);
       if (!retried(asked::partitions, code, why, now)) return refused(asked::partitions, code, std::move(why), now);
