@@ -267,5 +267,65 @@ TEST_CASE("stalled unsent records appear in the metrics and the log") {
   CHECK(self.client.take(&actions::stalls).back().empty());
 }
 
+TEST_CASE("a producer's stall lasts while its records expire, and ends with an acknowledgement") {
+  const bool is_silent = GENERATE(false, true);
+  const bool waits_for_each = GENERATE(false, true);
+  producer_config config;
+  config.idempotence = GENERATE(idempotence::off, producer_config().idempotence);
+  config.connection.request_timeout = 5s;
+  config.delivery_timeout = 6370ms;
+  CAPTURE(is_silent, waits_for_each, config.idempotence);
+  test::producer_fixture self(config);
+  self.create_topic("t");
+  self.cluster.control(api_key::produce, is_silent ? unanswered : failing(broker_errc::not_enough_replicas));
+  auto send = [&, sent = std::size_t{0}](std::chrono::milliseconds time) mutable {
+    for (; time > 0ms; time -= 10ms) {
+      if (!waits_for_each || self.completed().size() == sent) {
+        self.send("t", "a", 0, waits_for_each);
+        ++sent;
+      }
+      self.client.run_for(10ms);
+    }
+  };
+  const auto count_lines = [&](const std::string& part) {
+    return std::ranges::count_if(self.client.log(), [&](const auto& line) { return line.find(part) != line.npos; });
+  };
+  send(3s);
+  (void)self.client.take(&actions::stalls);
+  send(40s);
+  const auto reported = self.client.take(&actions::stalls);
+  REQUIRE(reported.size() >= 39);
+  for (const std::vector<stall>& check : reported) {
+    REQUIRE(check.size() == 1);
+    if (!is_silent) CHECK(check[0].last_error == broker_errc::not_enough_replicas);
+  }
+  CHECK(reported.back()[0].lasts >= 40s);
+  CHECK(count_lines("no progress in t-0") == 1);
+  CHECK(count_lines("making progress again") == 0);
+  self.cluster.remove_all_controls();
+  send(10s);
+  CHECK(self.client.take(&actions::stalls).back().empty());
+  CHECK(count_lines("making progress again") == 1);
+}
+
+TEST_CASE("a producer's stall does not continue with a record that follows a pause or a purge") {
+  test::producer_fixture self;
+  self.create_topic("t");
+  self.cluster.control(api_key::produce, failing(broker_errc::not_enough_replicas));
+  self.send("t", "a");
+  if (GENERATE(false, true)) {
+    self.client.run_for(130s);
+  } else {
+    self.client.run_for(20500ms);
+    self.discard(purge::all);
+  }
+  REQUIRE(self.completed().size() == 1);
+  self.send("t", "b", 0, true);
+  self.client.run_for(3s);
+  const std::vector<stall> latest = self.client.take(&actions::stalls).back();
+  REQUIRE(latest.size() == 1);
+  CHECK(latest[0].lasts <= 3s);
+}
+
 }  // namespace
 }  // namespace kafka::client

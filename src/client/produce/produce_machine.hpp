@@ -100,6 +100,8 @@ class produce_machine {
     bool is_deleted = false;
     unsigned failures = 0;
     steady_time retry_at{};
+    /// Why the partition backs off until retry_at.
+    error retry_cause;
     steady_time acknowledged_at{};
     /// When to look at the partition again if no event comes before.
     steady_time wake_at = never;
@@ -115,7 +117,10 @@ class produce_machine {
     std::uint64_t waits_for_metadata_after = 0;
     /// During a step: the first request that may take the partition's next batch.
     std::size_t next_request = 0;
+    /// Restarts when records are acknowledged, purged or rejected for good, but not when they run out of time or
+    /// retries.
     stall_clock stalled;
+    steady_time stall_checked_at{};
     // For produce_status.
     record_amount sent;
     std::uint64_t acknowledged = 0;

@@ -48,6 +48,7 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
   if (transaction_) transaction_->on_batch_written();
   records_.release(*sent.batch);
   if (sent.batch->reported) return;
+  state.stalled = {};
   records_.forget(*sent.batch);
   completed_.push_back({sent.batch, {}, base_offset, log_append_time, now});
 }
@@ -72,6 +73,7 @@ void produce_machine::on_again(sent_batch& sent, produce_verdict verdict, error 
   const backoff pause{soon ? std::chrono::milliseconds(20) : config_.connection.retry_backoff,
                       config_.connection.retry_backoff_max};
   state.retry_at = now + pause.wait(state.failures++, random_);
+  state.retry_cause = std::move(why);
   cluster.on_leader_failed(batch.partition);
 }
 

@@ -14,6 +14,7 @@ error produce_machine::why_stalled(const produce_state& state, const producer_ba
     return {client_errc::timed_out, "Produce to " + brokers.describe(node_id) + " is slow: " + transfer};
   }
   if (batch.last_error) return batch.last_error;
+  if (now < state.retry_at) return state.retry_cause;  // the batch that was rejected has expired
   if (identity_.last_error()) return identity_.last_error();
   if (batch.under_way || state.waits_for >= 0) {
     return {client_errc::timed_out, "Produce to " + brokers.describe(node_id) + " has received no response"};
@@ -28,7 +29,10 @@ void produce_machine::check_stalls(const broker_directory& brokers, steady_time 
                                    std::vector<found_stall>& out) {
   for (produce_state* state : active_) {
     const producer_batch* oldest = state->line.oldest_unreported();
-    state->stalled.check(oldest != nullptr, oldest ? oldest->id : 0, step);
+    // A partition without records is not checked, so a stall from before such a pause must end here.
+    const steady_time was_due = std::exchange(state->stall_checked_at, now) + stall_check;
+    if (oldest && oldest->opened_at > was_due) state->stalled = {};
+    state->stalled.check(oldest != nullptr, 0, step);
     if (state->stalled.lasts() < stall_check) continue;
     out.push_back({{oldest->partition, state->stalled.lasts(), why_stalled(*state, *oldest, brokers, now)}, false});
   }
