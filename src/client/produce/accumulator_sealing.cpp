@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Who seals a closed batch: the thread that has closed it, or a worker. The batch keeps its place meanwhile.
+// Decides who seals a closed batch: the thread that closed the batch, or a worker. The batch keeps its place in its
+// queue meanwhile.
 #include <algorithm>
 #include <new>
 #include <utility>
@@ -8,16 +9,18 @@
 
 namespace kafka::client {
 
-/// Batches for one request. If each were sent as soon as it is sealed, the first would use up what flow control allows.
+/// Batches for one request, which become ready together. If each were sent as soon as it is sealed, the first batches
+/// would use up the requests that flow control allows.
 struct sealing_group {
   std::vector<accumulator::queue*> queues;
-  /// The tasks that have not ended.
+  /// The number of sealing tasks that have not ended.
   std::atomic<std::size_t> left{0};
 };
 
 namespace {
 
-/// True for one caller.
+/// Claims a batch that was offered to the workers. Returns false if the batch is not on offer, so at most one caller
+/// succeeds.
 bool take_offer(producer_batch& batch, sealer by) noexcept {
   sealer before = sealer::any_worker;
   return batch.sealed_by.compare_exchange_strong(before, by);
@@ -35,7 +38,8 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
     batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
   } catch (const std::bad_alloc&) {
     batch.seal_failure = {client_errc::out_of_memory, "compressing a batch"};
-    // This needs no memory, and lets the reports show the records, so that they can be sent again.
+    // Sealing without compression needs no memory. It lets the delivery reports show the records, so that the
+    // application can send them again.
     (void)batch.writer.seal({}, batch.sealed_bytes);
   }
   batch.sealed.store(true, std::memory_order_release);
@@ -73,7 +77,8 @@ void accumulator::seal_closed(queue& of, std::span<const batch_ptr> batches) {
     const std::lock_guard lock(mutex_);
     sealed_.notify_all();
   }
-  // Last, because the application's executor is application code.
+  // The tasks are posted last, because posting may run the application's executor, and other threads may be waiting for
+  // these batches to be sealed.
   for (const batch_ptr& batch : batches) {
     if (batch->sealed_by == sealer::any_worker) post_sealing(of, batch, nullptr);
   }
@@ -125,7 +130,8 @@ steady_time accumulator::await_head(const queue& of, producer_batch& batch, stea
     batch.last_error = {client_errc::timed_out, "no worker had time to compress the batch"};
     seal(batch, compression::none, {});
   }
-  // The thread that is sealing it will not wake the strand while the rest of its group waits.
+  // Check again soon: the worker that is sealing this batch does not wake the strand while other batches of its group
+  // are unsealed.
   constexpr std::chrono::milliseconds look_again{10};
   return batch.sealed ? now : now + look_again;
 }

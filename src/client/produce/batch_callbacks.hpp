@@ -13,16 +13,16 @@ namespace kafka::client {
 
 /// The delivery callbacks of a batch, each with the index and timestamp of its record.
 ///
-/// The callback of a small record takes more memory than the record, and does not count against buffer.memory.
-/// Consecutive records with one timestamp therefore share an entry, and the callbacks are in blocks: a vector that
-/// doubles would leave up to half of its memory unused, and holes as large in the heap.
+/// The callback of a small record takes more memory than the record, and does not count against buffer.memory. To save
+/// memory, consecutive records with the same timestamp share one `run`, and the callbacks are stored in blocks. A
+/// vector that doubles would leave up to half of its memory unused, and holes of that size in the heap.
 class batch_callbacks {
  public:
   [[nodiscard]] std::size_t size() const noexcept { return size_; }
   [[nodiscard]] bool empty() const noexcept { return size_ == 0; }
   void clear() noexcept { *this = {}; }
 
-  /// The next add() then allocates nothing.
+  /// Reserves memory, so that the next add() with these arguments allocates nothing.
   void reserve(timestamp_ms timestamp, std::int32_t index) {
     if (last_block_.size() == last_block_.capacity()) begin_block();
     if (begins_run(timestamp, index) && !empty() && runs_.size() == runs_.capacity())
@@ -37,12 +37,12 @@ class batch_callbacks {
       last_run_ = {timestamp, index, index};
     }
     last_block_.push_back(std::move(done));
-    done = nullptr;  // libc++ leaves a copy
+    done = nullptr;  // with libc++, the moved-from function can still hold a copy
     ++last_run_.end;
     ++size_;
   }
 
-  /// Calls `visit(done, timestamp, index)` for each callback, in order. It may move from `done`.
+  /// Calls `visit(done, timestamp, index)` for each callback, in order. `visit` may move from `done`.
   template <class Visit>
   void for_each(const Visit& visit) {
     std::size_t next_run = 0;
@@ -73,7 +73,7 @@ class batch_callbacks {
     last_block_.reserve(std::clamp(size_, block_min, block_max));
   }
 
-  // The last of each is apart, so that a batch of one record needs one allocation.
+  // The last block and the last run are kept outside their vectors, so that a batch of one record needs one allocation.
   std::vector<std::vector<delivery_callback>> blocks_;
   std::vector<delivery_callback> last_block_;
   std::vector<run> runs_;

@@ -10,26 +10,30 @@ namespace kafka::client {
 
 namespace {
 
-/// A queue this short hides the pauses of threads on both sides.
+/// A queueing delay up to this long is tolerated, because it keeps the link busy while threads of the client or the
+/// broker pause.
 constexpr auto harmless_queue = std::chrono::milliseconds(20);
 /// Stands for usual_time() until the first response, which also waits for the connection.
 constexpr auto first_response_time = std::chrono::seconds(1);
-/// After so many late responses within the limit, one request is sent alone, to measure the round trip anew.
+/// After this many late responses, although no more requests were in flight than should fit into the round trip, one
+/// request is sent alone to measure the round trip again.
 constexpr int unexplained_max = 16;
-/// A longer wait for a response counts as the service time at once. Until a second one confirmed it, batches would be
-/// closed faster than the broker takes them.
+/// A gap between responses that is longer than this counts as the service time at once. While waiting for a second gap
+/// to confirm it, the producer would close batches faster than the broker handles them.
 constexpr auto long_gap = std::chrono::seconds(2);
-/// Batches that the application fills one after the other gather for this part of the round trip. Otherwise each would
-/// take a request of its own, for which a slow broker needs as long as for a full one.
+/// Batches that the application fills one after the other are collected for this fraction of the round trip. Otherwise
+/// each batch would get a request of its own, for which a slow broker needs as long as for a full request.
 constexpr double gathering_part = 1.0 / 32;
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
-/// The first limit, for every usual_requests that the user allows. If the link is too thin for more, they wait in the
-/// connection or in a proxy, and their timeouts restart while bytes leave or large requests get responses.
+/// The initial limit of the bytes in flight, for each multiple of usual_requests that the user allows. If the link is
+/// too slow for that, the requests wait in the connection or in a proxy. Their timeouts restart while bytes are being
+/// sent or large requests get responses.
 constexpr std::size_t flow_bytes_first = 1U << 20U;
-/// The limit may grow to this, or to three quarters of a larger buffer. In the rest, the next batches fill.
+/// The limit of the bytes in flight may grow to this, or to three quarters of the buffer if that is more. The rest of
+/// the buffer is left for the next batches.
 constexpr std::size_t flow_bytes_max = 24U << 20U;
-/// If fewer bytes take long, the link is not the reason.
+/// With fewer bytes than this in flight, a late response is not attributed to the link's bandwidth.
 constexpr std::size_t large_flight = 64U << 10U;
 
 double seconds_of(steady_time::duration time) noexcept {
@@ -61,45 +65,52 @@ std::size_t produce_flow::requests_in_time() const noexcept {
 }
 
 std::size_t produce_flow::small_requests_limit() const noexcept {
-  // Requests beyond the usual ones cover a distance. After a late response, they would only lengthen a queue.
+  // More than usual_requests are useful only to fill a long round trip. After a late response, they would only lengthen
+  // the queue at the broker.
   const bool was_late = round_trip_ && recent_.front().took > usual_time();
   return std::min({requests_limit_, was_late ? usual_requests : allowed_.small_requests_max, requests_in_time()});
 }
 
 bool produce_flow::is_overdue(bool is_small, steady_time now) const noexcept {
-  // A false alarm costs an open batch little, because it grows meanwhile. For closed ones, it leaves the link idle.
+  // A false alarm costs little for open batches, because they grow meanwhile. For closed batches it leaves the link
+  // idle, so their threshold is higher.
   const duration patience = is_small ? std::min(shortest(&response::took), unqueued_time_) * 5 / 4 : 2 * unqueued_time_;
   return !flights_.empty() && now - flights_.front().sent_at > patience + harmless_queue;
 }
 
 steady_time produce_flow::next_request(const amount& planned, bool is_small, steady_time now) const noexcept {
-  // Otherwise each response would make room for one more request of its own size, however small that is.
+  // Wait until there is room for a large request. Otherwise each response would make room for one more request of the
+  // same size, however small that is.
   if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
   if (in_flight_.requests + planned.requests >= requests_in_time()) return never;
-  // Few bytes do not fill the link. More requests for them would only keep closed batches from sharing one.
+  // While few bytes are in flight, the link is not the limit. More requests would then only keep closed batches from
+  // sharing a request.
   const std::size_t least = in_flight_.bytes + planned.bytes < large_flight / 2 ? 2 : usual_requests;
   std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, least);
   if (is_overdue(is_small, now)) limit = std::min(limit, usual_requests);
-  // A slow broker needs as long for the next request, which may not be full, as for a full one.
+  // Full requests count against the limit only at a slow broker, which needs as long for any request as for a full one.
   const auto counted = requests_limit_ < usual_requests ? &amount::requests : &amount::unfilled;
   const std::size_t before = in_flight_.*counted + planned.*counted;
   if (before >= limit) return never;
   if (before == 0 || !round_trip_) return now;
-  // The broker is busy for long, and the few requests that it takes should not go to the first batches that are due.
+  // The broker needs long for each request. Pause between requests, so that the few that it can handle are not all
+  // spent on the first batches that are due.
   if (requests_in_time() < usual_requests) return unfilled_sent_at_ + service_ / 4;
-  // A request that would only queue waits until the buffer space of the last response is filled again. Otherwise a full
-  // buffer circulates in one more piece than there are requests in flight.
+  // A request that would only queue at the broker waits until the application has refilled the buffer space that the
+  // last response freed. Otherwise a full buffer would be split into one more request than can be in flight.
   const duration slack = service_ * static_cast<duration::rep>(requests_limit_) - *round_trip_;
   const bool queues = requests_limit_ < usual_requests && slack > harmless_queue;
   const steady_time refilled = queues ? std::max(now, responded_at_ + slack / 8) : now;
   if (!is_small && (planned.requests > 0 || responded_at_ >= unfilled_sent_at_)) return refilled;
-  // The last request that is allowed waits for its whole part of the round trip, and the first ones hardly at all.
+  // The pause grows with the number of requests in flight. The last request that the limit allows waits for round trip
+  // / limit, and the first requests hardly wait at all.
   const double part = is_small
                           ? static_cast<double>(before) / static_cast<double>(limit - 1) / static_cast<double>(limit)
                           : gathering_part;
   auto spread = std::chrono::floor<std::chrono::milliseconds>(part * shortest(&response::took));
-  // Requests beyond the usual ones must last until the next response. Otherwise a large one gathers in the pause, the
-  // next ones queue behind it on the link, and their responses arrive together and cause the same pause again.
+  // Requests beyond usual_requests are spread until the next response is due. Otherwise a large request builds up in
+  // the pause, later requests queue after it on the link, and their responses arrive together and cause the same pause
+  // again.
   if (is_small && before >= usual_requests && !flights_.empty()) {
     const duration left = flights_.front().sent_at + recent_.front().took - unfilled_sent_at_;
     const auto intervals = static_cast<duration::rep>(limit - before + 1);
@@ -141,13 +152,14 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   const duration took = now - done.sent_at;
   const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
   const bool was_alone = done.all.requests == 1;
-  // If this gap and all recent ones but one are too short for a queue to explain the time, the distance has grown.
+  // If this gap and all recent gaps but one are too short for a queue to explain the late response, the round trip
+  // itself has grown.
   const duration queue_gap = took / (2 * static_cast<duration::rep>(done.all.requests));
   const auto long_gaps = std::ranges::count_if(recent_, [&](const response& one) { return one.gap > queue_gap; });
   if (took > usual_time() && gap <= queue_gap && long_gaps <= 1) round_trip_ = took;
   const bool is_late = round_trip_ && took > usual_time();
-  // The broker has needed no more than the gap, and all of it if the request was waiting. One short pause proves
-  // nothing.
+  // The service time is at most the gap, and equals the gap if the request was queued at the broker. A single short
+  // pause of the broker proves nothing, so the previous gap must confirm it.
   service_ = !is_late ? std::min(service_, gap) : gap > long_gap ? gap : std::min(gap, recent_.front().gap);
   std::shift_right(recent_.begin(), recent_.end(), 1);
   recent_.front() = {took, gap};

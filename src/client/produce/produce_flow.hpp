@@ -15,16 +15,16 @@ namespace kafka::client {
 /// Flow control for the Produce requests to one broker. Pure.
 ///
 /// Holding a request back is useful only if it can still grow. So full requests are limited only to what the link
-/// carries, and the broker handles, well within the request timeout. Of the others, five may be in flight, as with
-/// Java's client, because they are the queue in front of all later records if the broker turns slow. Those whose
-/// batches are still open are spread over the round trip, so that no record waits for long.
+/// carries, and the broker handles, well within the request timeout. Five requests that are not full may be in flight,
+/// as with Java's client, because all later records must wait for them if the broker turns slow. Requests whose batches
+/// are still open are spread over the round trip, so that no record waits for long.
 ///
-/// The responses change that number for open batches. A broker that handles one request at a time never responds twice
-/// within its service time, so it needs only round trip / service time requests, and one that waits. Jitter and
-/// overlapping requests make responses late as well, but bring some of them close together. The shortest recent gap
-/// between responses therefore stands for the service time. A late response sets the limit to what the broker needs by
-/// that measure, and a timely one allows twice as many requests as were in flight. Responses that are late although
-/// they follow each other closely have found no queue, so their time is the new round trip.
+/// For open batches, the limit of five adapts to the responses. A broker that handles one request at a time never
+/// responds twice within its service time, so it needs only round trip / service time requests, and one more that
+/// waits. Jitter and overlapping requests make responses late as well, but bring some responses close together. The
+/// shortest recent gap between responses therefore stands for the service time. A late response sets the limit to what
+/// the broker needs by that measure, and a timely response allows twice as many requests as were in flight. Responses
+/// that are late although they follow each other closely have found no queue, so their time is the new round trip.
 ///
 /// For example, a broker responds in 100 ms, and gets a request every 20 ms. It begins to need 500 ms for each. After
 /// eight responses no gap is shorter than that, and the limit falls to 100 / 500 + 1 = 1. The next request travels
@@ -34,9 +34,9 @@ class produce_flow {
  public:
   using duration = steady_time::duration;
   enum class ending : std::uint8_t {
-    completed,  ///< With a response; without acks, when it was written.
+    completed,  ///< The response has arrived or, with acks=0, the request was written.
     timed_out,
-    other,  ///< Its time says nothing about the broker or the link.
+    other,  ///< The request's duration says nothing about the broker or the link.
   };
   /// The limit for requests, unless the user allows more and the responses show that the broker keeps up.
   static constexpr std::size_t usual_requests = 5;
@@ -44,13 +44,14 @@ class produce_flow {
     std::chrono::milliseconds request_timeout{};
     std::size_t request_bytes_max = 0;
     std::size_t buffer_bytes = 0;
-    /// At least usual_requests; the second is for requests that an open batch begins.
+    /// Upper bounds for the limit of requests in flight. `requests_max` is at least usual_requests.
+    /// `small_requests_max` applies in addition when only open batches wait.
     std::size_t requests_max = usual_requests;
     std::size_t small_requests_max = usual_requests;
   };
   /// Requests that are in flight, or about to be sent.
   struct amount {
-    /// Those that expect a response, and those of them that are not full.
+    /// `requests` counts the requests that expect a response, and `unfilled` those among them that are not full.
     std::size_t requests = 0;
     std::size_t unfilled = 0;
     std::size_t bytes = 0;
@@ -68,29 +69,30 @@ class produce_flow {
   produce_flow& operator=(const produce_flow&) = delete;
   virtual ~produce_flow() = default;
 
-  /// From when on a further request that expects a response may follow the `planned` ones; `never`: not before a
-  /// response. `is_small`: only open batches wait for it. Not after `now` if nothing is in flight or planned.
+  /// The earliest time at which another request that expects a response may follow the `planned` ones; `never` if a
+  /// response must arrive first. `is_small`: only open batches wait for the request. The result is not after `now` if
+  /// nothing is in flight or planned.
   [[nodiscard]] virtual steady_time next_request(const amount& planned, bool is_small, steady_time now) const noexcept;
   /// Whether a batch may be sent now, after `planned` bytes that are about to be sent. True for any size if there are
   /// no other bytes.
   [[nodiscard]] virtual bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
     return in_flight_.bytes + planned == 0 || in_flight_.bytes + planned + batch <= bytes_limit_;
   }
-  /// The time that a request of this size needs at most if the link has lately proved slow; otherwise zero. A timeout
-  /// may also mean a hung broker, so it counts only for a request that `repeats` a batch.
+  /// The maximum time that a request of this size needs if the link has lately proved slow; otherwise zero. An earlier
+  /// timeout may also mean a hung broker, so it counts as such proof only for a request that `repeats` a batch.
   [[nodiscard]] duration transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept;
-  /// How long the broker needs for each request, if requests have queued there. Its distance does not count.
+  /// How long the broker needs for each request, if requests have queued there. The network's latency is not included.
   [[nodiscard]] duration service_time() const noexcept { return service_; }
-  /// The same, or how long the next response is overdue.
+  /// service_time(), or the time by which the next response is overdue if that is longer.
   [[nodiscard]] duration slowness(steady_time now) const noexcept;
 
   [[nodiscard]] const amount& in_flight() const noexcept { return in_flight_; }
   [[nodiscard]] std::size_t small_requests_limit() const noexcept;
   [[nodiscard]] std::size_t bytes_limit() const noexcept { return bytes_limit_; }
 
-  /// The next request need not keep its distance from the last one.
+  /// Lets the next request leave without the pause that spreads requests over the round trip.
   void hurry() noexcept { unfilled_sent_at_ = {}; }
-  /// `what` is one request.
+  /// Call it for each request that is sent. `what` describes that request alone.
   void on_sent(std::uint64_t request, const amount& what, steady_time now);
   /// Call it once for each request that was sent.
   void on_ended(std::uint64_t request, ending how, steady_time now);
@@ -100,16 +102,16 @@ class produce_flow {
     std::uint64_t request = 0;
     steady_time sent_at{};
     amount own;
-    /// What was in flight then, including this request.
+    /// What was in flight when this request was sent, including the request itself.
     amount all;
   };
   struct response {
     duration took = duration::max();
-    /// Since its request or the response before it, whichever was later.
+    /// The time since the request was sent or the previous response arrived, whichever was later.
     duration gap = duration::max();
   };
 
-  /// A request that takes longer may have waited in a queue.
+  /// The time within which a response is timely. A request that takes longer may have waited in a queue.
   [[nodiscard]] duration usual_time() const noexcept;
   [[nodiscard]] duration shortest(duration response::* what) const noexcept;
   /// How many requests of any size may queue at the broker without risking a timeout; at least two.
@@ -126,16 +128,18 @@ class produce_flow {
   amount in_flight_;
   std::size_t requests_limit_ = usual_requests;
   std::size_t bytes_limit_;
-  /// The bytes per second of the last large request, if it took longer than the horizon, and until when that holds.
+  /// The throughput in bytes per second that the last large request showed. It is used only until `slow_until_`, which
+  /// is set if that request completed but took longer than `horizon_`.
   double slow_rate_ = 0;
   steady_time slow_until_{};
   /// How long the last large request had taken, if it timed out.
   duration timed_out_after_{};
-  /// Newest first.
+  /// The last responses, newest first.
   std::array<response, 8> recent_{};
-  /// The shortest time of a request, since the last one that was sent alone.
+  /// The shortest duration of a request since the round trip was last measured anew, as by a request that was sent
+  /// alone.
   std::optional<duration> round_trip_;
-  /// The time of the last request that cannot have waited for all the ones before it.
+  /// The duration of the last request that cannot have waited in a queue for all the requests before it.
   duration unqueued_time_{};
   /// Late responses in a row, although no more requests were in flight than fit into the round trip.
   int unexplained_ = 0;

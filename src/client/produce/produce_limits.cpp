@@ -15,7 +15,7 @@ constexpr std::size_t standard_record = 1U << 20U;
 constexpr std::size_t standard_request = 4U << 20U;
 /// Event Hubs closes a connection when it receives a request of more than 1,046,528 bytes.
 constexpr std::size_t event_hubs_request = 1'000'000;
-/// The maximum size of a request without its one batch: names of the client and the topic, and numbers.
+/// The most that a request adds to a single batch: the client id, the topic's name and the fixed fields.
 constexpr std::size_t framing_max = 1024;
 
 }  // namespace

@@ -95,7 +95,8 @@ void produce_machine::wait_for(produce_state& state, std::int32_t node_id, bool 
   }
   state.waits_for = node_id;
   if (node_id < 0) return;
-  // Behind a partition that is in the planned request already, it would miss that request although there is room.
+  // Queue this partition before those that already have a batch in the planned request. After them, it would miss that
+  // request although the request has room.
   std::deque<produce_state*>& waiting = load_of(node_id).waiting;
   auto place = waiting.end();
   while (place != waiting.begin() && (*std::prev(place))->next_request > state.next_request) --place;
@@ -120,7 +121,7 @@ void produce_machine::serve_waiting(metadata& cluster, steady_time now, plans& o
 void produce_machine::schedule_waiting(steady_time now) {
   for (auto& [node_id, load] : loads_) {
     const steady_time next = load.waiting.empty() ? never : load.flow->next_request({}, load.closed_waiting == 0, now);
-    load.wake_at = next > now ? next : never;  // if a request is allowed now, the first batch waits for bytes
+    load.wake_at = next > now ? next : never;  // if `next` has passed, the byte limit holds the batch back
   }
 }
 

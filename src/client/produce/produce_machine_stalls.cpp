@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the partitions whose records wait although nothing is acknowledged, whatever the brokers answer.
+// Finds the partitions whose records wait while none is acknowledged, whether or not the brokers respond.
 #include "client/produce/produce_machine.hpp"
 
 namespace kafka::client {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Says where the records are, for statistics.
+// Collects how many records are queued or in flight, for statistics.
 #include "client/cluster/router.hpp"
 #include "client/produce/produce_machine.hpp"
 
@@ -27,7 +27,8 @@ produce_status produce_machine::status(const metadata& cluster, const router& re
       if (batch->reported) continue;
       const record_amount amount = batch->amount();
       const bool is_sent = batch->under_way && requests.is_sent(batch->request);
-      // A request for a broker that is down may wait for long, and is taken back when one of its batches expires.
+      // Records in an unsent request for an unreachable broker count as ready, not as in flight. Such a request may
+      // wait for long, and is taken back when one of its batches expires.
       if (!is_sent && (!batch->under_way || requests.directory().why_unreachable(batch->node_id))) {
         partition.ready += amount;
         continue;

@@ -36,7 +36,8 @@ struct begin {};
 struct send_offsets {
   std::vector<group_offset> offsets;
   group_metadata group;
-  /// Asked when the coordinator has accepted the offsets; see member_fence. Null: the coordinator alone decides.
+  /// Called when the coordinator has accepted the offsets, to check that the member was not fenced; see member_fence.
+  /// If it is null, the coordinator alone decides.
   bool (*is_fenced)(const group_metadata& member) = nullptr;
 };
 /// Ends the transaction. All records appended so far are in batches with ids below `before`.

@@ -25,7 +25,7 @@ struct topic_settings {
   std::optional<std::int32_t> compression_level = {};
 };
 
-/// What the sender of a record keeps with it until it has the result. The engine carries it and never reads it.
+/// Data that the sender attaches to a record and gets back with the record's result. The engine never reads it.
 using record_note = std::array<std::uint64_t, 5>;
 
 /// Whether records failed for another reason than a timeout, a purge or the end of their producer.
@@ -37,14 +37,14 @@ class produce_flow;
 
 /// The defaults are those of kafka::producer.
 struct produce_rules {
-  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits only idle
-  /// buffers, and says from when on buffers start small.
+  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits only idle buffers, and new
+  /// buffers may start small once half of it is in use.
   bool has_notes = false;
   /// A compressed batch keeps its uncompressed records, too.
   bool keeps_uncompressed = false;
-  /// A batch is full with so many records, if these are appended one by one.
+  /// The maximum number of records in a batch. It applies only to records that are appended one by one.
   std::int32_t batch_records_max = INT32_MAX;
-  /// Records fail once brokers have denied for this long that their topic exists. Unset: at their timeout.
+  /// Records fail once brokers have reported their topic as unknown for this long. Unset: they fail at their timeout.
   std::optional<std::chrono::milliseconds> missing_topic_max = {};
   /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
   /// `retries`, and which errors end a transactional producer.
@@ -53,7 +53,8 @@ struct produce_rules {
   bool omits_unsupported_fields = false;
   /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
   bool stops_at_gap = false;
-  /// The same for the failed record's partition alone, and also after a timeout. Other partitions continue.
+  /// Like stops_at_gap, but only for the failed record's partition, and also after a timeout. Other partitions
+  /// continue.
   bool stops_partition_at_gap = false;
   /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at
   /// least five.

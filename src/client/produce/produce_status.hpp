@@ -15,7 +15,7 @@ namespace kafka::client {
 
 struct record_amount {
   std::uint64_t records = 0;
-  /// Of keys and values; only records with notes count.
+  /// The bytes of keys and values. Only records with notes are counted.
   std::uint64_t bytes = 0;
 
   record_amount& operator+=(const record_amount& more) noexcept {
@@ -31,12 +31,12 @@ struct produce_status {
     partition_view leader;
     /// In the accumulator.
     record_amount queued;
-    /// In line to be sent, for the first time or again.
+    /// In closed batches that wait to be sent, for the first time or again.
     record_amount ready;
-    /// In requests: `unsent` and `unanswered` of the brokers.
+    /// Records in requests. They also count as `unsent` or `unanswered` of their broker.
     std::uint64_t in_flight = 0;
 
-    // Since the start.
+    // The following counters are totals since the producer was created.
     std::uint64_t appended = 0;
     /// In requests that were sent and have ended. A retry counts again.
     record_amount sent;
@@ -45,13 +45,14 @@ struct produce_status {
     std::int32_t next_sequence = 0;
   };
   struct topic {
-    /// For the topic's metadata; only records with notes count.
+    /// Records that wait for the topic's metadata. Only records with notes are counted.
     record_amount waiting;
     steady_time refreshed_at{};
     std::map<std::int32_t, partition> partitions;
   };
   struct broker {
-    /// Records in requests that no connection has taken yet, and in those that wait for their response.
+    /// `unsent`: records in requests that no connection has taken yet. `unanswered`: records in requests that wait for
+    /// their response.
     std::uint64_t unsent = 0, unanswered = 0;
     /// Requests that repeated a batch, since the start.
     std::uint64_t retries = 0;

@@ -13,8 +13,8 @@
 
 namespace kafka::client {
 
-/// Limits the number of records and the bytes of their values, from before they are sent until their sender has dealt
-/// with their results. That may be after the end of the producer. Thread-safe.
+/// Limits the number of records and the bytes of their values. A record counts from before it is sent until the sender
+/// has handled its result, which may be after the producer has ended. Thread-safe.
 class record_budget {
  public:
   /// A `count_max` of 0 is no limit.
@@ -22,8 +22,8 @@ class record_budget {
       : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
         bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
 
-  /// Counts a record. False if there is no room, and it must not wait or never could fit. Records that wait get their
-  /// bytes in order.
+  /// Counts a record. If there is no room, blocks if `waits` is set, and otherwise returns false. Also returns false
+  /// for a record that could never fit. Waiting records get their bytes in the order of their arrival.
   [[nodiscard]] bool take(std::size_t bytes, bool waits) {
     return waits ? try_take(bytes, claims_.total()) || await(bytes) : try_take(bytes, 0);
   }

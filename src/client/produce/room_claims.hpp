@@ -9,14 +9,16 @@
 
 namespace kafka::client {
 
-/// The memory that waiting records need, in the order in which they began to wait. Others must leave it free, or small
-/// records would take all that is released, and a large one would never get its turn. The owner locks it.
+/// The memory that waiting records need, in the order in which they began to wait. Later records must leave that memory
+/// free. Otherwise small records would take all memory that is released, and a large record would starve. Not
+/// thread-safe: the owner holds a lock.
 class room_claims {
  public:
   /// The place of a record that has not waited: after all others.
   static constexpr std::uint64_t last = UINT64_MAX;
 
-  /// Changes the claim at this place, or adds one if that is `last`. Returns its place.
+  /// Sets the size of the claim at `place`, or adds a claim if `place` has none, as with `last`. Returns the claim's
+  /// place.
   std::uint64_t claim(std::uint64_t place, std::size_t bytes) {
     auto found = std::ranges::find(claims_, place, &entry::place);
     if (found == claims_.end()) found = claims_.insert(found, {next_place_++, 0});
@@ -34,7 +36,7 @@ class room_claims {
     for (const entry& one : claims_) sum += one.place < place ? std::min(one.bytes, SIZE_MAX - sum) : 0;
     return sum;
   }
-  /// before(last). Needs no lock.
+  /// The sum of all claims. May be called without the lock.
   [[nodiscard]] std::size_t total() const noexcept { return total_.load(std::memory_order_relaxed); }
 
  private:

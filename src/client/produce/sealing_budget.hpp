@@ -10,11 +10,13 @@
 
 namespace kafka::client {
 
-/// Decides which batches a producer with workers still compresses on the thread that closes them: those that take
-/// little longer than a hand-over would, as long as they add up to a small part of the time. Pure.
+/// Decides which batches a producer with workers still compresses on the thread that closes them. A batch qualifies if
+/// compressing it takes little longer than handing it to a worker, as long as such batches add up to at most a quarter
+/// of the time. Pure.
 class sealing_budget {
  public:
-  /// `is_only`: the producer has no other batch. Its sender then probably waits for it, so nothing runs in parallel.
+  /// Whether the calling thread should compress the batch itself. `is_only`: the producer has no other batch. The
+  /// sender then probably waits for this batch, so a worker would not run in parallel with anything.
   [[nodiscard]] bool take(const topic_settings& how, std::size_t bytes, bool is_only, steady_time now) noexcept {
     const std::chrono::nanoseconds cost = cost_of(how, bytes);
     if (cost > batch_cost_max) return false;
@@ -24,8 +26,8 @@ class sealing_budget {
     return spent_ <= period / 4;
   }
 
-  /// For the strand, while all workers are busy with full batches. A hand-over then takes as long as one of those, so
-  /// the strand also takes somewhat larger batches.
+  /// Like take(), for the strand while all workers are busy with full batches. A batch would then wait until a worker
+  /// has finished one of them, so the strand also compresses somewhat larger batches itself.
   [[nodiscard]] bool take_beside_backlog(const topic_settings& how, std::size_t bytes, steady_time now) noexcept {
     advance(now);
     const std::chrono::nanoseconds spent = spent_beside_backlog_ + cost_of(how, bytes);

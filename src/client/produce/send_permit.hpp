@@ -20,7 +20,7 @@ class send_permit {
  public:
   /// The number for a send that was not admitted.
   static constexpr std::uint64_t denied = 0;
-  /// The number for all records of a producer without transactions. Transactions count on from it.
+  /// The number for all records of a producer without transactions. Transactions have higher numbers.
   static constexpr std::uint64_t untransacted = 1;
 
   explicit send_permit(std::uint64_t transaction = untransacted) noexcept : value_(transaction) {}
@@ -35,11 +35,12 @@ class send_permit {
   /// Cancels the records that another thread has yet to append with this permit.
   void revoke() noexcept { value_.fetch_or(revoked, std::memory_order_relaxed); }
 
-  /// The place of the send in room_claims. Only for the thread that appends; it is not copied.
+  /// The place of the send in room_claims. Only the appending thread uses it. Copies of the permit do not get it.
   std::uint64_t place = room_claims::last;
-  /// Set if another thread than the sender appends the record. It is not copied.
+  /// The sending thread, if another thread appends the record. Copies of the permit do not get it.
   sender_id sender = no_sender;
-  /// The observer of the record that is being sent, which its callback owns. It is not copied.
+  /// The observer of the record that is being sent. The record's callback owns the observer. Copies of the permit do
+  /// not get it.
   record_watch* watch = nullptr;
 
  private:
