@@ -354,6 +354,17 @@ class Restores(BackupTest):
         self.script("restore")
         self.assertEqual(self.out("consume", "t", "-e"), b"a\nb\nc\n")
 
+    def test_a_continued_restore_skips_no_record_for_the_offsets_of_an_emptied_partition(self):
+        lines = b"".join(b'{"partition":%d,"value":"%d"}\n' % (each // 3, each) for each in range(6))
+        self.save(lines, options=["--json", "--keep-partition"], partitions=2)
+        self.apply(topic("t", partitions=2))
+        self.out("produce", "t", "-p", "1", "-v", "of an earlier use")
+        self.out("records", "delete", "t:1", "--before", "1", "--yes")
+        self.out("produce", "t", "--json", "--keep-partition", stdin=self.saved_lines()[0])
+        for _ in range(2):
+            self.script("restore")
+            self.assertEqual(sorted(self.out("consume", "t", "-e").split()), b"0 1 2 3 4 5".split())
+
     def test_the_original_topic_gets_no_record_again_after_retention_has_shortened_it(self):
         self.apply(topic("t", "retention.ms: -1"))
         self.out("produce", "t", "--json", stdin=OLD_RECORD * 5)

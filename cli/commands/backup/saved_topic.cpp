@@ -69,9 +69,12 @@ bool fits_restore(saved_topic& topic, bool from_zero) {
   bool has_timestamps = true, ends_within_partition = false;
   for (auto& [id, part] : topic.partitions) {
     part.restored = part.log.to - (from_zero ? 0 : part.log.from);
-    topic.missing -= part.restored;
     if (part.restored > part.records) return false;
-    if (part.log.from == part.log.to) continue;
+    const bool is_empty = part.log.from == part.log.to;
+    // The deleted records may be from an earlier use of the topic, unless there were as many as were saved.
+    if (is_empty && part.restored < part.records) part.restored = 0;
+    topic.missing -= part.restored;
+    if (is_empty) continue;
     if (!part.matches.contains(part.restored)) return false;
     has_timestamps = has_timestamps && part.matches.at(part.restored);
     ends_within_partition = ends_within_partition || (part.restored < part.records && !part.matches_later);
