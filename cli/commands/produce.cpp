@@ -176,7 +176,7 @@ class production {
         work_(work),
         encoder_(encoder_of(options, work)),
         config_(config_of(options, reads_files, count_, lost_bytes_, warnings_, work.interrupted)),
-        to_(options.is_gapless ? client::gapless_producer::make(config_) : producer(config_)),
+        to_(options.is_restore ? client::gapless_producer::make(config_) : producer(config_)),
         window_(config_.delivery_timeout),
         retention_(options.cluster, options.topic, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {
@@ -368,7 +368,7 @@ class production {
         return;
       }
       window_.add(batch_bytes_of(*record));
-      retention_.note(record->timestamp);
+      if (!options_.is_restore) retention_.note(record->timestamp);
       // A long restore must not lose its first records before the user is told.
       if (retention_.is_due() && count_.delivered() > 0) retention_.check();
       accepted_bytes_ = input.line_bytes();

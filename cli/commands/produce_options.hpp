@@ -50,8 +50,9 @@ struct produce_options {
   schema_options schemas;
   /// For `restore`: is called for each record of the input, in order, and returns whether to omit it. May be null.
   std::function<bool(const message&)> omits;
-  /// For `restore`: a partition gets no record after one that has failed, so that another run can continue there.
-  bool is_gapless = false;
+  /// A partition gets no record after one that has failed, so that another run can continue there. Retention is not
+  /// checked, because `restore` has done that.
+  bool is_restore = false;
 };
 
 /// Lets the brokers judge how large a record may be, unless the user set a limit. Brokers take requests of at most 100

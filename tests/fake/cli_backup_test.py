@@ -13,6 +13,7 @@ import shutil
 import signal
 import subprocess
 import tempfile
+import time
 from pathlib import Path
 
 import cli_test
@@ -285,6 +286,17 @@ class Restores(BackupTest):
         self.assertRegex(out, rb"(?s)^\+ topic t\n.*t: 1 of 1 records to write\n$")
         self.assertRegex(told, "retention.ms of 604800000.*--keep-records")
         self.assertEqual(self.out("topics", "list"), b"")
+
+    def test_overdue_records_get_one_remedy(self):
+        self.save(OLD_RECORD, options=["--json"])
+        told = self.script("restore")
+        self.assertEqual((told.count("--keep-records"), told.count("configs set")), (1, 0), told)
+
+    def test_records_that_become_overdue_during_a_restore_are_reported(self):
+        self.save(OLD_RECORD, options=["--json"])
+        self.new_cluster("--service-time", "Produce=1s")
+        (self.backup / "cluster.yaml").write_text(topic("t", f"retention.ms: {time.time_ns() // 10**6 - 100}"))
+        self.assertIn("retention.ms deletes the overdue ones", self.script("restore"))
 
     def test_an_inherited_retention_is_imposed_only_if_it_keeps_the_records(self):
         self.apply(topic("young"))

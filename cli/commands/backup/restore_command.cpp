@@ -116,7 +116,7 @@ class restoration {
       for (const auto& [key, value] : choice.added) wanted_.topics[name].configs[key] = {value};
       for (const std::string& each : choice.warnings) warn_once(each);
       for (const std::string& each : choice.rejections) problems_.add(each);
-      topic.is_overdue = choice.is_overdue;
+      topic.retention_ms = choice.retention_ms;
       has_added = has_added || !choice.added.empty();
     }
     stop_at_problems(were_created ? "no record was written" : "nothing was changed");
@@ -153,7 +153,7 @@ class restoration {
     sending.cluster.properties.emplace_back("transactional.id=");  // markers would count as records
     sending.topic = name;
     sending.files = {topic.path + ".gz"};
-    sending.json = sending.keep_partition = sending.is_gapless = sending.schemas.registry.is_off = true;
+    sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
     sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
     sending.omits = [&topic](const message& record) {
       return topic.partitions[record.partition.value_or(0)].restored-- > 0;
@@ -178,9 +178,10 @@ class restoration {
       if (topic.records == 0) continue;
       const std::string all = std::to_string(topic.records) + " records";
       const std::string state = ("topic " + name + " has " + std::to_string(present[name]) + " of ").append(all);
-      if (written[name] != topic.missing || (present[name] != topic.records && !topic.is_overdue)) {
+      const bool is_overdue = wall_clock_now() - topic.earliest > topic.retention_ms;
+      if (written[name] != topic.missing || (present[name] != topic.records && !is_overdue)) {
         problems_.add(state + "; check its retention and other producers");
-      } else if (topic.is_overdue) {
+      } else if (is_overdue) {
         print_warning("restore", state + ", and its retention.ms deletes the overdue ones");
       } else {
         notice((name + ": has all ").append(all));

@@ -55,6 +55,9 @@ settings_choice choose_settings(const std::string& name, const saved_topic& topi
       effective[key] = out.added[key] = value;
   }
   effective.insert(defaults.begin(), defaults.end());
+  // If the target's default is still unknown, the topic gets this policy later.
+  if (const auto policy = topic.inherited.find("cleanup.policy"); may_change && policy != topic.inherited.end())
+    effective.insert(*policy);
   for (const auto& [key, needed] : needed_limits(topic, effective, now)) {
     if (out.added.contains(key) && limit_of(effective, key) < std::min(needed, limit_of(defaults, key))) {
       out.warnings.push_back(("topic " + name + " does not get its inherited ").append(key) + " of " + effective[key] +
@@ -62,18 +65,15 @@ settings_choice choose_settings(const std::string& name, const saved_topic& topi
       out.added.erase(key);
       effective[key] = defaults[key];
     }
-    if (limit_of(effective, key) >= needed) continue;
     const bool is_retention = key.starts_with("retention.");
     const std::string unlimited = is_retention ? "-1" : std::to_string(INT64_MAX);
-    if (may_change && keep_records) {
-      out.added[key] = unlimited;
-      continue;
-    }
+    if (may_change && keep_records && limit_of(effective, key) < needed) effective[key] = out.added[key] = unlimited;
+    if (key == "retention.ms") out.retention_ms = limit_of(effective, key);
+    if (limit_of(effective, key) >= needed) continue;
     const std::string remedy =
         may_change ? "--keep-records" : ("kafka-cli configs set " + name + ' ').append(key).append("=") + unlimited;
     (is_retention ? out.warnings : out.rejections)
         .push_back(excess_text(name, key, effective[key]) + "; " + remedy + " lifts that limit");
-    out.is_overdue = out.is_overdue || key == "retention.ms";
   }
   return out;
 }

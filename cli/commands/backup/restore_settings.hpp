@@ -22,7 +22,8 @@ struct settings_choice {
   std::vector<std::string> warnings;
   /// Why brokers would reject records.
   std::vector<std::string> rejections;
-  bool is_overdue = false;
+  /// The age after which the topic deletes records.
+  std::int64_t retention_ms = INT64_MAX;
 };
 
 /// `own`: what cluster.yaml or the target sets for the topic. `defaults`: what it inherits in the target, as far as

@@ -40,8 +40,8 @@ struct saved_topic {
   std::int32_t existing_partitions = 0;
   std::int64_t existing_records = 0;
   std::int64_t missing = 0;
-  /// Whether the user was warned that retention.ms deletes records.
-  bool is_overdue = false;
+  /// The age after which the target deletes records.
+  std::int64_t retention_ms = INT64_MAX;
 };
 using saved_topics = std::map<std::string, saved_topic>;
 
