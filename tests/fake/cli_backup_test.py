@@ -298,6 +298,12 @@ class Restores(BackupTest):
         (self.backup / "cluster.yaml").write_text(topic("t", f"retention.ms: {time.time_ns() // 10**6 - 100}"))
         self.assertIn("retention.ms deletes the overdue ones", self.script("restore"))
 
+    def test_records_without_a_key_stop_the_restore_of_a_compacted_topic_before_any_change(self):
+        self.save(b"from before compaction was enabled\n")
+        (self.backup / "cluster.yaml").write_text(topic("t", "cleanup.policy: compact"))
+        self.assertRegex(self.script("restore", code=1), "records without a key.*cleanup.policy")
+        self.assertEqual(self.out("topics", "list"), b"")
+
     def test_an_inherited_retention_is_imposed_only_if_it_keeps_the_records(self):
         self.apply(topic("young"))
         self.out("produce", "young", "-v", "a")

@@ -58,6 +58,11 @@ settings_choice choose_settings(const std::string& name, const saved_topic& topi
   // If the target's default is still unknown, the topic gets this policy later.
   if (const auto policy = topic.inherited.find("cleanup.policy"); may_change && policy != topic.inherited.end())
     effective.insert(*policy);
+  // A topic can have such records from before it was compacted.
+  if (may_change && topic.has_null_key && copying::has_policy(effective, "compact")) {
+    out.rejections.push_back("topic " + name + " would reject its records without a key, because it is compacted; " +
+                             "give it the cleanup.policy delete in cluster.yaml until it is restored");
+  }
   for (const auto& [key, needed] : needed_limits(topic, effective, now)) {
     if (out.added.contains(key) && limit_of(effective, key) < std::min(needed, limit_of(defaults, key))) {
       out.warnings.push_back(("topic " + name + " does not get its inherited ").append(key) + " of " + effective[key] +

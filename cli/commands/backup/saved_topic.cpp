@@ -51,13 +51,15 @@ void add_record(saved_topic& topic, const json_record& record, std::int64_t line
   if (!record.partition) throw std::runtime_error("the record has no partition");
   if (record.timestamp >= 0) topic.earliest = std::min(topic.earliest, record.timestamp);
   topic.latest = std::max(topic.latest, record.timestamp);
+  const bytes_view key = record.key.value_or(bytes_view());
+  topic.has_null_key = topic.has_null_key || key.is_null();
   saved_partition& part = topic.partitions[*record.partition];
   part.line_bytes += line_bytes;
   const std::int64_t number = ++part.records;
   // If the log's start was deleted, the later records show whether a match is ambiguous.
   const std::int64_t size = part.log.to - part.log.from;
   if (!part.last_hash || number < size || (number > size && part.log.from == 0)) return;
-  if (part.last_hash != hash_of(record.key.value_or(bytes_view()), record.value, record.headers)) return;
+  if (part.last_hash != hash_of(key, record.value, record.headers)) return;
   const bool has_time = record.timestamp == part.last_timestamp || std::min(record.timestamp, part.last_timestamp) < 0;
   if (number == size || number == part.log.to) part.matches[number] = has_time;
   if (number > size && has_time) part.matches_later = true;

@@ -34,6 +34,7 @@ struct saved_topic {
   std::map<std::int32_t, saved_partition> partitions = {};
   timestamp_ms earliest = INT64_MAX;
   timestamp_ms latest = 0;
+  bool has_null_key = false;
   /// The size of the file, relative to that of its lines.
   double compression_ratio = 1;
   /// In the target before the restore: its partitions, its offsets, and how many saved records are still to be written.
