@@ -304,6 +304,12 @@ class Restores(BackupTest):
         self.assertRegex(self.script("restore", code=1), "records without a key.*cleanup.policy")
         self.assertEqual(self.out("topics", "list"), b"")
 
+    def test_a_damaged_file_that_all_topics_need_is_not_answered_with_a_selection(self):
+        self.save(b"a\n")
+        for name, code in (("cluster.yaml", 2), ("counts", 1)):
+            (self.backup / name).write_text("[")
+            self.assertRegex(self.script("restore", code=code), f"(?s){name}.*nothing was changed; correct that file")
+
     def test_an_inherited_retention_is_imposed_only_if_it_keeps_the_records(self):
         self.apply(topic("young"))
         self.out("produce", "young", "-v", "a")

@@ -110,6 +110,10 @@ if(integration_newest IN_LIST integration_versions)
       "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-apply" ${integration_newest})
     set_tests_properties(integration/${integration_newest}/Apply PROPERTIES TIMEOUT 600)
     mark_slow(integration/${integration_newest} Apply)
+    add_test(integration/${integration_newest}/Restores "${integration_python}" -B "${integration_tests}/backup_test.py"
+      "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-backup" ${integration_newest})
+    set_tests_properties(integration/${integration_newest}/Restores PROPERTIES TIMEOUT 600)
+    mark_slow(integration/${integration_newest} Restores)
   endif()
   if(integration_has_bench)
     add_test(integration/${integration_newest}/LoadRunsOnNodes "${integration_python}" -B "${integration_tests}/load_run_test.py"

@@ -3,7 +3,6 @@
 #include "cli/commands/commands.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/commands/settings/change_requests.hpp"
-#include "cli/commands/settings/file_reader.hpp"
 #include "cli/commands/settings/report.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/text/moment.hpp"
@@ -20,7 +19,7 @@ class restoration {
         work_(work),
         topics_(read_counts(options.directory, work.interrupted)),
         files_{options.directory + "/cluster.yaml"},
-        wanted_(settings::read_files(files_, work.interrupted)),
+        wanted_(read_settings(files_, work.interrupted)),
         target_("cluster", options.cluster, work.interrupted) {
     select(options, topics_, wanted_);
     for (const auto& [name, topic] : topics_) names_.push_back(name);
@@ -35,9 +34,7 @@ class restoration {
       for (const auto& [name, topic] : topics_) work_.out.text += plan_of(name, topic) + '\n';
       return notice("dry run: nothing was changed");
     }
-    wanted_ = {std::move(wanted_.topics), {}, {}, {}};
-    // A user without cluster permissions learns the brokers' defaults only from a topic that exists.
-    if (complete_settings(true)) apply_settings();
+    apply_late_limits();
     for (auto& [name, topic] : topics_) send(name, topic);
     compare_counts();
   }
@@ -139,6 +136,16 @@ class restoration {
     if (options_.dry_run || plan.changes == 0) return;
     settings::execute_changes(*target_.admin, plan, work_.interrupted);
     settings::await_changes(compare, options_.cluster.timeout, work_.interrupted);
+  }
+
+  /// A user without cluster permissions learns the brokers' defaults only from a topic that exists.
+  void apply_late_limits() try {
+    wanted_ = {std::move(wanted_.topics), {}, {}, {}};
+    if (complete_settings(true)) apply_settings();
+  } catch (...) {
+    if (!work_.interrupted)
+      print_warning("kafka-cli: restore: the topics exist now; resolve this error, and run the command again:");
+    throw;
   }
 
   static std::string plan_of(const std::string& name, const saved_topic& topic) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/saved_topic.hpp"
 
+#include "cli/commands/settings/file_reader.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/integer.hpp"
@@ -11,12 +12,16 @@
 namespace kafka::cli::backups {
 namespace {
 
-[[noreturn]] void refuse(const std::string& damage) {
-  throw std::runtime_error(damage + "; nothing was changed; use an intact backup, or name the topics that are intact");
+/// What to do about damage to a file that all topics need, and to one of a single topic.
+constexpr const char* correct_file = "; correct that file, or use an intact backup";
+constexpr const char* omit_topic = "; use an intact backup, or name the topics that are intact";
+
+[[noreturn]] void refuse(const std::string& damage, const char* remedy = omit_topic) {
+  throw std::runtime_error(damage + "; nothing was changed" + remedy);
 }
 
 /// `take` throws std::runtime_error for a wrong line. Returns the size of the file.
-std::uint64_t read_lines(const std::string& path, const interrupts& interrupted,
+std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
                          const std::function<void(std::string_view)>& take) try {
   input_file file(path, interrupted.stop());
   line_reader lines(file);
@@ -31,10 +36,10 @@ std::uint64_t read_lines(const std::string& path, const interrupts& interrupted,
   if (interrupted) throw error(client_errc::closed);
   return file.taken();
 } catch (const line_too_long&) {
-  refuse(path + " has a line of more than 1 GiB");
+  refuse(path + " has a line of more than 1 GiB", remedy);
 } catch (const std::runtime_error& wrong) {
   if (interrupted) throw error(client_errc::closed);
-  refuse(wrong.what());
+  refuse(wrong.what(), remedy);
 }
 
 template <class Headers>
@@ -91,7 +96,7 @@ saved_topics read_counts(const std::string& directory, const interrupts& interru
   saved_topics topics;
   if (!std::filesystem::exists(path_of_text(directory + "/counts")))
     throw std::runtime_error(directory + " is not a complete backup, because it has no file counts");
-  read_lines(directory + "/counts", interrupted, [&](std::string_view line) {
+  read_lines(directory + "/counts", correct_file, interrupted, [&](std::string_view line) {
     const std::string name(line.substr(0, line.find(' ')));
     const auto count = parse_count(line.substr(std::min(name.size() + 1, line.size())));
     if (!count || name.find_first_of(path_characters) != std::string::npos || topics.contains(name))
@@ -99,6 +104,12 @@ saved_topics read_counts(const std::string& directory, const interrupts& interru
     topics[name] = {.path = directory + '/' + name, .records = *count};
   });
   return topics;
+}
+
+settings::resources read_settings(const std::vector<std::string>& files, const interrupts& interrupted) try {
+  return settings::read_files(files, interrupted);
+} catch (const usage_error& wrong) {
+  throw usage_error(files.front() + ": " + wrong.what() + correct_file);
 }
 
 void select(const backup_options& options, saved_topics& topics, settings::resources& declared) {
@@ -127,13 +138,13 @@ void check_files(saved_topics& topics, const interrupts& interrupted) {
   for (auto& each : topics) {
     saved_topic& topic = each.second;
     if (topic.path.empty()) continue;
-    read_lines(topic.path + ".cfg", interrupted, [&](std::string_view line) {
+    read_lines(topic.path + ".cfg", omit_topic, interrupted, [&](std::string_view line) {
       const std::size_t equals = line.find('=');
       if (equals == std::string_view::npos && !line.empty()) throw std::runtime_error("expected key=value");
       if (!line.empty()) topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
     });
     const work_done before = done;
-    const std::uint64_t size = read_lines(topic.path + ".gz", interrupted, [&](std::string_view line) {
+    const std::uint64_t size = read_lines(topic.path + ".gz", omit_topic, interrupted, [&](std::string_view line) {
       add_record(topic, json.read(line), std::ssize(line));
       done.bytes += line.size();
       if (++done.records % 1024 == 0 || done.records == done.records_total) meter.update(done);

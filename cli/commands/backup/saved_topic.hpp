@@ -46,8 +46,10 @@ struct saved_topic {
 };
 using saved_topics = std::map<std::string, saved_topic>;
 
-/// These three throw std::runtime_error for a damaged backup.
+/// These four throw std::runtime_error for a damaged backup.
 [[nodiscard]] saved_topics read_counts(const std::string& directory, const interrupts& interrupted);
+/// The result refers to the names in `files`.
+[[nodiscard]] settings::resources read_settings(const std::vector<std::string>& files, const interrupts& interrupted);
 /// Adds the topics that only `declared` has, and removes from both what is not selected.
 void select(const backup_options& options, saved_topics& topics, settings::resources& declared);
 /// Reads the files of the topics, and compares their records with the last ones of the target.
