@@ -202,6 +202,15 @@ class LiveBackups(BackupTest):
             self.assertEqual((self.backup / "cluster.yaml").read_text(), self.export("u"))
             shutil.rmtree(self.backup)
 
+    def test_a_backup_does_not_claim_to_wait_for_a_deleted_topic(self):
+        self.new_cluster(*SUPER_USER, "--service-time", "Fetch=200ms")
+        for name in "tu":
+            self.out("produce", name, "-k", "k", "-X", "batch.size=1000", stdin=(b"x" * 1000 + b"\n") * 20)
+        running = self.start_script("backup", "-X", "max.partition.fetch.bytes=1200")
+        self.assertTrue(any("brokers list only" in line for line in running.stdout))
+        self.out("topics", "delete", "u", "--yes")
+        self.assertNotIn("waiting", self.finish(running))
+
     def test_a_compacted_topic_includes_the_records_that_may_have_replaced_unread_ones(self):
         running = self.start_slow_backup("cleanup.policy: compact")
         self.out("produce", "t", "-k", "k", "-v", "newer")

@@ -141,6 +141,8 @@ void backup_reading::handle(const error& failure) {
     doubtful_.insert(*where);
   } else if (!copying::is_transient(failure)) {
     throw error(failure);
+  } else if (failure == broker_errc::unknown_topic_or_partition) {
+    // drop_deleted_topics() reports this, and the backup does not wait for that topic.
   } else if (!breaks_connections(failure) && failure != client_errc::request_timed_out) {
     notice("kafka-cli: backup: waiting: " + failure.message());
   }
