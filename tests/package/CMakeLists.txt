@@ -3,6 +3,10 @@ find_package(Python3 REQUIRED COMPONENTS Interpreter)
 add_test(NAME package/the_demo_says_what_to_install COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/demo_test.py")
 set_tests_properties(package/the_demo_says_what_to_install PROPERTIES LABELS package TIMEOUT 300)
 
+add_test(NAME package/no_script_changes_the_machine_when_it_is_asked_for_help
+  COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/help_test.py")
+set_tests_properties(package/no_script_changes_the_machine_when_it_is_asked_for_help PROPERTIES LABELS package TIMEOUT 300)
+
 add_test(NAME package/a_release_needs_a_clean_commit_and_has_reproducible_sources
   COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/release_test.py")
 set_tests_properties(package/a_release_needs_a_clean_commit_and_has_reproducible_sources PROPERTIES LABELS package TIMEOUT 300)

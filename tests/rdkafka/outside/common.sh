@@ -2,6 +2,7 @@
 # shellcheck shell=bash disable=SC2034
 # What the tests with other people's programs share. These come from the package registries into $cache, never into the project.
 set -euo pipefail
+[[ ${1-} != --help && ${1-} != -h ]] || exec sed -n '/^[^#]/q; /shellcheck/d; 3,$s/^# \{0,1\}//p' "$0"
 
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 root=$(cd "$here/../../.." && pwd)
