@@ -11,6 +11,12 @@ add_test(NAME package/a_release_needs_a_clean_commit_and_has_reproducible_source
   COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/release_test.py")
 set_tests_properties(package/a_release_needs_a_clean_commit_and_has_reproducible_sources PROPERTIES LABELS package TIMEOUT 300)
 
+if(TARGET kafka-cli AND KAFKA_HAVE_TLS AND KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING)
+  add_test(NAME package/the_authorities_of_the_system_are_trusted_and_no_others
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/system_trust_test.py" $<TARGET_FILE:kafka-cli>)
+  set_tests_properties(package/the_authorities_of_the_system_are_trusted_and_no_others PROPERTIES LABELS package TIMEOUT 300 SKIP_RETURN_CODE 4)
+endif()
+
 file(READ "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json" port)
 string(JSON port_version GET "${port}" version)
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/ports/asio-kafka/vcpkg.json")

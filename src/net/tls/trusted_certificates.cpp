@@ -67,6 +67,15 @@ bool has_hashed_files(const std::string& folder) {
   return false;
 }
 
+/// Whether OpenSSL uses the system's folder of certificates, but looks for the bundle under a name that does not exist
+/// here. An OpenSSL with a folder or a bundle of its own was set up to trust only those.
+bool misses_system_bundle(const std::string& file, const std::string& folder) {
+  std::error_code ignored;
+  if (fs::symlink_status(system::to_path(file), ignored).type() != fs::file_type::not_found) return false;
+  return std::ranges::any_of(system::trusted_directories(),
+                             [&](const char* each) { return fs::equivalent(system::to_path(folder), each, ignored); });
+}
+
 error trust_system_store(X509_STORE& store) {
   std::vector<owned_certificate> certificates;
   for (const std::string& bytes : system::trust_store_certificates()) {
@@ -102,9 +111,9 @@ error trust_system(SSL_CTX& context) {
         .about_file();
   }
   // OpenSSL reads the files in this folder when it needs them.
-  if (has_hashed_files(folder) || named_folder) {
-    found = SSL_CTX_load_verify_locations(&context, nullptr, folder.c_str()) == 1 || found;
-  }
+  const bool has_folder = (named_folder || has_hashed_files(folder)) &&
+                          SSL_CTX_load_verify_locations(&context, nullptr, folder.c_str()) == 1;
+  found = found || (has_folder && (named_folder || !misses_system_bundle(file, folder)));
   // The paths built into OpenSSL come from the system on which it was built. If they have no certificates here, try the
   // usual locations of other systems.
   std::string looked_at = file + ", " + folder;
@@ -113,6 +122,7 @@ error trust_system(SSL_CTX& context) {
     found = add_system_bundle(store, bundle);
     looked_at += std::string(", ") + bundle;
   }
+  found = found || has_folder;
   for (const char* const each : system::trusted_directories()) {
     if (found) break;
     found = has_hashed_files(each) && SSL_CTX_load_verify_locations(&context, nullptr, each) == 1;
