@@ -29,17 +29,41 @@ def prepare(directory: Path) -> None:
         shutil.copy(HERE / name, directory)
 
 
+def anchors_in(site: Path) -> dict[Path, set[str]]:
+    return {page.resolve(): set(re.findall(r'\b(?:id|name)="([^"]*)"', page.read_text(encoding="utf-8"))) for page in site.glob("*.html")}
+
+
+def repair_links(site: Path) -> None:
+    """Doxygen makes a link of a setting's value such as file:PATH. Its menu looks for a function on the page of its header, although
+    it is on that of its namespace."""
+    for page in site.glob("*.html"):
+        text, count = re.subn(r'<a href="file:[^"]*">(.*?)</a>', r"\1", page.read_text(encoding="utf-8"))
+        if count:
+            page.write_text(text, encoding="utf-8")
+    places = {anchor: page.name for page, anchors in anchors_in(site).items() if page.name.startswith("namespace") for anchor in anchors}
+    for menu in site.glob("*_8hpp.js"):
+        text = re.sub(r"(\w+_8hpp\.html)#(\w+)", lambda link: f"{places.get(link[2], link[1])}#{link[2]}", menu.read_text(encoding="utf-8"))
+        menu.write_text(text, encoding="utf-8")
+
+
+def links_in(file: Path) -> set[str]:
+    text = file.read_text(encoding="utf-8")
+    if file.suffix == ".html":
+        return set(re.findall(r'<\w[^<>]* (?:href|src)="([^"]+)"', text))
+    # An entry of a menu is a list that begins with its title and its link.
+    return set(re.findall(r'\[ "(?:[^"\\]|\\.)*", "([^"]+)"', text))
+
+
 def broken_links(site: Path) -> Iterator[str]:
-    texts = {page.resolve(): page.read_text(encoding="utf-8") for page in sorted(site.glob("*.html"))}
-    anchors = {page: set(re.findall(r'\b(?:id|name)="([^"]*)"', text)) for page, text in texts.items()}
-    for page, text in texts.items():
-        for link in sorted(set(re.findall(r'<\w[^<>]* (?:href|src)="([^"]+)"', text))):
-            if re.match(r"\w+:", link):
+    anchors = anchors_in(site)
+    for file in sorted([*anchors, *site.resolve().glob("*.js")]):
+        for link in sorted(links_in(file)):
+            if re.match(r"(?!file:)\w+:", link):
                 continue
             path, _, anchor = html.unescape(link).partition("#")
-            target = page.parent / path if path else page
+            target = file.parent / path if path else file
             if not target.is_file() or (anchor and anchor not in anchors.get(target, ())):
-                yield f"{page.name}: broken link to {link}"
+                yield f"{file.name}: broken link to {link}"
 
 
 def main() -> int:
@@ -58,6 +82,7 @@ def main() -> int:
     variables = {"KAFKA_VERSION": version, "KAFKA_THEME": str(THEME) if THEME.is_file() else ""}
     if subprocess.run(["doxygen", HERE / "Doxyfile"], cwd=directory, env=os.environ | variables).returncode != 0:
         return 1
+    repair_links(directory / "html")
     if broken := list(broken_links(directory / "html")):
         sys.exit("\n".join(broken))
     print(f"reference: {directory / 'html/index.html'}", file=sys.stderr)

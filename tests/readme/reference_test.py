@@ -75,6 +75,12 @@ class LinkCheck(unittest.TestCase):
             (site / "b.html").write_text('<a id="here"></a>')
             self.assertEqual(list(generate.broken_links(site)), ["a.html: broken link to b.html#gone", "a.html: broken link to c.html"])
 
+    def test_links_to_local_files_and_those_of_the_menu_are_checked(self):
+        site = pathlib.Path(self.enterContext(tempfile.TemporaryDirectory()))
+        (site / "a.html").write_text('<a id="here" href="file:PATH"></a><a href="https://example.org"></a>')
+        (site / "menu.js").write_text('[ [ "Here", "a.html#here", null ], [ "Gone", "a.html#gone", null ] ]')
+        self.assertEqual(list(generate.broken_links(site)), ["a.html: broken link to file:PATH", "menu.js: broken link to a.html#gone"])
+
 
 class HeaderComments(unittest.TestCase):
     def test_a_comment_is_repeated_for_an_overload_but_not_for_another_member(self):
