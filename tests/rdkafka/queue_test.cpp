@@ -5,6 +5,8 @@
 
 #include <array>
 #include <atomic>
+#include <chrono>
+#include <cstdint>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -144,6 +146,27 @@ TEST_CASE("a partition whose queue is not polled does not block the others") {
     const owned<rd_kafka_message_t> message(rd_kafka_consume_queue(own.get(), 30'000));
     REQUIRE((message && message->offset == offset));
   }
+}
+
+TEST_CASE("a response with partitions of several queues wakes the thread that waits in each queue") {
+  const cluster brokers(3);
+  for (const std::int32_t partition : {0, 1, 2}) brokers.fill(1, partition);
+  const auto client = quiet_consumer(brokers);
+  const auto late = std::chrono::steady_clock::now() + std::chrono::seconds(20);
+  std::atomic<int> woken = 0;
+  std::vector<std::jthread> readers;
+  for (const std::int32_t partition : {0, 1, 2}) {
+    owned<rd_kafka_queue_t> own(rd_kafka_queue_get_partition(client.get(), "t", partition));
+    rd_kafka_queue_forward(own.get(), nullptr);
+    readers.emplace_back([&, own = std::move(own)] {
+      // A reader that is not woken also gets the message, but only at its timeout.
+      const owned<rd_kafka_message_t> message(rd_kafka_consume_queue(own.get(), 30'000));
+      if (message && std::chrono::steady_clock::now() < late) ++woken;
+    });
+  }
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}, {2, 0}}).get()) == 0);
+  readers.clear();
+  CHECK(woken == 3);
 }
 
 TEST_CASE("yielding a queue ends a poll, and makes a batch call return the messages collected so far") {

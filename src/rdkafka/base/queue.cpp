@@ -100,7 +100,17 @@ void queue::clear_refill() {
   filled_.notify_all();
 }
 
-void queue::push(op_ptr what) {
+void queue::deferred_wakeup::add(queue& filled) {
+  if (pending_.get() == &filled) return;
+  wake();
+  pending_ = filled.shared_from_this();
+}
+
+void queue::deferred_wakeup::wake() noexcept {
+  if (pending_) pending_->filled_.notify_all();
+}
+
+void queue::push(op_ptr what, deferred_wakeup* later) {
   target at(*this);
   if (at->is_closed_) return;
   std::deque<op_ptr>& all = at->ops_;
@@ -114,7 +124,8 @@ void queue::push(op_ptr what) {
   const std::shared_ptr<listener> call = was_empty ? at->listener_ : nullptr;
   const bool wakes = at->waiting_ > 1 || (at->waiting_ == 1 && (at->messages_ >= at->wanted_ || at->others_ > 0));
   at.lock.unlock();
-  if (wakes) at->filled_.notify_all();
+  if (wakes && later) later->add(*at.at);
+  if (wakes && !later) at->filled_.notify_all();
   if (call) outside_locks([call] { call->notify(); });
 }
 

@@ -83,7 +83,25 @@ class queue : public std::enable_shared_from_this<queue> {
  public:
   explicit queue(rd_kafka_t* client) noexcept : client_(client) {}
 
-  void push(op_ptr what);
+  /// Merges the wakeups of consecutive pushes to one queue. Otherwise a reader may take the first element and fall
+  /// asleep again before the next arrives. Readers are woken by the destructor, or when another queue needs a wakeup.
+  class deferred_wakeup {
+   public:
+    deferred_wakeup() = default;
+    deferred_wakeup(const deferred_wakeup&) = delete;
+    deferred_wakeup& operator=(const deferred_wakeup&) = delete;
+    ~deferred_wakeup() { wake(); }
+
+   private:
+    friend class queue;
+    void add(queue& filled);
+    void wake() noexcept;
+
+    std::shared_ptr<queue> pending_;
+  };
+
+  /// With `later`, waking the waiting threads is left to that object. The signals of signal_with() do not wait for it.
+  void push(op_ptr what, deferred_wakeup* later = nullptr);
   /// What was taken, but not served to its end, comes first again.
   void put_back(op_ptr what);
   /// Waits until `max` messages are there, and takes them all at once; fewer when the time is over, or after

@@ -299,8 +299,8 @@ void assignment::drop_withdrawn_tickets(const partitions& which) {
   context_.messages->drop_outdated();
 }
 
-void assignment::offer_messages(consumed_partition& of) {
-  if (op_ptr ticket = is_open(of) ? of.buffer->new_ticket() : nullptr) queue_for(of).push(std::move(ticket));
+void assignment::offer_messages(consumed_partition& of, queue::deferred_wakeup* later) {
+  if (op_ptr ticket = is_open(of) ? of.buffer->new_ticket() : nullptr) queue_for(of).push(std::move(ticket), later);
 }
 
 void assignment::report(consumed_partition& of, rd_kafka_resp_err_t code, const std::string& text) {

@@ -154,7 +154,7 @@ class assignment {
   [[nodiscard]] std::vector<queue_ptr> queues();
 
   /// Lets the application take what is new in the buffer, unless the partition is paused.
-  void offer_messages(consumed_partition& of);
+  void offer_messages(consumed_partition& of, queue::deferred_wakeup* later = nullptr);
   void report(consumed_partition& of, rd_kafka_resp_err_t code, const std::string& text);
   /// Tells the engine which partitions have to wait, for a pause or for room in their queue. False: no queue has room.
   [[nodiscard]] bool update_flows();

@@ -51,6 +51,7 @@ void feeder::feed() {
 }
 
 void feeder::add(std::vector<client::record_chunk>& batches) {
+  queue::deferred_wakeup after_all;
   for (auto batch = batches.begin(); batch != batches.end();) {
     consumed_partition& of = partitions_.named({*batch->topic, batch->partition});
     const std::string* const topic = batch->topic.get();
@@ -61,7 +62,7 @@ void feeder::add(std::vector<client::record_chunk>& batches) {
       if (counts_bytes_) of.fetched.bytes += payload_bytes_of(*batch);
       of.buffer->add(std::move(*batch), *of.topic, of.fetched.broker);
     }
-    partitions_.offer_messages(of);
+    partitions_.offer_messages(of, &after_all);
   }
 }
 
