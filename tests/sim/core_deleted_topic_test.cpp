@@ -113,5 +113,65 @@ TEST_CASE("a record for a topic that brokers do not create fails in time, after 
   CHECK(self.requests(api_key::metadata) <= 2 * static_cast<std::size_t>(seconds.count()) + 10);
 }
 
+/// Makes the brokers deny requests that may create "t", and with `denies_all` every request for its metadata.
+void deny_metadata(old_producer& self, bool denies_all, int& denials) {
+  self.cluster.control(api_key::metadata, [denies_all, &denials](fake::call& one) -> fake::verdict {
+    if (!denies_all && !one.as<protocol::metadata_request>()->allow_auto_topic_creation) return {};
+    ++denials;
+    return fake::verdict::edited<protocol::metadata_response>([](auto& response) {
+      for (auto& topic : response.topics) {
+        if (topic.name == "t") topic.error_code = static_cast<std::int16_t>(broker_errc::topic_authorization_failed);
+      }
+    });
+  });
+}
+
+TEST_CASE("a record waits for its deleted topic if the producer may write to it, but not create it") {
+  int denials = 0;
+  old_producer self({}, without_auto_creation(), GENERATE(rule_set::native, rule_set::librdkafka));
+  deny_metadata(self, false, denials);
+  for (int deletions = 1; deletions <= 2; ++deletions) {
+    self.delete_topic("t");
+    const std::size_t before = self.completed().size();
+    self.send("t", "after");
+    self.client.run_for(10s);
+    self.create_topic("t");
+    REQUIRE(self.run_until_completed(before + 1, 1min));
+    CHECK_FALSE(self.done.back().failure);
+    CHECK(denials == deletions);
+  }
+}
+
+TEST_CASE("a record for a deleted topic fails soon if the producer loses all access to that topic") {
+  int denials = 0;
+  old_producer self({}, without_auto_creation());
+  self.delete_topic("t");
+  const std::size_t before = self.completed().size();
+  self.send("t", "after");
+  self.client.run_for(5s);
+  deny_metadata(self, true, denials);
+  REQUIRE(self.run_until_completed(before + 1, 5s));
+  CHECK(self.done.back().failure == broker_errc::topic_authorization_failed);
+}
+
+TEST_CASE("records that wait for a deleted topic do not delay the first records of other topics") {
+  old_producer self({}, without_auto_creation());
+  constexpr std::int32_t partitions = 6;  // each retry causes a Metadata request
+  self.create_topic("wide", partitions);
+  REQUIRE_FALSE(self.write("wide", "first"));
+  self.client.run_for(130s);
+  self.delete_topic("wide");
+  for (std::int32_t partition = 0; partition < partitions; ++partition) self.send("wide", "after", partition);
+  self.client.run_for(5s);
+  for (int number = 0; number < 30; ++number) {
+    const std::string name = "new" + std::to_string(number);
+    self.create_topic(name);
+    const steady_time start = self.client.now().steady;
+    REQUIRE_FALSE(self.write(name, "first"));
+    CHECK(self.client.now().steady - start < 250ms);
+    self.client.run_for(370ms);
+  }
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -67,7 +67,9 @@ void metadata::want_created(std::string_view topic, steady_time until, steady_ti
   if (!allow_auto_create_ || known == view_.topics.end() || known->second.missing_since == never) return;
   interest& asked = interests_.at(known->first);
   const steady_time allowed_until = std::max(asked.wanted_until, asked.creates_until);
-  if (allowed_until > now) return;
+  if (allowed_until > now || asked.creates_until == none) return;
+  // The pacer would hold back an earlier repetition, and all other Metadata requests would have to wait for it.
+  if (now - asked.creates_until < config_.retry_backoff_max) return;
   // A broker also reports a topic as missing while it creates it. The records must not fail then only because a
   // periodic refresh noticed the deletion long ago.
   if (allowed_until < known->second.missing_since) known->second.missing_since = now;
@@ -372,6 +374,13 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
   topic_view& known = view_.topics[*topic.name];
   known.name = *topic.name;
   add_change(known.name);
+  // A user who may write to the topic but not create it gets this error, and the records must wait for somebody else to
+  // create the topic. If the user has no access at all, the next response has the error again.
+  if (static_cast<broker_errc>(topic.error_code) == broker_errc::topic_authorization_failed &&
+      asked->second.creates_until > asked_at_ && asked->second.wanted_until <= asked_at_) {
+    topic.error_code = static_cast<std::int16_t>(broker_errc::unknown_topic_or_partition);
+    asked->second.creates_until = none;
+  }
   on_response(asked->second, now);
   // Kafka has no topic without partitions. If a server reports one, those who wait for it must ask again.
   if (topic.error_code == 0 && topic.partitions.empty())
@@ -405,6 +414,7 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
     asked->second.replicas.clear();
   }
   if (has_disputes()) disputes_.end({known.name, whole_topic});
+  asked->second.creates_until = std::max(asked->second.creates_until, steady_time{});  // forgets a denied creation
   known.failure = {};
   known.is_of_former_cluster = false;
   known.id = topic.topic_id;
