@@ -32,7 +32,6 @@ dialer::step dialer::resolved(const resolution& found, steady_time now) {
                                               found.problem.empty() ? "the host name has no address" : found.problem});
   }
   std::vector<std::string>& addresses = list_->addresses = found.addresses;
-  std::erase_if(memory_.failed, [&](const std::string& one) { return std::ranges::count(addresses, one) == 0; });
   const auto last = std::find(addresses.begin(), addresses.end(), memory_.address);
   if (last != addresses.end()) std::rotate(addresses.begin(), memory_.worked ? last : last + 1, addresses.end());
   return next_address(now);
@@ -59,6 +58,7 @@ dialer::step dialer::next_address(steady_time now) {
 dialer::step dialer::again(steady_time now) {
   memory_.address = list_->addresses[*at_];
   memory_.worked = false;
+  if (has_other_address()) memory_.tried.insert(memory_.address);
   deadline_ = now + connect_timeout();
   return memory_.address;
 }
@@ -86,12 +86,11 @@ void dialer::note_problem(std::string_view why) {
   const std::string& address = list_->addresses[*at_];
   const bool is_named = options_.peer.starts_with(address + ':') || options_.peer.starts_with('[' + address + "]:");
   list_->problems[*at_].assign(is_named ? "" : address + ": ").append(why);
-  memory_.failed.insert(address);
 }
 
 bool dialer::has_other_address() const {
-  return std::ranges::any_of(list_->addresses,
-                             [this](const std::string& one) { return !memory_.failed.contains(one); });
+  // The sizes are compared, because a name server may return other addresses of a large pool each time.
+  return memory_.tried.size() < list_->addresses.size();
 }
 
 dialer::step dialer::connect_failed(std::string_view why, steady_time now) {

@@ -28,8 +28,8 @@ struct dial_memory {
   unsigned failures = 0;
   /// An overlapping attempt was the first to be accepted, and then failed.
   bool was_misled = false;
-  /// The addresses of the latest lookup at which a connect or a handshake has ever failed.
-  std::set<std::string> failed;
+  /// The addresses to which a connect has ever begun, but no more of them than one lookup has returned.
+  std::set<std::string> tried;
 };
 
 struct dial_options {
@@ -78,7 +78,7 @@ class dialer {
 
   /// Whether the name could not be looked up for a reason that may pass by itself.
   [[nodiscard]] bool is_passing() const noexcept { return is_passing_; }
-  /// Whether the name has an address that has not failed yet, in this attempt or an earlier one.
+  /// Whether this attempt and the earlier ones have tried fewer addresses than the latest lookup has returned.
   [[nodiscard]] bool has_other_address() const;
 
   /// The next step, if the current one timed out.

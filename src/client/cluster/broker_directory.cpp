@@ -547,7 +547,11 @@ std::optional<broker_directory::broker_lane> broker_directory::closed(connection
   if (open.unused_until != never && !is_refused) return where;
   const backoff pause{config_.reconnect_backoff, config_.reconnect_backoff_max};
   const bool is_quick = rebootstraps_quickly_ && where->node_id < 0 && !is_refused && has_lost_cluster();
-  entry.retry_at = now + pause.wait(is_quick ? std::min(entry.failures, quick_doublings_max) : entry.failures, random_);
+  // Before a client that fails fast gives up, it tries each address of the name, and the pauses would add up.
+  const bool skips_address = refused == refusal::passing && open.reached != stage::connecting &&
+                             config_.bootstrap_connect_timeout.count() > 0 && !bootstrap_timeout_.is_made();
+  const unsigned doublings = is_quick ? std::min(entry.failures, quick_doublings_max) : entry.failures;
+  entry.retry_at = now + pause.wait(skips_address ? 0 : doublings, random_);
   const error own = error_parts::without_subject(why);  // what reports it names the broker
   entry.last_failure = own;
   if (auto line = outages_.failed(entry.address, entry.name, own, now)) out.log.push_back(std::move(*line));

@@ -114,7 +114,7 @@ TEST_CASE("the address that worked comes first next time, behind the one that di
   CHECK(address(moved.resolved({{"10.9.9.9"}, {}}, start)) == "10.9.9.9");
 }
 
-TEST_CASE("a name has another address until each has failed, in any attempt and in any order of the lookups") {
+TEST_CASE("a name has another address until each was tried, in any attempt and in any order of the lookups") {
   net::dial_memory memory;
   const auto fails_handshake = [&](const net::resolution& found) {
     dialer dial(options, memory);
@@ -128,7 +128,28 @@ TEST_CASE("a name has another address until each has failed, in any attempt and 
   CHECK(fails_handshake({{"b", "a", "refusing", "c"}, {}}).has_other_address());
   CHECK_FALSE(fails_handshake({{"a", "c", "refusing", "b"}, {}}).has_other_address());
   CHECK_FALSE(fails_handshake({{"moved"}, {}}).has_other_address());
-  CHECK(memory.failed.size() == 1);
+}
+
+TEST_CASE("a name runs out of other addresses even if its lookups keep returning new ones") {
+  net::dial_memory memory;
+  for (int attempt = 1; attempt <= 3; ++attempt) {
+    dialer dial(options, memory);
+    (void)dial.resolved({{"a" + std::to_string(attempt), "b" + std::to_string(attempt)}, {}}, start);
+    dial.connected();
+    dial.disappointed();
+    CHECK(dial.has_other_address() == (attempt == 1));
+  }
+}
+
+TEST_CASE("an address whose connect was overtaken does not count as another address") {
+  net::dial_memory memory;
+  dialer hanging(options, memory);
+  (void)hanging.resolved({{"a", "b"}, {}}, start);
+  dialer overtaking = hanging.overlap(start + 400ms).value();
+  REQUIRE(address(overtaking.next_address(start + 400ms)) == "b");
+  overtaking.connected();
+  overtaking.disappointed();
+  CHECK_FALSE(overtaking.has_other_address());
 }
 
 TEST_CASE("attempts overlap while no address responds, and fail together as one") {

@@ -165,6 +165,23 @@ TEST_CASE("a full accept queue lengthens a handshake, except before the first co
   CHECK(self.out.postpone.size() == 1);
 }
 
+TEST_CASE("only a client that fails fast tries the further addresses of a name without a growing pause") {
+  connection_config config;
+  const bool fails_fast = GENERATE(false, true);
+  const bool has_accepted = GENERATE(false, true);
+  if (fails_fast) config.bootstrap_connect_timeout = 1s;
+  overlapping_servers self(config);
+  for (int address = 0; address < 8; ++address) {
+    (void)self.brokers.acquire(-1, lane::control, self.now += 2s, self.out);
+    const connection_id attempt = self.out.open.back().connection;
+    if (has_accepted) self.brokers.on_accepted(attempt, {}, self.now, self.out);
+    self.brokers.closed(attempt, client_errc::connection_lost, self.now, self.out, refusal::passing);
+  }
+  self.out = {};
+  (void)self.brokers.acquire(-1, lane::control, self.now + 200ms, self.out);
+  CHECK(self.out.open.empty() != (fails_fast && has_accepted));
+}
+
 TEST_CASE_METHOD(overlapping_servers, "a failed connect does not lengthen the next handshake") {
   const bool was_delayed = GENERATE(false, true);
   begin();
