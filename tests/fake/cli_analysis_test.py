@@ -154,6 +154,12 @@ class Analysis(CliTest):
         self.assertIn('The key "b" has 88.0% of the records of partition 1.', text)
         self.assertNotIn(b"The key", self.out("topics", "analyze", name, "-o", "10"), "offsets say nothing about the load")
 
+    def test_equal_keys_that_overload_their_partitions_do_not_displace_a_key_that_stands_out(self):
+        name = self.topic(12)
+        keys = [("a", 0, 1), ("b", 1, 1), ("c", 2, 1)] * 200 + [("blob", 3, 1000)] * 180
+        self.fill(name, ({"key": key, "partition": partition, "value": "v" * size} for key, partition, size in keys))
+        self.assertIn('The key "blob" has 100.0% of the bytes of partition 3.', self.out("topics", "analyze", name).decode())
+
     def test_an_empty_topic_has_a_report_a_missing_one_fails_and_no_group_is_used(self):
         name = self.topic()
         report = self.report(name)

@@ -20,8 +20,11 @@ class topic_judge {
     if (tally_.records == 0) return std::move(found_);
     compares_partitions_ = of_.is_complete && scope_.partitions.size() > 1 && can_compare_partitions();
     if (compares_partitions_) judge_partitions();
-    judge_keys(of_.by_records, &counts::records, &counts::keyed_records, tally_.records, "records");
-    judge_keys(of_.by_bytes, &counts::bytes, &counts::keyed_bytes, tally_.bytes, "bytes");
+    // Only a few keys are named, so those that stand out come first.
+    for (const bool must_stand_out : {true, false}) {
+      judge_keys(of_.by_records, &counts::records, &counts::keyed_records, tally_.records, "records", must_stand_out);
+      judge_keys(of_.by_bytes, &counts::bytes, &counts::keyed_bytes, tally_.bytes, "bytes", must_stand_out);
+    }
     judge_partitioner();
     judge_batches();
     if (scope_.is_compacted == true) {
@@ -94,13 +97,14 @@ class topic_judge {
     return topic.keys == 1 || is_above(topic) || is_above(of_.counts_of(key.partition));
   }
 
-  void judge_keys(const hot_keys::ranking& ranking, measure by, measure keyed, std::uint64_t total, const char* unit) {
+  void judge_keys(const hot_keys::ranking& ranking, measure by, measure keyed, std::uint64_t total, const char* unit,
+                  bool must_stand_out) {
     constexpr std::size_t named_max = 3;
     for (const hot_keys::entry& key : ranking.keys) {
       const counts& in = of_.counts_of(key.partition);
       if (in.records < judged_min || 5 * key.at_least < in.*by) continue;
       const bool causes_overload = is_overloaded(in, by, total) && 3 * key.at_least >= 2 * (in.*by);
-      if (!causes_overload && !stands_out(key, keyed)) continue;
+      if (!(must_stand_out ? stands_out(key, keyed) : causes_overload)) continue;
       if (named_.size() == named_max || std::count(named_.begin(), named_.end(), key.hash) > 0) continue;
       named_.push_back(key.hash);
       add("hot_key", "The key " + hot_key_text(key) + (key.at_least == key.at_most ? " has " : " has at least ") +
