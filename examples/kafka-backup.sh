@@ -4,4 +4,5 @@
 [[ $1 && $1 != -* ]] || { echo "usage: kafka-backup.sh DIRECTORY [TOPIC...] [options of kafka-cli, such as -c PROFILE]" >&2; exit 2; }
 program=$(dirname "$(readlink -f "$0")")/kafka-cli
 [[ -x $program && $(kafka-cli backup --help 2>/dev/null </dev/null) != *"kafka-cli backup"* ]] || program=kafka-cli
-exec "$program" backup "$@"
+[[ $(type -t "$program") == function ]] || exec "$program" backup "$@"
+"$program" backup "$@"

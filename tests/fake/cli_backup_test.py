@@ -162,6 +162,25 @@ class Backups(BackupTest):
         self.script("restore")
         self.assertEqual(self.out("consume", "t", "-e", "--json"), line)
 
+    def test_a_backup_with_many_long_records_is_restored(self):
+        lines = (b"x" * 20_000 + b"\n") * 100
+        self.save(lines)
+        self.script("restore")
+        self.assertEqual(self.out("consume", "t", "-e"), lines)
+
+    def test_blanks_in_the_counts_and_comments_among_the_limits_are_accepted(self):
+        self.save(b"a\n")
+        (self.backup / "counts").write_text(" t\t 1 \n")
+        (self.backup / "t.cfg").write_text("# edited\nretention.ms=-1\n")
+        self.script("restore")
+        self.assertEqual(self.out("consume", "t", "-e"), b"a\n")
+
+    def test_the_scripts_call_a_shell_function_that_is_named_like_the_program(self):
+        for name in ("backup", "restore"):
+            said = subprocess.check_output(["bash", "-c", 'kafka-cli() { echo "$@"; }; export -f kafka-cli; "$0" monday', EXAMPLES / f"kafka-{name}.sh"],
+                                           text=True, timeout=PATIENCE)
+            self.assertEqual(said, f"{name} monday\n")
+
 
 class LiveBackups(BackupTest):
     def start_slow_backup(self, *configs):

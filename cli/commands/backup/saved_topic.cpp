@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/saved_topic.hpp"
 
+#include "base/text.hpp"
 #include "cli/commands/settings/file_reader.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
@@ -15,6 +16,7 @@ namespace {
 /// What to do about damage to a file that all topics need, and to one of a single topic.
 constexpr const char* correct_file = "; correct that file, or use an intact backup";
 constexpr const char* omit_topic = "; use an intact backup, or name the topics that are intact";
+constexpr const char* omit_records = "; use an intact backup, or remove the topic's .gz file to omit its records";
 
 [[noreturn]] void refuse(const std::string& damage, const char* remedy = omit_topic) {
   throw std::runtime_error(damage + "; nothing was changed" + remedy);
@@ -97,8 +99,9 @@ saved_topics read_counts(const std::string& directory, const interrupts& interru
   if (!std::filesystem::exists(path_of_text(directory + "/counts")))
     throw std::runtime_error(directory + " is not a complete backup, because it has no file counts");
   read_lines(directory + "/counts", correct_file, interrupted, [&](std::string_view line) {
-    const std::string name(line.substr(0, line.find(' ')));
-    const auto count = parse_count(line.substr(std::min(name.size() + 1, line.size())));
+    line = trimmed(line, " \t");
+    const std::string name(line.substr(0, line.find_first_of(" \t")));
+    const auto count = parse_count(trimmed_front(line.substr(name.size()), " \t"));
     if (!count || name.find_first_of(path_characters) != std::string::npos || topics.contains(name))
       throw std::runtime_error("expected a new topic and its number of records");
     topics[name] = {.path = directory + '/' + name, .records = *count};
@@ -124,7 +127,7 @@ void select(const backup_options& options, saved_topics& topics, settings::resou
   if (options.pattern && topics.empty()) throw std::runtime_error("no topic of the backup matches " + *options.pattern);
   for (const auto& [name, topic] : topics) {
     if (topic.path.empty() && std::filesystem::exists(path_of_text(options.directory + '/' + name + ".gz")))
-      refuse(options.directory + "/counts lacks the topic " + name);
+      refuse(options.directory + "/counts lacks the topic " + name, omit_records);
   }
   std::erase_if(declared.topics, [&](const auto& each) { return !topics.contains(each.first); });
   if (options.selects_topics()) declared = {std::move(declared.topics), {}, {}, {}};
@@ -139,9 +142,10 @@ void check_files(saved_topics& topics, const interrupts& interrupted) {
     saved_topic& topic = each.second;
     if (topic.path.empty()) continue;
     read_lines(topic.path + ".cfg", omit_topic, interrupted, [&](std::string_view line) {
+      if (line.empty() || line.starts_with('#')) return;
       const std::size_t equals = line.find('=');
-      if (equals == std::string_view::npos && !line.empty()) throw std::runtime_error("expected key=value");
-      if (!line.empty()) topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
+      if (equals == std::string_view::npos) throw std::runtime_error("expected key=value");
+      topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
     });
     const work_done before = done;
     const std::uint64_t size = read_lines(topic.path + ".gz", omit_topic, interrupted, [&](std::string_view line) {

@@ -44,7 +44,9 @@ struct json_record_reader::state {
     record.value_schema.clear();
     decoded.clear();
     std::destroy_at(&object);
-    memory.release();
+    // release() would keep the size of the next block, which doubles with each line that exceeds `first_memory`.
+    std::destroy_at(&memory);
+    std::construct_at(&memory, first_memory.data(), first_memory.size());
     std::construct_at(&object, json::storage_ptr(&memory));
     boost::system::error_code failure;
     json::value parsed = json::parse(text, failure, &memory);
