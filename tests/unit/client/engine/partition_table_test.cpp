@@ -311,7 +311,7 @@ TEST_CASE_METHOD(table_of_member, "records are repeated only after the latest co
   const partition_table::positions earlier{{first, {8}}};
   const auto before = table.on_commit_requested(earlier);
   table.on_commit_requested({{first, {9, 0, metadata}}});
-  GENERATE(false, true) ? table.on_committed(earlier) : table.on_commit_cancelled(earlier, before);
+  GENERATE(false, true) ? (void)table.on_committed(earlier) : table.on_commit_cancelled(earlier, before);
   table.seek(first, position::at(0), nullptr);
   table.end_removal(first);  // of an earlier assignment
   partition_table::positions removals;
