@@ -56,7 +56,8 @@ function(kafka_link_statically target)
   if(KAFKA_SELF_CONTAINED)
     target_link_libraries(${target} PRIVATE asio_kafka_own_libraries)
     # librdkafka's callbacks may throw through OpenSSL, so its tables for unwinding stay.
-    target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections,--as-needed,-z,defs,-z,relro,-z,now -s)
+    target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections,--as-needed,-z,defs,-z,relro,-z,now
+      $<$<NOT:$<BOOL:${KAFKA_HARDENED}>>:-s>)  # a release keeps the symbols until it is installed
     return()
   endif()
   if(APPLE)

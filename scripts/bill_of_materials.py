@@ -1,42 +1,74 @@
 # SPDX-License-Identifier: Apache-2.0
-"""What the binaries of a release contain, as CycloneDX 1.5. The shared libraries that a Debian package needs are in its own Depends."""
+"""The libraries that the binaries of a release contain or load, as CycloneDX 1.5."""
 import json
 import platform
 import re
 import subprocess
 from pathlib import Path
-from typing import Any
+from typing import Any, NamedTuple
 from urllib.parse import quote
 
 Component = dict[str, Any]
 
-# For each licence file that scripts/portable writes: the licence, and the package from which the part comes.
+
+class Part(NamedTuple):
+    licence: str
+    cpe: str  # the vendor and product in the National Vulnerability Database, if it has the library
+    shared: str  # a pattern for the names of its shared libraries
+
+
+class Package(NamedTuple):
+    path: Path
+    sha256: str
+    needed: set[str]  # the shared libraries that its binaries load
+
+
 PARTS = {
-    "boost": ("BSL-1.0", "conda", "libboost-headers"),
-    "cli11": ("BSD-3-Clause", "conda", "cli11"),
-    "libdeflate": ("MIT", "deb", "libdeflate-dev"),
-    "libstdc++": ("GPL-3.0-only WITH GCC-exception-3.1", "conda", "libstdcxx-devel_linux-64"),
-    "lz4": ("BSD-2-Clause", "conda", "lz4-c-static"),
-    "openssl": ("Apache-2.0", "conda", "libopenssl-static"),
-    "protobuf": ("BSD-3-Clause", "deb", "libprotobuf-dev"),
-    "snappy": ("BSD-3-Clause", "deb", "libsnappy-dev"),
-    "yaml-cpp": ("MIT", "conda", "yaml-cpp-static"),
-    "zlib": ("Zlib", "conda", "zlib"),
-    "zstd": ("BSD-3-Clause", "conda", "zstd-static"),
+    "boost": Part("BSL-1.0", "boost:boost", ""),
+    "cli11": Part("BSD-3-Clause", "", ""),
+    "glibc": Part("LGPL-2.1-or-later", "gnu:glibc", "lib(c|dl|m|pthread|rt)|ld-linux-x86-64"),
+    "libdeflate": Part("MIT", "", "libdeflate"),
+    "libgcc": Part("GPL-3.0-only WITH GCC-exception-3.1", "gnu:gcc", "libgcc_s"),
+    "libstdc++": Part("GPL-3.0-only WITH GCC-exception-3.1", "gnu:gcc", r"libstdc\+\+"),
+    "lz4": Part("BSD-2-Clause", "lz4_project:lz4", "liblz4"),
+    "openssl": Part("Apache-2.0", "openssl:openssl", "libcrypto|libssl"),
+    "protobuf": Part("BSD-3-Clause", "google:protobuf", "libprotobuf"),
+    "snappy": Part("BSD-3-Clause", "google:snappy", "libsnappy"),
+    "yaml-cpp": Part("MIT", "yaml-cpp_project:yaml-cpp", "libyaml-cpp"),
+    "zlib": Part("Zlib", "zlib:zlib", "libz"),
+    "zstd": Part("BSD-3-Clause", "facebook:zstandard", "libzstd"),
 }
+# For each licence file that scripts/portable writes, except OpenSSL's: the package from which the part comes.
+FROM_CONDA = {"boost": "libboost-headers", "cli11": "cli11", "libstdc++": "libstdcxx-devel_linux-64", "lz4": "lz4-c-static",
+              "yaml-cpp": "yaml-cpp-static", "zlib": "zlib", "zstd": "zstd-static"}
+FROM_DEBIAN = {"libdeflate": "libdeflate-dev", "protobuf": "libprotobuf-dev", "snappy": "libsnappy-dev"}
 
 
 def dpkg_query(*words: str) -> str:
     return subprocess.run(["dpkg-query", *words], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
-def library(part: str, version: str, purl: str) -> Component:
-    return {"type": "library", "bom-ref": purl, "name": part, "version": version, "purl": purl, "licenses": [{"expression": PARTS[part][0]}]}
+def library(part: str, version: str, purl: str, linkage: str = "static") -> Component:
+    """Without a version, it is whichever the host has."""
+    component: Component = {"type": "library", "bom-ref": purl, "name": part, "purl": purl, "licenses": [{"expression": PARTS[part].licence}],
+                            "properties": [{"name": "asio-kafka:linkage", "value": linkage}]}
+    if version:
+        component["version"] = version
+    if PARTS[part].cpe:
+        # The database knows the makers' versions, without Debian's epoch and suffixes.
+        upstream = re.findall(r"^(?:\d+:)?(\d+(?:\.\d+)*)", version)[0] if version else "*"
+        component["cpe"] = f"cpe:2.3:a:{PARTS[part].cpe}:{upstream}:*:*:*:*:*:*:*"
+    return component
 
 
-def from_debian(part: str, package: str) -> Component:
+def from_debian(part: str, package: str, linkage: str = "static") -> Component:
     version = dpkg_query("--show", "--showformat=${Version}\n", package).split()[0]
-    return library(part, version, f"pkg:deb/{platform.freedesktop_os_release()['ID']}/{package}@{quote(version)}")
+    return library(part, version, f"pkg:deb/{platform.freedesktop_os_release()['ID']}/{quote(package)}@{quote(version)}", linkage)
+
+
+def owner(path: str) -> str:
+    """The installed Debian package that has this file."""
+    return dpkg_query("--search", path).partition(":")[0]
 
 
 def from_conda(part: str, package: str, portable: Path) -> Component:
@@ -45,40 +77,56 @@ def from_conda(part: str, package: str, portable: Path) -> Component:
     return library(part, record["version"], f"pkg:conda/{package}@{record['version']}?build={record['build']}&channel=conda-forge")
 
 
-def portable_parts(portable: Path) -> list[Component]:
-    """Those of the self-contained archive, which the wheel has too."""
-    parts = []
-    for part in sorted({path.stem for path in portable.glob("asio-kafka/share/doc/asio-kafka/licences/*")} - {"asio-kafka"}):
-        _, source, package = PARTS[part]
-        parts.append(from_conda(part, package, portable) if source == "conda" else from_debian(part, package))
+def loaded_parts(package: Package) -> dict[str, str]:
+    """Each part that it loads, with one of its shared libraries. Raises LookupError for an unknown one."""
+    parts = {}
+    for name in sorted(package.needed):
+        found = [part for part in PARTS if re.fullmatch(PARTS[part].shared, name.partition(".so")[0])]
+        if found:
+            parts[found[0]] = name
+        elif not name.startswith("libasio_kafka"):
+            raise LookupError(f"{package.path.name} loads {name}, which has no row in scripts/bill_of_materials.py")
     return parts
 
 
-def debian_parts(package: Path, build: Path) -> list[Component]:
-    """Libraries of headers, and the static yaml-cpp. CMake's cache says which ones were used."""
+def portable_parts(package: Package, portable: Path, openssl: dict[str, str]) -> list[Component]:
+    """Those of the self-contained archive, which the wheel has too."""
+    parts = []
+    for part in sorted({path.stem for path in portable.glob("asio-kafka/share/doc/asio-kafka/licences/*")} - {"asio-kafka"}):
+        if part == "openssl":
+            parts.append(library(part, openssl["version"], f"pkg:generic/openssl@{openssl['version']}?checksum=sha256:{openssl['sha256']}"))
+        elif part in FROM_DEBIAN:
+            parts.append(from_debian(part, FROM_DEBIAN[part]))
+        else:
+            parts.append(from_conda(part, FROM_CONDA[part], portable))
+    return parts + [library(part, "", f"pkg:generic/{part}", "dynamic") for part in loaded_parts(package)]
+
+
+def debian_parts(package: Package, build: Path) -> list[Component]:
+    """CMake's cache says which libraries of headers were used, and whether yaml-cpp is static. Shared libraries have the versions of
+    the build machine."""
     cache = dict(re.findall(r"(?m)^([\w-]+):\w+=(.*)", (build / "CMakeCache.txt").read_text(encoding="utf-8")))
     places = {"boost": f"{cache['Boost_INCLUDE_DIR']}/boost/version.hpp"}
-    if package.name.startswith("asio-kafka-tools_"):
+    if package.path.name.startswith("asio-kafka-tools_"):
         places["cli11"] = cache["CLI11_DIR"]
         if cache.get("KAFKA_YAML_ARCHIVE_LINKS"):
             places["yaml-cpp"] = cache["yaml-cpp_DIR"]
-    return [from_debian(part, dpkg_query("--search", path).partition(":")[0]) for part, path in places.items()]
+    return [*(from_debian(part, owner(path)) for part, path in places.items()),
+            *(from_debian(part, owner(f"*/lib/{platform.machine()}-linux-gnu/{name}"), "dynamic") for part, name in loaded_parts(package).items())]
 
 
-def bill_of_materials(version: str, checksums: dict[Path, str], debian_build: Path, portable_build: Path) -> Component:
-    """Of the files in `checksums`, it lists those with binaries. Each depends on the libraries that were compiled or linked into it."""
-    contents = {path: debian_parts(path, debian_build) for path in checksums if path.suffix == ".deb"}
-    contents |= {path: portable_parts(portable_build) for path in checksums if path.suffix == ".whl" or "-portable-" in path.name}
+def bill_of_materials(version: str, timestamp: str, contents: list[tuple[Package, list[Component]]]) -> Component:
+    """Each package depends on its libraries."""
     ours = {"version": version, "licenses": [{"expression": "Apache-2.0"}]}
-    files = [{"type": "file", "bom-ref": path.name, "name": path.name, "hashes": [{"alg": "SHA-256", "content": checksums[path]}]}
-             for path in contents]
-    libraries = {part["bom-ref"]: part for parts in contents.values() for part in parts}
+    files = [{"type": "file", "bom-ref": package.path.name, "name": package.path.name, "hashes": [{"alg": "SHA-256", "content": package.sha256}]}
+             for package, _ in contents]
+    libraries = {part["bom-ref"]: part for _, parts in contents for part in parts}
     return {
         "bomFormat": "CycloneDX",
         "specVersion": "1.5",
         "version": 1,
-        "metadata": {"component": {"type": "library", "bom-ref": "asio-kafka", "name": "asio-kafka", **ours}},
+        "metadata": {"timestamp": timestamp, "component": {"type": "library", "bom-ref": "asio-kafka", "name": "asio-kafka", **ours}},
         "components": [*files, *libraries.values()],
-        "dependencies": [{"ref": "asio-kafka", "dependsOn": [path.name for path in contents]},
-                         *({"ref": path.name, "dependsOn": [part["bom-ref"] for part in parts]} for path, parts in contents.items())],
+        "dependencies": [{"ref": "asio-kafka", "dependsOn": [package.path.name for package, _ in contents]},
+                         *({"ref": package.path.name, "dependsOn": [part["bom-ref"] for part in parts]} for package, parts in contents)],
     }

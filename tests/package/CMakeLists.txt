@@ -11,6 +11,12 @@ add_test(NAME package/a_release_needs_a_clean_commit_and_has_reproducible_source
   COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/release_test.py")
 set_tests_properties(package/a_release_needs_a_clean_commit_and_has_reproducible_sources PROPERTIES LABELS package TIMEOUT 300)
 
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT CMAKE_CROSSCOMPILING)
+  add_test(NAME package/released_binaries_are_hardened_and_have_symbols_and_a_list_of_their_libraries
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/binaries_test.py" "${CMAKE_CXX_COMPILER}")
+  set_tests_properties(package/released_binaries_are_hardened_and_have_symbols_and_a_list_of_their_libraries PROPERTIES LABELS package TIMEOUT 300)
+endif()
+
 if(TARGET kafka-cli AND KAFKA_HAVE_TLS AND KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING)
   add_test(NAME package/the_authorities_of_the_system_are_trusted_and_no_others
     COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/system_trust_test.py" $<TARGET_FILE:kafka-cli>)

@@ -18,6 +18,10 @@ OLD_GLIBC = FOLDER / "tools/x86_64-conda-linux-gnu/sysroot/lib64"
 GLIBC = {"libc.so.6", "libm.so.6", "libdl.so.2", "libpthread.so.0", "librt.so.1", "ld-linux-x86-64.so.2"}
 TOOK_OVER = "asio-kafka as librdkafka"
 CLEAN = {name: value for name, value in os.environ.items() if not name.startswith(("SSL_", "OPENSSL_", "KAFKA_"))}
+sys.dont_write_bytecode = True
+sys.path.insert(0, str(ROOT / "scripts"))
+
+import binaries  # noqa: E402
 
 
 def start(*command, **variables):
@@ -93,9 +97,17 @@ class Files(Case):
         self.build_sender(self.launcher, self.work / "exiting", "-pthread", source=source)
         self.assertIn("exited", output(self.launcher, self.work / "exiting"))
 
-    def test_no_file_names_a_folder_of_the_build(self):
-        files = [file for file in self.package.rglob("*") if file.is_file()]
-        self.assertEqual([file for file in files if bytes(FOLDER) in file.read_bytes()], [])
+    def test_the_files_are_hardened_and_name_no_folder_of_the_build(self):
+        for folder in (FOLDER, ROOT):
+            self.assertEqual(list(binaries.defects(self.package, folder)), [])
+
+    def test_the_files_contain_the_pinned_openssl(self):
+        (pinned,) = re.findall(rb"(?m)^version=(.*)", (ROOT / "scripts/openssl").read_bytes())
+        for file in (self.cli, self.bench, self.library):
+            self.assertTrue(pinned + b"\0" in file.read_bytes(), file.name)
+
+    def test_the_authorities_of_the_system_are_trusted_and_no_others(self):
+        output(sys.executable, ROOT / "tests/package/system_trust_test.py", self.cli)
 
     def test_the_archive_contains_the_manual_page_with_all_levels_of_commands(self):
         page = (self.package / "share/man/man1/kafka-cli.1").read_text(encoding="utf-8")

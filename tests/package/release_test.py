@@ -23,7 +23,8 @@ class Release(unittest.TestCase):
     def setUp(self):
         self.work = Path(self.enterContext(tempfile.TemporaryDirectory())).resolve()
         self.root = self.work / "checkout"
-        for name in (*PLACES, ".gitattributes", ".gitignore", "CMakeLists.txt", "scripts/release", "scripts/bill_of_materials.py"):
+        for name in (*PLACES, ".gitattributes", ".gitignore", "CMakeLists.txt", "scripts/release", "scripts/openssl",
+                     "scripts/bill_of_materials.py", "scripts/binaries.py"):
             (self.root / name).parent.mkdir(parents=True, exist_ok=True)
             shutil.copy(ROOT / name, self.root / name)
         changes = self.root / "CHANGELOG.md"
@@ -115,6 +116,14 @@ class Release(unittest.TestCase):
         self.edit("CHANGELOG.md", f"## {VERSION}", f"## {VERSION} (commit 1234abc)")
         self.commit()
         self.assert_refused("already released, as commit 1234abc")
+
+    def test_a_warning_is_given_only_after_the_support_of_openssl_has_ended(self):
+        for day, warns in (("9999-12-31", False), ("2020-01-02", True)):
+            script = self.root / "scripts/openssl"
+            script.write_text(re.sub(r"(?m)^supported_until=.*", f"supported_until={day}", script.read_text()))
+            self.commit()
+            done = self.release("--sources")
+            self.assertEqual((done.returncode, f"support ended on {day}" in done.stderr), (0, warns), done.stderr)
 
     def test_a_failing_step_leaves_no_folder_with_the_name_of_the_release(self):
         (self.root / "scripts/setup").symlink_to(shutil.which("false"))
