@@ -22,13 +22,18 @@ set(CPACK_DEB_COMPONENT_INSTALL ON)
 set(CPACK_COMPONENTS_GROUPING ONE_PER_GROUP)
 set(CPACK_DEBIAN_FILE_NAME DEB-DEFAULT)
 set(CPACK_DEBIAN_PACKAGE_SHLIBDEPS ON)
+set(CPACK_DEBIAN_PACKAGE_CONTROL_STRICT_PERMISSION ON)
 set(CPACK_DEBIAN_PACKAGE_GENERATE_SHLIBS ON)
 set(CPACK_COMPONENTS_ALL "")
+set(CPACK_PROJECT_CONFIG_FILE "${CMAKE_CURRENT_LIST_DIR}/kafka_debian_contact.cmake")
+set(CPACK_PRE_BUILD_SCRIPTS "${CMAKE_CURRENT_LIST_DIR}/kafka_debian_documents.cmake")
+file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/package/copyright" CONTENT
+  "asio-kafka is licensed under the Apache License, Version 2.0.\nDebian has its text in /usr/share/common-licenses/Apache-2.0.\n")
 
 # debian_package(GROUP NAME SECTION DESCRIPTION COMPONENT...)
 function(debian_package group name section description)
   # Debian wants the licence in each package, in a folder of the package's name.
-  install(FILES "${PROJECT_SOURCE_DIR}/LICENSE" DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/${name}" RENAME copyright
+  install(FILES "${PROJECT_BINARY_DIR}/package/copyright" DESTINATION "${CMAKE_INSTALL_DATAROOTDIR}/doc/${name}"
     COMPONENT asio_kafka_debian_${group} EXCLUDE_FROM_ALL)
   set(components ${CPACK_COMPONENTS_ALL} asio_kafka_debian_${group} ${ARGN})
   set(CPACK_COMPONENTS_ALL ${components} PARENT_SCOPE)
@@ -57,10 +62,12 @@ if(shared_libraries)
   install(EXPORT asio_kafka_shared NAMESPACE asio_kafka:: FILE asio_kafka-shared.cmake
     DESTINATION "${package_folder}" COMPONENT asio_kafka_debian_development EXCLUDE_FROM_ALL)
   debian_package(runtime ${runtime_package} libs "This package contains the shared libraries.")
+  file(CONFIGURE OUTPUT "${PROJECT_BINARY_DIR}/package/triggers" CONTENT "activate-noawait ldconfig\n")
+  set(CPACK_DEBIAN_RUNTIME_PACKAGE_CONTROL_EXTRA "${PROJECT_BINARY_DIR}/package/triggers")
   list(PREPEND KAFKA_DEBIAN_PACKAGES "${runtime_package} (= ${PROJECT_VERSION})")
 endif()
 debian_package(development libasio-kafka-dev libdevel
-  "This package contains what programs are compiled with: headers, libraries, and files for CMake and pkg-config."
+  "This package contains what programs are compiled with: headers, libraries,\nand files for CMake and pkg-config."
   ${development})
 list(JOIN KAFKA_DEBIAN_PACKAGES ", " CPACK_DEBIAN_DEVELOPMENT_PACKAGE_DEPENDS)
 if(TARGET kafka-cli OR TARGET kafka-bench)
@@ -77,9 +84,9 @@ if(TARGET kafka-cli OR TARGET kafka-bench)
 endif()
 if(TARGET asio_kafka_rdkafka)
   debian_package(rdkafka asio-kafka-rdkafka libs
-    "This package lets programs that were written for librdkafka run on asio-kafka: start them with asio-kafka-run." asio_kafka_rdkafka)
+    "This package lets programs that were written for librdkafka run on\nasio-kafka: start them with asio-kafka-run." asio_kafka_rdkafka)
   debian_package(rdkafka_development asio-kafka-rdkafka-dev libdevel
-    "This package lets projects that were written for librdkafka build against asio-kafka." asio_kafka_rdkafka_development)
+    "This package lets projects that were written for librdkafka build against\nasio-kafka." asio_kafka_rdkafka_development)
   list(FILTER KAFKA_DEBIAN_PACKAGES EXCLUDE REGEX "^lib(asio-kafka|boost)")
   list(PREPEND KAFKA_DEBIAN_PACKAGES "asio-kafka-rdkafka (= ${PROJECT_VERSION})")
   list(JOIN KAFKA_DEBIAN_PACKAGES ", " CPACK_DEBIAN_RDKAFKA_DEVELOPMENT_PACKAGE_DEPENDS)

@@ -31,6 +31,9 @@ jobs:
         with:
           init-shell: none
       - run: scripts/release
+        env:
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
       - uses: actions/upload-artifact@v4
         with:
           name: asio-kafka-${{ github.ref_name }}

@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: Apache-2.0
+# cpack reads this when it runs. The maintainer comes from the variables that Debian's tools use, if they are set.
+if("$ENV{DEBEMAIL}" MATCHES "^(.*[^ ]) *<(.+)>$")
+  set(name "${CMAKE_MATCH_1}")
+  set(address "${CMAKE_MATCH_2}")
+else()
+  set(name "${CPACK_PACKAGE_CONTACT}")
+  set(address "$ENV{DEBEMAIL}")
+endif()
+if(NOT "$ENV{DEBFULLNAME}" STREQUAL "")
+  set(name "$ENV{DEBFULLNAME}")
+endif()
+set(CPACK_PACKAGE_CONTACT "${name}")
+if(NOT address STREQUAL "")
+  string(APPEND CPACK_PACKAGE_CONTACT " <${address}>")
+endif()
