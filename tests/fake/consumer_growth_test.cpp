@@ -878,7 +878,7 @@ struct closing_fixture : growth_fixture {
     REQUIRE_FALSE(until([&] { return !out.assigned().empty(); }, 3s));
     return out;
   }
-  std::size_t warnings_of(consumer closing) {
+  std::size_t warnings_of(auto&& closing) {
     REQUIRE_FALSE(closing.close());
     REQUIRE_FALSE(closing.close());
     return warnings.size();
@@ -894,7 +894,7 @@ TEST_CASE_METHOD(closing_fixture, "close warns once if an assigned partition is 
   consumer job = assigned();
   if (polls) REQUIRE(job.poll(0ms).empty());
   const bool commits = polls && config.auto_commit;
-  REQUIRE(warnings_of(std::move(job)) == (commits ? 0U : 1U));
+  REQUIRE(warnings_of(job) == (commits ? 0U : 1U));
   CHECK(stored() == (commits ? 1 : -1));
   if (!commits) CHECK(warnings[0].find(to_string(topic_partition{"t", 0}) + ", so") != std::string::npos);
 }
@@ -952,14 +952,14 @@ TEST_CASE_METHOD(closing_fixture, "close does not warn if the application takes 
   SECTION("transactions") {
     CHECK(job.group_metadata().group_id == "g");
   }
-  CHECK(warnings_of(std::move(job)) == 0);
+  CHECK(warnings_of(job) == 0);
 }
 
 TEST_CASE_METHOD(closing_fixture, "close does not warn about a first position that it commits itself") {
   consumer job = assigned();
   job.seek({"t", 0}, position::stored());
   REQUIRE(until([&] { return job.position_of({"t", 0}).has_value(); }));
-  CHECK(warnings_of(std::move(job)) == 0);
+  CHECK(warnings_of(job) == 0);
   CHECK(stored() == 1);
 }
 
@@ -969,7 +969,7 @@ TEST_CASE_METHOD(closing_fixture, "close does not warn about an added partition 
   cluster.control(api_key::list_offsets, [](auto& one) { return one.fail(broker_errc::leader_not_available); });
   grow();
   REQUIRE(poll_until({&reader}, [&] { return reader.assigned().size() == 2; }));
-  CHECK(warnings_of(std::move(reader)) == 0);
+  CHECK(warnings_of(reader) == 0);
   CHECK(stored(1) == 0);
 }
 
