@@ -327,5 +327,21 @@ TEST_CASE("a producer's stall does not continue with a record that follows a pau
   CHECK(latest[0].lasts <= 3s);
 }
 
+TEST_CASE("a producer's stall continues if a purge leaves its oldest record waiting") {
+  test::producer_fixture self;
+  self.create_topic("t");
+  self.cluster.control(api_key::produce, [](auto&) { return fake_verdict{fake_verdict::kind::swallow, {}, {}}; });
+  self.send("t", "in flight");
+  self.client.run_for(5s);
+  self.send("t", "queued", 0, true);
+  self.client.run_for(100ms);
+  self.discard(purge::queued);
+  REQUIRE(self.completed().size() == 1);
+  self.client.run_for(3s);
+  const std::vector<stall> latest = self.client.take(&actions::stalls).back();
+  REQUIRE(latest.size() == 1);
+  CHECK(latest[0].lasts >= 6s);
+}
+
 }  // namespace
 }  // namespace kafka::client

@@ -100,7 +100,7 @@ void produce_machine::give_up(produce_state& state, const batch_ptr& batch, erro
             .with_partition(batch->partition)
             .with_outcome(is_unknown ? write_outcome::unknown : write_outcome::not_written);
   on_batch_failed(why);
-  if (why != client_errc::timed_out && !may_pass(why)) state.stalled = {};
+  if (why != client_errc::timed_out && !may_pass(why)) state.end_stall_if_oldest(*batch);
   if (state.line.reported(batch)) records_.release(*batch);
   records_.forget(*batch);
   completed_.push_back({batch, std::move(why), -1, -1, now});

@@ -117,14 +117,19 @@ class produce_machine {
     std::uint64_t waits_for_metadata_after = 0;
     /// During a step: the first request that may take the partition's next batch.
     std::size_t next_request = 0;
-    /// Restarts when records are acknowledged, purged or rejected for good, but not when they run out of time or
-    /// retries.
+    /// Restarts when the oldest records are acknowledged, purged or rejected for good, but not when they run out of
+    /// time or retries.
     stall_clock stalled;
     steady_time stall_checked_at{};
     // For produce_status.
     record_amount sent;
     std::uint64_t acknowledged = 0;
     std::int32_t next_sequence = 0;
+
+    /// Call this before `line` learns of the batch's result. A stall continues while an older batch still waits.
+    void end_stall_if_oldest(const producer_batch& batch) noexcept {
+      if (&batch == line.oldest_unreported()) stalled = {};
+    }
   };
   struct sent_batch {
     produce_state* state = nullptr;

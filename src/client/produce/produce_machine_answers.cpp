@@ -44,11 +44,11 @@ void produce_machine::deliver(sent_batch& sent, std::int64_t base_offset, timest
   state.acknowledged += sent.batch->amount().records;
   if (sent.batch->stamped())
     state.next_sequence = sequence_after(sent.batch->stamp.base_sequence, sent.batch->record_count());
+  state.end_stall_if_oldest(*sent.batch);
   state.line.acknowledged(sent.batch);
   if (transaction_) transaction_->on_batch_written();
   records_.release(*sent.batch);
   if (sent.batch->reported) return;
-  state.stalled = {};
   records_.forget(*sent.batch);
   completed_.push_back({sent.batch, {}, base_offset, log_append_time, now});
 }
