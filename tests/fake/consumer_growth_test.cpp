@@ -824,6 +824,12 @@ TEST_CASE_METHOD(quiet_partition_fixture,
   CHECK(count(api_key::offset_fetch) == 0);
 }
 
+TEST_CASE_METHOD(quiet_partition_fixture, "a loop renews a quiet partition if the lookup outlasts a commit interval") {
+  cluster.control(api_key::offset_fetch, [](auto& one) { return one.delay(500ms); });
+  reader.assign({{"t", 0}});
+  CHECK(loop_renews());
+}
+
 TEST_CASE_METHOD(quiet_partition_fixture, "the renewal of a quiet partition does not undo another client's commit") {
   reader.assign({{"t", 0}});
   REQUIRE(loop_renews());
@@ -897,6 +903,12 @@ TEST_CASE_METHOD(closing_fixture, "close warns once if an assigned partition is 
   REQUIRE(warnings_of(job) == (commits ? 0U : 1U));
   CHECK(stored() == (commits ? 1 : -1));
   if (!commits) CHECK(warnings[0].find(to_string(topic_partition{"t", 0}) + ", so") != std::string::npos);
+}
+
+TEST_CASE_METHOD(closing_fixture, "close succeeds without a log if a partition is left without a committed offset") {
+  config.log = nullptr;
+  CHECK_FALSE(assigned().close());
+  CHECK(stored() == -1);
 }
 
 TEST_CASE_METHOD(closing_fixture, "close warns once about all partitions of a first assignment that no poll has seen") {
