@@ -28,8 +28,8 @@ bool cluster_watch::check() {
   cluster_view view = view_.get();
   const clock::duration took = view.took;
   const bool has_news = apply(std::move(view));
-  // Pause three times as long as this check took, up to 30 seconds, so that the brokers and this run spend most of
-  // their time on records.
+  // Pause three times as long as this check took, up to 30 seconds, so that the checks leave the brokers and this
+  // process most of their time for copying records.
   const clock::time_point now = clock::now();
   look_at_ = now + std::min<clock::duration>(3 * (took + (now - began)), std::chrono::seconds(30));
   return has_news;

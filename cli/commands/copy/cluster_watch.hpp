@@ -24,12 +24,14 @@ class cluster_watch {
   /// Closes the job's admin clients if a lookup is outstanding, so that the lookup thread does not wait for a response.
   ~cluster_watch();
 
-  /// Call it after a commit. If the clusters have responded, checks the topics and, when following, the lag and other
-  /// writers, and moves the groups. Returns whether there are new topics or partitions to follow.
+  /// Call it after a commit. Starts a background lookup of both clusters if one is due, and evaluates a lookup that has
+  /// finished: notices changed topics and, with --follow, checks the lag, looks for other producers in the targets, and
+  /// commits the groups' translated offsets. Returns whether there are new topics or partitions to copy.
   [[nodiscard]] bool check();
-  /// Selects the new topics that match the pattern, or warns about them. Returns whether it has selected any.
+  /// Looks for new source topics that match --pattern. With --follow-new, adds them to the job; otherwise warns about
+  /// them. Returns whether any topic was added.
   bool find_new_topics();
-  /// The topics that match --pattern but are not copied, because they were created after the run had started.
+  /// The topics that match --pattern but are not copied, because they were created after the command had started.
   [[nodiscard]] const std::set<std::string>& left_out() const noexcept { return left_out_; }
 
  private:
@@ -51,8 +53,8 @@ class cluster_watch {
   /// Describes the named topics and, with --follow, looks up their end offsets. Runs on the lookup thread.
   [[nodiscard]] side_view look_at(copy_cluster& cluster, const std::vector<std::string>& names) const;
   [[nodiscard]] bool apply(cluster_view view);
-  /// Warns if the source of an ended topic was missing and is `listed` again, because a run never selects a topic
-  /// twice.
+  /// Warns about source topics that this process has stopped copying, and that have disappeared and are now in `listed`
+  /// again. A process never resumes such a topic, so the user must copy the recreated topic separately.
   void warn_about_recreated(const std::vector<std::string>& listed);
   bool note_new_topics(std::vector<std::string> listed);
   void drop_unplanned(const copy_cluster& cluster, std::map<topic_partition, std::int64_t>& ends);

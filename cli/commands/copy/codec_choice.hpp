@@ -17,8 +17,9 @@ namespace kafka::cli::copying {
 class codec_tally {
  public:
   void add(const copy_job& job, topic_copy& topic, const record_view& record);
-  /// Gives each counted topic its most used codec. If that changes the codec of a topic with uncommitted records, calls
-  /// `commit` first, or keeps the old codec if too few bytes were counted to justify a commit.
+  /// Sets the codec of each topic that add() has counted to the topic's most used codec. If that changes the codec of a
+  /// topic with uncommitted records, calls `commit` first. Such a topic keeps its old codec instead if too few bytes
+  /// were counted to justify a commit, unless its `doubts_codec` is set.
   void apply(const std::function<void()>& commit = {});
 
  private:
@@ -31,13 +32,14 @@ void choose_codecs(copy_job& job, const records& polled, const std::function<voi
 /// Notices that a target takes more space than its source, as when the source's producers have changed their codec.
 class size_comparison {
  public:
-  /// Sets `doubts_codec` for each topic whose target has grown clearly more than its source. Warns if the target has
-  /// retention.bytes and its codec is fixed or was chosen again before. `read` and `written` must count from the
-  /// creation of this object.
+  /// Sets `topic_copy::doubts_codec` for each topic whose target has grown clearly more than its source, so that the
+  /// topic's codec is chosen again. Also warns if such a target has retention.bytes, and either the user has fixed the
+  /// codec or the topic was too large before. `read` and `written` must count from the creation of this object.
   void compare(copy_job& job, const consumer_metrics& read, const std::map<std::string, std::uint64_t>& written);
 
  private:
-  /// By source topic: by how many bytes the target must exceed the tolerated size before its codec is chosen again.
+  /// By source topic: by how many bytes the target must exceed 125% of the source's size before compare() has the
+  /// topic's codec chosen again.
   std::map<std::string, std::uint64_t> limits_;
 };
 

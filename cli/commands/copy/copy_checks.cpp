@@ -87,7 +87,8 @@ void check_settings(const std::string& target_name, const topic_settings& source
     if (age > limit_of(target, key)) add("would reject the oldest records", key);
   }
   if (has_policy(target, "delete") && age > limit_of(target, "retention.ms")) {
-    // Brokers delete whole segments, so most sources have some records that are overdue.
+    // Brokers delete whole segments, so most sources have some records that are older than their retention.ms. So if
+    // the target keeps records as long as the source does, the finding is only a warning.
     const bool is_like_source = has_policy(source, "delete") && !is_smaller("retention.ms");
     add("may delete the oldest records at once", "retention.ms",
         is_like_source ? finding::needs::nothing : finding::needs::force);
@@ -142,8 +143,9 @@ progress_page resume(const std::optional<progress_page>& stored, const progress_
     page = *stored;
     page.version = format_version;
     page.is_appended = page.is_appended || fresh.is_appended;
-    // The target has nothing after the records that the page lists, so clear `may_repeat`. Otherwise a partition that
-    // gets no more records would keep the flag, and never be searched for records of other writers.
+    // `may_repeat` says that the target may have copied records that the progress page does not list. If the target
+    // ends with the last listed record, there are none, so clear the flag. Otherwise a partition that gets no more
+    // records would keep the flag, and would never be searched for records of other producers.
     if (logs.target_end == page.target_end()) page.may_repeat = false;
     check_ends(page, logs, found);
     if (page.range != fresh.range) change_range(page, fresh, logs, found);

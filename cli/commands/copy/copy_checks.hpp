@@ -53,7 +53,7 @@ void check_settings(const std::string& target_name, const topic_settings& source
   return !one.is_zero() && !other.is_zero() && one != other;
 }
 
-/// A partition's logs as they are now. The ends are high watermarks.
+/// The current offsets of a source partition and of its target partition. The ends are high watermarks.
 struct partition_logs {
   std::string source_name;
   std::int64_t source_oldest = 0;
@@ -61,12 +61,14 @@ struct partition_logs {
   std::int64_t target_end = 0;
 };
 
-/// Returns the page with which a run starts if the user accepts all findings, which are added to `found`. `stored` is
-/// the partition's last stored page, and `fresh` is the page that a first run with the current options would have.
+/// Returns the progress from which copying a partition continues, provided that the user accepts the problems that this
+/// function adds to `found`. `stored` is the partition's last page in the progress topic. `fresh` is the progress with
+/// which a new copy would begin under the current options.
 [[nodiscard]] progress_page resume(const std::optional<progress_page>& stored, const progress_page& fresh,
                                    const partition_logs& logs, findings& found);
 
-/// Adds a finding if runs have left out records between the copied ones.
+/// Adds a finding if the progress page shows that the copy has left out source records since the offset at which it
+/// began.
 void check_complete(const progress_page& page, const std::string& source_name, findings& found);
 
 }  // namespace kafka::cli::copying

@@ -23,8 +23,8 @@ using partition_spans = std::map<topic_partition, offset_span>;
 using topic_failures = std::map<std::string, error>;
 
 /// The source or the target cluster. Calls throw kafka::error, with client_errc::closed after a signal. A call that
-/// gets a `failed` map adds the permanent errors of single topics to that map instead of throwing, and returns no
-/// results for the affected partitions.
+/// gets a `failed` map adds the permanent errors of single topics to that map instead of throwing, and its results for
+/// those topics are missing or incomplete.
 class copy_cluster {
  public:
   using record_visitor = std::function<bool(const topic_partition& where, const record_view& record)>;
@@ -57,7 +57,7 @@ class copy_cluster {
   [[nodiscard]] std::map<topic_partition, std::int64_t> first_records(const partition_spans& spans,
                                                                       topic_failures* failed = nullptr);
 
-  /// Throws client_errc::timed_out if a partition could not be read for --timeout.
+  /// Throws client_errc::timed_out if `reader` has been unable to fetch some partition for as long as --timeout.
   void check_stalls(const consumer& reader) const;
   /// Waits 100 ms, as a backoff before a request is repeated.
   void pause() const;

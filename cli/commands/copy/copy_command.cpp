@@ -44,8 +44,8 @@ class copy_run {
     progress_meter meter(true);
     try {
       copy_all(meter);
-      // Move the groups and check the cut-over before printing the summary, because a closed output pipe ends the
-      // command with exit code 0.
+      // finish() commits the groups' offsets in the target and makes the last checks of --cut-over. Call it before
+      // printing the summary, because writing to a closed output pipe ends the command with exit code 0.
       if (!job_.interrupted && !job_.active().empty()) finish();
     } catch (...) {
       claims_.release_all();
@@ -62,9 +62,9 @@ class copy_run {
  private:
   static constexpr const char* not_ready = "not ready for the cut-over; nothing was changed";
 
-  /// Before groups are moved, waits for the source's open transactions. The application switches to the target after
-  /// its groups, so records that a transaction hides now would never be copied. For a cut-over, also notes the source's
-  /// end offsets and the groups' offsets, to detect later changes.
+  /// Waits for the source's open transactions if this command will move consumer groups to the target and then exit.
+  /// The application switches to the target afterwards, so records that a transaction hides now would never be copied.
+  /// With --cut-over, also notes the source's end offsets and the groups' offsets, to detect later changes.
   void await_source() {
     if (!options_.cuts_over && (options_.groups.empty() || options_.follows || options_.dry_run)) return;
     find_pairs(job_);
@@ -83,8 +83,8 @@ class copy_run {
     if (!watch_.left_out().empty()) found_.push_back({finding::needs::repair, "new topics match the pattern"});
   }
 
-  /// Throws if a topic has ended or the options do not accept a finding. In a cut-over, the cause is printed, and the
-  /// exception has the text `consequence`.
+  /// Throws if copying any topic was given up, or if `found_` has a problem that the options (--force, --append) do not
+  /// accept. With --cut-over, the cause is printed, and the exception has the text `consequence`.
   void conclude(const char* consequence) {
     try {
       job_.conclude(std::exchange(found_, {}));
@@ -97,8 +97,8 @@ class copy_run {
 
   [[nodiscard]] topic_list selected() { return job_.in_stage(topic_stage::selected); }
 
-  /// Plans and checks the topics that are not admitted yet. Changes nothing in either cluster, so if a topic fails
-  /// here, an earlier run that is copying the topic is not disturbed.
+  /// Plans and checks the topics that are still in `topic_stage::selected`. Changes nothing in either cluster, so if a
+  /// topic fails here, another process that is copying the topic is not disturbed.
   void check_selected() {
     if (selected().empty()) return;
     find_pairs(job_);
@@ -121,8 +121,9 @@ class copy_run {
     job_.advance(selected(), topic_stage::admitted);
   }
 
-  /// Starts sessions until a session reaches the end of the range, or no topic is left. Timeouts are retried without
-  /// limit unless --timeout is given. Other transient errors end the run after five failures without progress.
+  /// Runs one `copy_session` after another, until the range is copied, a signal arrives, or no topic is left
+  /// (--follow-new then waits for new topics). Timeouts are retried without limit unless --timeout is given. Other
+  /// transient errors are thrown once five of them have occurred without a record being copied.
   void copy_all(progress_meter& meter) {
     constexpr int failures_max = 5;
     meter.show_time_left();
@@ -170,13 +171,14 @@ class copy_run {
       job_.interrupted.wait_until(std::chrono::steady_clock::now() + std::chrono::seconds(2));
   }
 
-  /// Ends the topics that were deleted or taken over, either of which can cause an error that names no topic.
+  /// Stops copying the topics that were deleted, or that another copy process has taken over. Both events can cause an
+  /// error that names no topic.
   void look_for_ended_topics() {
     try {
       claims_.verify();
       refresh_topics(job_);
     } catch (const error&) {
-      return;  // the session's own error is more informative
+      return;  // the error that has interrupted the copy is more informative
     }
   }
 
@@ -193,7 +195,7 @@ class copy_run {
   schema_comparison schemas_;
   group_mover groups_;
   cluster_watch watch_;
-  /// The findings that end no topic, but can make the command fail.
+  /// The problems that do not stop the copying of any topic, but can make the command fail.
   findings found_;
   partition_spans observed_;
   bool is_done_ = false;

@@ -34,7 +34,8 @@ struct copy_options {
 
   std::string progress_topic = default_progress_topic;
   std::optional<std::string> codec;
-  /// The replication factor of the target topics that the run creates. -1: the same as the source topic's.
+  /// The replication factor of the target topics that the command creates. -1: that of the source topic, but at most
+  /// the number of the target's brokers.
   std::int16_t replication_factor = -1;
   /// The most records to copy per second. Unset: no limit.
   std::optional<double> rate;

@@ -55,7 +55,8 @@ class planner {
     std::map<std::int32_t, unlisted_tail> tails;
     findings found;
     std::size_t too_short = 0;
-    /// Indexes into `found`: the findings of partitions in which this run would copy none of the missing records.
+    /// Indexes into `found`: the findings of partitions in which the target would lack records of the requested range,
+    /// and in which nothing is left to copy.
     std::vector<std::size_t> futile;
   };
 
@@ -66,9 +67,10 @@ class planner {
     return stage_ == plan_stage::preview ? job_.in_stage(topic_stage::selected) : job_.active(topic_stage::held);
   }
 
-  /// Looks up the offsets of both sides, and reads the progress. In a preview, another run may be writing, so the order
-  /// matters: the progress is read after `target_stable_`, so that it covers all of that run's records there, and
-  /// before the other offsets, so that it is not ahead of them. After fencing, the lookups run concurrently.
+  /// Looks up the offsets of the source and target partitions, and reads the progress topic. In `plan_stage::preview`,
+  /// another copy process may be writing, so the order matters. The progress is read after the targets' last stable
+  /// offsets, so that it covers that process's transactions below them. It is read before the other offsets, so that it
+  /// is not ahead of them. In `plan_stage::fenced`, the lookups run concurrently.
   void look_up_logs() {
     const auto sources = source_partitions(job_, topics()), targets = target_partitions(job_, topics());
     topic_failures in_source, in_target;
@@ -88,8 +90,9 @@ class planner {
     if (is_final) job_.progress.read_all();
     target.get();
     const auto is_open = [this](const auto& log) { return target_stable_[log.first].to < log.second.to; };
-    // The coordinator writes markers shortly after a transaction has ended. Until then, the transaction's records would
-    // look like another writer's, so retry for about a second.
+    // The coordinator writes markers shortly after a transaction has ended. Until then, the last stable offset stays
+    // below the high watermark, which looks like an open transaction of another producer. So repeat the lookup for
+    // about a second.
     for (int attempt = 0; is_final && attempt <= 10 && std::ranges::any_of(target_logs_, is_open); ++attempt) {
       if (attempt > 0) job_.target.pause();
       look_up_stable();
@@ -106,15 +109,16 @@ class planner {
     plan.stored = valid_pages(job_, topic, target_logs_);
     for (const auto& [number, page] : plan.stored) {
       if (!has_same_range(page) || !ends_by_time()) continue;
-      // A range such as -48h:-24h keeps the meaning that it had in the first run.
+      // A relative range such as -48h:-24h must keep the timestamps that it meant when the copy began, so take them
+      // from the stored progress.
       if (plan.range.from.what == start_kind::timestamp) plan.range.from.value = page.time_from;
       plan.range.until.value = page.time_to;
     }
   }
 
-  /// On the way back (`--append -o newest`), finds the records that came from the target, so that they are skipped.
-  /// Other ranges, and copies to another topic name, skip nothing, because they may restore or replay records on
-  /// purpose.
+  /// When a topic is copied back to its original cluster (`--append -o newest`), finds the source records that were
+  /// once copied from the target, so that they are skipped. Other ranges, and copies to another topic name, skip
+  /// nothing, because they may restore or replay records on purpose.
   void skip_forwarded() {
     if (!job_.options.appends || job_.options.target_topic || job_.options.range.from.what != start_kind::newest)
       return;
@@ -123,14 +127,14 @@ class planner {
     find_forwarded(job_, continued, target_logs_);
   }
 
-  /// Adds a finding if the range has records that came from the target and are still there. That happens on the way
-  /// back with `-o @TIME`, and when copying forward again after a way back. Both look like a deliberate replay, so the
-  /// user decides with --force.
+  /// Adds a finding if the range has source records that were once copied from the target, and whose originals are
+  /// still there. That happens when a topic is copied back with `-o @TIME`, and when it is copied forward again after
+  /// it was copied back. Both look like a deliberate replay, so the user decides with --force.
   void refuse_forwarded() {
     const copy_options& options = job_.options;
     const start_kind from = options.range.from.what;
-    // With `-o newest`, skip_forwarded() handles these records. A copy to another topic name, or of a range that ends
-    // with a time, is not checked.
+    // With `-o newest`, skip_forwarded() handles the records that came from the target. A copy to another topic name,
+    // or of a range that ends with a time, is not checked.
     if (!options.appends || options.target_topic || from == start_kind::newest || ends_by_time()) return;
     topic_list checked = topics();
     if (!options.range_text.starts_with('@'))
@@ -140,8 +144,9 @@ class planner {
       std::map<std::int32_t, std::int64_t> ends;
       for (const auto& [key, run] : std::exchange(topic->forwarded, {}).runs) {
         const auto part = topic->partitions.find(key.first);
-        // A sequence of copies would create duplicates only if it overlaps the offsets that remain to be copied, and if
-        // retention has not deleted all its originals from the target.
+        // `run` describes consecutive source records that were once copied from the target. Copying them back would
+        // create duplicates only if they overlap the offsets that remain to be copied, and if retention has not deleted
+        // all their originals from the target.
         if (part != topic->partitions.end() && part->second.page.next < key.second && run.target < part->second.end &&
             target_logs_[{topic->target.name, key.first}].from < run.source + run.count)
           ends[key.first] = key.second;
@@ -162,8 +167,8 @@ class planner {
       for (const auto& [number, page] : plans_.at(topic).stored) {
         const auto source = source_stable_.find({topic->source.name, number});
         const offset_span target = target_stable_[{topic->target.name, number}];
-        // There can be unlisted records only if a run without transactions is unfinished, and the target ends after the
-        // page's last record.
+        // Look for copied records that the progress page does not list. That is necessary only if a copy without
+        // transactions did not finish (`may_repeat`), and the target ends after the last listed record.
         if (!page.may_repeat || source == source_stable_.end() || target.to <= page.target_end()) continue;
         const offset_bounds& log = source->second.bounds;
         if (page.next < log.newest) tails.push_back({topic, {log.oldest, log.newest}, target, {.page = page}});
@@ -209,7 +214,7 @@ class planner {
         } else if (from.what == start_kind::oldest || topic->is_new ||
                    (is_added(plan, where.partition) && (is_from_end || job_.options.follows))) {
           // A topic or partition that was created after the copy began is read from its start too. Starting near its
-          // end would skip the records that were written before this run noticed it.
+          // end would skip the records that were written before this process noticed it.
           starts_[where] = log.bounds.oldest;
         } else if (from.what == start_kind::newest || from.what == start_kind::absolute) {
           starts_[where] = begin_of(from, log.bounds).value();
@@ -245,8 +250,9 @@ class planner {
     const std::vector<topic_partition> sources = job_.selected(topic);
     check_partition_count(topic, plan, sources.back().partition);
     for (const topic_partition& where : sources) plan_partition(topic, plan, where, sources.size());
-    // If there is nothing to copy, --force must not accept the `futile` findings. The command would otherwise succeed
-    // without copying any of the requested records.
+    // The findings in `futile` say that the target would lack records of the requested range. If the topic has nothing
+    // left to copy, --force must not accept them, because the command would succeed without copying any of the
+    // requested records.
     if (job_.options.follows || topic.lag() > 0) return;
     for (const std::size_t index : plan.futile) {
       plan.found[index].remedy = finding::needs::repair;
@@ -289,7 +295,8 @@ class planner {
             .is_appended = job_.options.appends};
   }
 
-  /// Sets what `part` inherits from earlier runs, and returns the page that it continues.
+  /// Resets `part`, except for its counters, and fills it with the progress that earlier runs of the command have made.
+  /// Returns the progress page from which copying continues, or nothing if the partition has no stored progress.
   std::optional<progress_page> inherit(partition_copy& part, const topic_plan& plan, std::int32_t partition) const {
     part = {.first = part.first, .read = part.read, .written = part.written};
     if (!plan.stored.contains(partition)) return std::nullopt;
@@ -345,15 +352,16 @@ class planner {
                 "; run the command again when it has ended");
   }
 
-  /// Whether another run has a claim on the topic, and so may have written its first records since the progress was
-  /// read. Only a preview has this doubt; the plan after fencing resolves it.
+  /// Whether another copy process has announced in the progress topic that it copies this topic (`run_claim`), and so
+  /// may have written its first records since the progress was read. Always false in `plan_stage::fenced`, when such
+  /// processes have been stopped.
   [[nodiscard]] bool may_be_starting(const topic_copy& topic) const {
     return stage_ == plan_stage::preview &&
            !std::ranges::all_of(job_.progress.claims_of(topic.name), &run_claim::has_ended);
   }
 
-  /// Whether another run has claimed a topic during the lookups. Its first records then look like an open transaction
-  /// of another writer, so the lookups must be repeated.
+  /// Whether another copy process has begun to copy one of the topics during the offset lookups. Its first records
+  /// would look like an open transaction of an unrelated producer, so the lookups must be repeated.
   [[nodiscard]] bool is_overtaken() {
     if (stage_ != plan_stage::preview || job_.options.appends) return false;
     std::map<std::string, std::vector<run_claim>> claims;
@@ -371,8 +379,8 @@ class planner {
                                [this](const auto& each) { return job_.progress.claims_of(each.first) != each.second; });
   }
 
-  /// Reads the targets to find records of other writers. End offsets alone do not prove that there are any, because
-  /// transaction markers and the aborted records of a killed run have offsets too.
+  /// Reads the targets to find records that this copy has not written. End offsets alone do not prove that there are
+  /// any, because transaction markers and the aborted records of a killed copy process have offsets too.
   void check_other_records() {
     partition_spans unknown;
     for (topic_copy* topic : topics()) {
@@ -411,14 +419,15 @@ class planner {
     std::vector<topic_partition> refused;
     for (const auto& [number, part] : topic.partitions) {
       if (part.watch.first_other < 0) continue;
-      // If the partition is completely copied, the other records may be from an application that has moved to the
-      // target.
+      // If the partition is completely copied, the target's additional records may be from an application that has
+      // already switched to the target.
       const bool is_cut_over = part.stored && part.page.next >= part.end;
       const auto tail = plan.tails.find(number);
       const bool is_doubtful = tail != plan.tails.end() && tail->second.may_lack_originals;
       if (is_cut_over) announce_other_writer(job_, topic);
-      // Require --append only if the other records are unexplained. They are tolerated if they may be copies of removed
-      // originals, if the page already notes another writer, or if this run has already started the topic.
+      // Require --append only if the target's additional records are unexplained. They are also tolerated if they may
+      // be copies of records that the source has since removed, if the progress page already notes another producer
+      // (`others_from`), or if this process has already started to copy the topic.
       if (!is_cut_over && !is_doubtful && part.page.others_from < 0 && topic.stage() != topic_stage::started)
         refused.push_back({topic.target.name, number});
     }
@@ -459,7 +468,8 @@ progress_topic::last_pages valid_pages(copy_job& job, topic_copy& topic, const p
   std::erase_if(pages, [&](const auto& each) {
     const progress_page& page = each.second;
     if (topic.target.partitions.empty() || ids_differ(page.target_id, topic.target.id)) return true;
-    // Without topic ids, a recreated target shows only in being empty although the page lists records.
+    // Without topic ids, a recreated target shows only in being empty although the stored progress lists copied
+    // records.
     if (page.target_id.is_zero() && is_empty && page.target_end() > 0) return true;
     if (!ids_differ(page.source_id, topic.source.id)) return false;
     job.warn("the source " + topic.source.name + " was recreated since the last run, whose progress no longer applies");

@@ -14,8 +14,9 @@ namespace kafka::cli::copying {
 namespace {
 
 /// Sets the topics' partitions from the stored progress, and adds a finding for each loss of records. The targets' last
-/// stable offsets are looked up before the progress is read, and the sources' ends after it. So if a page has reached
-/// the end of its source, it lists every copied record below that last stable offset.
+/// stable offsets are looked up before the progress is read, and the sources' ends after it. So if a partition's
+/// progress has reached the end of the source, it covers what the copy has written below the target's last stable
+/// offset, and any further record there is from another producer or a duplicate.
 void look_up_progress(copy_job& job) {
   using up_to = copy_cluster::up_to;
   topic_failures in_source, in_target;
@@ -54,7 +55,8 @@ void look_up_progress(copy_job& job) {
   job.target.scan(unlisted, note_first, &unreadable);
 }
 
-/// Why the last run gave up the topic. Empty if it did not, or if a run has claimed it since.
+/// Why the most recent copy process of this topic gave it up, according to the progress topic. Empty if that process
+/// has stored no error.
 std::string last_failure(copy_job& job, topic_copy& topic) {
   try {
     const std::vector<run_claim> claims = job.progress.claims_of(topic.name);
@@ -96,7 +98,7 @@ void print_rows(const copy_job& job, output& out) {
     append_heading(out.text, {"topic", "target", "partition", "from", "to", "read", "written", "total"});
   for (const auto& [name, topic] : job.topics) {
     for (const auto& [number, part] : topic.partitions) {
-      // After a failure, `page` may have records that were aborted.
+      // Report the committed progress, because after a failure `part.page` may count records that were aborted.
       const progress_page& page = part.stored && !is_plan ? *part.stored : part.page;
       append_line(out.text, job.options.json,
                   {{"topic", name},

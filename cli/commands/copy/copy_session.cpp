@@ -38,8 +38,8 @@ copy_session::copy_session(copy_job& job, topic_claims& claims, schema_compariso
   claims.take_over();
   refresh_topics(job);
   plan_partitions(job, plan_stage::fenced);
-  // If another run has taken over meanwhile, its records look like another writer's. So check the claims before
-  // reporting any finding, in order to name the real cause.
+  // If another copy process has taken over a topic meanwhile, the plan may have mistaken its records for those of an
+  // unrelated producer. So check for a takeover before reporting any finding, in order to name the real cause.
   const auto has_findings = [](const topic_copy* topic) { return !topic->found.empty(); };
   if (std::ranges::any_of(job.active(topic_stage::held), has_findings)) claims.verify();
   job.print_target_warnings();
@@ -68,11 +68,13 @@ void copy_session::assign() {
 }
 
 bool copy_session::run() {
-  // If any topic ends, the session ends too, and the next session plans the remaining topics again.
+  // If copying any topic is given up, this session returns, and the next `copy_session` plans the remaining topics
+  // again.
   while (!is_finished() && !needs_plan_ && job_.ended_count() == ended_count_ && !job_.interrupted) {
     read();
-    // The clusters may be checked only directly after a commit. make_room() also commits, which postpones the commit
-    // here, so the second condition keeps a busy copy from never checking them.
+    // check_clusters() must directly follow a commit, so it runs after the commit below. In a busy copy, make_room()
+    // commits first, so that a commit may never be due here. The second condition makes such a copy check the clusters
+    // too.
     if (!is_commit_due() && clock::now() < checked_at_ + 2 * busy_interval_) continue;
     note_positions();
     commit();
@@ -111,8 +113,8 @@ void copy_session::handle(const error& failure) {
   if (is_transient(failure)) return notice("kafka-cli: copy: waiting for the source: " + failure.message());
   if (!failure.partition()) job_.source.check(failure);
   topic_copy& topic = job_.topics.at(failure.partition()->topic);
-  // Retention has probably deleted records before they were copied. The next plan reports which ones, and continues
-  // after them only with --force.
+  // The offset is out of range, probably because retention has deleted records before they were copied. Plan the topics
+  // again: planning reports the lost offsets, and continues after them only with --force.
   if (failure == client_errc::no_such_offset && ++topic.lost_positions <= 5) {
     needs_plan_ = true;
     return;
@@ -146,8 +148,9 @@ copy_session::destination copy_session::destination_of(const topic_partition& wh
   partition_copy& part = topic.partitions.at(where.partition);
   if (!topic.has_ended() && ids_differ(reader_.topic_id_of(where), part.page.source_id))
     give_up(topic, "the source " + where.topic + " was recreated during the copy");
-  // Without transactions, a producer must write a page before its first record. A later run recognizes unlisted records
-  // by the producer ids of the pages.
+  // Without transactions, a producer must write the topic's progress pages before its first record, which commit()
+  // does. After a crash, the next process recognizes the copied records because they have the same producer id as those
+  // pages.
   if (!*job_.uses_transactions && !topic.has_ended() && topic.pages_codec != topic.codec) commit();
   if (job_.options.follows) return {&topic, &part};
   const auto limits = limits_.find(where.topic);
@@ -169,7 +172,8 @@ void copy_session::copy(const record_view& record, const destination& to) {
   if (to.topic->forwarded.contains(record, to.topic->forwarded.oldest_original(record.partition()))) {
     if (!std::exchange(part.has_skipped_forwarded, true))
       job_.warn("skipping the records of " + to.topic->source.name + " that were copied there from the target");
-    // Without an epoch, the next run starts at `page.next`, after the skipped records.
+    // Clear the leader epoch. With an epoch, a restarted copy would continue directly after the last copied record;
+    // without one, it continues at `page.next`, after the skipped records.
     part.page.leader_epoch = -1;
     return;
   }
@@ -244,7 +248,8 @@ void copy_session::commit() {
   open_records_ = 0;
   if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
   on_commit_();
-  // Check for a takeover now, when the pages list every record, so that the successor has nothing to compare.
+  // Check now whether another copy process wants to take over. Directly after a commit, the stored progress covers all
+  // written records, so that process would not have to compare the target with the source.
   if (!job_.interrupted) claims_.renew(commit_interval / 2);
 }
 

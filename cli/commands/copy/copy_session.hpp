@@ -17,10 +17,12 @@
 namespace kafka::cli::copying {
 
 /// Copies the active topics, starting at their stored progress, until the set of topics or partitions changes. After
-/// such a change, or after an exception, the run creates a new session, which continues as a new run would.
+/// such a change, or after an exception, the command creates a new session, which continues from the stored progress as
+/// a restarted command would.
 class copy_session {
  public:
-  /// Takes over from earlier runs, and stores the plan. The arguments must outlive this.
+  /// Takes the topics over from earlier processes that copy them, plans the partitions, and stores their start offsets
+  /// in the progress topic. The arguments must outlive this.
   copy_session(copy_job& job, topic_claims& claims, schema_comparison& schemas, cluster_watch& watch,
                std::function<void()> on_commit);
 
@@ -46,12 +48,14 @@ class copy_session {
   void copy(const records& batch);
   [[nodiscard]] destination destination_of(const topic_partition& where);
   void copy(const record_view& record, const destination& to);
-  /// Commits the records that were read so far, and then ends the topic.
+  /// Commits the records that were read so far, and then stops copying the topic because of `cause`.
   void give_up(topic_copy& topic, const std::string& cause);
-  /// Advances each page to the consumer's position, past offsets without a committed record. All polled records must
-  /// have been copied.
+  /// Advances each partition's progress (`page.next`) to the consumer's position, past offsets without a committed
+  /// record. The progress passes neither the end of the range nor a record that was left out as outside the range. All
+  /// polled records must have been passed to copy().
   void note_positions();
-  /// Stops fetching the partitions that have reached their ends, and drops the topic's limits if all have.
+  /// Stops fetching the partitions that have reached their ends, and removes the topic from `limits_` once all its
+  /// partitions have.
   void pause_finished(const std::string& topic);
   /// Waits until `window_` allows more unacknowledged bytes. Commits instead if a commit becomes due or a signal
   /// arrives.

@@ -56,8 +56,8 @@ copy_writer::~copy_writer() {
   if (is_transactional_) {
     producer_->abort(failure, job_.interrupted.closing_time());
   } else {
-    // Wait for the requests in flight. The next writer must find their records in the target, and they must not be
-    // appended between its own records.
+    // Wait for the Produce requests in flight. The producer that continues the copy must find their records in the
+    // target, and they must not be appended between that producer's own records.
     const auto drain = [this](std::chrono::milliseconds timeout) {
       producer_->purge(purge::queued);
       return producer_->flush(timeout);
@@ -89,8 +89,9 @@ producer_config writer_config(const copy_job& job, std::optional<compression> co
   config.transactional_id = id;
   config.transactions_optional = false;
   if (!id.empty()) config.idempotence = idempotence::on;
-  // The producer for claims needs no idempotence, because a duplicate claim is harmless. Before Kafka 2.8, idempotence
-  // would require a permission that transactions do not.
+  // The producer without a codec writes only `run_claim` records and heartbeats. It needs no idempotence, because
+  // duplicates of those are harmless. Before Kafka 2.8, idempotence would require a permission that transactions do
+  // not.
   if (!job.gets_producer_ids || !codec) config.idempotence = idempotence::off;
   config.in_flight_max = std::min(config.in_flight_max, config.idempotence == idempotence::off ? 1 : 5);
   if (!codec) config.linger = std::min(config.linger, std::chrono::milliseconds(100));
@@ -286,8 +287,8 @@ void copy_writer::check(const error& failure) {
       if (is_transactional_) throw session_void();
       continue;
     }
-    // Either another run has taken over a topic, or the transaction has timed out. The run finds out which by reading
-    // the claims.
+    // The producer was fenced: either another copy process has taken over a topic, or the transaction has timed out.
+    // The code that catches `session_void` finds out which by reading the progress topic.
     if (cause == broker_errc::producer_fenced || cause == broker_errc::invalid_producer_epoch)
       throw session_void{cause.with_context(job_.target.role)};
     job_.target.check(needs_new_producer(cause) ? cause.with_severity(error_class::retriable) : cause);
@@ -298,7 +299,8 @@ bool copy_writer::end_rejected_topic(const error& failure) {
   if (!failure.partition() || failure.partition()->topic == job_.options.progress_topic) return false;
   topic_copy& topic = job_.with_target(failure.partition()->topic);
   const auto advice = advice_for_topic(failure);
-  // The producer cancels the records that follow a rejected record, whose error has already ended the topic.
+  // The producer cancels the records that follow a rejected record, whose error has already stopped the copying of this
+  // topic. Such a cancellation needs no further handling.
   if (!advice) return failure == client_errc::cancelled && topic.has_ended();
   job_.end(topic, failure.with_context(job_.target.role).message() + *advice);
   return true;

@@ -19,25 +19,26 @@
 
 namespace kafka::cli::copying {
 
-/// Thrown if the records since the last commit cannot be committed, because a topic has ended or the run was fenced. A
-/// new session continues the remaining topics from their stored progress.
+/// Thrown if the records since the last commit cannot be committed, because copying a topic was given up or the
+/// producer was fenced. A new `copy_session` continues the remaining topics from their stored progress.
 struct session_void {
-  /// The fencing error. Not set if the reason is that a topic has ended.
+  /// The fencing error. Not set if the reason is that copying a topic was given up.
   error cause = {};
 };
 
 /// The configuration of a producer for the target, with the transactional id `id`, if any. Without a codec, the
-/// producer is for claims and heartbeats.
+/// producer only writes `run_claim` records and heartbeats to the progress topic.
 [[nodiscard]] producer_config writer_config(const copy_job& job, std::optional<compression> codec,
                                             const std::string& id = {});
 
-/// A producer for the target cluster, and its open transaction. If the target rejects a topic's records, the writer
-/// ends that topic. After a call has thrown session_void or kafka::error, all the writer's topics need a new writer and
-/// a new plan.
+/// A producer for the target cluster, and its open transaction. If the target rejects a topic's records, the job stops
+/// copying that topic. After a call has thrown session_void or kafka::error, the copy must continue from its stored
+/// progress with a new writer.
 class copy_writer {
  public:
-  /// Without a codec, the writer is for claims, and uses no transactions. With a codec, the constructor ends any
-  /// transaction that this run's previous writer for that codec has left open. `job` must outlive this.
+  /// Without a codec, the writer is for `run_claim` records in the progress topic, and uses no transactions. With a
+  /// codec, the constructor ends any transaction that this job's previous writer for that codec has left open. `job`
+  /// must outlive this.
   copy_writer(copy_job& job, std::optional<compression> codec);
   copy_writer(const copy_writer&) = delete;
   copy_writer& operator=(const copy_writer&) = delete;
@@ -57,8 +58,8 @@ class copy_writer {
   void send_progress(const std::string& key, bytes_view value);
   /// Sends the batches that are still lingering, without waiting for the responses.
   void push();
-  /// Waits for the responses to all records. `patience` is a timeout; see wait_for(). Calls `on_delay` after every half
-  /// second of waiting.
+  /// Waits for the responses to all records. `patience` limits how long to wait without any response, as in wait_for().
+  /// Calls `on_delay` after every half second of waiting.
   void flush(std::optional<std::chrono::milliseconds> patience = {}, const std::function<void()>& on_delay = {});
   /// Drops the records that are not sent yet. Afterwards, flush() only waits for the requests in flight, and commit()
   /// must not be called.
@@ -77,18 +78,20 @@ class copy_writer {
   [[nodiscard]] bool init_transactions();
   void begin();
   void note_delivery(const delivery_batch& batch);
-  /// Repeats `call` while it times out. Gives up once no delivery has been reported for `patience`; unset: no limit. A
-  /// given --timeout replaces `patience`, unless this is the writer for claims and `patience` is set.
+  /// Repeats `call` while it times out. Gives up once no delivery has been reported for the duration `patience`; unset:
+  /// no limit. If --timeout is given, it replaces `patience`, except in a writer without a codec when `patience` is
+  /// set.
   error wait_for(const std::function<error(std::chrono::milliseconds)>& call,
                  std::optional<std::chrono::milliseconds> patience = {});
   /// Throws session_void if a target topic was deleted. Its records would otherwise block the flush, and with it the
   /// other topics, until they time out.
   void look_for_deleted_targets();
-  /// Handles the failed deliveries, and `failure` if it is set: ends the rejected topics, or throws. A thrown
-  /// kafka::error is retriable if a new writer may succeed.
+  /// Handles the failed deliveries, and `failure` if it is set: stops copying the topics whose records were rejected,
+  /// and throws for other errors. With transactions, a rejection also throws session_void. A thrown kafka::error is
+  /// retriable if a new writer may succeed.
   void check(const error& failure);
-  /// Ends the topic whose records were rejected with `failure`. Returns false if the error does not concern just one
-  /// topic.
+  /// Stops copying the topic whose records the target has rejected with `failure`. Returns false if the error is not
+  /// specific to one copied topic.
   [[nodiscard]] bool end_rejected_topic(const error& failure);
 
   copy_job& job_;

@@ -17,7 +17,8 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// Looks up the start and end offsets of the active topics in `cluster`. Ends the topics whose lookup fails.
+/// Looks up the start and end offsets in `cluster` of the topics that are being copied. Stops copying the topics whose
+/// lookup fails.
 partition_spans active_logs(copy_job& job, copy_cluster& cluster,
                             copy_cluster::up_to end = copy_cluster::up_to::high_watermark) {
   topic_failures failed;
@@ -57,8 +58,8 @@ void check_deleted(copy_job& job, findings& found) {
   }
 }
 
-/// Adds a finding for each partition in which runs have left out records. The finding is only a warning if both logs
-/// now begin after the gap.
+/// Adds a finding for each partition in which the copy has left out source records. The finding is only a warning if
+/// the source and the target both have no records from before the omission any more.
 void check_omitted(copy_job& job, findings& found) {
   partition_offsets gap_ends;
   for (const topic_copy* topic : job.active()) {
@@ -84,8 +85,8 @@ void check_omitted(copy_job& job, findings& found) {
   }
 }
 
-/// Searches the targets for duplicates from a killed run without transactions. A broker may have appended that run's
-/// last requests after its successor had copied the same records.
+/// Searches the targets for duplicates from a killed copy process that used no transactions. A broker may have appended
+/// that process's last Produce requests after the next process had copied the same records.
 void check_late_records(copy_job& job) {
   const auto has_killed_run = [&job](const topic_copy* topic) { return job.progress.has_killed_run(topic->name); };
   if (std::ranges::none_of(job.active(), has_killed_run)) return;
@@ -105,8 +106,8 @@ void check_late_records(copy_job& job) {
     has_other_writer = has_other_writer || !job.progress.is_from_run(job.with_target(where.topic).name, record);
     return false;
   };
-  // Read the partition with the most unlisted offsets first. If it shows that the application already writes to the
-  // target, the other partitions need not be fetched.
+  // First read the partition that has the most offsets after its last copied record. If it shows that the application
+  // already writes to the target, the other partitions are not fetched.
   const auto length = [](const auto& each) { return each.second.to - each.second.from; };
   topic_failures failed;
   const auto longest = unlisted.extract(std::ranges::max_element(unlisted, {}, length));
@@ -118,7 +119,8 @@ void check_late_records(copy_job& job) {
 
 using topics_by_group = std::map<std::string, std::set<std::string>>;
 
-/// Finds the groups that read copied topics but are not moved. After an exception, `readers` has those found so far.
+/// Finds the groups that read copied topics but are not named in --groups. After an exception, `readers` has those
+/// found so far.
 void find_other_groups(copy_job& job, std::chrono::steady_clock::time_point deadline, topics_by_group& readers,
                        output& out) {
   const auto note = [&](const std::string& group, const topic_partition& where) {
@@ -128,7 +130,8 @@ void find_other_groups(copy_job& job, std::chrono::steady_clock::time_point dead
   failures wrong;
   admin_session admin = job.source.admin.for_details();
   std::optional partitions = source_partitions(job, job.active());
-  // With many partitions, request all offsets of each group instead, because most groups have fewer than that.
+  // With many partitions, request all offsets of each group instead, because most groups have committed offsets for
+  // fewer partitions than the request would name.
   if (partitions->size() > 100) partitions.reset();
   const std::vector<std::string> names = names_or_all(admin, {}, wrong);
   for (auto next = names.begin(); next != names.end();) {

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The conditions that must hold before an application moves to the target. group_mover checks the conditions for
-// groups, and check_targets() checks the topics' settings.
+// The conditions that must hold before an application switches to the target (--cut-over). group_mover checks the
+// conditions for groups, and check_targets() checks the topics' settings.
 #pragma once
 
 #include "cli/commands/copy/copy_job.hpp"

@@ -193,7 +193,8 @@ group_mover::group_positions group_mover::positions_of(const group_view& group) 
     const auto found = job_.topics.find(where.topic);
     const bool is_copied = found != job_.topics.end();
     if (!is_copied || !job_.is_selected(where.partition)) {
-      // Within a cluster, the group keeps reading its other topics where they are.
+      // Collect what the group reads but the command does not copy. In a copy within one cluster, other topics do not
+      // count, because the group can keep reading them.
       if ((each.stored.offset >= 0 || each.failure) && (is_copied || job_.options.has_own_target))
         others.insert(is_copied ? to_string(where) : where.topic);
       continue;
@@ -250,7 +251,8 @@ void group_mover::check_copied(const group_positions& positions, bool is_preview
 }
 
 /// Checks the partitions in which the group has no offset in the source. Nothing is committed for them, so consumers
-/// would start where auto.offset.reset says, or at an offset that an earlier trial has left in the target.
+/// would start where auto.offset.reset says, or at an offset that an earlier test of the application has left in the
+/// target.
 void group_mover::check_uncommitted(const std::string& group, const partition_offsets& committed) {
   std::vector<topic_partition> targets;
   std::vector<std::string> unread;

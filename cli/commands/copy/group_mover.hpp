@@ -14,25 +14,27 @@ namespace kafka::cli::copying {
 using partition_offsets = std::map<topic_partition, std::int64_t>;
 
 /// Translates source offsets of planned partitions into the offsets at which a consumer continues in the target. The
-/// keys remain the source partitions. An offset becomes -1 if the progress topic has lost its page.
+/// keys remain the source partitions. An offset becomes -1 if the progress topic no longer has the `progress_page` that
+/// covers it.
 [[nodiscard]] partition_offsets translated(copy_job& job, const partition_offsets& offsets);
 
-/// Commits the translated offsets of the named groups in the target cluster. A group is moved in all its copied
-/// partitions or in none, and never backwards.
+/// Commits the translated offsets of the named groups in the target cluster. If any partition of a group fails a check,
+/// nothing is committed for that group. An offset that the group already has in the target is never lowered.
 class group_mover {
  public:
   /// `job` must outlive this.
   explicit group_mover(copy_job& job) : job_(job) {}
 
-  /// Notes the groups' offsets for a cut-over, which does not move a group whose offsets change afterwards. Checking
-  /// for members is not enough, because consumers that assign partitions themselves commit without joining the group.
+  /// Notes the groups' offsets in the source. With --cut-over, a group whose offsets change afterwards is still in use,
+  /// and is not moved to the target. Checking for members is not enough, because consumers that assign partitions
+  /// themselves commit without joining the group.
   void observe();
-  /// Warns, before the copy starts, about each group that could not be moved in its current state. For a cut-over, adds
-  /// findings to `found` instead.
+  /// Warns, before the copy starts, about each group whose offsets could not be moved to the target in its current
+  /// state. With --cut-over, adds findings to `found` instead.
   void preview(findings& found);
-  /// Moves the groups whose offsets have changed since the last call. All pages must be committed. Returns a finding
-  /// for each group that cannot be moved. With --follow, a call stops after about a second, and the next call continues
-  /// with the remaining groups.
+  /// Commits the translated offsets in the target for each group whose source offsets have changed since it was last
+  /// moved. Call it only when the copy's progress is committed. Returns a finding for each group that cannot be moved.
+  /// With --follow, a call stops after about a second, and the next call continues with the remaining groups.
   [[nodiscard]] findings move();
 
  private:
@@ -44,7 +46,7 @@ class group_mover {
   };
   using group_positions = std::vector<group_position>;
 
-  /// What both clusters say about a group.
+  /// A group's description in both clusters, and its offsets in the source.
   struct group_view {
     std::string name;
     group_description in_source = {};
@@ -69,7 +71,7 @@ class group_mover {
   void skip_to_records(const std::string& group, group_positions& positions);
   /// Drops the positions that the group has already reached or passed in the target.
   void drop_reached(const std::string& group, group_positions& positions);
-  /// Warns that a group will skip records. In a cut-over without --force, throws instead.
+  /// Warns that a group will skip records. With --cut-over and without --force, throws instead.
   void allow_skipping(const std::string& text);
   void commit(const std::string& group, const group_positions& positions);
   void move(const group_view& group);

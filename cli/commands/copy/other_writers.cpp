@@ -28,8 +28,9 @@ std::string describe_late(const topic_partition& target, std::int64_t offset) {
          " on, because it appended those of an earlier run late";
 }
 
-/// Reads the spans of the target, including open transactions, and notes each partition's first record that is not in
-/// `own`. A span that cannot be read counts as another writer's.
+/// Reads the spans of the target, including open transactions, and notes each partition's first record that is not
+/// among this process's acknowledged records `own`. A span that cannot be read is assumed to hold another producer's
+/// records.
 void search_for_others(copy_job& job, const partition_spans& spans, const acknowledged_runs& own) {
   const auto note = [&](const topic_partition& where, const record_view& record) {
     const auto runs = own.find(where);
@@ -77,7 +78,8 @@ bool note_if_late(copy_job& job, const topic_partition& target, const record_vie
                   const partition_spans& sources) {
   const topic_copy& topic = job.with_target(target.topic);
   partition_copy& part = part_at(job, target);
-  // In a partition that lags, a late record may be the only copy of its original.
+  // The record is certainly a duplicate only if the partition is completely copied. While the partition lags, the
+  // record may be the only copy of its original.
   const auto source = sources.find({topic.source.name, target.partition});
   const bool is_complete = source != sources.end() && part.stored->next >= source->second.to;
   if (!is_complete || !job.progress.is_from_run(topic.name, record)) return false;
@@ -97,8 +99,8 @@ void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64
     const partition_copy& part = part_at(job, where);
     if (is_watched(part) && end > expected_end(part.watch)) spans[where] = {part.watch.checked_to, end};
   }
-  // The new records may be from a run that has taken over. Such a run deletes this run's claim before it writes, so the
-  // claims show whether that has happened.
+  // The unexpected records may be from another copy process that has taken over. Such a process deletes this process's
+  // `run_claim` before it writes, so read the claims in order not to report it as an unrelated producer below.
   if (!spans.empty()) job.progress.read_claims();
   search_for_others(job, spans, {});
   for (const auto& [where, span] : spans) {

@@ -13,23 +13,26 @@ namespace kafka::cli::copying {
 /// The offsets of acknowledged records, by target partition and in ascending order.
 using acknowledged_runs = std::map<topic_partition, std::vector<offset_run>>;
 
-/// Looks for other writers' records in the offset gaps before and between the newly acknowledged `runs`, and updates
-/// each partition's `watch`. A gap that the last transaction marker does not explain is no proof, because a coordinator
-/// may write a marker twice, so the gap is fetched.
+/// Looks for other producers' records at the target offsets before and between the newly acknowledged records `runs`,
+/// and updates each partition's `watch`. One such offset is expected for the last transaction's marker. Further offsets
+/// are fetched to see whether they hold records, because a coordinator may write a marker twice.
 void check_gaps(copy_job& job, const acknowledged_runs& runs);
-/// Looks for other writers' records after the copied ones, up to the targets' end offsets `ends`. All records that were
-/// sent before `ends` was looked up must be committed.
+/// Looks for other producers' records after the copied ones, up to the targets' end offsets `ends`. All records that
+/// were sent before `ends` was looked up must be committed.
 void check_target_ends(copy_job& job, const std::map<topic_partition, std::int64_t>& ends);
 
-/// `record` is the target's first committed record after the ones that the stored page lists. If a run of this copy has
-/// written it although the partition is completely copied, it is a duplicate: warns, notes that in the page, and
-/// returns true. `sources` must have been looked up after the target's end offset.
+/// `record` is the target's first committed record after those that the stored progress covers. If the partition is
+/// completely copied and a producer of this copy has written `record`, it is a duplicate. The function then warns, sets
+/// the progress page's `repeats_end`, and returns true. `sources` must have been looked up after the target's end
+/// offset.
 bool note_if_late(copy_job& job, const topic_partition& target, const record_view& record,
                   const partition_spans& sources);
 
-/// Warns that another writer's records lie between the copied ones. Call it after setting a page's `others_from`.
+/// Warns that the target partition has another producer's records between the copied ones, from the offset
+/// `others_from` on.
 void warn_about_mixing(copy_job& job, const topic_partition& target, std::int64_t others_from);
-/// Prints, once for each topic, that the target has another writer, as it does after an application has moved there.
+/// Prints, once for each topic, that another producer writes to the target, as is normal after an application has
+/// switched to it.
 void announce_other_writer(copy_job& job, const topic_copy& topic);
 
 }  // namespace kafka::cli::copying

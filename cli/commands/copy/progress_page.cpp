@@ -60,8 +60,8 @@ std::string encode_runs(const progress_page& page) {
     }
     last = run;
   }
-  // If records were skipped after the last copied one, append an empty sequence. Release 0.8.0 continues after the last
-  // sequence, and would otherwise copy the skipped records.
+  // If source records were skipped after the last copied one, append an `offset_run` of length 0 that begins after
+  // them. Release 0.8.0 continues after the last `offset_run`, and would otherwise copy the skipped records.
   if (page.is_appended && page.leader_epoch < 0 && !text.empty() && page.next > page.source_end())
     text += ' ' + std::to_string(page.next - page.source_end()) + " 0 0";
   return text;

@@ -14,8 +14,8 @@
 
 namespace kafka::cli::copying {
 
-/// The version that this release writes. Release 0.6.0 rejects it, as intended: 0.6.0 knows no claims, and would copy a
-/// topic that another run has claimed.
+/// The version that this release writes. Release 0.6.0 rejects it, as intended: 0.6.0 does not know `run_claim`
+/// records, and would copy a topic that another process is already copying.
 inline constexpr std::int64_t format_version = 2;
 
 /// Records that have consecutive offsets in both the source and the target.
@@ -30,8 +30,8 @@ struct offset_run {
   friend bool operator==(const offset_run&, const offset_run&) = default;
 };
 
-/// Maps a range of a partition's source offsets to the offsets of their copies. A partition's last page also holds the
-/// state from which the copy continues.
+/// A record in the progress topic that maps a range of a partition's source offsets to the offsets of their copies. A
+/// partition has a numbered series of such pages, and its last page also holds the state from which the copy continues.
 ///
 /// Target offsets are taken from the Produce responses, because after compaction or retention on either side, counting
 /// records would give other results. The last page is rewritten under the same key until it is full, so that the
@@ -47,8 +47,8 @@ struct progress_page {
   uuid target_id = {};
   /// How many partitions the source had at the start.
   std::int64_t partitions = 0;
-  /// The text of --from. If the range ends with a time, `time_from` and `time_to` are the timestamps that it meant in
-  /// the first run; otherwise both are -1. `time_from` is also -1 if the range does not begin with a time.
+  /// The text of --from. If the range ends with a time, `time_from` and `time_to` are the timestamps that it meant when
+  /// the range was first used; otherwise both are -1. `time_from` is also -1 if the range does not begin with a time.
   std::string range = {};
   timestamp_ms time_from = -1;
   timestamp_ms time_to = -1;
@@ -65,16 +65,18 @@ struct progress_page {
   /// The number of records that this page and all earlier pages of the partition list.
   std::int64_t records = 0;
   bool is_appended = false;
-  /// Whether a run without transactions may have written records that no page lists.
+  /// Whether the target may have copied records that no progress page lists yet. Without transactions, records are
+  /// written before their page, so a crash can leave such records.
   bool may_repeat = false;
   std::vector<offset_run> runs = {};
-  /// The target offset of another writer's first record, once copied records have been written after it; otherwise -1.
+  /// The target offset of another producer's first record, once copied records have been written after it; otherwise
+  /// -1.
   std::int64_t others_from = -1;
-  /// The target offset after the last surplus record: a record that a failed run has written and that the copy writes a
-  /// second time. 0: there is no such record.
+  /// The target offset after the last duplicate, which is a record that a failed copy process has written and that the
+  /// copy writes a second time. 0: no duplicate is known.
   std::int64_t repeats_end = 0;
-  /// Set on the way back: the last run without transactions has skipped the source records that are copies of target
-  /// records at or after this target offset.
+  /// Set when a topic is copied back to its original cluster without transactions. The copy has then skipped the source
+  /// records that are copies of target records at or after this target offset.
   std::optional<std::int64_t> skips_from = {};
   /// The format version of the text from which the page was decoded.
   std::int64_t version = format_version;
@@ -86,11 +88,12 @@ struct progress_page {
   [[nodiscard]] std::int64_t target_end() const noexcept {
     return runs.empty() ? target_from : runs.back().target + runs.back().count;
   }
-  /// Whether runs have left out records. False for a range that ends with a time, which leaves out records by design.
+  /// Whether the copy has left out source records after `begin`. False for a range that ends with a time, which leaves
+  /// out records by design.
   [[nodiscard]] bool lacks_records() const noexcept { return complete_from != begin && time_to < 0; }
 
-  /// Adds records that follow the listed ones. If they do not fit, returns the full page, and this object becomes the
-  /// next page.
+  /// Adds copied records that follow those in `runs`. If they need a new entry and `runs` is full, returns the full
+  /// page, and this object becomes the partition's next page.
   [[nodiscard]] std::optional<progress_page> add(const offset_run& run);
   /// The target offset for a reader that is at this source offset. Nothing if the page does not cover the offset.
   [[nodiscard]] std::optional<std::int64_t> translate(std::int64_t offset) const noexcept;
@@ -98,21 +101,22 @@ struct progress_page {
   friend bool operator==(const progress_page&, const progress_page&) = default;
 };
 
-/// A record in the progress topic by which a run announces that it copies a topic. Of the claims that have not ended,
-/// the one that outranks() the others may copy the topic.
+/// A record in the progress topic by which a run (one invocation of `kafka-cli copy`) announces that it copies a topic.
+/// If several runs have unfinished claims on a topic, the run whose claim outranks() the others may copy it.
 struct run_claim {
   /// The run's random id, which is also part of its transactional ids.
   std::string run = {};
-  /// The offset up to which the run had read the progress topic when it made the claim. A later run has a higher
-  /// offset, so this ranks the claims.
+  /// The offset up to which the copy process had read the progress topic when it wrote this claim. A process that
+  /// starts later has read further, so the claim with the higher offset wins.
   std::int64_t turn = 0;
   bool follows = false;
   bool has_transactions = false;
   bool has_ended = false;
-  /// Why the run gave up the topic. Empty if it did not.
+  /// The error because of which the process has stopped copying the topic. Empty if there was none.
   std::string failure = {};
   bool has_heartbeat = false;
-  /// See copy_job::uses_copy_id.
+  /// Whether the process uses the transactional id of release 0.6.0, `PROGRESS_TOPIC:COPY`, so that a process that
+  /// takes over must fence that id.
   bool uses_copy_id = false;
 
   [[nodiscard]] bool outranks(const run_claim& other) const noexcept {
@@ -121,18 +125,21 @@ struct run_claim {
   friend bool operator==(const run_claim&, const run_claim&) = default;
 };
 
-/// A heartbeat's key is `claim_key(heartbeats, run)`. No copy has this name, so older releases ignore heartbeats.
+/// Takes the place of the copy's name in the key of a heartbeat record: `claim_key(heartbeats, run)`. copy_name() never
+/// returns this text, so older releases ignore heartbeats.
 inline constexpr const char* heartbeats = "heartbeat";
 
-/// Identifies a copy within its target cluster.
+/// The name that identifies the copy of one source topic to one target topic. The keys of that copy's records in the
+/// progress topic begin with it.
 [[nodiscard]] std::string copy_name(const std::string& source_cluster, const std::string& source,
                                     const std::string& target);
 [[nodiscard]] std::string page_key(const std::string& copy, const progress_page& page);
 [[nodiscard]] std::string claim_key(const std::string& copy, std::string_view run);
 [[nodiscard]] std::string_view copy_name_in(std::string_view key) noexcept;
-/// The partition number in a page's key, as text.
+/// The partition number in the record key of a `progress_page`, as text.
 [[nodiscard]] std::string_view partition_in(std::string_view key) noexcept;
-/// The run's id in the key of a claim or a heartbeat. Nothing for any other key.
+/// The id of the copy process (`run_claim::run`) in the record key of a `run_claim` or a heartbeat. Nothing for any
+/// other key.
 [[nodiscard]] std::optional<std::string_view> run_in(std::string_view key) noexcept;
 
 [[nodiscard]] std::string encode_page(const progress_page& page);
@@ -141,7 +148,8 @@ inline constexpr const char* heartbeats = "heartbeat";
 [[nodiscard]] std::string encode_claim(const run_claim& claim);
 /// Throws like decode_page.
 [[nodiscard]] run_claim decode_claim(std::string_view text);
-/// See copy_job::is_stalled.
+/// The value of a heartbeat record. `is_stalled`: the process is waiting unusually long for Produce responses; see
+/// copy_job::is_stalled.
 [[nodiscard]] std::string encode_heartbeat(bool is_stalled);
 [[nodiscard]] bool decode_heartbeat(std::string_view text);
 

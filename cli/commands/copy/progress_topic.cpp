@@ -15,7 +15,7 @@ bool may_still_write(std::string_view claim_text) {
     const run_claim claim = decode_claim(claim_text);
     return !claim.has_ended && !claim.has_transactions;
   } catch (const std::runtime_error&) {
-    return false;  // an unreadable claim that is being deleted must not stop any copy
+    return false;  // a damaged run_claim that is being deleted must not stop any copy
   }
 }
 
@@ -39,7 +39,8 @@ void progress_topic::check() {
 }
 
 void progress_topic::create(bool validate_only) {
-  // Segments are small, because each run reads the whole topic, and the active segment is never compacted.
+  // Segments are small, because each start of the command reads the whole topic, and the active segment is never
+  // compacted.
   const new_topic wanted{
       .name = place_.topic,
       .partitions = 1,
@@ -124,7 +125,8 @@ void progress_topic::note_claim(std::string_view key, bytes_view value, std::int
 }
 
 void progress_topic::note_written(offset_span span, bool has_pages) {
-  // Only reading empties `written_`, and a run with transactions may not read the topic again for months.
+  // Limit the size of `written_`. It is emptied only when the progress topic is read, which a copy with transactions
+  // may not do again for months. A span that is not noted is merely fetched later.
   constexpr std::size_t spans_max = 1000;
   const std::lock_guard lock(written_mutex_);
   if (written_.size() < spans_max) written_[span.from] = {span.to, has_pages};

@@ -9,19 +9,20 @@
 
 namespace kafka::cli::copying {
 
-/// Writes heartbeats to the progress topic, which tell other runs that this run is alive. Uses a separate thread,
-/// because the main thread may wait a long time for a broker.
+/// Writes heartbeats to the progress topic, which tell other copy processes that this process is alive. Uses a separate
+/// thread, because the main thread may wait a long time for a broker.
 class run_heartbeat {
  public:
   using clock = std::chrono::steady_clock;
   static constexpr std::chrono::seconds interval{5};
 
-  /// `job` must outlive this. `write_time`: how long it took to store the claims.
+  /// `job` must outlive this. `write_time`: how long an earlier write to the progress topic took; a heartbeat without a
+  /// response is given twice that as extra time.
   run_heartbeat(copy_job& job, clock::duration write_time)
       : job_(job), config_(writer_config(job, std::nullopt)), thread_([this, write_time] { run(write_time); }) {}
   ~run_heartbeat() { stop(); }
 
-  /// Stops the thread. Returns whether any heartbeat was sent.
+  /// Stops the thread. Returns whether it has tried to send any heartbeat.
   bool stop() {
     std::unique_lock lock(mutex_);
     is_stopped_ = true;
@@ -31,9 +32,10 @@ class run_heartbeat {
     return has_sent_;
   }
 
-  /// From this time on, a heartbeat is sent every second, because a successor may be waiting for this run to stop.
+  /// From this time on, a heartbeat is sent every second, because a process that takes over may be waiting for this one
+  /// to stop, and considers it dead after a few seconds of silence.
   std::atomic<clock::time_point> urgent_from = clock::time_point::max();
-  /// Set when two stored heartbeats were so far apart that another run may have considered this run dead.
+  /// Set when two stored heartbeats were so far apart that another copy process may have considered this one dead.
   std::atomic<bool> has_lapsed = false;
 
  private:

@@ -65,8 +65,8 @@ void schema_comparison::check_record(const topic_copy& topic, const record_view&
     if (failure == client_errc::closed) throw;
     found.push_back(
         {finding::needs::force, "cannot compare the schemas of " + topic.source.name + ": " + failure.cause()});
-    // Without --force, the finding ends this topic, and the other topics are still checked. With --force, all checks
-    // stop.
+    // Without --force, the finding stops the copying of this topic, and the other topics are still checked. With
+    // --force, the copy continues, and no more schemas are compared for any topic.
     is_active_ = !forces_;
     if (const auto now = std::chrono::steady_clock::now(); now >= failure_until_) {
       failure_ = failure;

@@ -40,7 +40,7 @@ class schema_comparison {
   registry_session target_;
   bool is_active_;
   const bool forces_;
-  /// The last error of a registry. Until `failure_until_`, lookups fail with it at once, so that not every topic waits
+  /// A recent error of a registry. Until `failure_until_`, lookups fail with it at once, so that not every topic waits
   /// for a timeout.
   error failure_;
   std::chrono::steady_clock::time_point failure_until_;

@@ -8,8 +8,9 @@
 namespace kafka::cli::copying {
 
 /// Limits how many bytes may wait for a Produce response. That bounds memory, and lets a transaction end long before
-/// its timeout on a slow link. The limit grows only with the acknowledged bytes, because a quota allows a burst before
-/// it throttles. Does no IO.
+/// its timeout on a slow link. The limit grows to at most twice the bytes that were acknowledged since the last commit.
+/// A short measurement could overestimate the throughput, because a quota allows a burst before it throttles. Does no
+/// IO.
 class send_window {
  public:
   static constexpr std::uint64_t least = 128U << 10U;

@@ -59,8 +59,9 @@ tail_match match_tail(const progress_page& page, std::span<const record_digest> 
       ++match.repeats;
       match.page.repeats_end = copy.offset + 1;
     } else if (copy.is_own) {
-      // The source has removed the original, so its offset is unknown. Use the lowest possible offset: then no moved
-      // group reads the record twice, and no missing record is skipped.
+      // This copy has written the record, but the source has since removed the original, so its source offset is
+      // unknown. Assume the lowest possible offset. Then a group whose offsets are translated does not read the record
+      // twice, and the copy skips no source record that the target lacks.
       list({.offset = match.page.next});
       ++match.without_original;
     } else if (match.first_other < 0) {

@@ -92,14 +92,15 @@ std::vector<error> request_creation(copy_job& job, const topic_list& topics, boo
 }
 
 void end_unless_created(copy_job& job, topic_copy& topic, const error& outcome) {
-  // The CreateTopics request of a killed run may have created the topic in the meantime.
+  // The CreateTopics request of a killed copy process may have created the topic in the meantime.
   if (outcome == broker_errc::topic_already_exists) return;
   topic_failures failed;
   job.target.passes(outcome, topic.target.name, &failed);
   job.end(job.target, failed);
 }
 
-/// Finds the settings of the first topic that the target cluster rejects, and removes them from all `topics`.
+/// Finds out which settings the target cluster rejects, by validating the settings of `topics.front()` one by one.
+/// Removes each rejected setting from all `topics` that have the same value for it.
 void remove_rejected_settings(copy_job& job, const topic_list& topics) {
   new_topic trial = *topics.front()->to_create;
   for (const auto& setting : std::exchange(trial.configs, {})) {
@@ -114,8 +115,8 @@ void remove_rejected_settings(copy_job& job, const topic_list& topics) {
   }
 }
 
-/// Validates the creation of the targets, and drops the settings that the target cluster rejects. It may run a version
-/// of Kafka that does not know them.
+/// Validates the creation of the targets, and drops the settings that the target cluster rejects. That cluster may run
+/// a version of Kafka that does not know them.
 void validate_creation(copy_job& job, topic_list topics) {
   for (const topic_copy* examined = nullptr; !topics.empty();) {
     const std::vector<error> outcomes = request_creation(job, topics, true);
@@ -173,14 +174,14 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   return ages;
 }
 
-/// Warns about the target. In a cut-over, adds a finding instead, which only --force accepts.
+/// Warns about the target. With --cut-over, adds a finding instead, which only --force accepts.
 void doubt_target(copy_job& job, topic_copy& topic, const std::string& text) {
   if (!job.options.cuts_over) return job.warn_about_target(topic, text);
   topic.found.push_back({finding::needs::force, "the target " + topic.target.name + ' ' + text});
 }
 
 /// Reports that the target may have missed tombstones. Compaction removes them without a trace, so the only evidence is
-/// that the last page is older than the source's delete.retention.ms.
+/// that the copy last stored its progress longer ago than the source's delete.retention.ms.
 void check_tombstones(copy_job& job, topic_copy& topic, const topic_settings& source) {
   const bool continues = std::ranges::any_of(
       topic.partitions, [](const auto& each) { return each.second.page.records > 0 && lag_of(each.second) > 0; });
@@ -320,7 +321,7 @@ void grow_targets(copy_job& job, const topic_list& topics) {
   for (std::size_t index = 0; index < wanted.size(); ++index) {
     const new_partitions& each = wanted[index];
     const error& outcome = results.at(index).failure;
-    // Another run may have added the same partitions in the meantime.
+    // Another copy process may have added the same partitions in the meantime.
     if (outcome == broker_errc::invalid_partitions &&
         std::ssize(job.target.describe({each.topic}, &failed).at(0).partitions) == each.count)
       continue;

@@ -7,12 +7,12 @@
 
 namespace kafka::cli::copying {
 
-/// Compares the settings of both sides, checks the first records of the planned partitions, and plans missing targets.
-/// Adds findings to the selected topics.
+/// Compares the settings of each source topic and its target, checks the first records to copy, and fills `to_create`
+/// for missing targets. Applies to the topics in `topic_stage::selected`, and adds problems to their `found`.
 void check_targets(copy_job& job, schema_comparison& schemas);
 
 void create_targets(copy_job& job, const topic_list& topics);
-/// Adds partitions to each target that lacks a planned partition, so that it has as many as its source.
+/// Adds partitions to each target that lacks one of the partitions to copy, so that it has as many as its source.
 void grow_targets(copy_job& job, const topic_list& topics);
 
 }  // namespace kafka::cli::copying

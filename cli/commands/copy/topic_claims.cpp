@@ -52,18 +52,20 @@ void topic_claims::refuse_loops(const topic_list& topics) {
 }
 
 bool topic_claims::judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at) {
-  // If the target does not exist, a run in the other direction has lost its source, and gives the topic up.
+  // If this copy's target does not exist, a process that copies in the opposite direction has lost its source and will
+  // stop, so records cannot loop.
   if (!job_.options.follows && (topic.target.partitions.empty() || topic.to_create)) return true;
   const std::string back = copy_name(job_.target.description.cluster_id, topic.target.name, topic.source.name);
   for (const run_claim& claim : claims_in(progress, back, topic)) {
-    // Records loop only if the other run is still copying, and at least one of the two runs has --follow.
+    // Records loop only if the process in the opposite direction is still copying, and that process or this one has
+    // --follow.
     if (claim.has_ended || claim.run == job_.run || !(claim.follows || job_.options.follows)) continue;
     const std::string loop =
         "another run copies " + topic.target.name + " in the other direction, so records would loop; stop it";
     life_sign& sign = opposite_runs_[claim.run];
     if (!claim.has_heartbeat) {
-      // Release 0.7.0 writes no heartbeats, so its run may be alive or dead. --force is accepted without --follow,
-      // because a loop would then end with this run.
+      // This `run_claim` is from release 0.7.0, which writes no heartbeats, so the other process may be alive or dead.
+      // --force is accepted without --follow, because a loop of records would then stop when this process exits.
       if (job_.options.forces && !job_.options.follows) continue;
       job_.end(topic, loop + ", or if it was killed, repeat it without --follow, or use --force without --follow here");
     } else if (sign.silence(progress.heartbeat_of(claim.run).first, read_at) < 3 * run_heartbeat::interval) {
@@ -143,8 +145,8 @@ void topic_claims::claim_new_topics() {
     heartbeat_->urgent_from = std::min(heartbeat_->urgent_from.load(), clock::now() + lease);
   job_.advance(topics, topic_stage::claimed);
 
-  // Warn about replaced followers before the claims are read again, because a follower ends its claim as soon as it
-  // sees this run's claim.
+  // Warn if a one-time copy without --cut-over replaces a process that copies with --follow. Do so before the progress
+  // topic is read again, because that process marks its `run_claim` as ended as soon as it notices the takeover.
   const auto is_following = [](const run_claim& claim) { return claim.follows && !claim.has_ended; };
   std::vector<std::string> names;
   for (topic_copy* topic : topics) {
@@ -178,17 +180,18 @@ void topic_claims::renew(clock::duration age_max) {
   if (!*job_.uses_transactions && clock::now() - verified_at_ > age_max) verify();
 }
 
-/// The transactional ids that runs of release 0.6.0 may be using. Such a run writes no claim, has one id for each
-/// topic, and starts its producer before it reads the progress. So it either has its id by now and can be fenced, or
-/// fails when it reads this run's claim.
+/// The transactional ids that copy processes of release 0.6.0 may be using. Such a process writes no `run_claim`, has
+/// one id for each topic, and starts its producer before it reads the progress topic. So it either has its id by now
+/// and can be fenced, or it will fail when it reads this process's claim, whose format it rejects.
 std::set<std::string> topic_claims::ids_of_older_release() {
   std::set<std::string> ids;
   for (const topic_copy* topic : job_.in_stage(topic_stage::claimed)) {
     std::int64_t version = 0;
     for (const auto& [number, part] : topic->partitions)
       version = std::max(version, part.stored ? part.stored->version : 0);
-    // Fence if the last page is from 0.6.0. If there is no page, fence only if this run uses transactions, because
-    // otherwise the cluster may have no transaction coordinator.
+    // Fence the id if the stored progress has format version 1, which release 0.6.0 writes. If there is no stored
+    // progress, fence only if this process uses transactions, because otherwise the cluster may have no transaction
+    // coordinator.
     if (version == 1 || (version == 0 && *job_.uses_transactions))
       ids.insert(job_.options.progress_topic + ':' + topic->name);
   }
@@ -197,8 +200,8 @@ std::set<std::string> topic_claims::ids_of_older_release() {
 
 void topic_claims::fence(const std::set<std::string>& ids, bool is_required) {
   if (ids.empty()) return;
-  // Fencing takes a request for each id, and creates the ids that do not exist, so leave those out. Brokers before 3.0
-  // lack DescribeTransactions; all ids are fenced there.
+  // Fencing takes a request for each id, and creates the ids that do not exist, so leave out the ids that the
+  // coordinators do not know. Brokers before 3.0 lack DescribeTransactions; all ids are fenced there.
   std::set<std::string> used = ids;
   error ignored;
   for (const transaction_description& each :
@@ -225,17 +228,18 @@ void topic_claims::await_release() {
     if (claim.run == job_.run || claim.has_ended || claim.has_transactions) return false;
     const auto [heartbeat, is_stalled] = job_.progress.heartbeat_of(claim.run);
     life_sign& sign = signs[claim.run];
-    // Only a heartbeat that arrives after --timeout is an error. A run that has fallen silent is waited for until it
-    // counts as dead.
+    // Fail only if the other process still sends a heartbeat after --timeout has passed. If it has fallen silent, keep
+    // waiting until it counts as dead, even beyond --timeout.
     if (job_.target.options.timeout_given && sign.has_changed && sign.seen_at > began + job_.target.options.timeout)
       job_.target.check({client_errc::timed_out, "an earlier run without transactions is still writing"});
-    // The other run may write for one `lease` after it last read the claims. The second `lease` allows its last
-    // requests to reach the brokers.
+    // The other process may send records for the duration `lease` after it last checked for a takeover. Waiting twice
+    // as long lets its last requests reach the brokers.
     return sign.silence(heartbeat, verified_at_) <
            2 * lease + 3 * write_time_ + std::chrono::seconds(is_stalled ? 30 : 0);
   };
   for (;; verify()) {
-    // Release ended topics while waiting. Otherwise two runs could each wait for a topic that the other has lost.
+    // While waiting, release the `run_claim` of each topic that this process no longer copies. Otherwise two processes
+    // could each wait for the other to release a topic.
     release_ended();
     std::ptrdiff_t writing = 0;
     for (topic_copy* topic : job_.in_stage(topic_stage::claimed))
@@ -255,13 +259,13 @@ void topic_claims::release_all() {
 }
 
 void topic_claims::release(bool all) {
-  // A run without active topics must stop its heartbeats. It may never be able to end its claims, and a successor would
-  // then wait for ever.
+  // Stop the heartbeats if this process copies no topic any more. It may never be able to mark its `run_claim` records
+  // as ended, and a process that takes over would wait for as long as heartbeats arrive.
   const bool falls_silent = heartbeat_ && (all || job_.active().empty());
   const bool has_heartbeats = falls_silent && heartbeat_->stop();
   if (falls_silent) heartbeat_.reset();
-  // Keep the claims while a transaction may be open or a request has no response, so that the next run still fences
-  // this run or waits for its requests.
+  // Do not mark the `run_claim` records as ended while a transaction may be open or a request has no response. The next
+  // copy process then still fences this one, or waits for its requests.
   if (!job_.unsettled.empty()) return;
   topic_list due;
   entries records;

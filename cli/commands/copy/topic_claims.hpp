@@ -14,45 +14,53 @@
 
 namespace kafka::cli::copying {
 
-/// Ensures that at most one run copies a topic at a time. Transactional ids cannot ensure that, because each run has
-/// its own ids and uses them for all its topics. README.md describes a takeover.
+/// Ensures that at most one run (one invocation of `kafka-cli copy`) copies a topic at a time, by writing `run_claim`
+/// records to the progress topic. Transactional ids cannot ensure that, because each run has its own ids and uses them
+/// for all its topics. README.md describes how one run takes over from another.
 class topic_claims {
  public:
   using clock = std::chrono::steady_clock;
-  /// A run without transactions may write records only if it has read the claims within this time.
+  /// A copy without transactions cannot be fenced. It may therefore send records only if it has checked for a takeover,
+  /// with verify(), within this time.
   static constexpr std::chrono::seconds lease{2};
 
   /// `job` must outlive this.
   explicit topic_claims(copy_job& job);
 
-  /// Ends each topic that another run copies in the opposite direction, if records would travel back and forth.
+  /// Stops copying each topic that another process copies in the opposite direction, if records would travel back and
+  /// forth.
   void refuse_loops(const topic_list& topics);
-  /// Repeats refuse_loops() if this run's heartbeats have paused for so long that a run in the opposite direction may
-  /// have considered it dead and started.
+  /// Repeats refuse_loops() if this process's heartbeats have paused for so long that a copy in the opposite direction
+  /// may have considered this process dead, and started.
   void recheck_loops();
-  /// Moves the selected topics that are completely copied, and that no other run claims, to the stage `idle`. The run
-  /// writes no claim for them.
+  /// Advances the topics that are completely copied, and whose last copy process has finished without an error, from
+  /// `topic_stage::selected` to `idle`. This process writes nothing to the progress topic for them. Does nothing with
+  /// --follow or --cut-over.
   void leave_idle();
-  /// Claims the admitted topics, and stops the runs that were copying them. Call it after the producers have started.
+  /// Writes a `run_claim` for each topic in `topic_stage::admitted`, and fences or waits for the processes that were
+  /// copying those topics. Call it after the producers have started.
   void take_over();
-  /// Reads the claims, and ends the topics that another run has taken over.
+  /// Reads the `run_claim` records, and stops copying the topics that another process has taken over.
   void verify();
-  /// In a run without transactions, calls verify() if the last call was more than `age_max` ago.
+  /// If the copy uses no transactions, calls verify() if the last call was more than `age_max` ago.
   void renew(clock::duration age_max = std::chrono::milliseconds(1500));
-  /// How long it took to store the claims: a few round trips.
+  /// How long it took to write this process's `run_claim` records: a few round trips.
   [[nodiscard]] clock::duration write_time() const noexcept { return write_time_; }
 
-  /// Ends the claims of the topics that have ended.
+  /// Marks this process's `run_claim` as ended for each topic that it no longer copies. Writes nothing while a
+  /// transaction may be open or a Produce request has no response.
   void release_ended() { release(false); }
-  /// Ends all claims of this run, but waits only briefly for the target. Never throws kafka::error.
+  /// Like release_ended(), but for all topics of this process, and waits only briefly for the target. Never throws
+  /// kafka::error.
   void release_all();
 
  private:
   using entries = std::map<std::string, std::optional<std::string>>;
-  /// Watches the heartbeats of another run. Uses only this host's clock, because the clocks of two hosts may differ.
+  /// Watches the heartbeats of another copy process. Uses only this host's clock, because the clocks of two hosts may
+  /// differ.
   struct life_sign {
-    /// How long the other run has written no heartbeat. `last_heartbeat` is the offset of its latest one, and `read_at`
-    /// is when the last read of the claims began.
+    /// For how long no new heartbeat of the other process has been seen. `last_heartbeat` is the offset of its latest
+    /// heartbeat, and `read_at` is when the last read of the progress topic began.
     [[nodiscard]] clock::duration silence(std::int64_t last_heartbeat, clock::time_point read_at);
 
     std::optional<std::int64_t> offset;
@@ -60,11 +68,12 @@ class topic_claims {
     bool has_changed = false;
   };
 
-  /// The claims for `copy` in `progress`. If they cannot be decoded, ends `topic` and returns none.
+  /// The `run_claim` records that `progress` has for the copy named `copy`. If they cannot be decoded, stops copying
+  /// `topic` and returns an empty list.
   [[nodiscard]] std::vector<run_claim> claims_in(const progress_topic& progress, const std::string& copy,
                                                  topic_copy& topic);
-  /// Ends the topic if a live run copies it in the opposite direction. Returns false if it is too early to tell whether
-  /// that run is alive.
+  /// Stops copying the topic if a live process copies it in the opposite direction, so that records would loop. Returns
+  /// false if it is too early to tell whether that process is alive.
   [[nodiscard]] bool judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at);
   void claim_new_topics();
   [[nodiscard]] std::set<std::string> ids_of_older_release();
@@ -74,8 +83,8 @@ class topic_claims {
   void write(const entries& records, std::optional<std::chrono::milliseconds> patience = {});
 
   copy_job& job_;
-  /// The progress topics of the source cluster in which a copy in the opposite direction may have its claims. Does not
-  /// include `job_.progress`.
+  /// The progress topics of the source cluster in which a copy in the opposite direction may have its `run_claim`
+  /// records. Does not include `job_.progress`.
   std::list<progress_topic> opposite_;
   std::map<std::string, life_sign> opposite_runs_;
   clock::time_point verified_at_;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a run knows about one topic.
+// The state of one topic, and of its partitions, during a copy.
 #pragma once
 
 #include <chrono>
@@ -16,20 +16,22 @@
 
 namespace kafka::cli::copying {
 
-/// How far a target partition is known to have no records of another writer.
+/// How far a target partition is known to have no records of another producer.
 struct target_watch {
   std::int64_t checked_to = 0;
-  /// Whether the marker of this run's last transaction is expected at `checked_to`.
+  /// Whether the marker of this process's last transaction is expected at the offset `checked_to`.
   bool awaits_marker = false;
-  /// The offset of another writer's first record after the stored progress; -1: none was found.
+  /// The offset of another producer's first record after the stored progress; -1: none was found.
   std::int64_t first_other = -1;
-  /// Whether the record at `first_other` is from an earlier run of this copy, whose request arrived after a takeover.
+  /// Whether the record at `first_other` is from an earlier process of this copy, whose Produce request arrived after
+  /// this process had taken over.
   bool is_late_run = false;
 };
 
 struct partition_copy {
-  /// `stored` is the last page as it was committed, and `page` is what the next commit will write. `full_pages` precede
-  /// `page`, and are not written yet.
+  /// `stored` is the partition's progress as it was last committed to the progress topic, and `page` is the progress
+  /// that the next commit will write. `full_pages` are pages before `page` that have become full and are not written
+  /// yet.
   std::optional<progress_page> stored = {};
   progress_page page = {};
   std::vector<progress_page> full_pages = {};
@@ -39,15 +41,16 @@ struct partition_copy {
   std::int64_t end = 0;
   std::int64_t likely_end = 0;
   position start = position::oldest();
-  /// Whether `page.next` is held at a record outside the range. It must not advance over that record, because a later
-  /// run with a wider range must begin there.
+  /// Whether the progress (`page.next`) has stopped at a source record that was left out as outside the range, so that
+  /// a later copy with a wider range can begin there. Reset when a later record is copied.
   bool is_held = false;
-  /// Whether the target may have records of an earlier run that no page lists.
+  /// Whether the target may have records that an earlier copy process has written, but that no progress page lists.
   bool has_unlisted = false;
   bool has_skipped_forwarded = false;
   target_watch watch = {};
 
-  /// The source offset at which this run began, and how many records it has read and written up to its last commit.
+  /// The source offset at which this process began to copy, and how many records it has read and written up to its last
+  /// commit.
   std::int64_t first = 0;
   std::int64_t read = 0;
   std::int64_t written = 0;
@@ -56,26 +59,26 @@ struct partition_copy {
   std::int64_t open_written = 0;
 };
 
-/// The records that a copy in the other direction has written to this run's source topic.
+/// The records that a copy in the other direction has written to the topic that is now the source.
 struct forwarded_records {
-  /// The offsets of these records, by partition and end offset. They come from the other copy's pages, so
-  /// `offset_run::target` is an offset in this run's source.
+  /// The offsets of the forwarded records, keyed by partition and by the offset after the last record of each entry.
+  /// They come from the progress of the opposite copy, so `offset_run::target` is an offset in this copy's source.
   std::map<std::pair<std::int32_t, std::int64_t>, offset_run> runs;
-  /// The producer ids of the other copy. They also identify records that no page lists, but older ids are lost when the
-  /// progress topic is compacted.
+  /// The producer ids of the copy in the opposite direction. They also identify records that its stored progress does
+  /// not list, but older ids are lost when the progress topic is compacted.
   std::set<std::int64_t> producers;
-  /// By partition, two offsets in this run's target, which has the originals: the log start offset, and the offset from
-  /// which the other copy's pages list no records.
+  /// By partition, two offsets in this copy's target, which has the originals of the forwarded records: the log start
+  /// offset, and the offset that the stored progress of the opposite copy has reached.
   std::map<std::int32_t, std::pair<std::int64_t, std::int64_t>> originals;
 
-  /// The log start offset of the partition that has the originals. Copies of earlier records must not be skipped,
-  /// because their originals are deleted.
+  /// The log start offset of the target partition, which has the originals of the forwarded records. A record whose
+  /// original was before this offset must be copied back and not skipped, because the original is deleted.
   [[nodiscard]] std::optional<std::int64_t> oldest_original(std::int32_t partition) const;
   /// Whether `record` is the copy of an original at or after the offset `oldest`. False if `oldest` is unset.
   [[nodiscard]] bool contains(const record_view& record, std::optional<std::int64_t> oldest) const;
 };
 
-/// How far a run has got with a topic. README.md explains the stages.
+/// How far the command has got with copying a topic. README.md explains the stages.
 enum class topic_stage : std::uint8_t {
   selected,
   idle,
@@ -83,7 +86,7 @@ enum class topic_stage : std::uint8_t {
   claimed,
   held,
   started,
-  // A topic that has reached one of the following gets no more records and pages.
+  // In the following stages, the topic is no longer copied, and its progress is no longer written.
   failed,
   deleted,
   taken_over,
@@ -102,9 +105,10 @@ struct topic_copy {
 
   /// The findings that have not been reported yet.
   findings found = {};
-  /// Why the run has stopped copying the topic. Empty until then.
+  /// Why this process has stopped copying the topic. Empty until then.
   std::string cause = {};
-  /// This run's claim on the topic. Reset once the end of the claim is stored.
+  /// The record by which this process has announced that it copies the topic. Reset once the record has been written
+  /// again with `has_ended`.
   std::optional<run_claim> claim = {};
   /// Whether the source topic was created after the command had started.
   bool is_new = false;
@@ -118,9 +122,10 @@ struct topic_copy {
 
   compression codec = compression::none;
   bool doubts_codec = false;
-  /// The codec of the producer that last wrote the topic's pages in this session.
+  /// There is one producer for each codec. This is the codec of the producer that last wrote the topic's progress
+  /// pages; unset at the start of each `copy_session`.
   std::optional<compression> pages_codec = {};
-  /// The size of the keys and values since the last commit.
+  /// The size of the keys and values that were copied since the last commit.
   std::uint64_t open_bytes = 0;
 
   [[nodiscard]] topic_stage stage() const noexcept { return stage_; }
@@ -136,7 +141,8 @@ struct topic_copy {
   topic_stage stage_ = topic_stage::selected;
 };
 
-/// Points into `copy_job::topics`. Most steps can end a topic, so each step gets a fresh list from copy_job.
+/// Points into `copy_job::topics`. Most steps of a copy can give up a topic, so each step gets a fresh list from
+/// copy_job.
 using topic_list = std::vector<topic_copy*>;
 
 [[nodiscard]] std::int64_t lag_of(const partition_copy& part) noexcept;

@@ -10,8 +10,8 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// After a rejected batch, the target may have copies of later source records. To distinguish those from another
-/// writer's records, a second pass reads this many additional source records.
+/// After a rejected batch, the target may have copies of later source records. To distinguish those copies from another
+/// producer's records, a second pass reads this many additional source records.
 constexpr std::size_t look_ahead = 100'000;
 
 class tail_comparison {
@@ -23,8 +23,8 @@ class tail_comparison {
     tail.may_lack_originals = tail.topic->is_source_compacted || page.next < tail.source_log.from;
     if (tail.target_log.from > page.target_end()) {
       give_up(tail, "the target has deleted records of that run");
-      // With --append, compare the remaining records anyway. The deleted ones may all have been other writers', and no
-      // group's offset depends on the match.
+      // With --append, compare the target's remaining records anyway. The deleted records may all have been from other
+      // producers, and no group's offset is translated with the result.
       if (!page.is_appended) return;
     }
     entries_[{tail.topic->source.name, page.partition}].tail = &tail;
@@ -67,16 +67,18 @@ class tail_comparison {
         *tail.topic, "may get some records twice, because a run without transactions did not finish and " + cause);
   }
 
-  /// Warns that the tail cannot be compared as a whole, so that all its records may be copied again.
+  /// Warns that the target's records after the stored progress cannot all be compared with the source, so that they may
+  /// be copied a second time.
   void give_up(unlisted_tail& tail, const std::string& cause) {
     progress_page& page = tail.match.page;
-    // A single offset after the listed records does not count as a duplicate, because it may be a transaction marker.
+    // A single offset after the stored progress does not count as a duplicate, because it may be a transaction marker.
     if (!page.is_appended && tail.target_log.to > std::max(tail.target_log.from, page.target_end() + 1))
       page.repeats_end = tail.target_log.to;
     doubt(tail, cause);
   }
 
-  /// Warns about other writers' records that `match` has found. `tail` must still have the page from before the match.
+  /// Warns about other producers' records that `match` has found. `tail.match` must not have been replaced by `match`
+  /// yet.
   void warn_about_others(const unlisted_tail& tail, const tail_match& match) {
     if (match.page.others_from != tail.match.page.others_from)
       warn_about_mixing(job_, {tail.topic->target.name, match.page.partition}, match.page.others_from);
@@ -98,8 +100,9 @@ class tail_comparison {
       entry& each = entries_.at({job_.with_target(where.topic).source.name, where.partition});
       const bool has_own_time = record.timestamp_type() == timestamp_type::log_append_time;
       const bool is_own = job_.progress.is_from_run(each.tail->topic->name, record);
-      // With --append, only this copy's own records are compared. A replayed dead letter has the same bytes as its
-      // original in the target, so the original would pass for the copy, and the replay would be skipped.
+      // With --append, compare only the target records that this copy's producers have written. When dead letters are
+      // replayed, the target already has an identical record for each of them. That record would be taken for the copy,
+      // and the dead letter would not be replayed.
       if (is_own || !each.tail->match.page.is_appended) {
         each.target.push_back({.offset = record.offset(),
                                .content = hash_of(record),
@@ -130,8 +133,9 @@ class tail_comparison {
     const auto note = [&](const topic_partition& where, const record_view& record) {
       entry& each = entries_.at(where);
       const progress_page& page = each.tail->match.page;
-      // Leave out the records that the earlier run skipped on the way back. Use its `skips_from` and not the current
-      // log start offset, because retention may have deleted more originals since.
+      // When copying back, the failed process has skipped the source records whose originals were still in the target,
+      // so leave them out here too. Use the offset that it stored as `skips_from`, and not the target's current log
+      // start offset, because retention may have deleted more originals since.
       if (each.tail->topic->forwarded.contains(record, page.skips_from)) return true;
       if (page.time_to >= 0 && (record.timestamp() < page.time_from || record.timestamp() >= page.time_to)) {
         each.has_omitted = true;

@@ -9,11 +9,13 @@
 namespace kafka::cli::copying {
 namespace {
 
-/// By partition of this run's source, the last page of the copy that has written to it.
+/// By source partition: the last progress page of the earlier copy in the opposite direction, which had this partition
+/// as its target.
 using forward_pages = std::map<topic_partition, progress_page>;
 
-/// Drops the pages of partitions that were truncated after the forward copy, because their listed offsets may now hold
-/// the application's records. Such a partition is too short, or its last listed record differs from the original.
+/// Removes from `pages` the source partitions that were truncated after the opposite copy had written to them, because
+/// the offsets of the copied records may now hold the application's records. Such a partition is too short, or its last
+/// copied record differs from the original.
 void drop_truncated(copy_job& job, const topic_list& topics, forward_pages& pages) {
   if (pages.empty()) return;
   topic_failures unreadable;
@@ -41,8 +43,8 @@ void read_forwarded(copy_job& job, const topic_list& topics, partition_spans& ta
   const auto name_of = [&job](const topic_copy* topic) {
     return copy_name(job.target.description.cluster_id, topic->target.name, topic->source.name);
   };
-  // Wait for open transactions only if the progress topic knows a forward copy of these topics. Unrelated copies must
-  // not delay this run.
+  // Wait for open transactions only if the progress topic has records of a copy of these topics in the opposite
+  // direction. Unrelated copies must not delay this one.
   progress.read_available();
   if (!progress.is_current()) progress.read_claims();
   if (std::ranges::none_of(topics, [&](const topic_copy* topic) { return progress.knows(name_of(topic)); })) return;

@@ -20,8 +20,8 @@ copy_writer& writer_set::writer_of(const topic_copy& topic) {
   if (job_.uses_copy_id && !writers_.contains(topic.codec)) writers_.clear();
   const auto [entry, is_new] = writers_.try_emplace(topic.codec, job_, topic.codec);
   if (is_new) {
-    // If another run has taken over a topic, it could not fence this producer, which had not started yet. So check the
-    // claims before using the producer.
+    // If another copy process has taken over a topic, it could not fence this producer, which had not started yet. So
+    // check for a takeover before using the producer.
     claims_.verify();
     look_up_targets(entry->second).wait();
   }
@@ -40,7 +40,8 @@ std::future<error> writer_set::look_up_targets(copy_writer& writer) {
 void writer_set::start() {
   lookups_.clear();
   topics_ = job_.active(topic_stage::held);
-  // The takeover may have fenced the transactional id that this run shares with earlier runs.
+  // With `uses_copy_id`, this process has the same transactional id as earlier copy processes. Fencing them may have
+  // fenced its own producers too, so drop those; writer_of() creates new ones.
   if (job_.uses_copy_id) writers_.clear();
   for (topic_copy* topic : topics_) {
     topic->open_bytes = 0;
@@ -108,15 +109,16 @@ std::uint64_t writer_set::pending_bytes() const {
 
 void writer_set::flush() {
   if (writers_.size() > 1) push();
-  // If another run takes over a topic during the flush, drop the queued records. On a slow link, the successor would
-  // wait a long time for them, and a successor of release 0.7.0 would not wait long enough.
+  // If another copy process takes over a topic during the flush, drop the queued records. On a slow link, that process
+  // would wait a long time until they are sent, and release 0.7.0 would not wait long enough.
   bool has_lost = false;
   const auto stop_if_taken_over = [&] {
     if (has_lost) return;
     try {
       claims_.renew(std::chrono::milliseconds(500));
     } catch (const error&) {
-      // Keep flushing. This producer's retries create no duplicates, whereas a new session's producer could.
+      // The check for a takeover has failed, but keep flushing. This producer's retries create no duplicates, whereas
+      // restarting the copy with a new producer could.
       return;
     }
     has_lost = std::ranges::any_of(topics_, [](const topic_copy* topic) {
@@ -159,7 +161,8 @@ void writer_set::add_runs(const acknowledged_runs& acknowledged) {
 }
 
 void writer_set::send_pages(topic_copy& topic) {
-  // Without transactions, a new producer writes even unchanged pages, because they tell a successor its producer id.
+  // Without transactions, a new producer writes even unchanged progress pages. After a crash, the next process learns
+  // the producer id from them, and recognizes the copied records by that id.
   const bool is_new_producer = std::exchange(topic.pages_codec, topic.codec) != topic.codec;
   for (auto& [number, part] : topic.partitions) {
     if (part.page == part.stored && !(is_new_producer && part.page.may_repeat)) continue;
@@ -191,8 +194,8 @@ void writer_set::commit() {
   add_runs(acknowledged);
   claims_.renew();
   for (topic_copy* topic : job_.active(topic_stage::held)) send_pages(*topic);
-  // An ended topic gets no pages, so a transaction with its records must be aborted. Otherwise the next run would copy
-  // those records again.
+  // No progress is written for a topic that was given up, so a transaction with its records must be aborted. Otherwise
+  // the next copy process would copy those records again.
   const auto is_unlisted = [](const topic_copy* topic) { return topic->has_ended() && topic->has_open_records(); };
   if (*job_.uses_transactions && std::ranges::any_of(topics_, is_unlisted)) throw session_void();
   topics_ = job_.active(topic_stage::held);

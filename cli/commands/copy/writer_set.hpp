@@ -12,15 +12,15 @@
 
 namespace kafka::cli::copying {
 
-/// Writes the records of all topics, with one producer for each codec, and commits them together with their pages.
-/// Without transactions, the pages are written after their records are acknowledged. Throws like copy_writer.
+/// Writes the records of all topics, with one producer for each codec, and commits them together with their progress
+/// pages. Without transactions, the progress is written after the records are acknowledged. Throws like copy_writer.
 class writer_set {
  public:
-  /// Ends the transactions that this run has left open. The arguments must outlive this.
+  /// Ends the transactions that this job's earlier producers have left open. The arguments must outlive this.
   writer_set(copy_job& job, topic_claims& claims);
 
-  /// Writes the planned pages before the first record, so that a later run finds the same start offsets and can
-  /// recognize this run's records.
+  /// Writes each partition's initial progress page before the first record, so that a restarted copy finds the same
+  /// start offsets and can recognize the records of this process.
   void start();
   /// Queues a record, which must stay valid until send() or commit(). Call send() before adding a record of another
   /// partition. Returns roughly how many bytes the record occupies until it is acknowledged.
@@ -30,8 +30,8 @@ class writer_set {
   void push();
   [[nodiscard]] std::uint64_t pending_bytes() const;
   void commit();
-  /// Call it after the last commit. Clears `may_repeat` in the stored pages, unless an earlier run's records are still
-  /// unlisted.
+  /// Call it after the last commit. Clears `progress_page::may_repeat` in the progress topic, except for partitions
+  /// whose target may still have records of an earlier process that the progress does not list.
   void finish();
 
   /// By target topic, the size of the batches that were written.
@@ -50,10 +50,11 @@ class writer_set {
 
   copy_job& job_;
   topic_claims& claims_;
-  /// The topics that this run holds, including those that have ended since the last commit.
+  /// The topics that are being copied, including those that were given up since the last commit.
   topic_list topics_;
   std::map<compression, copy_writer> writers_;
-  /// The metadata lookups of the writers. They run during the takeover, and start() waits for them.
+  /// The metadata lookups of the writers. They run while this process takes over from earlier copy processes, and
+  /// start() waits for them.
   std::vector<std::future<error>> lookups_;
   std::vector<message> unsent_;
   std::uint64_t unsent_bytes_ = 0;
