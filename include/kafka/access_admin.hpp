@@ -33,9 +33,10 @@ enum class acl_pattern : std::int8_t {
   unknown = 0,
   /// Only in filters: every pattern.
   any = 1,
-  /// Only in filters: rules that apply to the name, whatever their pattern.
+  /// Only in filters: all ACLs that apply to the filter's resource name, whether literal, prefixed or with the name
+  /// `*`.
   match = 2,
-  /// The name itself, or `*` for all.
+  /// The ACL applies to the resource with exactly this name, or to all resources if the name is `*`.
   literal = 3,
   /// All names with this prefix (KIP-290).
   prefixed = 4,
@@ -108,7 +109,7 @@ struct acl_result {
   error failure{};
 };
 
-/// The outcome for one filter.
+/// The result of admin::delete_acls for one filter.
 struct acl_deletion {
   /// The ACLs that matched the filter. An ACL with a failure was not deleted.
   std::vector<acl_result> rules{};

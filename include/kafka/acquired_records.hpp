@@ -32,7 +32,7 @@ enum class decision : std::uint8_t {
   accept = 1,   ///< The record was processed and is never delivered again.
   release = 2,  ///< The record is delivered again, to any member, unless this was its last attempt.
   reject = 3,   ///< The record cannot be processed and is never delivered again.
-  renew = 4,    ///< Only in reports: the result of acquired_record::renew().
+  renew = 4,    ///< Only in a decided_range: the result of acquired_record::renew().
 };
 
 /// "accept", "release", "reject", "renew".
@@ -48,8 +48,8 @@ class acquired_record : public record_view {
   /// closed. Another member may have the record by now, and acknowledging it will fail.
   [[nodiscard]] bool is_lost() const noexcept;
 
-  /// Only the first acknowledgement of a record takes effect, and it is sent soon. Later calls return false, as do
-  /// calls after the consumer is closed.
+  /// Acknowledges the record; the acknowledgement is sent soon. Only the first acknowledgement of a record takes
+  /// effect. Later calls return false, as do calls with decision::renew and calls after the consumer is closed.
   bool decide(decision what) const noexcept;
   bool accept() const noexcept { return decide(decision::accept); }
   /// In the handler of a loop, such as share_consumer::run, this is the same as retry().
@@ -59,8 +59,8 @@ class acquired_record : public record_view {
   /// delay.
   bool retry() const noexcept;
   bool reject() const noexcept { return decide(decision::reject); }
-  /// Locks are renewed automatically for max_poll_interval. This call renews the lock immediately and restarts that
-  /// period, also for the records that were acquired together with this one.
+  /// Locks are renewed automatically until consumer_config::max_poll_interval has passed. This call renews the lock
+  /// immediately and restarts that period, also for the records that were acquired together with this one.
   void renew() const noexcept;
 
  private:
@@ -69,7 +69,7 @@ class acquired_record : public record_view {
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;
-  bool is_in_loop_ = false;  // per record, because a loop and a poll may hold records of the same lease
+  bool is_in_loop_ = false;  // not in the lease, whose records may be split between run() and poll()
 };
 
 /// The result of one poll; owns the fetched buffers. Destroying it releases every unacknowledged record. It may be
@@ -163,9 +163,9 @@ struct share_metrics {
   std::string cluster_id = {};
   /// By node id.
   std::map<std::int32_t, broker_state> broker_states = {};
-  /// By node id: the response size that the last completed fetch aimed at, in bytes.
+  /// By node id: the response size that the consumer aimed at in its last completed ShareFetch request, in bytes.
   std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
-  /// See producer_metrics::io_thread_cpu_us.
+  /// The CPU time of the client's IO thread in microseconds; 0 for an asynchronous client, which has no such thread.
   std::uint64_t io_thread_cpu_us = 0;
 };
 

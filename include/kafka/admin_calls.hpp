@@ -37,18 +37,20 @@ struct topic_result;
 
 namespace client {
 
-/// A call that has not begun, and the type of its result.
+/// An admin operation that has been created but not started. `Result` is the type of its result.
 template <class Result>
 struct admin_call {
   std::shared_ptr<admin_operation> operation;
 
-  /// The result of this call, which the library returns type-erased. Null: the call never ran.
+  /// Moves the call's result out of the type-erased pointer in which the library returns it. If `result` is null, the
+  /// call never ran, and the result is empty.
   [[nodiscard]] static Result take(const std::shared_ptr<void>& result) {
     return result ? std::move(*static_cast<Result*>(result.get())) : Result{};
   }
 };
 
-/// Creates the operations of the calls. The files in src/client/admin define them.
+/// Factories that create the operations behind kafka::admin's functions, without starting them. They are defined in
+/// src/client/admin.
 struct admin_calls {
   static admin_call<std::vector<std::string>> list_topics(bool internal);
   static admin_call<std::vector<topic_description>> describe_topics(std::vector<std::string> names);

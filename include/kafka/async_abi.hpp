@@ -38,7 +38,8 @@
 #ifndef BOOST_ASIO_HAS_THREAD_KEYWORD_EXTENSION
 #define KAFKA_ABI_THREAD_KEYS 1
 #endif
-// With MinGW, the order of includes decides which threads Asio uses, unless this macro is defined.
+// With MinGW, the order of includes decides whether Asio uses POSIX threads or Windows threads, unless
+// BOOST_ASIO_HAS_PTHREADS is defined.
 #if defined(_WIN32) && defined(BOOST_ASIO_HAS_PTHREADS)
 #define KAFKA_ABI_PTHREADS 1
 #endif
@@ -71,7 +72,7 @@
   KAFKA_ABI_IF(KAFKA_ABI_NO_KQUEUE, "_BOOST_ASIO_DISABLE_KQUEUE")
 // clang-format on
 
-// Microsoft's ABI has no tags. Instead, its linker compares this text between all objects.
+// MSVC has no `abi_tag` attribute. Instead, its linker checks that all object files have the same KAFKA_ABI_SETTINGS.
 #ifdef _MSC_VER
 #pragma detect_mismatch("asio_kafka", KAFKA_ABI_SETTINGS)
 #define KAFKA_SAME_ASIO

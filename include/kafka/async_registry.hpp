@@ -24,7 +24,7 @@ class engine;
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
 
-/// Used by async_client.
+/// The executor of an async_client's implementation. For internal use by async_client.
 [[nodiscard]] boost::asio::any_io_executor executor_of(const engine& of) noexcept;
 
 /// The asynchronous version of registry::client, with the same behaviour except that no call blocks. Its operations

@@ -54,8 +54,8 @@ class share_consumer {
       error& failure);
   share_consumer(share_consumer&&) noexcept = default;
   share_consumer& operator=(share_consumer&& other) noexcept;
-  /// Starts closing. The executor has work for up to five more seconds, even if async_close was given a longer timeout.
-  /// `on_decided` is not called during that time.
+  /// Starts closing the consumer without blocking. Closing may keep the executor busy for up to five more seconds, even
+  /// if async_close was given a longer timeout. `on_decided` is not called during that time.
   ~share_consumer();
 
   [[nodiscard]] executor_type get_executor() const noexcept { return executor_of(*engine_); }
@@ -66,7 +66,8 @@ class share_consumer {
   /// Makes the waiting poll, or the next one, complete without records. Thread-safe, but not async-signal-safe.
   void wakeup();
   [[nodiscard]] share_metrics metrics() const;
-  /// As kafka::share_consumer::instance_id.
+  /// Completes with the id by which the cluster identifies this client's pushed metrics, as
+  /// kafka::share_consumer::instance_id does.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
     return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
@@ -121,7 +122,7 @@ class share_consumer {
   /// not async-signal-safe.
   void stop();
 
-  /// Completes with the acknowledgements that failed since the last flush.
+  /// Waits until all acknowledgements so far have completed. Completes with those that failed since the last flush.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(1), Token&& token = {}) {
     return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);

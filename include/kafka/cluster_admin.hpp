@@ -19,7 +19,8 @@ namespace kafka {
 struct stored_replica {
   topic_partition partition{};
   std::int64_t bytes = 0;
-  /// How many records the replica lags behind the leader's high watermark.
+  /// By how many offsets the replica's log lags behind the partition's high watermark. If `is_future` is set, it is the
+  /// lag behind the replica that this one will replace.
   std::int64_t lag = 0;
   /// Whether the replica is being copied here from another directory of the broker, and will replace the replica there.
   bool is_future = false;
@@ -58,7 +59,7 @@ struct cluster_features {
   std::int64_t epoch = -1;
 };
 
-/// What an update may do. The values match Kafka's.
+/// Whether a feature_update may raise or lower the feature's level. The values match Kafka's.
 enum class feature_change : std::int8_t {
   upgrade = 1,
   /// Lowers the level, but only if no metadata is lost.
@@ -83,7 +84,7 @@ struct feature_result {
 struct quorum_replica {
   std::int32_t id = -1;
   std::int64_t end_offset = -1;
-  /// When it last fetched from the leader, and when it was last caught up. -1: unknown.
+  /// When the replica last fetched from the leader, and when it was last caught up. -1: unknown.
   timestamp_ms fetched = -1;
   timestamp_ms caught_up = -1;
 };
@@ -124,7 +125,8 @@ struct reassignment {
   friend bool operator==(const reassignment&, const reassignment&) = default;
 };
 
-/// A request as bytes: the body after the header, in the format of this version.
+/// A Kafka request that the application has encoded itself. `body` is what follows the request header, in the format of
+/// `version`.
 struct raw_request {
   api_key api{};
   std::int16_t version = 0;

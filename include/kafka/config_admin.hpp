@@ -27,7 +27,7 @@ struct config_resource {
 /// Describes the resource, as in `topic orders` or `broker 1`.
 [[nodiscard]] std::string to_string(const config_resource& value);
 
-/// Where a value comes from. The values match Kafka's.
+/// Where a configuration value comes from. The values match Kafka's.
 enum class config_source : std::int8_t {
   unknown = 0,
   topic = 1,
@@ -81,13 +81,13 @@ struct config_description {
   error failure{};
 };
 
-/// One change of one key.
+/// A change of one configuration key.
 struct config_change {
   enum class operation : std::int8_t {
     set = 0,
     /// Removes the value, so that the inherited or default value applies.
     unset = 1,
-    /// Adds an element to a list, or removes one.
+    /// For a value that is a list: `append` adds an element, and `subtract` removes one.
     append = 2,
     subtract = 3,
   };

@@ -21,7 +21,7 @@ enum class diagnosis_step : std::uint8_t {
   tcp,           ///< The connection to the first address that accepts it.
   tls,           ///< The TLS version and cipher that both sides agree on.
   certificate,   ///< One finding per certificate of the server, its own first.
-  api_versions,  ///< The kind of broker.
+  api_versions,  ///< The ApiVersions exchange, which shows the broker's approximate Kafka version.
   login,         ///< SASL: mechanism, user, and how long the session is valid.
   metadata,      ///< The cluster, and the addresses that its brokers advertise.
   topic,         ///< What this client may do with the topic.
@@ -41,13 +41,14 @@ enum class verdict : std::uint8_t {
 /// "ok", "warning", "failed", "skipped".
 [[nodiscard]] std::string_view to_string(verdict outcome) noexcept;
 
-/// The result of one step.
+/// The result of one step of diagnose().
 struct finding {
   diagnosis_step step{};
   /// `host:port` of the server, or the name of the topic or group.
   std::string subject = {};
   kafka::verdict verdict = kafka::verdict::ok;
-  /// One human-readable line. Never contains a secret. Parts of it come from outside: from brokers and certificates.
+  /// One human-readable line. Never contains a secret. Parts of it come from brokers and certificates, and are
+  /// therefore untrusted.
   std::string text = {};
   /// The most likely fix, in one sentence. Empty if there is nothing to fix.
   std::string mend = {};
@@ -67,12 +68,12 @@ struct diagnosis_options {
 
 /// Connects as a client with this configuration would: first to each bootstrap server, then to each address that the
 /// brokers advertise, one after the other. Reports each step as soon as its result is known, on the calling thread.
-/// Changes nothing in the cluster. Rejected credentials are not retried on any other server, because that could lock
-/// the account.
+/// Changes nothing in the cluster, except that looking up a group's coordinator can make the brokers create
+/// `__consumer_offsets`. Rejected credentials are not retried on any other server, because that could lock the account.
 ///
-/// Each step at each server may take `connection.connect_timeout`, and everything together api_timeout. Returns whether
-/// such a client would work: at least one bootstrap server works, every advertised address works, and the topic and the
-/// group are usable. Throws kafka::error for a configuration that no client accepts.
+/// Each step at each server may take `connection.connect_timeout`, and the whole diagnosis may take `api_timeout`.
+/// Returns whether such a client would work: at least one bootstrap server works, every advertised address works, and
+/// the topic and the group are usable. Throws kafka::error for a configuration that no client accepts.
 bool diagnose(const admin_config& config, const diagnosis_options& options,
               const std::function<void(const finding& found)>& report);
 

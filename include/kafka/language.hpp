@@ -11,8 +11,9 @@
 #error "asio-kafka needs std::stop_token: with this version of libc++, compile with -fexperimental-library"
 #endif
 
-/// Enclose the declarations that the shared libraries export. On Windows, the libraries are static. A plugin that
-/// contains the static library defines KAFKA_NO_EXPORTS, so that its own visibility applies.
+/// KAFKA_BEGIN_EXPORTS and KAFKA_END_EXPORTS enclose the declarations that the shared libraries export. On Windows, the
+/// libraries are static. A plugin that contains the static library defines KAFKA_NO_EXPORTS, so that its own visibility
+/// applies.
 #if defined(__GNUC__) && !defined(_WIN32) && !defined(KAFKA_NO_EXPORTS)
 #define KAFKA_BEGIN_EXPORTS _Pragma("GCC visibility push(default)")
 #define KAFKA_END_EXPORTS _Pragma("GCC visibility pop")
@@ -28,8 +29,8 @@
 #define KAFKA_BORROWED
 #endif
 
-/// Marks the calls that create a client. Standard libraries lay out std::string differently, so an application fails to
-/// link against a library that was built with another one, and the linker error shows why.
+/// Marks the calls that create a client. Standard libraries lay out std::string differently. With this tag, an
+/// application fails to link if asio-kafka was built with a different standard library, and the linker error shows why.
 #if defined(_LIBCPP_VERSION) && !defined(_MSC_VER)
 #define KAFKA_ABI_LIBRARY "_libcxx"
 #define KAFKA_SAME_LIBRARY [[gnu::abi_tag("needs_asio_kafka_built_with" KAFKA_ABI_LIBRARY)]]
@@ -41,8 +42,9 @@
 #define KAFKA_SAME_LIBRARY
 #endif
 
-/// KAFKA_SAME_LIBRARY for declarations that also pass containers without naming them in their signature.
-/// _GLIBCXX_DEBUG changes the layout of containers.
+/// Like KAFKA_SAME_LIBRARY, but also makes linking fail if only one side was compiled with _GLIBCXX_DEBUG, which
+/// changes the layout of containers. For declarations that pass containers inside other types, where the mangled name
+/// would not show the difference.
 #ifdef _GLIBCXX_DEBUG
 #define KAFKA_SAME_CONTAINERS [[gnu::abi_tag("needs_asio_kafka_built_with_GLIBCXX_DEBUG" KAFKA_ABI_LIBRARY)]]
 #else

@@ -56,8 +56,8 @@ using metric_visitor = std::function<void(const metric& one)>;
 
 /// Calls `visit` for each value of the snapshot. Values with the same name are consecutive. A value that is reported
 /// per topic or per broker has no total, so adding up all values of a name counts nothing twice. In topic names, bytes
-/// that are not UTF-8 become U+FFFD. Topics whose labels are then equal have one value: the sum of their counters, or
-/// the first of their gauges.
+/// that are not UTF-8 become U+FFFD. If that makes the names of several topics equal, they are reported as one value:
+/// the sum of their counters, or the first of their gauges.
 KAFKA_SAME_CONTAINERS void for_each_metric(const producer_metrics& snapshot, const metric_visitor& visit);
 KAFKA_SAME_CONTAINERS void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& visit);
 void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit);
@@ -91,14 +91,15 @@ class prometheus_writer {
   };
 
   KAFKA_SAME_CONTAINERS void add_metric(const metric& one, const label_list& labels);
-  /// Returns the lines of the family, to which the caller appends the values with these labels.
+  /// Returns the text collected so far for the metric `name`, to which the caller appends the values with these labels.
   std::string& begin_series(const std::string& name, std::string_view help, metric_kind kind,
                             const std::string& labels);
 
   std::map<std::string, family> families_;
 };
 
-/// The text for a single client. Use a prometheus_writer for several, because their texts cannot be concatenated.
+/// The Prometheus text for the metrics of a single client. Use a prometheus_writer for several clients, because their
+/// texts cannot be concatenated.
 template <class Snapshot>
 [[nodiscard]] std::string prometheus_text(const Snapshot& snapshot, const label_list& labels = {}) {
   prometheus_writer writer;

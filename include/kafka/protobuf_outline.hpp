@@ -52,8 +52,8 @@ class protobuf_outline {
 
   /// Sets `name` to the full name of the message with these message indexes. Returns false if there is no such message.
   [[nodiscard]] bool name_at(std::span<const std::int32_t> indexes, std::string& name) const {
-    // Serializers disagree on whether the generated entry type of a map field has a message index. As in Java, entry
-    // types first count only if the schema declares them. If that finds no message, try the other way.
+    // Serializers disagree on whether the generated entry type of a map field has a message index. First count entry
+    // types only if the schema declares them explicitly, as Java does. If that finds no message, try the opposite rule.
     return follow(indexes, shows_entries_, name) || follow(indexes, !shows_entries_, name);
   }
 
@@ -85,7 +85,8 @@ class protobuf_outline {
   static constexpr std::size_t file_scope = 0;
   /// The scope of a block that is not a message, such as the body of an enum, a service or an option.
   static constexpr std::size_t other_scope = SIZE_MAX;
-  /// Further tokens of a statement are dropped. The statements that this class interprets are much shorter.
+  /// The tokens of a .proto statement beyond this number are dropped. The statements that this class interprets are
+  /// much shorter.
   static constexpr std::size_t statement_tokens_max = 1024;
   static constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
@@ -182,7 +183,8 @@ class protobuf_outline {
     }
   }
 
-  /// A word, a string with its quotes, or one other character. Empty for white space or a comment.
+  /// Removes the next token from `text` and returns it: a word, a string with its quotes, or one other character. Empty
+  /// for white space or a comment.
   static std::string_view take_token(std::string_view& text) {
     const auto take = [&text](std::size_t size) {
       const std::string_view out = text.substr(0, size);
@@ -209,7 +211,8 @@ class protobuf_outline {
   /// All messages of the file. The first element stands for the file itself.
   std::vector<message> messages_;
   std::vector<std::string> public_imports_;
-  /// Whether the entry types of maps are messages of their own: in a descriptor, or in a text made from one.
+  /// Whether the schema declares the entry types of map fields as nested messages. A FileDescriptorProto does, and so
+  /// does .proto text that was generated from one.
   bool shows_entries_ = false;
 };
 

@@ -53,8 +53,8 @@ class protobuf_serde {
 
   /// Returns the schema id, the message indexes and the payload. The schema is the .proto file that defines T. Each
   /// import has its path as its subject, except those below `google/protobuf/`, `google/type/` and `confluent/`, which
-  /// registries have built in. Errors: also invalid_config without a subject, and invalid_argument if a required field
-  /// is not set.
+  /// registries have built in. Besides the registry client's errors, fails with invalid_config without a subject, and
+  /// with invalid_argument if a required field is not set.
   [[nodiscard]] std::string serialize(const T& message, const std::stop_token& stop = {}) {
     error failure;
     std::string out = serialize(message, failure, stop);
@@ -75,8 +75,9 @@ class protobuf_serde {
     return out;
   }
 
-  /// Reads the record's value, which any version of T's schema may have written. Errors: also invalid_argument if the
-  /// value is null, has no schema id, is malformed, or is not a Protobuf message with T's full name.
+  /// Reads the record's value, which any version of T's schema may have written. Besides the registry client's errors,
+  /// fails with invalid_argument if the value is null, has no schema id, is malformed, or is not a Protobuf message
+  /// with T's full name.
   [[nodiscard]] T deserialize(const record_view& record, const std::stop_token& stop = {}) {
     error failure;
     T out = deserialize(record, failure, stop);
@@ -191,8 +192,8 @@ class protobuf_serde {
     return prefix_ = out;
   }
 
-  /// Finds or registers the file after its imports. `versions` has the versions of the imports that are already
-  /// resolved.
+  /// Finds or registers the schema of `file` in the registry, after doing the same for its imports. `versions` has the
+  /// registered versions of the imports that are already resolved.
   schema_ptr resolve(const file_descriptor& file, const std::string& subject,
                      std::map<const file_descriptor*, std::int32_t>& versions, error& failure,
                      const std::stop_token& stop) {
@@ -203,7 +204,8 @@ class protobuf_serde {
       if (path.starts_with("google/protobuf/") || path.starts_with("google/type/") || path.starts_with("confluent/"))
         continue;
       if (!versions.contains(imported)) {
-        // The registry resolves references in the context of the subject that has them.
+        // The registry looks up a reference in the schema context of the subject that refers to it, so give the
+        // import's subject the same context prefix (`:.NAME:`).
         const std::string context = subject.starts_with(":.") ? subject.substr(0, subject.find(':', 1) + 1) : "";
         const schema_ptr found = resolve(*imported, context + path, versions, failure, stop);
         if (!found) return nullptr;
@@ -226,7 +228,7 @@ class protobuf_serde {
   std::mutex mutex_;
   std::string prefix_;
   std::map<schema_id, outline> outlines_;
-  /// Reused for each record.
+  /// Buffers that check_type() reuses for each record, to avoid allocations.
   std::vector<std::int32_t> indexes_;
   std::string found_name_;
 };

@@ -28,17 +28,17 @@ struct quota_filter {
     exact = 0,
     /// The default entity.
     standard = 1,
-    /// Every entity that names this type.
+    /// Every entity that has a component of this type, whatever its name.
     any = 2,
   };
   struct part {
     std::string type{};
     match how = match::any;
-    /// Only for `exact`.
+    /// The name to match. Used only with `match::exact`.
     std::string name{};
   };
   std::vector<part> parts{};
-  /// Leaves out entities that name more types than the filter.
+  /// If true, leaves out entities that have a component whose type is not in `parts`.
   bool strict = false;
 };
 
@@ -51,10 +51,10 @@ struct quota_description {
   friend bool operator==(const quota_description&, const quota_description&) = default;
 };
 
-/// New values for an entity. Keys that it does not name stay as they are.
+/// New quota values for an entity. Quotas that are not in `values` stay as they are.
 struct quota_alteration {
   quota_entity entity{};
-  /// No value: removes the key.
+  /// By quota key. An entry without a value removes that quota.
   std::map<std::string, std::optional<double>> values{};
 };
 

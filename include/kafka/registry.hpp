@@ -90,7 +90,8 @@ struct registered_schema {
   std::int32_t id = -1;
   /// Zero if the registry did not report it.
   uuid guid = {};
-  /// Empty and -1 for the results of by_id and by_id_in.
+  /// The subject and the version under which the schema is registered. Empty and -1 in the results of by_id and
+  /// by_id_in.
   std::string subject = {};
   std::int32_t version = -1;
   registry::schema schema = {};
@@ -135,7 +136,7 @@ struct config {
   std::chrono::milliseconds api_timeout = std::chrono::seconds(30);
   /// The timeout for connecting, and separately for each response. When it expires, the client tries the next URL.
   std::chrono::milliseconds request_timeout = std::chrono::seconds(10);
-  /// The backoff after all URLs have failed. Each round doubles it, up to the maximum.
+  /// The backoff after all URLs have failed. Each further round of failures doubles it, up to the maximum.
   std::chrono::milliseconds retry_backoff = std::chrono::milliseconds(100);
   std::chrono::milliseconds retry_backoff_max = std::chrono::seconds(2);
 
@@ -154,7 +155,7 @@ struct config {
 error set_properties(config& to, const std::vector<property>& properties);
 
 /// Like set_properties, with the properties of a file that kafka::load_properties can read, followed by those in
-/// `options.winning`. Errors: also invalid_argument if the file cannot be read.
+/// `options.winning`. Errors: those of set_properties, and invalid_argument if the file cannot be read.
 error load_properties(const std::string& path, config& to, const load_options& options = {});
 
 /// A blocking client with one thread of its own. Thread-safe.
@@ -172,8 +173,8 @@ class client {
   client& operator=(client&&) noexcept;
   ~client();
 
-  /// Returns the schema with this id. Each id is requested only once, even by concurrent calls. A cached schema is
-  /// returned without allocating memory or switching threads.
+  /// Returns the schema with this id. The schema is cached, and concurrent calls for the same id share one request. A
+  /// cached schema is returned without allocating memory or switching threads.
   [[nodiscard]] schema_ptr by_id(const schema_id& id, const std::stop_token& stop = {});
   [[nodiscard]] schema_ptr by_id(const schema_id& id, error& failure, const std::stop_token& stop = {});
 

@@ -41,7 +41,8 @@ struct frame {
   schema_id id = {};
   /// The serialized data. For Protobuf, call take_message_indexes first, which removes the indexes that may precede it.
   std::string_view payload = {};
-  /// What follows the id in the header. Unset if the id was in front of the payload.
+  /// The bytes that follow the schema id in the record's schema id header. Unset if the id was in front of the payload
+  /// instead.
   std::optional<std::string_view> header_rest = {};
 };
 

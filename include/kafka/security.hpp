@@ -21,7 +21,8 @@ enum class security_protocol : std::uint8_t { plaintext, ssl, sasl_plaintext, sa
 /// A token for OAUTHBEARER. This client never parses it.
 struct bearer_token {
   secret value = {};
-  /// When the token expires. The client requests a new one after 0.8 of its lifetime (login_refresh_factor).
+  /// When the token expires. The client requests a new one before then, by default after about 0.8 of its lifetime (see
+  /// login_refresh_factor).
   std::chrono::system_clock::time_point expires = {};
   /// SASL extensions. Names consist of letters only, such as logicalCluster.
   std::map<std::string, std::string> extensions = {};
@@ -38,8 +39,8 @@ struct token_request {
 /// thread may call this function. Only the first call has an effect.
 using token_answer = std::function<void(const error& why, bearer_token token)>;
 
-/// Gets tokens from the application. Called where the client does its IO, whenever a token is needed now or soon. Must
-/// not block. It may deliver the token at once or later.
+/// Gets tokens from the application. Called on the client's IO thread or strand, whenever a token is needed now or
+/// soon. Must not block. It may deliver the token at once or later.
 using token_provider = std::function<void(const token_request& request, token_answer answer)>;
 
 /// A user name and its password, for PLAIN and SCRAM.
@@ -48,9 +49,9 @@ struct sasl_credentials {
   secret password = {};
 };
 
-/// Returns the current credentials. Called where the client does its IO, for each authentication. While brokers reject
-/// the client, it is also called several times a second, so that new credentials are tried at once. Must not block. An
-/// exception counts as a rejected authentication.
+/// Returns the current credentials. Called on the client's IO thread or strand, for each authentication. While brokers
+/// reject the client, it is also called several times a second, so that new credentials are tried at once. Must not
+/// block. An exception counts as a rejected authentication.
 using credentials_provider = std::function<sasl_credentials()>;
 
 /// The OAuth grant with which the client requests tokens from an OpenID provider.

@@ -31,7 +31,8 @@ class header_list {
   void add(std::string_view key, std::string_view value);
 
  private:
-  // Only the library touches the vector, whose layout depends on _GLIBCXX_DEBUG.
+  // Only the library may construct or read `entries_`, because the layout of a vector depends on _GLIBCXX_DEBUG, which
+  // the application may set differently.
   friend class client::hooked_record;
   header_list() = default;
 
@@ -50,9 +51,9 @@ struct record_observation {
   const error* failure = nullptr;
 };
 
-/// Called exactly once, where the client does its IO (see producer), or inside a call that rejects or cancels the
-/// record. The call precedes the record's own callback, unless an async_send is cancelled while its record is in a
-/// batch. Must not block. An exception is logged.
+/// Receives the outcome of a record. Called exactly once, on the producer's IO thread or strand, or inside a call that
+/// rejects or cancels the record. The call precedes the record's own callback, unless an async_send is cancelled while
+/// its record is in a batch. Must not block. An exception is logged.
 using record_observer = std::function<void(const record_observation& outcome)>;
 
 /// Called once for each record, inside the call that sends it and on its thread, so several threads may call it at

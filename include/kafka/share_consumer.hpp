@@ -30,7 +30,8 @@ class producer;
 /// max_poll_interval after a poll returned them.
 ///
 /// Only one poll(), run() or run_parallel() may be in progress at a time; a second one fails with invalid_state. The
-/// exception is a loop with one thread, whose handler and `on_error` may poll. Any thread may call the other functions.
+/// exception is run(), or run_parallel() with one thread, whose handler and `on_error` may call poll(). Any thread may
+/// call the other functions.
 class share_consumer {
  public:
   using record_handler = std::function<void(const acquired_record& record)>;
@@ -56,7 +57,7 @@ class share_consumer {
   void subscribe(const std::vector<std::string>& topics);
   /// Leaves the group. Records that polls have returned can still be acknowledged. Later polls still return already
   /// acquired records that are on their last delivery attempt, because releasing them would skip them. The same holds
-  /// after subscribe().
+  /// for topics that a call of subscribe() drops.
   void unsubscribe() { subscribe({}); }
 
   /// Returns at most poll_records_max records, or none after `timeout`, wakeup() or `stop`. Nothing is fetched ahead of
@@ -66,8 +67,8 @@ class share_consumer {
   /// consumer_config::share_delivery_count_limit. Throws kafka::error if no records can come: closed, invalid_state
   /// without topics, or the error with which the group has permanently rejected this member.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, const std::stop_token& stop = {});
-  /// Also reports failed acknowledgements and unreadable batches. Problems that may resolve themselves are reported
-  /// once for as long as they last.
+  /// Like the overload above, but stores errors in `failure`, and also reports failed acknowledgements and unreadable
+  /// batches. A problem that may resolve itself is reported only once while it lasts.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, error& failure,
                                       const std::stop_token& stop = {});
   /// Sets the record limit for the next polls, for example to the number of free workers; at least 1. It limits the
@@ -75,8 +76,9 @@ class share_consumer {
   void set_poll_records_max(std::size_t count) noexcept;
 
   /// Waits until all acknowledgements so far have completed. Returns the acknowledgements that failed since the last
-  /// flush, at most the first 10,000 ranges. Until flush() is first called, the consumer stops collecting failures once
-  /// 20 connections have been lost since the first failure. Throws kafka::error (timed_out, cancelled, would_deadlock).
+  /// flush, at most the first 10,000 ranges. To save memory in an application that has never called flush(), the
+  /// consumer stops collecting failures once more than 20 connections have closed since the first failure. Throws
+  /// kafka::error (timed_out, cancelled, would_deadlock).
   std::vector<decided_range> flush(std::chrono::milliseconds timeout = std::chrono::minutes(1),
                                    const std::stop_token& stop = {});
   std::vector<decided_range> flush(error& failure, std::chrono::milliseconds timeout = std::chrono::minutes(1),
@@ -142,9 +144,9 @@ struct dead_letter_options {
 /// Kafka 4.4 adds. Only then is it rejected. The handler's exception is rethrown.
 ///
 /// If the write fails, its error is thrown and the record stays locked. The write is retried with backoff, without
-/// calling `handler` again. The last attempt also runs under the lock of the previous one, so that the broker has a
-/// delivery left if this member exits before the write succeeds. If a write blocks and then fails, further writes pause
-/// for as long as that write has blocked.
+/// calling `handler` again. The record also stays locked between the last two attempts instead of being delivered
+/// again, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks and
+/// then fails, further writes pause for as long as that write has blocked.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

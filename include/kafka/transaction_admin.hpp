@@ -25,7 +25,7 @@ struct active_producer {
   timestamp_ms last_timestamp = -1;
   /// The epoch of the coordinator that last ended one of the producer's transactions in this partition.
   std::int32_t coordinator_epoch = -1;
-  /// Where its open transaction begins in this partition; -1: none is open.
+  /// The offset at which the producer's open transaction begins in this partition; -1: none is open.
   std::int64_t transaction_start = -1;
 
   friend bool operator==(const active_producer&, const active_producer&) = default;
@@ -103,7 +103,7 @@ struct hanging_transaction {
   std::int32_t coordinator_epoch = -1;
 };
 
-/// The outcome for one transactional id.
+/// The result of admin::fence_producers for one transactional id.
 struct fenced_producer {
   std::string transactional_id{};
   /// The producer's new identity. Producers with an older epoch are rejected from now on.
