@@ -41,7 +41,8 @@ using step = diagnosis_step;
 constexpr std::int16_t creates_nothing_since = 4;
 constexpr std::int16_t topic_rights_since = 8;
 constexpr std::int16_t group_rights_since = 3;
-/// From this version of ApiVersions on, a broker checks that it is the one that the client expects (KIP-1242).
+/// From this version of ApiVersions on, a broker checks that it has the cluster id and node id that the client expects
+/// (KIP-1242).
 constexpr std::int16_t checks_identity_since = 5;
 /// The last DescribeGroups version that returns authorized operations for a group that does not exist yet, and the last
 /// FindCoordinator version with a single key.
@@ -102,7 +103,7 @@ class diagnosis {
     bool works = false;
     for (const node& server : bootstrap_) works = examine(server) || works;
     if (!works) return false;
-    // Each broker leads some partitions, so clients need all of them.
+    // Any broker may lead partitions, so the diagnosis succeeds only if all brokers work.
     for (const node& server : brokers_) works = examine_broker(server) && works;
     report_address_map();
     if (!options_.group.empty()) works = examine_group() && works;
@@ -123,7 +124,7 @@ class diagnosis {
     [[nodiscard]] bool is_connected() const { return !visit.failed && visit.login_skipped.empty(); }
   };
 
-  /// A bootstrap server that works.
+  /// A bootstrap server that has passed the checks, and the connection to it.
   struct entry_point {
     node server;
     std::unique_ptr<probe> connection;
@@ -183,8 +184,8 @@ class diagnosis {
     if (is_unreachable && made.visit.failure == client_errc::authentication_failed) proxy_rejected_login_ = true;
     if (is_unreachable && !route.is_mapped && error_parts::remedy_of(made.visit.failure) != remedy::proxy) {
       unreachable_.push_back(address_of(server));
-      // Identify the bootstrap servers for report_address_map() now, because the other brokers may use up the remaining
-      // time.
+      // report_address_map() needs the node ids of the bootstrap servers. Request them now, because connecting to
+      // further unreachable brokers may use up the remaining time.
       if (server.id >= 0) identify_entry_points();
     }
     return works;
@@ -212,7 +213,7 @@ class diagnosis {
     const bool can_check =
         used_.check_cluster && !cluster_id_.empty() && versions.at_least(api_key::api_versions, checks_identity_since);
     // The address is right if the cluster has no other broker, if the broker has accepted its id in the handshake, or
-    // if it describes that id's configuration.
+    // if it answers a DescribeConfigs request for that id, which no other broker does.
     if (brokers_.size() == 1 || (can_check && was_named) || identify(reached, {broker})) return true;
     server_visit visit{.server = broker};
     if (const auto other = identify(reached, brokers_); other && *other != broker.id) {
@@ -278,7 +279,8 @@ class diagnosis {
         break;
       }
     }
-    // If other advertised addresses work, the unreachable brokers are more likely to be down.
+    // Suggest no address map if some advertised address works, because the unreachable brokers are then probably down.
+    // The exception is that such a broker has responded at a bootstrap address.
     if (has_usable_address && !has_responded_elsewhere) return;
     const auto found = suggest_address_map(address_of(entry_points_.front().server), used_.address_map, unreachable);
     if (found) report_(*found);
@@ -298,7 +300,8 @@ class diagnosis {
       const error why = made.visit.failed ? made.visit.failure : made.failure;
       const bool is_final = why != client_errc::connection_lost || made.visit.failed == step::login;
       if (made.visit.failed == step::api_versions && best.connection && best.is_connected()) {
-        // An earlier connection was closed at its Metadata request, and this handshake has tried to find out why.
+        // The peer closed an earlier connection at its Metadata request, and this handshake has tried to find out why.
+        // Keep the earlier attempt, but with this handshake's error.
         best.failure = why;
       } else if (number == 1 || (why != client_errc::request_timed_out && why != client_errc::timed_out)) {
         // Keep the latest attempt, unless it timed out: a timeout says less than the closed connection before it.
@@ -516,7 +519,7 @@ class diagnosis {
   }
 
   /// Warns about internal topics that a small cluster cannot create. Called as late as possible, because a server that
-  /// does not accept the request may close the connection that the other checks need.
+  /// does not accept the DescribeConfigs request may close the connection that the other checks need.
   void examine_internal_topics() {
     if (brokers_.size() >= internal_topic_replicas || std::exchange(has_examined_internal_topics_, true)) return;
     protocol::describe_configs_response answer;

@@ -124,7 +124,7 @@ std::string mend_unreachable(step failed, const node& server) {
               : "can be reached from here" + own + ", or allow this machine to connect to the current address");
 }
 
-/// The advice for errors that name no setting.
+/// The general advice for a failed step. Used if mend_setting() has no advice for the error.
 std::string mend_step(step failed, const node& server, const error& why, const security_config& used) {
   switch (failed) {
     case step::name:
@@ -401,7 +401,8 @@ finding explain(const node& server, const protocol::metadata_response& cluster, 
   for (const auto& each : cluster.brokers) brokers.push_back(address_of({each.node_id, each.host, each.port}));
   finding out =
       about(step::metadata, address_of(server), verdict::ok, "cluster " + (id.empty() ? "without an id" : id));
-  // List the brokers only for the first server, because every server reports the same ones.
+  // List the brokers only while no cluster id is known, normally for the first server, because all servers of a cluster
+  // report the same brokers.
   if (known_cluster.empty()) out.text += ", with brokers " + joined(brokers);
   if (brokers.empty()) {
     out.verdict = verdict::failed;

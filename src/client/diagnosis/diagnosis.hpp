@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Explains the steps of a diagnosis to people. Pure; diagnose.cpp performs the steps.
+// Turns the results of a diagnosis's steps into findings with advice for the user. Does no IO; diagnose.cpp performs
+// the steps.
 #pragma once
 
 #include <chrono>
@@ -21,7 +22,7 @@
 
 namespace kafka::client {
 
-/// The result of an attempt to use one server, up to the login.
+/// The result of an attempt to connect to one server, from the DNS lookup up to and including authentication.
 struct server_visit {
   struct certificate {
     std::string text;
@@ -30,7 +31,8 @@ struct server_visit {
     std::string valid_from = {};
   };
 
-  /// The id is negative for a bootstrap server; otherwise the brokers reported this address.
+  /// The server that was tried. Its id is negative for a bootstrap server; otherwise the cluster has advertised this
+  /// address.
   node server = {};
   /// Steps that succeeded, and how long they took.
   std::map<diagnosis_step, std::chrono::microseconds> done = {};
@@ -41,11 +43,11 @@ struct server_visit {
   std::string tls = {};
   std::vector<certificate> certificates = {};
   protocol::api_versions versions = {};
-  /// For example "SCRAM-SHA-256 as alice".
+  /// The SASL mechanism and the user, such as "SCRAM-SHA-256 as alice".
   std::string login = {};
-  /// How long the login is valid; zero: for ever.
+  /// The SASL session lifetime that the broker has reported; zero: no limit.
   std::chrono::milliseconds session_lifetime = std::chrono::milliseconds(0);
-  /// Why no login was tried although one is configured.
+  /// Why authentication was not attempted although SASL is configured.
   std::string login_skipped = {};
 
   /// The step that failed, with the error and the time that it took; none: everything worked.
@@ -56,33 +58,36 @@ struct server_visit {
   bool lacks_token = false;
 };
 
-/// `host:port`, as people write it.
+/// The server's address as `host:port`, with an IPv6 address in brackets.
 [[nodiscard]] std::string address_of(const node& server);
 
-/// A finding for each step that was tried, in order. `used`: the client's security settings.
+/// A finding for each step that was tried, in order. There is none for resolving a host that is already an IP address.
+/// `used`: the client's security settings.
 [[nodiscard]] std::vector<finding> explain(const server_visit& visit, const security_config& used);
 
 /// Why a step at a server failed, and what will probably fix it.
 [[nodiscard]] finding explain_failure(diagnosis_step step, const node& server, const error& why,
                                       const security_config& used);
 
-/// Why there is no token to log in to a server with.
+/// The finding for a client that could not get a token or Kerberos ticket with which to authenticate to `server`.
 [[nodiscard]] finding explain_missing_token(const node& server, const error& why, const security_config& used);
 
-/// The cluster that a server belongs to. `known_cluster` is what another server reported; empty: none did.
+/// The finding for a server's Metadata response. It fails if the response lists no brokers, or has a cluster id other
+/// than `known_cluster`, the id that an earlier server reported; empty: no id is known.
 [[nodiscard]] finding explain(const node& server, const protocol::metadata_response& cluster,
                               std::string_view known_cluster);
 
 /// Whether any partition has fewer replicas in sync than it has replicas.
 [[nodiscard]] bool lacks_replicas(const protocol::metadata_response::topic& topic) noexcept;
 /// The state of a topic's partitions, and the operations that are allowed on it, as far as the broker reports them. The
-/// topic is usable if it can be read or written, each partition has a leader, and `in_sync_min` replicas are in sync,
-/// as producers with acks=all need them. 0: that number is not known.
+/// topic is usable if it can be read or written, each partition has a leader, and each partition has `in_sync_min`
+/// in-sync replicas, or all its replicas if it has fewer. `in_sync_min` is the topic's min.insync.replicas; 0: unknown.
 [[nodiscard]] finding explain(const std::string& name, const protocol::metadata_response::topic& topic,
                               std::size_t in_sync_min = 0);
-/// The operations that are allowed on a group. It is usable if it can be read.
+/// The finding for the user's permissions on a group. It fails if the group could not be described, or if the broker
+/// reports that the Read permission is missing.
 [[nodiscard]] finding explain(const std::string& name, const protocol::describe_groups_response::group& group);
-/// Why a topic or a group cannot be used.
+/// The finding for the error `why`, which has prevented describing the topic or group `name`.
 [[nodiscard]] finding explain_refusal(diagnosis_step what, const std::string& name, const error& why);
 
 /// The Kafka release whose API versions and features match `versions`, such as "4.4".

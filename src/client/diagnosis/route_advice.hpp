@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of a diagnosis that concerns broker.address.map and socks5.proxy. Pure.
+// The part of a diagnosis that concerns broker.address.map and socks5.proxy. Does no IO.
 #pragma once
 
 #include <cstdint>
