@@ -8,7 +8,7 @@
 
 namespace kafka::group {
 
-/// Decides when a member sends its next heartbeat. Pure.
+/// Decides when a member sends its next heartbeat. Does no IO.
 ///
 /// A member learns of a change in its group only from the response to a heartbeat, and partitions that move have no
 /// reader until then. So a member that expects a change sends a short series of heartbeats whose pauses double until
@@ -18,8 +18,8 @@ class early_heartbeats {
   /// `first_pause`: the time until the first heartbeat of a series; 0 disables early heartbeats.
   explicit early_heartbeats(std::chrono::milliseconds first_pause) noexcept : first_pause_(first_pause) {}
 
-  /// Starts a series. In a group that never settles, each further series starts with a longer pause, so that early
-  /// heartbeats do not speed up an endless sequence of rebalances.
+  /// Starts a series of early heartbeats. In a group that keeps rebalancing, further series start with ever longer
+  /// pauses, so that early heartbeats do not speed up an endless sequence of rebalances.
   void start(steady_time now) noexcept {
     if (first_pause_.count() == 0) return;
     constexpr unsigned doublings_max = 16;
@@ -29,18 +29,19 @@ class early_heartbeats {
     settled_at_ = now + settling;
     held_until_ = {};
   }
-  /// Keeps the pauses short until `until`, for a change that is equally likely at any time before then. Has no effect
-  /// in a group that does not settle.
+  /// Keeps the pauses between heartbeats short until the time `until`, for a change of the assignment that is equally
+  /// likely at any time before then. Has no effect if more than `prompt_series` series have started without the group
+  /// becoming stable.
   void hold_until(steady_time until) noexcept {
     if (unsettled_ <= prompt_series) held_until_ = until;
   }
-  /// Lets the pauses grow again.
+  /// Cancels hold_until(), so that the pauses between heartbeats double again.
   void release() noexcept { held_until_ = {}; }
   void stop() noexcept { pause_ = {}; }
   [[nodiscard]] bool is_running() const noexcept { return pause_.count() != 0; }
 
-  /// Call it after a successful heartbeat. Returns false if the series has only just started, so that the heartbeat
-  /// does not show yet that the group has settled.
+  /// Call it after a successful heartbeat. Returns whether the group now counts as stable, which is not the case within
+  /// 300 ms after start().
   bool on_success(steady_time now) noexcept {
     if (now < settled_at_) return false;
     unsettled_ = 0;
@@ -57,15 +58,16 @@ class early_heartbeats {
   }
 
  private:
-  /// The number of consecutive series after which the first pause grows.
+  /// After this many series of early heartbeats without the group becoming stable, each further series doubles the
+  /// first pause of the next one.
   static constexpr unsigned prompt_series = 3;
   static constexpr std::chrono::milliseconds settling{300};
   static constexpr std::chrono::milliseconds held_pause{200};
   static constexpr int held_per_interval_max = 25;
 
   std::chrono::milliseconds first_pause_;
-  std::chrono::milliseconds pause_{0};  // 0: no series is running
-  unsigned unsettled_ = 0;              // series since on_success() last returned true
+  std::chrono::milliseconds pause_{0};  // before the next early heartbeat; 0: no series of them is running
+  unsigned unsettled_ = 0;              // calls of start() since on_success() last returned true
   steady_time settled_at_{};
   steady_time held_until_{};
 };

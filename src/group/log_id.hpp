@@ -10,7 +10,7 @@ namespace kafka::group {
 /// Identifies the cluster and the topic to which an offset or an assignment refers. A topic's name is not enough,
 /// because the topic may be recreated or the cluster replaced.
 struct log_id {
-  /// See cluster_view::cluster_number.
+  /// How often the client has found its cluster replaced by another one; see cluster_view::cluster_number.
   std::uint64_t cluster = 0;
   /// The topic id. Zero: unknown, which matches any topic of that name.
   uuid topic = {};

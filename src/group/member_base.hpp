@@ -31,7 +31,7 @@ class member_base : public membership {
  protected:
   member_base(member_settings settings, std::uint64_t seed) : settings_(std::move(settings)), random_(seed) {}
 
-  /// Starts to join if there is a subscription and the user polls. Called in the state `idle`.
+  /// Starts to join the group if there is a subscription and the application has polled. Called in the state `idle`.
   virtual void begin(steady_time now) = 0;
   /// Gives up all assigned partitions and reports them as lost.
   virtual void lose_all(const error& why) = 0;
@@ -39,9 +39,10 @@ class member_base : public membership {
   virtual void rejoin(const error& why, steady_time now) = 0;
 
   void enter(state next, steady_time now);
-  /// Schedules the next attempt after a pause that grows until the next state is entered.
+  /// Counts a failed request, and sets `retry_at_` after a backoff that grows with each failure. enter() resets the
+  /// count.
   void retry(steady_time now);
-  /// The pause after this many consecutive failures.
+  /// The retry backoff, with jitter, after `vain_joins` earlier consecutive failures of any kind.
   [[nodiscard]] std::chrono::milliseconds pause_after(unsigned vain_joins);
   void fail(error why);
 
@@ -58,8 +59,8 @@ class member_base : public membership {
   steady_time session_ends_ = never;
   steady_time retry_at_{};
   unsigned failures_ = 0;
-  /// How many times in a row the member had to join again before a heartbeat had shown that its membership lasts. Sets
-  /// the backoff before the next join.
+  /// How many times in a row the member had to rejoin the group without its membership having lasted in between.
+  /// Determines the backoff before the next join, and is reset by a successful heartbeat some time after a join.
   unsigned vain_joins_ = 0;
   std::vector<membership_news> news_;
 

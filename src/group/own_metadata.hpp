@@ -5,8 +5,9 @@
 
 namespace kafka::group {
 
-/// The prefix of the offset metadata that this client writes for its own use; see client/consume/processed_ranges. If a
-/// broker rejects such metadata as too long, the offset is committed without it.
+/// The prefix of the offset metadata in which this client stores which records after the committed offset are already
+/// processed; see client/consume/processed_ranges.hpp. If a broker rejects such metadata as too long, the offset is
+/// committed without it.
 inline constexpr std::string_view own_metadata_mark = "asio-kafka:";
 
 [[nodiscard]] constexpr bool is_own_metadata(std::string_view metadata) noexcept {
