@@ -31,11 +31,11 @@ namespace kafka::client {
 
 class operation_service;
 
-/// Keeps the context of a handler's executor running.
+/// Keeps the execution context of a completion handler's executor from running out of work.
 using handler_work = boost::asio::executor_work_guard<boost::asio::any_completion_executor>;
 
 /// The state that all pending operations of one client share, to save memory: type-erased executors are large, and a
-/// buffer that is full of small records means very many operations.
+/// producer whose buffer is full of small records has very many pending sends.
 struct operation_home {
   boost::asio::any_io_executor executor;
   std::shared_ptr<completion_order> order;
@@ -43,9 +43,9 @@ struct operation_home {
   std::weak_ptr<const handler_work> work;
 };
 
-/// An operation whose handler has not been posted yet. A handler may own the client that it waits for, as a coroutine
-/// does. So the client's execution context owns these operations, as it owns those of sockets, and destroys their
-/// handlers when it is destroyed.
+/// An asynchronous operation whose completion handler has not been posted yet. The handler may own the client that it
+/// waits for, as a coroutine does, so ownership by the client would be a cycle. Instead, the client's execution context
+/// owns the operation, as it does with socket operations, and destroys the handler when the context is destroyed.
 class open_operation {
  public:
   open_operation(const open_operation&) = delete;
@@ -62,7 +62,8 @@ class open_operation {
   [[nodiscard]] static std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
       const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
       const boost::asio::any_completion_executor& of_handler);
-  /// Returns this operation to the one caller who may take its handler, and null to all others.
+  /// Marks the operation as ended, and removes it from its execution context. Only the first caller gets the operation
+  /// and may take its handler; later callers get null.
   [[nodiscard]] std::shared_ptr<open_operation> claim();
 
  private:
@@ -75,9 +76,9 @@ class open_operation {
   std::atomic<bool> over_{false};
 };
 
-/// Calls a user's completion handler exactly once, on the handler's own executor, and never inside the call that
-/// completes it. Keeps that executor's context running until then. See completion_order for the order of a client's
-/// handlers.
+/// Calls a user's completion handler once, on the handler's own executor, and never inside complete(). Keeps that
+/// executor's context running until then. If the execution context is destroyed first, the handler is destroyed without
+/// a call. completion_order keeps the handlers of one client in order.
 template <class... Result>
 class async_operation final : public open_operation {
  public:
@@ -120,8 +121,8 @@ class async_operation final : public open_operation {
       if ((type & types) != boost::asio::cancellation_type::none) cancel();
     });
   }
-  /// Call this before anything can complete the operation. `take_back` is called just before the handler would get a
-  /// successful result. If `take_back` returns true, the handler gets operation_aborted instead.
+  /// Installs `take_back`, which is called just before the handler would get a successful result. If `take_back`
+  /// returns true, the handler gets operation_aborted instead. Call this before anything can complete the operation.
   void on_result(std::function<bool(Result&...)> take_back) {
     waiter_->take_back = std::make_unique<std::function<bool(Result & ...)>>(std::move(take_back));
   }
@@ -131,8 +132,8 @@ class async_operation final : public open_operation {
   bool complete(error why, Result... result) {
     const auto self = std::static_pointer_cast<async_operation>(claim());
     if (!self) return false;
-    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If both are
-    // the same, the dispatch runs at once.
+    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If the two
+    // executors are the same, the dispatch runs at once.
     number_ = home_->order->take_number();
     boost::asio::post(home_->executor, completion(self, std::move(why), std::move(result)...));
     return true;
@@ -238,7 +239,7 @@ class async_operation final : public open_operation {
 };
 
 /// Runs a call of an engine as an operation. `begin(done, stop)` makes the call, with `done` as its callback, and
-/// returns its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must lead to that callback.
+/// returns its id. When the user cancels, a stop is requested, and `cancel(engine, id)` must cause `done` to be called.
 template <class... Result, class Engine, class Cancel, class Begin>
 void start_call(const std::shared_ptr<Engine>& engine, typename async_operation<Result...>::handler handler,
                 error* failure, Cancel cancel, const Begin& begin) {
@@ -273,8 +274,9 @@ void start_instance_id(const std::shared_ptr<Engine>& engine, async_operation<uu
       });
 }
 
-/// The operation of an async_close, which the caller completes. A terminal cancellation calls `end_now(engine)`, which
-/// must end the client as its destructor does; the operation ends with operation_aborted.
+/// Creates the operation for an async_close; the caller must complete it. A terminal cancellation completes the
+/// operation with operation_aborted and calls `end_now(engine)`, which must shut the client down as its destructor
+/// does.
 template <class Engine>
 [[nodiscard]] std::shared_ptr<async_operation<>> open_close(const std::shared_ptr<Engine>& engine,
                                                             async_operation<>::handler handler, error* failure,
@@ -290,7 +292,8 @@ template <class Engine>
   return operation;
 }
 
-/// Makes an engine on the user's executor; `rest` follows the runtime in Engine::make.
+/// Creates an engine that runs on the user's executor. `rest` are the remaining arguments of Engine::make, after the
+/// configuration and the runtime.
 template <class Engine, class Config, class... Rest>
 [[nodiscard]] std::shared_ptr<Engine> make_engine_on(const boost::asio::any_io_executor& executor, Config config,
                                                      Rest... rest) {
