@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Commits without explicit offsets, and the reporting of their failures. Each commit has a deadline, because the core
-// retries silently until then. After the deadline, the core still sends the latest offsets.
+// The part of consumer_engine that commits without explicit offsets, and reports the failures of such commits. The core
+// retries a commit silently until its deadline, so these commits have a deadline, except for those of
+// renew_group_offsets(), whose failures are not reported. After the deadline, the core still sends the latest offsets.
 #include <utility>
 
 #include "client/engine/consumer_engine.hpp"
@@ -9,9 +10,11 @@ namespace kafka::client {
 
 namespace {
 
-/// Limits a loop's pending commits, because the loop may finish thousands of polls while one commit is being retried.
+/// Limits the pending commits of a loop such as consumer::run, because the loop may finish thousands of polls while one
+/// commit is being retried.
 constexpr std::size_t open_loop_commits_max = 4;
-/// How long a renewal's lookup and commit may take together, and so the shortest time between two renewals.
+/// A renewal looks up the group's committed offsets and commits them again, so that they do not expire. This is how
+/// long both steps may take together, and also the shortest time between two renewals.
 constexpr std::chrono::seconds renewal_time_max{4};
 
 }  // namespace
@@ -74,7 +77,8 @@ void consumer_engine::commit_progress() {
 }
 
 void consumer_engine::schedule_overdue_commit(steady_time now) {
-  // An application that polls at a steady pace commits before this time, and so needs no further request.
+  // The strand makes the automatic commit itself if no poll has made it within auto_commit_interval plus `slack` from
+  // now. An application that polls steadily commits before then, so no additional commit is sent.
   constexpr std::chrono::milliseconds slack{100};
   if (const steady_time due = overdue_at_; due == never || due < store_at_)
     commit_by(now + config_.auto_commit_interval + slack);
@@ -122,7 +126,8 @@ void consumer_engine::renew_group_offsets(steady_time now) {
   auto guard = lock();
   if (config_.auto_commit || now < renew_at_) return;
   renew_at_ = now + renewal_time_max;
-  // An unfinished renewal is dropped, because the offsets that it has looked up may be outdated by now.
+  // Cancel the previous renewal if it has not finished, because the offsets that it has looked up may be outdated by
+  // now.
   const operation_id unfinished = std::exchange(renewal_, 0);
   guard.unlock();
   cancel(unfinished);
@@ -152,7 +157,8 @@ bool consumer_engine::is_of_rebalance(const error& failure) const {
 }
 
 void consumer_engine::remember_for_close(const error& failure) {
-  // A timeout is not remembered: the core still sends those offsets, so only the core knows whether they get committed.
+  // A timeout is not kept for close() to report: the core continues to send the offsets of a commit that has timed out,
+  // so only the core knows whether they are committed in the end.
   if (failure && failure != client_errc::timed_out && !is_of_rebalance(failure)) commit_failure_ = failure;
 }
 

@@ -69,7 +69,7 @@ records consumer_engine::receive(std::vector<record_chunk> polled) {
     if (!is_wanted) rewind_locked(where);
     return !is_wanted;
   });
-  // This may throw, so it comes before the records are marked as received.
+  // Constructing `records` may throw, so it comes before the records are marked as received.
   records out(std::move(polled));
   partitions_.mark_received();
   return out;
@@ -100,9 +100,10 @@ std::optional<std::int64_t> consumer_engine::lag_of(const topic_partition& parti
 bool consumer_engine::is_at_end(const topic_partition& partition) {
   if (lag_of(partition) != 0) return false;
   const auto guard = lock();
-  // While the first position has yet to be committed, return false once. That makes a job that reads to the end call
-  // poll; otherwise the job would commit nothing, and its next run would start at the new end of the log. Later calls
-  // return true, because a lag monitor also calls this function, and must neither commit nor wait forever.
+  // If the group has no offset yet and a poll has yet to commit the start position, return false once. That makes a job
+  // that reads to the end call poll. Otherwise the job would commit nothing, and would skip to the new end of the log
+  // the next time it starts. Later calls return true, because a lag monitor also calls this function, and must neither
+  // commit nor wait forever.
   assigned_partition* const one = partitions_.find(partition);
   const bool needs_poll = one && config_.auto_commit && one->log.first == log_state::first_commit::automatic;
   return !needs_poll || std::exchange(one->log.has_denied_end, true);

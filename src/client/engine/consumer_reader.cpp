@@ -51,13 +51,13 @@ void consumer_reader::start(const core_config& settings, const consumer_rules& r
     const consumer_metrics all = metrics_.snapshot();
     const auto busy =
         std::chrono::floor<std::chrono::microseconds>(metrics_.busy_time(std::chrono::steady_clock::now()));
-    // The counter must not decrease. busy_time() can, because another thread may end a busy period with a timestamp
-    // from before the previous reading.
+    // The counter `handling_us` must not decrease, but busy_time() can: another thread may end a busy period with a
+    // timestamp from before the previous call of busy_time().
     handling_us = std::max(handling_us, static_cast<std::uint64_t>(busy.count()));
     return application_counts{all.total.records, all.total.bytes, handling_us};
   };
-  // Batches that the user's executor is decompressing may outlive the consumer. Releasing them calls this function,
-  // which therefore must not use the consumer.
+  // Batches that the user's executor is decompressing may outlive the consumer. Releasing such a batch calls this
+  // lambda, which therefore must not use the consumer.
   budget_->on_room([running = std::weak_ptr<runtime>(runtime_)] {
     if (const auto alive = running.lock()) alive->wake();
   });
@@ -95,8 +95,8 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
 
 void consumer_reader::fetch_from(const topic_partition& partition, const assigned_partition& moved, position to) {
   fetched_.drop(partition);
-  // drop() may have removed a topic_recreated error that no poll has returned yet. The core reports the recreation
-  // again only for an offset of the old topic, so in the other cases the error is queued again here.
+  // drop() may have removed a topic_recreated error that no poll has returned yet. The core reports that error again
+  // only if the new position is an offset in the old topic. In the other cases, queue the error again here.
   if (moved.log.recreation && !group::differ(moved.log.topic_id, moved.log.new_topic_id))
     fetched_.add_failure(partition, moved.version, moved.log.recreation);
   runtime_->post(event::position_sought{
@@ -153,8 +153,9 @@ void consumer_reader::take(actions& step) {
   for (action::replace_cluster& replaced : step.new_cluster) enter_cluster(replaced);
   for (const action::change_group& one : step.group_changes) update_fence(one);
   take_group_changes(step);
-  // A step of the core follows whenever fetched sets are dropped or no longer wanted, and when the records that are
-  // held back for poll_records_min are due. In each case a waiting poll may now be able to continue.
+  // The core runs a step, and so gets here, after queued batches were dropped or their partitions became unwanted, and
+  // when records that are held back for poll_records_min are due. In each case a waiting poll may now be able to
+  // continue.
   if (fetched_.has_had_work() || fetched_.collects()) {
     open_ahead();
     wake_waiter();
@@ -260,8 +261,8 @@ void consumer_reader::give_notices() {
 void consumer_reader::drop_unwanted() {
   if (!budget_->is_full()) return;
   const auto guard = lock();
-  // Dropped records must be fetched again, so dropping is the last resort: polls have nothing to return, only unwanted
-  // records are queued, and the prefetch window cannot grow any more.
+  // Dropped records must be fetched again, so drop them only as a last resort: when polls have nothing to return, all
+  // queued records belong to paused or otherwise unwanted partitions, and the prefetch limit cannot grow any more.
   if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
   for (fetch_start& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
 }
@@ -311,8 +312,9 @@ error consumer_reader::finish(fetched_set&& opened, error failure, progress_mark
   partitions_.on_returned(*where, set, out.size() > first);
   if (out.size() > first) {
     partitions_.on_read(*where, from);
-    // A callback may have called seek during this poll. Commit the first position now: at the next poll, these records
-    // count as processed, so the committed position would be after them.
+    // A callback may have called seek during this poll. If the partition's start position has yet to be committed,
+    // commit it now. At the next poll these records count as processed, so the offset after them would be committed
+    // instead.
     if (partitions_.is_being_chosen(*where)) {
       where->chosen_in = 0;
       commit_first_positions();

@@ -32,12 +32,13 @@
 
 namespace kafka::client {
 
-/// Reads the partitions in its partition_table, and sends a consumer's other requests. The strand fills the queue of
-/// fetched sets, and the polling thread empties it. The lock of poll_waiter guards the table and the queue. Only one
-/// thread at a time may use this class, except for the functions that poll_waiter allows on any thread.
+/// Reads the partitions in its partition_table, and sends a consumer's other requests. The strand adds fetch results to
+/// a fetched_queue, and the polling thread takes them out. The lock of poll_waiter guards the partition_table and the
+/// fetched_queue. Only one application thread at a time may use this class, except for the functions that are
+/// documented as callable from any thread, here or in poll_waiter.
 ///
-/// A derived class decides which partitions are in the table: consumer_engine applies the group's assignments in its
-/// polls, and offering_engine offers them to the application.
+/// A derived class decides which partitions are in the partition_table: consumer_engine applies the group's assignments
+/// in its polls, and offering_engine leaves it to the application to apply them.
 class consumer_reader : public poll_waiter, public std::enable_shared_from_this<consumer_reader> {
  public:
   using partition_change = partition_table::partition_change;
@@ -47,7 +48,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   // --- what to read
 
-  /// Returns invalid_state if there is no group.id, or the error of prepare_subscription(). An empty list unsubscribes.
+  /// Subscribes to the topics; an empty list unsubscribes. Returns invalid_argument for an invalid name, invalid_state
+  /// if there is no group.id, `closed`, or the error of prepare_subscription().
   [[nodiscard]] error subscribe(const std::vector<std::string>& topics);
   /// Like subscribe(), for the topics that match a pattern. Returns invalid_argument if the pattern is empty, or if
   /// this client may have to evaluate the pattern itself and cannot parse it. `own` replaces the built-in matcher.
@@ -55,15 +57,16 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// Returns invalid_argument for a partition that is not assigned.
   [[nodiscard]] error seek(const topic_partition& partition, position to);
   void set_paused(const std::vector<topic_partition>& partitions, bool paused);
-  /// While a partition is suspended, polls return none of its records. A loop suspends a partition when it has no room
-  /// for more records. This is independent of set_paused(), which is the application's decision.
+  /// While a partition is suspended, polls return none of its records. A loop such as run_parallel suspends a partition
+  /// when the loop has no room for more of its records. This is independent of set_paused(), which is the application's
+  /// decision.
   void set_suspended(const std::vector<topic_partition>& partitions, bool suspended);
 
   // --- the state of partitions; the result is empty or 0 for a partition that is not assigned
 
-  /// A counter that changes after each seek, pause, resume or change of the assignment or subscription by the
-  /// application, and when partitions are lost. Loops that pass on polled records one by one then check whether the
-  /// remaining records are still wanted.
+  /// A counter that changes when the application seeks, pauses, resumes, subscribes or replaces its assignment, and
+  /// when partitions are lost. After a change, a loop that passes polled records to a handler one by one checks whether
+  /// the remaining records are still wanted.
   [[nodiscard]] std::uint64_t choices() const noexcept { return partitions_.choices(); }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& partition) const {
     return locked([&] { return partitions_.change_since_poll(partition); });
@@ -74,26 +77,28 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] std::vector<topic_partition> assignment_now() const {
     return locked([&] { return partitions_.all(); });
   }
-  /// Differs for records that were polled before and after the user moved their partition.
+  /// Identifies the assignment or seek that was in effect when a poll last read from the partition. Records that were
+  /// polled before and after a seek therefore have different values.
   [[nodiscard]] std::uint64_t seek_version_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.polled_seek_version; });
   }
-  /// The offset after the last record that polls have taken from the queue.
+  /// The offset after the last record that polls have taken from the fetched_queue.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.at.offset; });
   }
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.log.end_offset; });
   }
-  /// The id of the topic that was last polled under this name; zero if that is not known.
+  /// The topic id that the application's offsets in this partition refer to, usually that of the records that were
+  /// polled last. Zero if it is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.users_topic_id(); });
   }
-  /// Like topic_of(), for a call by the application. From now on, the application's seeks are taken to refer to the
-  /// topic with the returned id, unless a failover has yet to be reported.
+  /// Like topic_of(), for a result that is passed to the application. From now on, the application's seeks are taken to
+  /// refer to the topic with the returned id, unless a failover to another cluster has yet to be reported.
   [[nodiscard]] uuid tell_topic_of(const topic_partition& partition);
-  /// The offsets after the committed offset that the group has already processed, and that loops therefore skip. Empty
-  /// if there has been a seek since records of the partition were last polled.
+  /// The offsets after the committed offset that the group has already processed according to the commit metadata, and
+  /// that loops therefore skip. Empty if there has been a seek since records of the partition were last polled.
   [[nodiscard]] processed_ranges beyond(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) {
       return one.log.filter && one.seek_version == one.polled_seek_version ? one.log.filter->handled()
@@ -127,16 +132,16 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// fails at once or is cancelled.
   operation_id query(std::shared_ptr<admin_operation> what, steady_time deadline,
                      std::function<void(completed_call)> done);
-  /// Completes a query, a commit or an offset lookup immediately, with `cancelled`. Its unsent requests are dropped. If
-  /// the call's `stop` token is triggered before the strand gets to the call, the core never sees the call. Callable
-  /// from any thread.
+  /// Completes a query, a commit or an offset lookup immediately, with `cancelled`. The call's unsent requests are
+  /// dropped. If the call's `stop` token is triggered before the strand starts the call, the call is not started at
+  /// all. Callable from any thread.
   void cancel(operation_id id);
 
   // --- committed offsets
 
-  /// Commits under the assignment that the application last saw. Offsets of partitions that were lost since then are
-  /// rejected, even if the partitions were assigned again. `done` runs on the strand, unless the call fails at once or
-  /// is cancelled.
+  /// Commits the offsets for the assignment that the application last saw. Offsets of partitions that were lost since
+  /// then are rejected, even if the partitions were assigned again. `done` runs on the strand, unless the call fails at
+  /// once or is cancelled.
   operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done,
                       const std::stop_token& stop = {});
   operation_id look_up(std::set<topic_partition> partitions, steady_time deadline,
@@ -147,8 +152,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   // --- the end
 
-  /// Calls `done` on the strand, after the core has handled all deadlines that have passed. A loss of partitions is
-  /// then known even if its timer had not fired yet.
+  /// Calls `done` on the strand, after the core has handled all deadlines that have passed. So if a timeout has cost
+  /// the member its partitions, that is known when `done` runs, even if the timer had not fired yet.
   void catch_up(std::function<void()> done) {
     runtime_->wake();
     runtime_->call(std::move(done));
@@ -162,7 +167,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
   [[nodiscard]] const consumer_config& config() const noexcept { return config_; }
 
-  /// Handles the results of a step of the core; on the strand.
+  /// Handles the results of a step of the core. Called on the strand.
   void take(actions& step);
 
  protected:
@@ -177,33 +182,35 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   virtual void take_group_changes(actions& step) = 0;
   /// Called after take_group_changes() in each step that has fetch results. Runs on the strand, without the lock.
   virtual void after_fetch() {}
-  /// Lets the derived class commit the first positions of partitions. Called with the lock held, before a poll can get
-  /// new fetch results. Returns true if first positions may be left that need a poll before they are committed.
+  /// Lets the derived class commit the positions at which partitions without a committed offset start. Called with the
+  /// lock held, before a poll can get new fetch results. Returns true if some of these positions may have to wait for a
+  /// poll before they are committed.
   virtual bool commit_first_positions() { return false; }
   /// Called before a subscription is passed to the core. `topics` is empty for a pattern. An error prevents the
   /// subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;
   virtual void unsubscribe() = 0;
-  /// With the lock held: see partition_table::ownership_ids_of.
+  /// Returns the ids of the assignments under which these offsets are committed, and fills in the topic id and cluster
+  /// of each offset. Call it with the lock held.
   [[nodiscard]] virtual ownership_ids ownership_ids_of(group::offsets::positions& what) const = 0;
-  /// With the lock held: whether the group has assigned this partition.
+  /// Whether the group, and not the application, has assigned this partition. Call it with the lock held.
   [[nodiscard]] virtual bool is_of_group(const topic_partition&, const assigned_partition& one) const {
     return one.ownership_id != 0;
   }
   [[nodiscard]] bool has_ready() override;
 
-  /// Takes the records for one poll from the queue, decompressing batches if necessary. `only_unhandled` leaves out the
-  /// records after the committed offsets that the group has already processed. With `whole_batches`, the last batch is
-  /// not cut at `records_max`.
+  /// Takes the records for one poll from the fetched_queue, decompressing batches if necessary. `only_unhandled` leaves
+  /// out the records after the committed offsets that the group has already processed. With `whole_batches`, the last
+  /// batch is not cut at `records_max`.
   std::vector<record_chunk> read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
                                         bool whole_batches);
   /// Drops the partition's queued records and makes the core fetch from `to`. Call it with the lock held, after the
-  /// position in the table has changed. Events that mirror a change of the table are posted under its lock, so that the
-  /// core sees the changes of several threads in the same order.
+  /// position in the partition_table has changed. The event for the core is posted under the lock, so that the core
+  /// sees the seeks of several threads in the same order as the partition_table.
   void fetch_from(const topic_partition& partition, const assigned_partition& moved, position to);
   /// Calls consumer_config::on_position_moved and on_partition_end for what has happened since the last call.
   void give_notices();
-  /// What `of` returns for this partition, or a default value if it is not assigned.
+  /// Calls `of` with the lock held, and returns its result. Returns a default value if the partition is not assigned.
   template <class Read>
   [[nodiscard]] std::invoke_result_t<Read, const assigned_partition&> read(const topic_partition& partition,
                                                                            const Read& of) const {
@@ -216,16 +223,16 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] error end_of_use() const;
   /// Builds the group metadata that transactions commit offsets with. Call it with the lock held.
   [[nodiscard]] group_metadata metadata_of(std::int32_t generation, std::string member_id) const;
-  /// How long a rebalance is delayed for the last commit of revoked partitions: only as long as that commit can be
-  /// expected to succeed.
+  /// The longest time for which this member delays a rebalance to wait for the last commit of revoked partitions. The
+  /// commit cannot be expected to succeed later.
   [[nodiscard]] std::chrono::milliseconds commit_wait_max() const {
     return std::min(config_.session_timeout, config_.max_poll_interval) / 2;
   }
   /// The time until which a leaving member waits for its pending commits, if it must be closed at `closed_by`. The
   /// member waits because the coordinator would reject the commits once the member has left.
   [[nodiscard]] static steady_time commits_deadline(steady_time closed_by);
-  /// Builds the event that asks the core for a commit. On completion, the commit is counted in the metrics, and `done`
-  /// is called.
+  /// Builds the event that makes the core commit `what`. On completion, the commit is counted in the metrics, and
+  /// `done` is called.
   [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, ownership_ids heard,
                                                   steady_time deadline, std::function<void(error)> done);
 
@@ -247,7 +254,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   // Guarded by the lock of poll_waiter.
   partition_table partitions_;
   fetched_queue fetched_;
-  /// Why offsets that no caller waits for were not committed. The next successful commit clears it.
+  /// The error of a commit that no caller waited for, such as an automatic commit. A later successful commit clears it,
+  /// unless that commit only repeats offsets to keep them from expiring.
   error commit_failure_;
   std::function<void()> left_;  // called when the consumer has left its group
   bool is_subscribed_ = false;
@@ -255,7 +263,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
  private:
   /// Passes a registered call to the core and returns its id. If the consumer is closed, fails it and returns 0.
   operation_id post_call(operation_id id, any_event call, const std::stop_token& stop);
-  /// After the core's last step: fails the calls that have reached it too late.
+  /// Called after the core's last step. Fails the calls that are still pending, because they were posted too late.
   void fail_calls();
   void enter_cluster(action::replace_cluster& replaced);
   /// The most recent member id, which is kept when the member is expelled from its group. Guarded by the lock.
@@ -267,29 +275,32 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   void update_fence(const action::change_group& change);
   void take_stored(group::offsets::committed& done);
   void deliver(std::vector<fetched>&& results);
-  /// Applies a fetch result to the table and the queue. Returns whether a poll now has something to return or report.
-  /// Call it with the lock held.
+  /// Applies a fetch result to the partition_table and the fetched_queue. Returns whether a poll now has something to
+  /// return or report. Call it with the lock held.
   [[nodiscard]] bool keep(fetched& result, assigned_partition& where);
 
   // Used by polls
-  /// With the lock held: whether fetched records are held back until there are consumer_config::poll_records_min of
-  /// them. If so, this also schedules a wakeup of the strand for the time when they must be returned anyway.
+  /// Whether fetched records are being held back until there are consumer_config::poll_records_min of them. If so, this
+  /// also schedules a wakeup of the strand for the time when the records must be returned anyway. Call it with the lock
+  /// held.
   [[nodiscard]] bool is_collecting();
-  /// Called after a poll has read batches of `opened`; `failure` is set if one of them could not be read. Advances the
-  /// position, and puts the rest of the set back into the queue. Returns the error that the poll must return; if the
-  /// poll already has records, the error is queued for a later poll instead. After an unreadable batch, the partition
-  /// returns nothing until the user seeks, because continuing would silently skip the batch's records. The set's chunks
-  /// in `out` begin at index `first` and at offset `from`. They are removed if the set has become outdated.
+  /// Called after a poll has read batches from `opened` into `out`; `failure` is set if a batch could not be read.
+  /// Advances the position, and puts unread batches back into the fetched_queue. Returns the error that the poll must
+  /// return; if the poll already has records, the error is queued for a later poll instead. After an unreadable batch,
+  /// the partition returns nothing until the user seeks, because continuing would silently skip the batch's records. A
+  /// batch that failed only for lack of memory is instead read again by a later poll. The new chunks in `out` begin at
+  /// index `first` and at offset `from`. They are removed if a seek or an assignment change has made them outdated.
   [[nodiscard]] error finish(fetched_set&& opened, error failure, progress_mark from, std::vector<record_chunk>& out,
                              std::size_t first);
-  /// Passes queued batches to the workers for decompression ahead of the polls, as far as the unpacker has room.
+  /// Passes queued batches to the workers, so that they are decompressed before a poll needs them. Stops at the
+  /// unpacker's limit for decompressed bytes.
   void open_ahead();
   /// If records of paused or otherwise unwanted partitions fill the prefetch budget, nothing can be fetched for the
   /// other partitions. This function then drops those records. They are fetched again when their partitions are wanted.
   void drop_unwanted();
-  /// Commits the offsets that partition_table::admits has collected, to remove the lists of processed records from the
-  /// commit metadata. Polls return records of these partitions again once the coordinator has accepted or rejected the
-  /// commit.
+  /// Commits the offsets that partition_table::admits has collected, which removes run_parallel's lists of processed
+  /// records from the commit metadata. Polls return no records of these partitions until the coordinator has accepted
+  /// or rejected the commit.
   void remove_ranges(group::offsets::positions what);
 };
 

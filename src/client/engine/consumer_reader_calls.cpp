@@ -39,7 +39,7 @@ group_metadata consumer_reader::metadata_of(std::int32_t generation, std::string
   out.generation_id = generation;
   out.member_id = std::move(member_id);
   // The coordinator accepts offsets without a member id and generation from anybody. That is right for a manual
-  // assignment. An expelled member keeps its last id here, so that its offsets are rejected.
+  // assignment. A member that was removed from its group keeps its last id here, so that its offsets are rejected.
   if (generation < 0) out.member_id = is_subscribed_ ? last_member_id_ : std::string();
   if (!config_.group_instance_id.empty()) out.group_instance_id = config_.group_instance_id;
   return out;
@@ -56,7 +56,8 @@ operation_id consumer_reader::list_offsets(std::vector<assignment> queries, bool
     for (const offset_result& one : offsets) {
       if (!call.failure) call.failure = one.failure;
       const auto guard = lock();
-      // A call that spans a failover may have results from both clusters.
+      // Remember only offsets that are known to come from the current cluster. If a failover happened during a call for
+      // several partitions, the results may be from both clusters.
       if (offsets.size() == 1 || cluster == partitions_.failover().cluster_number())
         partitions_.failover().on_queried({one.topic, one.partition}, one.offset);
     }
@@ -147,8 +148,9 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
     return out;
   });
   if (!replaced.empty() && stop.stop_possible()) {
-    // The table has remembered these offsets, and commits them again when it removes run_parallel's progress from the
-    // commit metadata. A cancellation must restore the previous offsets, or the cancelled ones would be committed then.
+    // The partition_table has remembered these offsets, and commits them again when it removes run_parallel's progress
+    // from the commit metadata. So a cancellation must restore the previous offsets. Otherwise that later commit would
+    // contain the cancelled offsets.
     done = [this, what, replaced = std::move(replaced), done = std::move(done)](error failure) {
       if (failure == client_errc::cancelled) locked([&] { partitions_.on_commit_cancelled(what, replaced); });
       done(std::move(failure));
@@ -193,8 +195,8 @@ void consumer_reader::remove_ranges(group::offsets::positions what) {
   std::vector<topic_partition> waiting;
   waiting.reserve(what.size());
   for (const auto& [where, offset] : what) waiting.push_back(where);
-  // This commit has no deadline, because a commit that has timed out is still sent, and would then arrive after polls
-  // have returned the records.
+  // This commit has no deadline. A commit that has timed out is still sent, so it could reach the coordinator after
+  // polls have resumed returning records of these partitions.
   commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {
     {
       const auto guard = lock();

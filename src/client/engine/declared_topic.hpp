@@ -18,30 +18,32 @@
 namespace kafka::client {
 
 /// A topic with its own settings and partitioner, as librdkafka's API has them. Each of its records carries a
-/// record_note. The object lives as long as its producer_engine.
+/// record_note, from which the delivery report is built. The object lives as long as its producer_engine.
 class declared_topic {
  public:
-  /// The queues of a topic, indexed by partition number.
+  /// The accumulator's queues for a topic, indexed by partition number.
   using queue_list = std::vector<accumulator::queue*>;
   /// Chooses the partition for a record that does not specify one. The record fails if the returned partition does not
-  /// exist. Called without a lock: on the sending thread, or on the strand if the record had to wait. Must not throw.
+  /// exist. Called without a lock: on the sending thread, or on the strand if the record had to wait for metadata. Must
+  /// not throw.
   using partitioner = std::function<std::int32_t(const message&, const record_note&, const queue_list&)>;
 
   declared_topic(std::string name, const topic_settings& settings, partitioner choose)
       : name_(std::move(name)), settings_(settings), choose_(std::move(choose)) {}
 
   [[nodiscard]] const std::string& name() const noexcept { return name_; }
-  /// Null unless the topic is known to have this partition. Thread-safe.
+  /// The partition's queue. Null unless the topic is known to have this partition. Thread-safe.
   [[nodiscard]] accumulator::queue* queue_of(std::int32_t partition) const noexcept {
     const queue_list* const all = known_.load(std::memory_order_acquire);
     return all ? queue_in(*all, partition) : nullptr;
   }
-  /// Null while the topic is not known, or has failed. Thread-safe.
+  /// The queues of all partitions. Null while the topic is not in the metadata, or failure() is set. Thread-safe.
   [[nodiscard]] const queue_list* known_queues() const noexcept { return known_.load(std::memory_order_acquire); }
   /// Like known_queues(), but also null while records of the topic are waiting, so that new records cannot overtake
   /// them.
   [[nodiscard]] const queue_list* open_queues() const noexcept { return open_.load(std::memory_order_acquire); }
-  /// Null if the record's partition does not exist. May call the partitioner.
+  /// The queue of the record's partition, or null if that partition does not exist. Calls the partitioner unless the
+  /// record specifies its partition.
   [[nodiscard]] accumulator::queue* queue_for(const message& record, const record_note& note,
                                               const queue_list& all) const {
     return queue_in(all, record.partition ? *record.partition : choose_(record, note, all));
@@ -76,7 +78,8 @@ class declared_topic {
   /// A send to a topic with a `failure_` triggers a new metadata request, but not before this time.
   steady_time look_up_at_{};
   record_amount waiting_;
-  /// The run (a group of waiting records) to which the next waiting record is added. May be null.
+  /// Records that wait for metadata are encoded into temporary batches ("runs"). This is the run to which the topic's
+  /// next waiting record is added. May be null.
   waiting_records::record_ptr filling_;
 };
 

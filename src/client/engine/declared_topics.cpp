@@ -12,8 +12,8 @@ namespace kafka::client {
 
 namespace {
 
-/// The size limit for a run of waiting records. It is the usual size of a full batch, so that batches can reuse the
-/// buffers of runs.
+/// The size limit for a run, which is a temporary batch of records that wait for metadata. The limit is about the
+/// default size of a full batch, so that real batches can reuse the buffers of runs.
 constexpr std::size_t run_bytes_max = std::size_t{1} << 20U;
 
 /// Creates an empty run (a batch of waiting records without a partition) that has room for `first`.
@@ -34,7 +34,7 @@ bool add_to_run(producer_batch& run, const message& record, const record_note& n
   return true;
 }
 
-/// Adds a failed record to the batches in `failed`. If there is no memory to copy the record, only its note is
+/// Adds a failed record to the batches in `failed`. If there is no memory to copy the record, only its record_note is
 /// reported.
 void add_failed(std::vector<completed_batch>& failed, buffer_pool& pool, const std::string& topic,
                 const message& record, const record_note& note, const error& why) {

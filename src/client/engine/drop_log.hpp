@@ -13,7 +13,8 @@
 
 namespace kafka::client {
 
-/// Summarizes the records that a producer drops: the first at once, and later ones in one line per interval. Pure.
+/// Builds the log lines about records that a producer drops. The first record is logged at once, and later ones are
+/// summarized in one line per `interval`. Does no IO and reads no clock.
 class drop_log {
  public:
   /// Counts a dropped record. Returns true if due_at() has changed.

@@ -53,8 +53,8 @@ std::pair<std::int64_t, std::int32_t> fetched_set::reached() const {
     return {peek.next(first) ? first.offset : -1, rest_->leader_epoch};
   }
   if (next_ >= what_.batches.size()) return {what_.next_offset, what_.next_epoch};
-  // For detecting a truncation, the leader epoch of the next batch is as good as that of the previous batch: the next
-  // batch's epoch can end before the position only if records before the position were truncated.
+  // A position usually has the leader epoch of the previous batch, but that of the next batch detects a truncation just
+  // as well: the next batch's epoch can end before the position only if records before the position were truncated.
   const protocol::record_batch& next = what_.batches[next_];
   return {std::max(what_.from_offset, next.base_offset()), next.header().partition_leader_epoch};
 }
@@ -91,7 +91,8 @@ error fetched_set::open_next(buffer_pool& pool, record_chunk& out) {
 error fetched_set::open(buffer_pool& pool, bool helping, std::size_t& room, std::vector<record_chunk>& out,
                         bool whole) try {
   while (room > 0 && !is_over() && reach(helping && out.empty())) {
-    // Allocate first: if push_back threw after the set has moved past a batch, the batch's records would be lost.
+    // Allocate first: if push_back threw after open_next() has advanced past a batch, the batch's records would be
+    // lost.
     if (out.size() == out.capacity()) out.reserve(std::max<std::size_t>(2 * out.size(), 1));
     record_chunk chunk;
     if (rest_) {
@@ -128,7 +129,8 @@ bool fetched_set::begin(const std::shared_ptr<unpacker>& by, bool is_first,
     std::size_t bytes = 0;
     std::size_t end = begun_;
     while (end < batches.size() && bytes < task_bytes && is_packed(end)) bytes += batches[end++].bytes().size();
-    // The batch that the next poll begins with is decompressed even if the unpacker has no room.
+    // The batch that the next poll begins with is decompressed even if the unpacker's limit for decompressed bytes is
+    // reached.
     const bool is_next = is_first && begun_ == next_;
     if (!is_next && !by->has_room(bytes)) return false;
     const auto at = [&](std::size_t index) { return batches.begin() + static_cast<std::ptrdiff_t>(index); };
@@ -212,7 +214,8 @@ void fetched_queue::collection::add(const fetched_set& one) {
 }
 
 std::optional<steady_time> fetched_queue::held_until(steady_time now) {
-  // If no records are queued, nothing is held back: polls then only skip transaction markers or drop outdated sets.
+  // If no records are queued, nothing is held back: polls then only skip transaction markers or drop outdated fetch
+  // results.
   const auto holds = [&](const collection& some) { return some.records < records_min_ && now < some.due; };
   const auto result = [](const collection& some) { return some.records > 0 ? std::optional(some.due) : std::nullopt; };
   if (holds(collected_)) return result(collected_);
@@ -229,15 +232,16 @@ std::optional<steady_time> fetched_queue::held_until(steady_time now) {
 }
 
 std::deque<fetched_set>::iterator fetched_queue::next_ready(bool helping) {
-  // The partitions whose first queued set is not ready. Their later sets must not be returned before that one.
+  // The partitions whose first queued fetched_set is not ready. Their later sets must not be returned before the first.
   std::vector<const assigned_partition*> held_up;
   for (auto one = sets_.begin(); one != sets_.end(); ++one) {
     const assigned_partition* const state = partitions_.current(one->what());
     if (!state) return one;  // to be dropped
     if (!partitions_.is_wanted(*state) || std::ranges::find(held_up, state) != held_up.end()) continue;
     if (!one->deferred_until_ && one->is_there(helping)) return one;
-    // The library's own workers start batches in queue order, so this set will be ready soon. Waiting for it keeps the
-    // order of records the same as without workers. With the application's executor, other partitions may go first.
+    // The library's own workers decompress batches in queue order, so this fetched_set will be ready soon. Waiting for
+    // it keeps the order of records the same as without workers. If the application's executor decompresses, other
+    // partitions may go first.
     if (!one->deferred_until_ && !unpacker_->workers().takes_all()) break;
     held_up.push_back(state);
   }

@@ -38,9 +38,9 @@ class group_inbox {
     changes_.push_back(std::move(change));
     return true;
   }
-  /// Takes all queued changes, in order. A loss covers all of the member's partitions, including those of an earlier
-  /// revocation that is still queued. Such a revocation gets the error of the loss, because its offsets can no longer
-  /// be committed.
+  /// Takes all queued changes, in order. When a member loses its partitions, it also loses those of an earlier
+  /// revocation that is still queued. Such a revocation gets the error of the loss, because the offsets of its
+  /// partitions can no longer be committed.
   [[nodiscard]] std::vector<action::change_group> take_changes() {
     error why;
     for (auto one = changes_.rbegin(); one != changes_.rend(); ++one) {
@@ -63,7 +63,8 @@ class group_inbox {
   /// Queues an error. With `to` = `thrown_only`, even polls that throw return it; with `all`, only polls that want all
   /// errors do. If `of_group` is set, a new subscription or assignment discards the error.
   void add_error(error why, error_filter to, bool of_group) { errors_.push_back({std::move(why), to, of_group}); }
-  /// The next error for a poll to return. Earlier errors that do not match `wanted_errors` are dropped.
+  /// Removes and returns the first queued error that matches `wanted_errors`, and drops the errors before it. Returns
+  /// an empty error if there is none.
   [[nodiscard]] error take_error(error_filter wanted_errors) {
     while (!errors_.empty()) {
       const report first = std::move(errors_.front());

@@ -17,7 +17,7 @@ class group_offers {
   using kind = group::membership_news::kind;
 
   void add(action::change_group&& change) {
-    // Within one generation, a revocation is offered before the assignment of new partitions, unless it revokes one of
+    // Within one generation, a revocation is queued before the assignment of new partitions, unless it revokes one of
     // those new partitions.
     const bool overtakes =
         !change.renamed && change.news.what == kind::revoking && !waiting_.empty() &&
@@ -26,8 +26,9 @@ class group_offers {
                              [&](const auto& one) { return waiting_.back().news.since.contains(one); });
     waiting_.insert(waiting_.end() - (overtakes ? 1 : 0), std::move(change));
   }
-  /// Returns the next change, which then stays open until close(), unless it changes only the generation and member id.
-  /// Returns nothing while a change is open.
+  /// Returns the next assignment change, which the application must apply and then confirm with close(). Until then,
+  /// the change is "open" and this function returns nothing. A change of only the generation and member id needs no
+  /// close().
   [[nodiscard]] std::optional<action::change_group> open() {
     if (open_ || waiting_.empty()) return std::nullopt;
     action::change_group next = std::move(waiting_.front());
@@ -36,7 +37,8 @@ class group_offers {
     for (const auto& [where, ownership_id] : next.news.since) granted_[where] = ownership_id;
     return next;
   }
-  /// Ends the open change, if there is one, and returns it.
+  /// Records that the application has applied the change from the last open(), and returns that change. Returns nothing
+  /// if no change is waiting for this confirmation.
   [[nodiscard]] std::optional<assignment_change> close() {
     if (open_ && open_->what != kind::assigned) {
       for (const topic_partition& where : open_->partitions) granted_.erase(where);
@@ -47,8 +49,8 @@ class group_offers {
     return (open_ && open_->what == kind::lost) ||
            std::ranges::any_of(waiting_, [](const auto& one) { return one.is_loss(); });
   }
-  /// The ownership id of the assignment that the application has seen for this partition. Commits carry this id, so
-  /// that an offset from before a loss is not committed after the partition was assigned again.
+  /// Identifies the assignment of this partition that the application has last seen. Commits carry this id, so that an
+  /// offset from before a loss is not committed after the partition was assigned again.
   [[nodiscard]] std::uint64_t ownership_id_of(const topic_partition& where) const {
     const auto found = granted_.find(where);
     return found == granted_.end() ? any_ownership_id : found->second;

@@ -22,8 +22,8 @@ void record_watch::report(const record_observation& outcome) noexcept {
 }
 
 void record_watch::deliver(const delivery_result& result) {
-  // This report counts only for a record that never was in a batch. For all other records, the engine has already given
-  // the observer a more detailed outcome.
+  // This report has an effect only for a record that never got into a batch. For all other records, the engine has
+  // already given the observer a more detailed outcome, and report() does nothing.
   if (!result) report({.failure = &result.error()});
   if (done_) done_(result);
 }

@@ -39,7 +39,7 @@ class record_watch {
   delivery_callback done_;
 };
 
-/// Whether the application sent a record without a callback. `done` may be null.
+/// Whether the application sent a record without a delivery callback. `done` may be null.
 [[nodiscard]] inline bool is_detached(const send_permit& permit, const delivery_callback* done) noexcept {
   return !done || !*done || (permit.watch && permit.watch->is_detached());
 }
@@ -47,7 +47,8 @@ class record_watch {
 /// A record after producer_config::on_send, for the duration of the call that sends it. Borrows the original's data.
 class hooked_record {
  public:
-  /// Calls the hook. `own`, the application's callback, may be null, and is moved from. Sets the watch of `permit`.
+  /// Calls the on_send hook. `own` is the application's delivery callback; it may be null, and is moved from. Sets
+  /// `permit.watch` to the record_watch for the observer that the hook has returned, or to null.
   hooked_record(const send_hook& hook, const std::shared_ptr<const log_handler>& log, const message& original,
                 delivery_callback* own, send_permit& permit);
   hooked_record(const hooked_record&) = delete;
@@ -55,7 +56,7 @@ class hooked_record {
 
   /// Tells the observer that the send call has not accepted the record. The application's callback is not called.
   void reject(const error& why) noexcept;
-  /// Runs `send`, and rejects the record if that throws or sets `failure`.
+  /// Runs `send`, and calls reject() if `send` throws or sets `failure`.
   template <class Send>
   void send_with(const error& failure, const Send& send) {
     try {

@@ -9,9 +9,10 @@
 
 #include "base/process.hpp"
 
-// A program with librdkafka.a and the native archive has two copies of the namespace kafka (private_names.sh), and a
-// producer of one copy may commit for a consumer of the other. The two copies share only this list, so its layout must
-// not change. The list is not exported, because it must not keep an entry of a shared library that has been unloaded.
+// A program that links both librdkafka.a and the native static library has two copies of the namespace kafka (see
+// private_names.sh). A producer of one copy may commit offsets for a consumer of the other, so each copy adds its
+// lookup function to the list `fence_lookups`. The copies share only this list, so its layout must not change. The list
+// is not exported, because it must not keep an entry of a shared library that has been unloaded.
 namespace rd_ak_common {
 
 struct fence_lookup {
@@ -29,7 +30,7 @@ namespace {
 using rd_ak_common::fence_lookup;
 using rd_ak_common::fence_lookups;
 
-/// The consumers that have ever lost partitions.
+/// The member_fence objects of the existing consumers that have lost partitions at least once.
 struct fence_list {
   std::mutex mutex;
   std::set<const member_fence*> all;

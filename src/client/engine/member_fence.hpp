@@ -22,7 +22,8 @@ class member_fence {
   member_fence& operator=(const member_fence&) = delete;
   ~member_fence();
 
-  /// Call on_loss() and on_generation() in the order of the events, and before the member can join again.
+  /// on_loss() records that the member has lost its partitions, and on_generation() that it has a new generation. Call
+  /// them in the order of the events, and before the member can join again.
   void on_loss(const std::string& member_id);
   void on_generation(std::int32_t generation);
   /// Call it once for each loss, when the application is told of it. From then on, the application gets no

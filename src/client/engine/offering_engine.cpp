@@ -94,8 +94,9 @@ void offering_engine::set_flow(std::vector<topic_partition> partitions, flow to)
 }
 
 std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
-  // The records of earlier polls count as processed, so that on_partition_end can be called. The caller itself queues
-  // the end-of-partition event after the records that it still holds.
+  // Mark the records of earlier polls as processed, because on_partition_end is called only after all records of the
+  // partition are processed. The caller may still hold some of them, but it queues the end-of-partition event after
+  // those records.
   locked([&] { partitions_.mark_processed(); });
   give_notices();
   failure = end_of_use();

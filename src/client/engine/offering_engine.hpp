@@ -16,13 +16,13 @@
 
 namespace kafka::client {
 
-/// A consumer whose application applies assignments itself, as in librdkafka. The group's assignment changes are only
-/// offered to the application, which decides what to read, with or without a subscription. Polls do not reset the
-/// max.poll.interval.ms timer; report_poll() does.
+/// A consumer whose application applies assignments itself, as in librdkafka. The group's assignment changes ("offers")
+/// are only passed to the application, which decides what to read, with or without a subscription. Polls do not reset
+/// the max.poll.interval.ms timer; report_poll() does.
 class offering_engine final : public consumer_reader {
  public:
-  /// `on_offer` is called on the strand when next_offer() may have a new offer. `after_fetch` is called on the strand
-  /// in each step with fetch results, after any call of `on_offer`. Throws kafka::error (invalid_config).
+  /// `on_offer` is called on the strand when next_offer() may have a new assignment change. `after_fetch` is called on
+  /// the strand in each step with fetch results, after any call of `on_offer`. Throws kafka::error (invalid_config).
   static std::shared_ptr<offering_engine> make(consumer_config config, consumer_rules rules,
                                                std::shared_ptr<runtime> running, std::function<void()> on_offer,
                                                std::function<void()> after_fetch);
@@ -38,24 +38,28 @@ class offering_engine final : public consumer_reader {
   /// Returns the group's next assignment change. Returns nothing until answer_offer() has been called for the previous
   /// one.
   [[nodiscard]] std::optional<assignment_change> next_offer();
-  /// Confirms that the application has applied the last offer, if one is open. Revoked partitions are released to the
-  /// group once earlier commits have completed.
+  /// Confirms that the application has applied the assignment change from next_offer(). Does nothing if that change is
+  /// already confirmed. Revoked partitions are released to the group once earlier commits have completed, or after
+  /// commit_wait_max().
   void answer_offer();
-  /// Whether the open offer, or a queued one, reports lost partitions. Callable from any thread.
+  /// Whether an assignment change that answer_offer() has not confirmed yet reports lost partitions. Callable from any
+  /// thread.
   [[nodiscard]] bool is_losing() const {
     return locked([&] { return offers_.has_loss(); });
   }
-  /// The partitions that this member owns according to the offers so far.
+  /// The partitions that this member owns according to the assignment changes that next_offer() has returned. Revoked
+  /// and lost partitions are included until answer_offer().
   [[nodiscard]] std::vector<topic_partition> owned() const;
-  /// The group metadata, with the generation of the last offer. Callable from any thread.
+  /// The group metadata, with the generation of the last assignment change that next_offer() has taken. Callable from
+  /// any thread.
   [[nodiscard]] group_metadata metadata_of_group() const {
     return locked([&] { return metadata_of(generation_, member_id_); });
   }
   /// Tells the group member that the application has polled, which resets the timer of
   /// consumer_config::max_poll_interval.
   void report_poll() { runtime_->post(event::user_polled{}); }
-  /// Leaves the group after the open commits, and closes the fetch sessions. `done` is called on the strand. Call this
-  /// function only once.
+  /// Leaves the group after the pending commits, and closes the fetch sessions. `done` is called on the strand. Call
+  /// this function only once.
   void leave(steady_time deadline, std::function<void()> done);
 
   // --- partitions
@@ -70,7 +74,8 @@ class offering_engine final : public consumer_reader {
     suspended,  ///< Nothing more is fetched, and polls do not return the queued records.
   };
   void set_flow(std::vector<topic_partition> partitions, flow to);
-  /// Polls without cutting batches. `failure` is either the error of one partition, or `closed`.
+  /// Polls, and returns whole batches even if the last one exceeds poll_records_max. `failure` is either the error of
+  /// one partition, or `closed`.
   std::vector<record_chunk> poll_batches(error& failure);
   /// The leader epoch of the batch before a partition's position, and whether the position has skipped offsets without
   /// records, such as transaction markers.
@@ -91,7 +96,7 @@ class offering_engine final : public consumer_reader {
   [[nodiscard]] bool has_fetched(const std::function<bool(const fetched&)>& matches) const {
     return locked([&] { return std::ranges::any_of(fetched_.sets(), matches, &fetched_set::what); });
   }
-  /// Whether fetching has stopped because too many bytes wait.
+  /// Whether fetching has stopped because too many fetched bytes wait to be polled.
   [[nodiscard]] bool is_full() const noexcept { return budget_->is_full(); }
 
  private:
@@ -109,7 +114,7 @@ class offering_engine final : public consumer_reader {
 
   const std::function<void()> on_offer_;
   const std::function<void()> after_fetch_;
-  // With the lock.
+  // Guarded by the lock of poll_waiter.
   group_offers offers_;
   std::int32_t generation_ = -1;
   std::string member_id_;

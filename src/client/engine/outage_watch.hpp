@@ -15,7 +15,7 @@ class broker_directory;
 class waiting_records;
 
 /// Decides whether a producer's records wait because of an outage, or only because the application sends faster than
-/// the cluster writes. Pure.
+/// the cluster writes. Does no IO and reads no clock.
 ///
 /// Time counts only while check() is called regularly, because an application that keeps the executor busy with a burst
 /// of sends gives the brokers no chance to respond.
@@ -35,8 +35,8 @@ class outage_watch {
 
  private:
   steady_time checked_at_ = never;
-  /// The time that has passed between calls of check(), with long gaps shortened. The following members are readings of
-  /// this clock.
+  /// The time that has passed between calls of check(), where a long interval counts as only two check_interval. The
+  /// times in the next three members are values of `elapsed_`.
   steady_time::duration elapsed_{};
   steady_time::duration pruned_at_{};
   steady_time::duration progress_at_{};

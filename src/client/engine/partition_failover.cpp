@@ -22,7 +22,8 @@ void partition_failover::leave_with_group(const topic_partition& where, const as
 void partition_failover::resume(const topic_partition& where, assigned_partition& one) {
   if (auto interrupted = interrupted_moves_.extract(where)) one.at.unfinished_move = std::move(interrupted.mapped());
   if (!former_cluster_) return;
-  // A listener may use the new topic id, but the offsets that it has saved are those of the former cluster.
+  // The rebalance listener may seek to offsets that it has saved. Those belong to the former cluster, even if the
+  // listener already uses the new topic id.
   one.read_cluster = *former_cluster_;
   keep_former_log(one);
 }

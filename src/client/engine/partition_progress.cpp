@@ -61,8 +61,8 @@ assigned_partition* partition_table::rewind(const topic_partition& where) {
   if (!one || (!has_unprocessed(*one) && !has_unreceived(*one))) return nullptr;
   const partition_progress& progress = one->at.progress;
   const progress_mark to = has_unprocessed(*one) ? progress.unprocessed.from : progress.unreceived.from;
-  // A handler has committed its record and then thrown. The record will be read again, so the next commit must move the
-  // committed offset back.
+  // If a handler has committed its record and then thrown, the record will be read again. The next commit must then
+  // move the committed offset back.
   if (progress.committed && progress.committed->offset > to.offset) uncommitted_.insert(where);
   const processed_ranges rest =
       progress.beyond.value_or(one->log.filter ? one->log.filter->handled() : processed_ranges());
@@ -173,7 +173,8 @@ partition_table::positions partition_table::take_first_positions(bool commits_au
       may_have_first_positions_ = true;
       continue;
     }
-    // A partition that was added to its topic is committed with offset 0 until its earliest offset is known.
+    // The position of a partition that was added to its topic may not be known yet. Offset 0 is then committed for now,
+    // and the earliest offset once it is known.
     const auto [offset, epoch] = progress_of(one, progress_stage::processed).value_or(progress_mark());
     out[where] = {offset, epoch, {}, *one.at.valid_in, failover_.cluster_number()};
     one.log.has_sent_first = true;
@@ -192,7 +193,7 @@ void partition_table::on_stalls(const std::vector<stall>& stalls) {
 
 void partition_table::on_commit_failed(const error& why) {
   if (!is_unknown_topic(why) || !why.partition()) return;
-  // The error names only the first partition that was rejected.
+  // The error names only the first partition that was rejected, so mark all missing partitions of its topic as deleted.
   for (auto& [where, is_deleted] : missing_) is_deleted = is_deleted || where.topic == why.partition()->topic;
 }
 

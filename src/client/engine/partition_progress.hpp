@@ -20,7 +20,7 @@ struct progress_mark {
   std::int32_t leader_epoch = -1;
 };
 
-/// How far the application has got with a record that was read from the queue.
+/// How far the application has got with a record that a poll has taken from the fetched_queue.
 enum class progress_stage : std::uint8_t {
   /// A poll has returned the record, or its handler has been called. The application's commit() covers these records.
   received,
@@ -29,24 +29,24 @@ enum class progress_stage : std::uint8_t {
   processed
 };
 
-/// How far the application lags behind the position up to which a partition was read from the queue. The default value
-/// means that it does not lag. Only partition_table reads and changes this.
+/// How far the application lags behind the position up to which polls have taken a partition's records from the
+/// fetched_queue. The default value means that the application does not lag. Managed by partition_table.
 struct partition_progress {
-  /// The first record that has not reached a progress_stage. It is valid only while `round` equals the table's counter
-  /// for that stage, so a poll advances all partitions by incrementing one counter.
+  /// `from` is the first record that has not reached a progress_stage. It is valid only while `round` equals the
+  /// partition_table's counter for that stage, so a poll advances all partitions by incrementing one counter.
   struct backlog {
     progress_mark from;
     std::uint64_t round = 0;
   };
   backlog unreceived;
   backlog unprocessed;
-  /// The application itself has committed this far into the unprocessed records.
+  /// If the application has explicitly committed records that still count as unprocessed: the offset after them.
   std::optional<progress_mark> committed;
   /// The offsets after the first unprocessed record that run_parallel has already processed.
   std::optional<processed_ranges> beyond;
 };
 
-/// A loop's progress with the records that it has read from one partition.
+/// How far a loop such as consumer::run has got with the records that it has read from one partition.
 struct progress_report {
   /// The first record that is not yet received, and the first that is not yet processed. Each is empty if all records
   /// have reached that stage.

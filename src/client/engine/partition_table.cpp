@@ -28,7 +28,8 @@ void drop_filter(assigned_partition& one) {
   if (one.log.ranges_removal == removal::none) one.log.ranges_removal = removal::needed;
 }
 
-/// Appends the runs of records of `whole` that the filter does not skip. Returns how many records it skips.
+/// Appends the records of `whole` that the filter does not skip to `out`, with one chunk for each consecutive sequence.
+/// Returns how many records the filter has skipped.
 std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vector<record_chunk>& out) {
   std::size_t skipped = 0;
   bool is_in_run = false;
@@ -236,8 +237,9 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->seek_version = renew(*one);
   ++choices_;
   const bool is_offset = to.what() == position::kind::absolute;
-  // A pending move to a recreated topic or another cluster is still reported. A pending move for a missing offset is
-  // dropped: the application now chooses the position, so the consumer skips nothing by itself.
+  // A pending position_move is still reported if its cause is a recreated topic or a failover. It is dropped if its
+  // cause is an offset that does not exist: the application now chooses the position, so the consumer skips nothing by
+  // itself.
   std::optional<position_move> move = std::move(one->at.unfinished_move);
   if (move && move->cause == client_errc::no_such_offset) move.reset();
   one->at = {.offset = is_offset ? std::optional(to.value()) : std::nullopt,
@@ -249,7 +251,8 @@ assigned_partition* partition_table::seek(const topic_partition& where, position
   one->uses_group = one->uses_group || is_group_offset(where, to);
   one->log.known_topic_id = one->users_topic_id();
   one->log.topic_id = is_offset ? one->log.known_topic_id : uuid{};
-  // A position that is not an offset is also valid in a recreated topic, so no poll needs to return the error.
+  // A position that is not an offset, such as the beginning, is also valid in a recreated topic. So no poll needs to
+  // return a pending topic_recreated error.
   if (!is_offset) one->log.recreation = {};
   if (!rest) {
     drop_filter(*one);
@@ -441,8 +444,8 @@ partition_table::positions partition_table::on_commit_requested(const positions&
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
-    // This commit makes a commit of the first position unnecessary, unless the partition is changing to another log:
-    // the offset may then belong to the former log.
+    // This commit makes it unnecessary to commit the partition's start position. The exception is a failover or a
+    // recreation of the topic that is still in progress: this offset may then belong to the former log.
     if (one && !one->log.recreation && !one->former_log && !one->at.unfinished_move)
       one->log.first = log_state::first_commit::none;
     if (one) one->uses_group = !config_.group_id.empty();

@@ -34,13 +34,15 @@ struct log_state {
   /// The topic_recreated error that a poll has yet to return, and the id of the new topic.
   error recreation = {};
   uuid new_topic_id = {};
-  /// Whether the first position has yet to be committed. `automatic`: unless the application makes all commits itself.
+  /// Whether the position at which the partition starts (its "first position") has yet to be committed. `automatic`: it
+  /// is committed only if the consumer commits automatically, by auto_commit or in a loop.
   enum class first_commit : std::uint8_t { none, automatic, always };
   first_commit first = first_commit::none;
-  /// A commit of the first position has been requested. For a partition that was added to its topic, that commit has
-  /// offset 0, and `first` stays set until the exact offset is committed too.
+  /// A commit of the partition's start position has been requested. For a partition that was added to its topic, that
+  /// commit may have offset 0, and `first` then stays set until the exact offset is committed too.
   bool has_sent_first = false;
-  /// See consumer_engine::is_at_end.
+  /// consumer_engine::is_at_end has returned false once, to make the application poll so that the partition's start
+  /// position is committed.
   bool has_denied_end = false;
   /// The group's committed offset, or -1 if none is known.
   std::int64_t stored = -1;
@@ -50,47 +52,49 @@ struct log_state {
   bool has_passed_offsets = false;
   /// The records after the position that the group has already processed. Loops skip them.
   std::optional<skip_filter> filter = {};
-  /// The latest commit. It is kept for as long as the coordinator may hold commit metadata that lists processed
-  /// records.
+  /// The latest commit of the partition. Set only while the coordinator may hold commit metadata in which run_parallel
+  /// lists processed records.
   std::optional<group::stored_offset> ranges_commit = {};
-  /// Whether the list of processed records must be removed from the commit metadata. `needed`: listed records are going
-  /// to be returned again. `requested`: the commit that removes the list is pending, and polls return nothing from the
-  /// partition. Without the removal, the next owner after a crash would skip later records of the keys that were
-  /// repeated.
+  /// Whether run_parallel's list of processed records must be removed from the commit metadata. `needed`: polls are
+  /// going to return listed records again. `requested`: the commit that removes the list is pending, and polls return
+  /// nothing from the partition. If the list stayed and this consumer crashed after repeating a record, the next owner
+  /// would skip the later records with the same key, so an older record would be the last one processed.
   enum class removal : std::uint8_t { none, needed, requested };
   removal ranges_removal = removal::none;
 };
 
-/// Where a partition is read. Replaced by a seek, and when its topic is recreated.
+/// The position at which a partition is read. Replaced by a seek, and when the topic is recreated.
 struct position_state {
-  /// The offset after the last record that was read from the queue. The application may lag behind it; see `progress`.
+  /// The offset after the last record that a poll has taken from the fetched_queue. `progress` says how far the
+  /// application lags behind this offset.
   std::optional<std::int64_t> offset = {};
   /// The leader epoch of the batch before `offset`.
   std::int32_t leader_epoch = -1;
   partition_progress progress = {};
-  /// The end that was last reported to on_partition_end.
+  /// The end offset that was last passed to on_partition_end.
   std::int64_t reported_end = -1;
   /// What has happened last: the position was assigned, it was moved by records or a seek, or the application has
   /// committed an offset of its own choice.
   enum class event : std::uint8_t { assigned, moved, committed };
   event last = event::assigned;
-  /// The first offset in a recreated topic or in another cluster is being looked up. `to` is not set yet.
+  /// A move that is reported once the new position has been looked up, such as the first offset in a recreated topic or
+  /// in another cluster. Its `to` is not set yet.
   std::optional<position_move> unfinished_move = {};
   /// The position that was requested by the assignment or by the last seek.
   position wanted = position::stored();
   /// The id of the topic in which this position is known to be valid. Unset while the position is unconfirmed.
   std::optional<uuid> valid_in = {};
   /// The group's committed offset, if a manual assignment has started there and this consumer has committed nothing
-  /// since, apart from renewing that offset.
+  /// since, apart from committing the same offset again to keep it from expiring.
   std::optional<std::int64_t> group_offset = {};
 };
 
-/// One assigned partition as the user sees it. `log` and `at` are only ever reset as a whole, and all other members
-/// last as long as the assignment.
+/// One assigned partition as the application sees it. Events such as a seek or a recreation of the topic replace `at`
+/// or `log` as a whole. State that must survive those events is in the other members.
 struct assigned_partition {
   std::shared_ptr<const std::string> topic;
-  /// The ownership id that commits of this partition name; see `ownership_ids`. 0: the application assigned it, so no
-  /// decision of the group changes it.
+  /// Identifies the group's assignment of this partition, so that a commit from before a loss can be rejected after the
+  /// partition was assigned again. 0 if the application has assigned the partition, which the group then cannot revoke.
   std::uint64_t ownership_id = 0;
   /// Changes whenever fetching restarts, such as after a seek. Results that were fetched under another version are
   /// outdated.
@@ -99,8 +103,9 @@ struct assigned_partition {
   /// partition.
   std::uint64_t seek_version = 0;
   std::uint64_t polled_seek_version = 0;
-  /// The table's turn in which the partition was last assigned, moved by a seek or committed explicitly; see
-  /// partition_table::end_turn.
+  /// The value of partition_table's `turn_` counter when the partition was last assigned, moved by a seek or committed
+  /// explicitly. Until partition_table::end_turn increments the counter, the application may still choose another
+  /// position.
   std::uint64_t chosen_in = 0;
   bool paused = false;
   bool suspended = false;  // see partition_table::set_suspended
@@ -111,8 +116,8 @@ struct assigned_partition {
   /// The partition has started at the group's committed offset, or this consumer has committed an offset for it. Only
   /// then does it restart at the group's offset after a failover.
   bool uses_group = false;
-  /// The log that the application's offsets still refer to after a failover or a recreation of the topic; see
-  /// partition_failover::keep_former_log.
+  /// After a failover or a recreation of the topic: the former cluster and topic id, to which the application's offsets
+  /// are taken to refer until it has been told of the change.
   std::optional<group::log_id> former_log;
   /// The number of the cluster whose records were last returned. A commit of any offset other than the current position
   /// is taken to refer to that cluster.
@@ -137,8 +142,9 @@ struct assigned_partition {
   }
 };
 
-/// The partitions that a consumer reads: who chose them, how far polls have read them, how far the application has got,
-/// and which offsets are committed. Guarded by the lock of its consumer_reader, except for choices().
+/// The partitions that a consumer reads: whether the group or the application has assigned them, how far polls have
+/// read them, how far the application has processed them, and which offsets are committed. Guarded by the lock of its
+/// consumer_reader, except for choices().
 class partition_table {
  public:
   /// What has happened to a partition since a poll last returned records from it. `paused`: its records are not wanted
@@ -173,13 +179,13 @@ class partition_table {
   /// Ends the subscription or the manual assignment. Returns true if it was a manual assignment, whose partitions are
   /// then removed.
   [[nodiscard]] bool unsubscribe();
-  /// Call it before a manual assignment. After an unsubscribe, the table may still hold partitions of the group that no
-  /// poll has given up yet. Returns those partitions, and remembers them so that later polls report them as revoked or
-  /// lost.
+  /// Call it before a manual assignment. After an unsubscribe, this object may still hold partitions of the group whose
+  /// revocation no poll has handled yet. Returns those partitions, and remembers them so that later polls report them
+  /// as revoked or lost.
   [[nodiscard]] partitions part_from_group();
   /// Marks the partitions in `going` as being revoked or lost, and returns those that the rebalance listener must be
-  /// told of. Removes a partition from `going` if it is assigned manually by now, is not in the table, or was already
-  /// marked.
+  /// told of. Removes a partition from `going` if it is assigned manually by now, is not assigned at all, or was
+  /// already marked.
   [[nodiscard]] partitions take_going(partitions& going);
   /// For a consumer that is closing: returns all partitions, including those that part_from_group() has remembered.
   [[nodiscard]] partitions give_up_all();
@@ -220,12 +226,13 @@ class partition_table {
     return !one.suspended && one.log.ranges_removal != log_state::removal::requested && is_chosen(one);
   }
   [[nodiscard]] partition_change change_since_poll(const topic_partition& where) const;
-  /// A counter that changes after each seek, pause, resume or change of the assignment or subscription by the
-  /// application, and when partitions are lost. Callable from any thread.
+  /// A counter that changes in seek(), set_paused(), begin_assignment(), subscribe(), unsubscribe() and mark_lost(),
+  /// after which records that were already polled may no longer be wanted. Callable from any thread.
   [[nodiscard]] std::uint64_t choices() const noexcept { return choices_.load(std::memory_order_relaxed); }
   void set_paused(const partitions& which, bool paused);
-  /// Suspends or resumes partitions; see consumer_reader::set_suspended. Returns the partitions whose fetching must
-  /// stop or resume, which excludes the paused ones.
+  /// Suspends or resumes partitions for a loop that has no room for more of their records; polls skip a suspended
+  /// partition. Returns the partitions whose fetching must stop or resume, which excludes those that the application
+  /// has paused.
   [[nodiscard]] partitions set_suspended(const partitions& which, bool suspended);
 
   // --- positions
@@ -234,7 +241,8 @@ class partition_table {
   /// the position that are already processed, and that loops must skip; if it is null, nothing is skipped. Returns null
   /// if the partition is not assigned.
   assigned_partition* seek(const topic_partition& where, position to, const processed_ranges* rest);
-  /// Gives the partition a new version, which makes all earlier fetch results outdated. Returns the new version.
+  /// Gives the partition a new assigned_partition::version, which makes all earlier fetch results outdated. Returns the
+  /// new version.
   std::uint64_t renew(assigned_partition& one) noexcept {
     if (one.log.filter) one.log.filter->fetch_again();
     return one.version = next_version_++;
@@ -247,8 +255,8 @@ class partition_table {
   }
   /// Resets the partition's log and position, because the fetch result `why` reports that its topic was recreated.
   void restart(const topic_partition& where, assigned_partition& one, const fetched& why);
-  /// Call it when a poll has read from this fetch result, even if that gave only an error or nothing. Until then, the
-  /// application's offsets refer to the former log.
+  /// Call it when a poll has read from this fetch result, even if that gave only an error or nothing. After a failover
+  /// or a recreation of the topic, the application's offsets are from then on no longer taken to refer to `former_log`.
   void on_returned(assigned_partition& one, const fetched& result, bool has_records);
   /// Whether a poll has reported that the topic was recreated with this id.
   [[nodiscard]] bool has_reported(const std::string& topic, const uuid& id) const {
@@ -258,11 +266,11 @@ class partition_table {
   [[nodiscard]] bool has_restarted(const topic_partition& where, const uuid& id) const {
     return restarted_.contains(where) && restarted_.at(where) == id;
   }
-  /// Moves the position past all or some of a result.
+  /// Moves the position to `to`, after a poll has read all or part of the fetch result.
   void move_through(assigned_partition& one, const fetched& result, progress_mark to);
-  /// Takes the high watermark and the last stable offset from a fetch result, and the first position if there is none
-  /// yet. If the skip_filter needs a probe of the leader epoch to tell which records to skip, returns from where to
-  /// fetch again; the caller must then drop the result.
+  /// Takes the high watermark and the last stable offset from a fetch result, and the position if none is known yet. If
+  /// the skip_filter cannot tell which records to skip until the leader has confirmed a leader epoch, returns from
+  /// where to fetch again; the caller must then drop the result.
   [[nodiscard]] std::optional<fetch_start> learn(assigned_partition& one, const fetched& from);
   [[nodiscard]] std::optional<std::int64_t> lag_of(const assigned_partition& one) const {
     return lag_at(one, one.at.offset);
@@ -274,9 +282,10 @@ class partition_table {
   bool pass(assigned_partition& one, const fetched& empty);
   /// Whether on_position_moved or on_partition_end may have to be called.
   [[nodiscard]] bool has_notices() const noexcept { return has_new_end_ || has_moves(); }
-  /// The partitions, with their ends, for which on_partition_end must be called now: all their records are processed.
+  /// Returns the partitions for which on_partition_end must be called now, with their end offsets. A partition
+  /// qualifies once it has reached a new end and all its records are processed.
   [[nodiscard]] std::vector<std::pair<topic_partition, std::int64_t>> take_new_ends();
-  /// The moves for on_position_moved. No records may be returned while there are any.
+  /// Whether a position_move waits to be passed to on_position_moved. Polls must return no records until then.
   [[nodiscard]] bool has_moves() const noexcept { return !moves_.empty(); }
   [[nodiscard]] std::vector<position_move> take_moves() {
     report_failover();
@@ -292,51 +301,58 @@ class partition_table {
   /// from, or nothing if the group takes the partition away or there was no position yet.
   [[nodiscard]] std::optional<fetch_start> carry_over(const topic_partition& where, assigned_partition& one,
                                                       bool is_of_group);
-  /// Returns false if the seek must be ignored, because its offset refers to `former_log`. After a failover, the
-  /// application is instead told of a position_move from that offset.
+  /// Returns false if the seek must be ignored, because its offset is taken to refer to the log from before a failover
+  /// or a recreation of the topic (`former_log`). After a failover, the application is instead told of a position_move
+  /// from that offset.
   [[nodiscard]] bool admits_seek(const topic_partition& where, assigned_partition& one, position to);
   /// Remembers the committed offsets that the application has looked up. A partition that later starts at its looked-up
-  /// offset counts as using the group; see assigned_partition::uses_group.
+  /// offset gets assigned_partition::uses_group, so that it restarts at the group's offset after a failover.
   void on_looked_up(const positions& found);
 
   // --- records that the group has handled beyond its committed offset
 
-  /// Whether a poll may return records of this partition now. `skips` says that the poll filters them with
-  /// skip_handled(). Returns false if the commit metadata lists processed records that would be returned again.
-  /// `removals` then gets a commit without that list, and the partition is not wanted until end_removal().
+  /// Whether a poll may return records of this partition now. `skips` says that the poll leaves out already processed
+  /// records with skip_handled(). Returns false if the commit metadata lists processed records that would be returned
+  /// again. `removals` then gets a commit without that list, and polls skip the partition until end_removal().
   [[nodiscard]] bool admits(const topic_partition& where, assigned_partition& one, bool skips, positions& removals);
-  /// Call it when the commit that admits() has asked for has succeeded or failed.
+  /// Call it when the commit that admits() has added to `removals` has succeeded or failed. Polls may then read the
+  /// partition again.
   void end_removal(const topic_partition& where);
-  /// Removes the handled records from the chunks from index `first` on, which were opened from `set`. Returns how many.
+  /// Removes the records that the group has already processed from `chunks`, starting at index `first`. Those chunks
+  /// must have been read from `set`. Returns the number of removed records.
   std::size_t skip_handled(const fetched& set, std::vector<record_chunk>& chunks, std::size_t first);
   /// Records that these offsets are being committed. Returns the previous values of log_state::ranges_commit, for
   /// on_commit_cancelled().
   positions on_commit_requested(const positions& what);
   void on_commit_cancelled(const positions& what, const positions& before);
-  /// Returns false if the commit has only renewed offsets, which says nothing about the application's progress.
+  /// Records a successful commit. Returns false if the commit has only repeated offsets to keep them from expiring,
+  /// which says nothing about the application's progress.
   bool on_committed(const positions& what);
 
   // --- the application's progress, which all commits without explicit offsets read (partition_progress.cpp)
 
-  /// Records from `first` on were read from the queue. Call it before the position moves past them.
+  /// Call it when a poll has taken the records from `first` on from the fetched_queue, before the position moves past
+  /// them.
   void on_read(assigned_partition& one, progress_mark first);
-  /// Marks all records that were read from the queue as received by the application.
+  /// Marks all records that polls have taken from the fetched_queue as received by the application.
   void mark_received() noexcept {
     ++received_round_;
     may_have_unreceived_ = false;
   }
   [[nodiscard]] bool may_have_unreceived() const noexcept { return may_have_unreceived_; }
-  /// The application has processed all records that it has received.
+  /// Marks all records that the application has received as processed.
   void mark_processed() noexcept { ++processed_round_; }
   /// Applies a loop's progress report. The report is ignored if the partition was moved, assigned again or recreated
   /// since the records were read under `seek_version`. Returns false if the partition is not assigned.
   bool advance(const topic_partition& where, std::uint64_t seek_version, progress_report report);
-  /// The unprocessed records of these partitions are left to the next owner, so they no longer count as received.
+  /// Call it when a loop leaves the unprocessed records of these partitions to the next owner. Those records then no
+  /// longer count as received, so that a commit does not include them.
   void withdraw(const partitions& which);
   /// Marks the records that a running handler has committed as processed, even if that handler fails later.
   void confirm_commits();
   /// Seeks back to the first record that was read but not processed. If the application has committed past that record,
-  /// the loop's next commit moves the offset back. Returns null if there is no such record.
+  /// the loop's next commit moves the offset back. Returns null if the partition is not assigned, or all its records
+  /// are processed.
   assigned_partition* rewind(const topic_partition& where);
 
   [[nodiscard]] bool has_unprocessed(const assigned_partition& one) const noexcept {
@@ -351,19 +367,22 @@ class partition_table {
   [[nodiscard]] positions processed(const partitions& which, bool only_stored = false) const;
   /// The partitions that have a position_state::group_offset, which expires unless it is committed again.
   [[nodiscard]] std::set<topic_partition> awaiting_renewal() const;
-  /// Takes the committed offsets that a lookup of `which` has found, and returns those to commit again. A partition
-  /// whose offset somebody else has changed or deleted is no longer renewed.
+  /// `found` holds the committed offsets that a lookup of `which` has returned. Returns those that must be committed
+  /// again to keep them from expiring. If somebody else has changed or deleted a partition's offset, this consumer
+  /// stops committing that offset again.
   [[nodiscard]] positions confirm_renewals(const std::set<topic_partition>& which, const positions& found);
-  /// The offsets of the partitions that advance() or a seek has changed since the last call.
+  /// Returns the offsets to commit for the partitions in which a loop has processed records, or a seek has changed the
+  /// position, since the last call. A partition whose position is not known yet is left for a later call. With
+  /// `waits_for_choices`, so is a partition for which is_being_chosen() is true.
   [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
   /// Call it when the application polls, or its rebalance listener has returned. Until then, the application may still
   /// choose another position for a partition that was just assigned, moved by a seek or committed.
   void end_turn() noexcept { ++turn_; }
   void note_choice(assigned_partition& one) const noexcept { one.chosen_in = turn_; }
   [[nodiscard]] bool is_being_chosen(const assigned_partition& one) const noexcept { return one.chosen_in == turn_; }
-  /// Returns the first positions that must be committed now, each only once. This is the only place that decides when:
-  /// as soon as the position is known to be valid, and the application has had the chance to choose another one (see
-  /// end_turn).
+  /// Returns the start positions that must be committed now; see want_first_position(). A position is returned as soon
+  /// as it is known to be valid, and the application has had the chance to choose another one (see end_turn). Each is
+  /// returned once, except that a partition that was added to its topic may first be returned with offset 0.
   [[nodiscard]] positions take_first_positions(bool commits_automatically);
   void want_first_position(const topic_partition& where,
                            log_state::first_commit when = log_state::first_commit::always);
@@ -378,8 +397,8 @@ class partition_table {
     may_have_first_positions_ = true;
   }
 
-  /// Returns the ownership ids of the assignments that the application has seen for these partitions. Also fills in the
-  /// topic id and the cluster of each offset in `what`.
+  /// Returns the assigned_partition::ownership_id of each assigned partition in `what`, which a commit needs to detect
+  /// that a partition was lost since. Also fills in the topic id and the cluster of the offsets in `what`.
   [[nodiscard]] ownership_ids ownership_ids_of(positions& what) const;
 
  private:
@@ -393,17 +412,21 @@ class partition_table {
   [[nodiscard]] bool has_unreceived(const assigned_partition& one) const noexcept {
     return one.at.progress.unreceived.round == received_round_;
   }
-  /// Keeps automatic commits from undoing this commit while its records count as unprocessed.
+  /// Remembers an explicit commit of records that still count as unprocessed, so that an automatic commit does not move
+  /// the offset back before them.
   void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
-  /// Adds nothing, and returns false, if the position is not known.
+  /// Adds the partition's offset for a commit to `out`, unless the partition counts as deleted. Returns false, and adds
+  /// nothing, if the position is not known.
   bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
                   positions& out) const;
   [[nodiscard]] bool is_at_new_end(const assigned_partition& one) const {
-    // Not `lag_of(one) == 0`: g++ tests the value of an empty optional first, which Valgrind reports.
+    // Not `lag_of(one) == 0`: for that expression, g++ compares the uninitialized value of an empty optional before
+    // testing whether it is empty, which Valgrind reports.
     const auto& end = config_.read_committed ? one.log.stable_end : one.log.end_offset;
     return one.at.offset.value_or(-1) >= end.value_or(INT64_MAX) && one.at.reported_end != *one.at.offset;
   }
-  /// Call it after each change of the position or of the end offset, unless one of the two is still unknown.
+  /// Remembers the partition for on_partition_end if it has reached a new end. Call it after each change of the
+  /// position or of the end offset, unless one of the two is still unknown.
   void note_if_at_end(const topic_partition& where, const assigned_partition& one) {
     if (config_.on_partition_end && is_at_new_end(one)) unreported_ends_.insert(where);
   }
@@ -429,16 +452,17 @@ class partition_table {
   std::set<topic_partition> parting_;
   /// The names of the topics that were last subscribed to.
   std::optional<std::set<std::string>> subscribed_;
-  /// The id of the assignment of whole topics (0 if there is none), the turn in which it was made, and its start
-  /// position.
+  /// For the last assign_topics(): its id (0 if there is no such assignment), the value of `turn_` at that call, and
+  /// the start position.
   std::uint64_t whole_topics_ = 0;
   std::uint64_t whole_chosen_in_ = 0;
   position whole_from_ = position::stored();
-  /// Partitions of whole topics that were paused before they were found.
+  /// Partitions of the topics of assign_topics() that were paused before they appeared in the metadata.
   std::set<topic_partition> paused_early_;
-  /// The end of a partition was reached without a poll that returned records.
+  /// A fetch result without records has moved a partition to a new end, so a poll must call on_partition_end.
   bool has_new_end_ = false;
-  /// Includes all partitions that are at a new end, so that a poll need not visit the idle ones.
+  /// Includes all partitions that have reached an end that on_partition_end has not been told of, so that a poll need
+  /// not check the other partitions.
   std::set<topic_partition> unreported_ends_;
   std::vector<position_move> moves_;
   std::uint64_t moves_count_ = 0;

@@ -27,9 +27,9 @@ class poll_waiter {
   /// each nudge(). With `until` = steady_time::min(), it only checks and does not wait.
   bool wait(steady_time until, const std::function<bool()>& interrupted = {});
   enum class ending : std::uint8_t { over, late, interrupted };
-  /// Waits until `is_over` returns true, which is checked after each nudge(). The wait is interrupted by `stop`, and
-  /// when wakeups() differs from `wakeups`. The wakeup() that causes this also ends the next wait for records: a
-  /// rebalance listener may have made this call inside a poll, which would otherwise continue to wait.
+  /// Waits until `is_over` returns true, which is checked after each nudge(). The wait is interrupted by `stop`, and by
+  /// any wakeup() since the caller has read `wakeups` from wakeups(). Such a wakeup() also ends the next wait(): a
+  /// rebalance listener may have called wait_for() inside a poll, which would otherwise continue to wait.
   [[nodiscard]] ending wait_for(const std::function<bool()>& is_over, std::uint32_t wakeups, steady_time until,
                                 const std::stop_token& stop);
   /// Calls `again` once, on any thread, as soon as a poll may have something to return, or after wakeup_ready(). If
@@ -71,7 +71,7 @@ class poll_waiter {
   explicit poll_waiter(std::chrono::milliseconds sign_interval) : sign_interval_(sign_interval) {}
   ~poll_waiter() = default;
 
-  /// With the lock held: whether a poll has something to return or to do.
+  /// Whether a poll has something to return or to do. Called with the lock held.
   [[nodiscard]] virtual bool has_ready() = 0;
   /// Wakes the waiting thread or callback if it has a reason to continue. The caller must not hold the lock.
   void wake_waiter();
@@ -97,7 +97,7 @@ class poll_waiter {
   std::atomic<std::uint32_t> wakeups_{0};
   static_assert(std::atomic<std::uint32_t>::is_always_lock_free, "a signal handler increments it");
 
-  mutable std::mutex mutex_;  // guards what follows, and the engine's table, queue and inbox
+  mutable std::mutex mutex_;  // guards what follows, and the queues and partition state of the derived engine
   bool listening_ = false;    // a thread is in wait()
   std::function<void()> again_;
 };

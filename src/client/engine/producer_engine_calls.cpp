@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The calls that concern many records: flush, purge, transactions and close. Each first deals with the records that
-// wait in the engine, and then with those that the core has.
+// still wait for metadata or buffer space, and then with those that are already in batches.
 #include <algorithm>
 #include <utility>
 
@@ -33,13 +33,14 @@ void producer_engine::finish_call(operation_id id, error result) {
 }
 
 void producer_engine::post_call(operation_id id, any_event call) {
-  // Once a commit is posted, only the core knows its outcome. shut_down completes the calls that the core never sees.
+  // A call that is posted is left to the core, because only the core knows the outcome of a call such as a transaction
+  // commit. shut_down() completes the posted calls that the core never sees.
   if (over_) return finish_call(id, producer_closed());
   runtime_->post(std::move(call));
 }
 
 void producer_engine::defer(lock_type lock, operation_id id, deferred_call call) {
-  // The flag is set before the condition is checked. So a concurrent change is either seen by this check, or makes the
+  // `has_waiting_` is set before `is_due` is checked. So a concurrent change is either seen by this check, or makes the
   // strand check again.
   const bool had_waiting = has_waiting_.exchange(true);
   const bool is_due = call.is_due();
@@ -55,11 +56,11 @@ void producer_engine::defer(lock_type lock, operation_id id, deferred_call call)
 
 void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time deadline,
                                     std::function<void(bool)> then) {
-  // Send the open batches without lingering while this call waits. The flush has id 0, because no caller waits for its
-  // result.
+  // If records are waiting, send the open batches without lingering while this call waits for those records. The flush
+  // has id 0, because no caller waits for its result.
   if (oldest_turn() < next_turn_) runtime_->post(event::flush_requested{0, steady_time::min()});
-  // If this thread is itself inside a blocked send (in its hook or partitioner), do not wait for blocked senders. The
-  // call would wait for its own send, and two such calls would wait for each other.
+  // If this thread is itself inside a blocked send (in its hook or partitioner), do not wait for blocked senders.
+  // Otherwise the call would wait for its own send, and two such calls would wait for each other.
   const bool with_blocked = std::ranges::count(blocked_, std::this_thread::get_id(), &blocked_sender::thread) == 0;
   const auto is_due = [this, with_blocked, turn = next_turn_] { return oldest_turn(with_blocked) >= turn; };
   defer(std::move(lock), id, {deadline, is_due, std::move(then)});
@@ -71,8 +72,9 @@ operation_id producer_engine::await_room(result_callback done) {
   const bool misses_topic = routes_.misses_topic();
   const bool may_fit = !misses_topic && records_.may_have_room();
   lock_type lock(mutex_);
-  // Free memory alone is not enough while this thread's enqueued records for the partition are still waiting: try_send
-  // would fail again, and a loop of try_send and this wait would spin.
+  // Free memory alone is not enough if try_send has failed because earlier records of this thread are waiting for the
+  // same partition (`held`). While they wait, try_send would fail again, and a loop of try_send and this wait would
+  // spin.
   const auto is_due = [this, seen, may_fit, held = last_held_, sender = topic_routes::this_sender()] {
     return (may_fit && !(held && waiting_.has_from(sender, *held))) || admission_.is_closing() || changes_ != seen;
   };
@@ -190,7 +192,8 @@ void producer_engine::purge(kafka::purge what) {
   const error why(client_errc::cancelled, "purged");
   {
     const std::lock_guard lock(mutex_);
-    // In this order, a record that is being appended either finds its permit revoked, or is in a purged batch.
+    // The waiting records are discarded before the batches are purged. In this order, a record that another thread is
+    // appending either finds its send_permit revoked, or is in a purged batch.
     if ((static_cast<unsigned>(what) & static_cast<unsigned>(purge::queued)) != 0) discard_waiting(why);
     records_.purge(what, why);
   }
@@ -215,7 +218,8 @@ void producer_engine::on_end_result(error& failure, bool is_commit) {
   // The commit or abort has decided the outcome of the transaction's records, so a flush in the next transaction must
   // not report their failures.
   if (!failure) failures_.clear();
-  // Only the core reports these two errors, so this code then runs on the strand and may read `leaves_open_`.
+  // Only the core reports `cancelled` and `invalid_state` here. With those errors, this code runs on the strand and may
+  // read `leaves_open_`.
   const bool had_no_effect = failure == client_errc::cancelled || failure == client_errc::invalid_state;
   admission_.on_end_result(had_no_effect && leaves_open_);
 }
@@ -275,7 +279,8 @@ void producer_engine::cancel_transaction_call(operation_id id) {
 void producer_engine::close(sender_id caller, steady_time deadline, result_callback done) {
   lock_type lock(mutex_);
   if (!admission_.close()) {
-    // An earlier close may have a later deadline and may still be sending records, so this call only waits for it.
+    // close() was called before. That call may have a later deadline and may still be sending records, so this call
+    // only waits for it.
     const auto then = [this, caller, done = std::move(done)](bool /*is_due*/) {
       if (!over_) return done({client_errc::timed_out, "an earlier close has not finished"});
       shut_down(producer_closed(), [weak = weak_from_this(), caller, done] {
@@ -295,7 +300,7 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
     stop_accepting();
     flush(who, deadline, [this, who, is_due, deadline, done](error result) {
       if (!is_due && result != client_errc::closed) result = still_waiting();
-      // shut_down releases the engine before this runs.
+      // shut_down() releases its reference to the engine before it calls `report`, so the engine may be gone by then.
       const auto report = [weak = weak_from_this(), who, done, result = std::move(result)] {
         // An error from close also covers the records that the shutdown has failed, so mark their failures as reported.
         if (const auto self = weak.lock(); self && result) (void)self->take_failure(who);
@@ -321,11 +326,11 @@ void producer_engine::stop_accepting() {
 void producer_engine::shut_down(error why, std::function<void()> done, steady_time push_by) {
   stop_accepting();
   workers_.stop();
-  records_.await_sealing();  // the core's last step must find every batch
+  records_.await_sealing();  // the core's last step must not miss a batch that is still being compressed
   {
     const std::lock_guard lock(mutex_);
     over_ = true;
-    // Deferred calls, such as a second close, complete only after the terminating telemetry push, so the push must end
+    // Calls in `deferred_`, such as a second close, complete only after the final telemetry push, so the push must end
     // by their deadlines.
     for (const auto& [id, call] : deferred_) push_by = std::min(push_by, call.deadline);
     if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};

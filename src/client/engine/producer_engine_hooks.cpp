@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The ways of sending with producer_config::on_send. Each passes one record at a time through the hook, and then sends
-// it as usual.
+// The send paths for a producer with a producer_config::on_send hook. They pass one record at a time through the hook,
+// and then send it as usual.
 #include <utility>
 
 #include "client/engine/producer_engine.hpp"
@@ -75,7 +75,8 @@ engine_status producer_engine::check_before_hook(const send_permit& permit, cons
     if (records_.may_have_room() || records_.is_closed()) {
       refused_size_.store(0, std::memory_order_relaxed);
     } else if (size_of(record) >= refused) {
-      // This call does not block. It ends the linger time of open batches if only sending them can free memory.
+      // wait_for_room() does not block here, because its deadline has passed. It is called to end the linger time of
+      // open batches if only sending them can free memory.
       (void)records_.wait_for_room(SIZE_MAX, steady_time{});
       return engine_status::needs_room;
     }

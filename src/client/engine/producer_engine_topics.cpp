@@ -54,8 +54,8 @@ const declared_topic::queue_list* producer_engine::add_to_waiting_run(const send
             : admission_.has_failed()  ? admission_.failure()
                                        : topic.failure();
   const steady_time now = std::chrono::steady_clock::now();
-  // Keep a failed topic wanted for a while, because the client requests automatic creation only for topics that
-  // something waits for.
+  // If the topic has failed, request its metadata again for look_up_time rather than once, because the client requests
+  // automatic creation only for topics that something waits for.
   if (declared_topics::take_look_up(topic, now)) want(topic.name(), now + declared_topics::look_up_time);
   if (failure) return nullptr;
 
@@ -88,7 +88,8 @@ void producer_engine::advance_run(lock_type& lock, const waiting_records::record
 
 void producer_engine::fail_run(waiting_record& run, const error& why) {
   metrics_.count_unbatched_failures(run.topic->name(), run.run->notes.size());
-  // This reads the run's notes, so it comes first: after report_run(), the strand may take the notes at any time.
+  // end_run() reads the record_note list of the failed records, so it comes first: after report_run(), the strand may
+  // take that list at any time.
   end_run(run);
   report_run({run.run, why});
 }

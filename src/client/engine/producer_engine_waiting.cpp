@@ -56,8 +56,8 @@ void producer_engine::drop_claim(std::uint64_t& place) {
 void producer_engine::remove_blocked(blocked_sender& sender, const error& why) {
   drop_claim(sender.permit.place);
   const std::lock_guard lock(mutex_);
-  // Fail the transaction here: the sender would learn of the failure too late to prevent a commit that is already
-  // waiting for this record.
+  // If a commit is already waiting for this record, fail the transaction here. The sender would learn of the failure
+  // too late to prevent that commit.
   if (why && admission_.awaits(sender.permit)) fail_transaction(why);
   std::erase(blocked_, &sender);
   if (!deferred_.empty()) runtime_->wake();
@@ -390,9 +390,10 @@ void producer_engine::advance_waiting(bool has_delivered) {
   const steady_time now = std::chrono::steady_clock::now();
   append_waiting(lock);
   expire_waiting(lock, now);
-  // The strand's claim on buffer space ends if the record that needed the space has expired or was removed.
+  // Release the buffer space that is reserved for the next waiting record (see room_claims) if no record needs it any
+  // more, such as after that record has expired or was removed.
   if (!lacks_room_ || waiting_.empty()) drop_claim(place_);
-  if (!on_result_) {  // records with notes have no waiting_limit
+  if (!on_result_) {  // only waiting_limit needs outage_watch, and it does not apply to a declared_topic
     outage_.check(waiting_, lacks_room_, machine_->brokers(), now);
     if (has_delivered) outage_.on_delivery();
     if (!waiting_.empty()) runtime_->wake_at(now + outage_watch::check_interval);

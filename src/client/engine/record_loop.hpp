@@ -12,8 +12,9 @@
 
 namespace kafka::client {
 
-/// A loop that reads records ahead of its handler, as consumer_engine sees it. Its records count as received or
-/// processed only when it reports them with consumer_engine::advance.
+/// The interface through which consumer_engine uses a loop, such as that of consumer::run, that polls records before
+/// its handler gets them. The records count as received or processed only when the loop reports them with
+/// consumer_engine::advance.
 class record_loop {
  public:
   /// `transactional`: a sequential loop whose offsets only its transactions may commit.
@@ -22,15 +23,16 @@ class record_loop {
   record_loop(const record_loop&) = delete;
   record_loop& operator=(const record_loop&) = delete;
 
-  /// Called before the engine reads the progress; the loop must report what it has not reported yet. Reporting on
-  /// demand saves taking a lock for each record. Called from any thread. Reporting too little is safe: records may be
-  /// repeated, but are not lost.
+  /// Called before the engine reads how far records are processed. The loop must then report the progress that it has
+  /// not reported yet. Reporting only on request saves taking a lock for each record. Called from any thread. Reporting
+  /// too little is safe: records may be repeated, but are not lost.
   virtual void report_progress() = 0;
   /// Called when these partitions are being revoked or are lost. The loop reports their progress for the last time, and
   /// starts no more of their records. `may_store` is false if they are lost, so that no commit is possible. Called on
   /// the polling thread, before the rebalance listener.
   virtual void give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
-  /// The partitions whose records wait for a handler that has been running for at least `slow_handler`. Any thread.
+  /// The partitions whose records wait for a handler that has been running for at least `slow_handler`. Callable from
+  /// any thread.
   [[nodiscard]] virtual std::vector<stall> slow_handlers(steady_time now) = 0;
 
  protected:

@@ -124,8 +124,8 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   if (is_closed()) return {{}, {client_errc::closed, "the consumer was closed"}, true};
   if (refusal_) return {{}, refusal_, true};
   if (shut_out_) {
-    // A rejected login beyond rejected_login_timeout is final for a caller that takes no recoverable errors. Otherwise
-    // a loop without on_error would only log the error, and never end.
+    // If logins have been rejected for longer than rejected_login_timeout, the error is final for a caller that does
+    // not accept recoverable errors. Otherwise a loop without on_error would only log the error, and never end.
     const bool is_unheard = !request.hears_problems && exceeds_login_limit(shut_out_, config_.connection.security);
     return {{}, std::exchange(shut_out_, {}), metrics_.acquired == 0 || is_unheard};
   }

@@ -18,8 +18,8 @@
 
 namespace kafka::client {
 
-/// The common part of the blocking and the asynchronous share consumer: keeps the machine's results until the user
-/// takes them. Thread-safe, but only one poll may wait at a time.
+/// The common part of the blocking and the asynchronous share consumer: keeps the results of the share_machine until
+/// the user takes them. Thread-safe, but only one poll may wait at a time.
 class share_engine final : public poll_waiter, public std::enable_shared_from_this<share_engine> {
  public:
   /// How long a consumer may take to close when it is destroyed.
@@ -29,13 +29,14 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
     share_demand demand;
     /// Whether the poll may return a recoverable error, after which the member continues.
     bool hears_problems = false;
-    /// See acquired_queue::take.
+    /// Whether the records count as received by the application as soon as the poll returns them. A loop passes false,
+    /// and calls acquired_queue::hand_over for each record just before its handler runs.
     bool hands_over = true;
   };
   struct poll_result {
     acquired_records records = {};
     error failure = {};
-    /// Further polls would fail in the same way.
+    /// `failure` is not recoverable, so a loop must end with it.
     bool is_final = false;
   };
 
@@ -48,39 +49,42 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void subscribe(const std::vector<std::string>& topics);
   void let_locks_expire() { command(&share_machine::let_locks_expire); }
   void set_poll_records_max(std::size_t count) noexcept { poll_records_max_ = count; }
-  /// `until`: the deadline of the poll, so that no fetch acquires records after it.
+  /// Returns the share_demand of an ordinary poll, which says how many records to acquire. `until` is the deadline of
+  /// the poll, which limits how long fetches wait for records.
   [[nodiscard]] share_demand usual_demand(steady_time until = never) const noexcept;
   /// Returns the queued records without blocking. If there are none, the consumer fetches until some arrive, or until
-  /// end_poll().
+  /// the poll's deadline or end_poll().
   [[nodiscard]] poll_result poll_now(const poll_request& request);
-  /// Like poll_now(), but blocks as poll_waiter::wait does, so it must not be called on the strand. The demand for
-  /// records ends when this call returns.
+  /// Like poll_now(), but blocks as poll_waiter::wait does, so it must not be called on the strand. Fetching for this
+  /// poll stops when the call returns, but a very short poll still fetches for the minimum time of poll_pace.
   [[nodiscard]] poll_result poll(poll_request request, steady_time until, const std::function<bool()>& interrupted);
-  /// False if another poll or loop has begun and not ended.
+  /// Marks a poll or loop as running. Returns false if another one has begun and not ended.
   [[nodiscard]] bool begin_poll() noexcept { return !is_polled_.exchange(true); }
   void end_poll() noexcept;
-  /// end_poll() calls these two: the first ends the poll's demand for records, and the second lets begin_poll() succeed
-  /// again.
+  /// end_poll() calls these two: the first ends the fetching that the poll has started (its share_demand), and the
+  /// second lets begin_poll() succeed again.
   void end_demand() noexcept;
   void allow_next_poll() noexcept { is_polled_ = false; }
-  /// Returns to the queue the records of a loop's last poll that the loop has not started. The next poll gets them,
-  /// with an unchanged delivery count.
+  /// Puts the records of a loop's last poll back into the queue, except those whose handler was called. The next poll
+  /// gets them, with an unchanged delivery count.
   void put_back(acquired_records taken);
   /// Like put_back(), for all records of a cancelled poll. If the consumer is closed, returns false and leaves `taken`
   /// as it is: closing counts these records as received, so the application must get them.
   [[nodiscard]] bool take_back(acquired_records& taken);
 
-  /// `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer closes. `letter_attempts` is
-  /// dead_letter_options::attempts if the handler is known to write dead letters, and otherwise 0.
+  /// Call it when a loop starts. `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer
+  /// closes. `letter_attempts` is dead_letter_options::attempts if the handler is known to write to a dead-letter
+  /// topic, and otherwise 0.
   void begin_loop(int letter_attempts, std::function<void()> on_interrupt = {});
   void interrupt_loop();
   /// Like poll_waiter::stop_loops, but also stops acquiring records for a running loop at once, even if all its threads
   /// are busy.
   void stop_loops() noexcept;
   /// Acquires no more records until the next poll. Releases the records that wait for a retry, and those that the
-  /// application has not seen, unless their delivery may be the last.
+  /// application has not seen, unless they may be at their last delivery attempt.
   void stop_acquiring();
-  /// After stop_acquiring() and a flush: the records that were not released, because their delivery may be the last.
+  /// Call it after stop_acquiring() and a flush. Returns the records that were not released, because they may be at
+  /// their last delivery attempt.
   [[nodiscard]] acquired_records take_rest();
   void end_loop();
 
@@ -92,7 +96,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// therefore be called twice, and must ignore the second call.
   operation_id ask_instance_id(steady_time until, const runtime::instance_id_callback& done,
                                const std::stop_token& stop);
-  /// Ends all flushes and calls of ask_instance_id now.
+  /// Immediately completes all pending flushes and calls of ask_instance_id() with this error.
   void fail_calls(const error& why);
   [[nodiscard]] error flush_and_wait(steady_time until, const std::stop_token& stop = {});
   [[nodiscard]] std::vector<decided_range> take_failed();
@@ -109,7 +113,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
 
   [[nodiscard]] const consumer_config& config() const noexcept { return config_; }
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
-  /// Handles the results of a step of the core; on the strand.
+  /// Handles the results of a step of the core. Called on the strand.
   void take(actions& step);
 
   const process_origin origin;
@@ -135,11 +139,11 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// The number of running loops. It may exceed 1, because a handler may run a loop of its own.
   std::atomic<int> loops_{0};
 
-  // Under the lock.
+  // Guarded by the lock of poll_waiter.
   std::set<std::string> topics_;
   acquired_queue queue_;
-  /// Set when arriving records have ended a poll's demand. The poll must then wake up even if the records have left the
-  /// queue since, so that it can renew its demand.
+  /// Set when records have arrived for a poll, which stops further fetching. The poll must then wake up even if the
+  /// records have left the queue since, because only another poll_now() restarts fetching.
   bool has_met_demand_ = false;
   poll_pace pace_;
   std::function<void()> on_interrupt_;
@@ -154,7 +158,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   bool has_flushed_ = false;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
-  /// The first failed acknowledgement that no call has returned. Closing returns it.
+  /// The error of the first failed acknowledgement that has not been reported to the application. Closing returns it.
   error unreported_;
   error given_up_;
   bool has_left_ = false;

@@ -115,7 +115,7 @@ std::shared_ptr<const topic_route> topic_routes::make_route(const cluster_view& 
 
 std::shared_ptr<const route_table> topic_routes::make_table(const cluster_view& view,
                                                             const std::optional<std::vector<std::string>>& changed) {
-  // Only the strand replaces the table, so it may read it without the lock.
+  // Only the strand replaces `table_`, so this code on the strand may read it without the lock.
   const auto route_of = [&](const std::string& name, const topic_view& topic) {
     const auto* known = table_->find(name);
     const bool is_same = known && known->second->reported == topic && known->second->racks == view.racks;

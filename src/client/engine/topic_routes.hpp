@@ -21,21 +21,21 @@
 
 namespace kafka::client {
 
-/// Where the records of one topic go.
+/// What a sending thread needs to know about one topic: the queues of its partitions, and how to choose among them.
 struct topic_route {
   std::vector<accumulator::queue*> queues;
   error failure;
   steady_time failure_as_of{};
   /// Null if there are no partitions.
   std::unique_ptr<partition_chooser> chooser;
-  /// The metadata from which this route was built. The route is reused as long as later cluster views have the same
-  /// metadata.
+  /// The metadata from which this route was built. The route is reused as long as later metadata for the topic, and the
+  /// racks of the brokers, stay the same.
   topic_view reported;
   std::shared_ptr<const std::map<std::int32_t, std::string>> racks;
 };
 
-/// The routes of all topics. A table is never changed once the sending threads can see it. The topics are spread over
-/// many small maps, so that the next table can share the maps that have not changed.
+/// The topic_route of each known topic. A route_table is never changed once the sending threads can see it. The topics
+/// are spread over many small maps, so that the next route_table can share the maps that have not changed.
 class route_table {
  public:
   using routes = std::map<std::string, std::shared_ptr<const topic_route>, std::less<>>;
@@ -65,12 +65,14 @@ class topic_routes {
   /// `mutex` is the engine's lock.
   topic_routes(const producer_config& config, accumulator& records, std::mutex& mutex);
 
-  /// Increases with each published version of the cluster view. Thread-safe.
+  /// The version of the metadata (cluster_view) that was last passed to publish(). It increases with each update.
+  /// Thread-safe.
   [[nodiscard]] std::uint64_t version() const noexcept { return version_.load(std::memory_order_acquire); }
 
   // --- without the lock
 
-  /// Null if the topic is not known. Valid until this thread uses a producer again.
+  /// The topic's route, from this thread's cache; null if the topic is not known. The pointer is valid until this
+  /// thread uses a producer again.
   [[nodiscard]] const topic_route* route_to(std::string_view topic) const;
   [[nodiscard]] static sender_id this_sender() noexcept;
   /// Calls the application's partitioner. A route from route_to stays valid even if the partitioner itself uses a
@@ -80,7 +82,8 @@ class topic_routes {
   /// Whether the record that this thread tried to send last needs newer metadata than the producer has.
   [[nodiscard]] bool misses_topic() const { return remembered().misses_topic; }
   static void set_misses_topic(bool misses) { last_sent().misses_topic = misses; }
-  /// The table for a new view. `changed`: the topics that differ from the last view; unset if any may. On the strand.
+  /// Builds the route_table for new metadata. `changed` lists the topics that differ from the previous metadata, and is
+  /// unset if any topic may differ. Call it on the strand.
   [[nodiscard]] std::shared_ptr<const route_table> make_table(const cluster_view& view,
                                                               const std::optional<std::vector<std::string>>& changed);
 
@@ -106,10 +109,10 @@ class topic_routes {
     std::shared_ptr<const route_table> table;
     std::string_view topic;
     const topic_route* route = nullptr;
-    /// The record that this thread tried to send last needs a newer table.
+    /// The record that this thread tried to send last needs newer metadata than `table` has.
     bool misses_topic = false;
-    /// The number of partitioner calls that this thread is inside. During such a call, outdated tables are kept in
-    /// `replaced`, because the interrupted send still uses their routes.
+    /// The number of partitioner calls that this thread is inside. During such a call, each outdated route_table is
+    /// kept in `replaced`, because the interrupted send still uses one of its routes.
     unsigned partitioners = 0;
     std::vector<std::shared_ptr<const route_table>> replaced;
   };
@@ -121,7 +124,7 @@ class topic_routes {
   };
 
   /// The last_send of this thread. Until remembered() is called, it may be that of another producer, or have an
-  /// outdated table.
+  /// outdated route_table.
   [[nodiscard]] static last_send& last_sent();
   [[nodiscard]] last_send& remembered() const;
   void refresh(last_send& last) const;

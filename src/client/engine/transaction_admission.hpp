@@ -24,7 +24,8 @@ class transaction_admission {
   // --- thread-safe
 
   [[nodiscard]] bool is_open() const noexcept { return open_.load(std::memory_order_acquire) != send_permit::denied; }
-  /// A send takes its permit before it runs any application code or waits for anything.
+  /// Returns the send_permit that ties a send to the current transaction. A send calls this before it runs any
+  /// application code or waits for anything.
   [[nodiscard]] send_permit permit() const noexcept { return send_permit(open_.load(std::memory_order_acquire)); }
   [[nodiscard]] bool admits(const send_permit& permit) const noexcept {
     const std::uint64_t now = open_.load(std::memory_order_acquire);
@@ -39,14 +40,16 @@ class transaction_admission {
   // --- with the engine's lock
 
   [[nodiscard]] bool uses_transactions() const noexcept { return uses_transactions_; }
-  /// See producer_config::transactions_optional. False if a record was appended without a transaction.
+  /// Makes a producer with producer_config::transactions_optional use transactions from now on. Returns false if a
+  /// record was already appended without a transaction.
   [[nodiscard]] bool require_transactions();
   void on_begin_call();
   /// Whether this thread has begun a transaction that no call has ended yet. The thread's records are then meant for
   /// that transaction.
   [[nodiscard]] bool was_begun_here() const noexcept { return beginner_ == std::this_thread::get_id(); }
   void on_begin_result(bool has_begun);
-  /// A commit or an abort was called. Sends that were admitted may still append their records.
+  /// Call it when the application calls commit or abort. New sends are rejected from now on, but sends that already
+  /// have a valid send_permit may still append their records.
   void on_end_call();
   /// Whether a commit, an abort or a close is waiting for the records with this permit.
   [[nodiscard]] bool awaits(const send_permit& permit) const noexcept;
@@ -59,7 +62,8 @@ class transaction_admission {
   void fail(error why);
   /// Valid while has_failed().
   [[nodiscard]] const error& failure() const noexcept { return failure_; }
-  /// An accepted record will not be written. True if the core must be notified, which is once per transaction.
+  /// Call it when an accepted record will not be written. Returns true if the core must be told to fail the
+  /// transaction, which is the case for the first such record of each transaction.
   [[nodiscard]] bool on_lost_record();
   /// Stops admitting records. Returns false if close() was called before.
   bool close();

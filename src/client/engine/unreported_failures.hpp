@@ -13,7 +13,8 @@
 
 namespace kafka::client {
 
-/// The failures of records without a callback, until flushes report them. Pure.
+/// Keeps the failures of records that were sent without a callback, until flushes report them. Does no IO and takes no
+/// lock.
 ///
 /// A failure is reported by the next flush to finish, by the other flushes in progress at that time, and once to the
 /// thread that sent the record. So if thread A sends, the record fails, B flushes and then A flushes twice, only A's
@@ -30,8 +31,8 @@ class unreported_failures {
   };
   [[nodiscard]] reader begin_flush(sender_id sender) const noexcept { return {sender, reports_}; }
 
-  /// Records a failure. `is_stray` means that no transaction has admitted the records, so clear() must keep the
-  /// failure.
+  /// Records a failure. `is_stray` means that the records were rejected without becoming part of a transaction, so
+  /// clear() must keep the failure.
   void add(std::span<const sender_id> senders, std::uint64_t records, const error& why, bool is_stray = false) {
     first_.add(why, is_stray);
     if (why != client_errc::cancelled) records_ += records;
@@ -46,7 +47,8 @@ class unreported_failures {
     }
   }
 
-  /// The result of a flush whose records all have their outcomes.
+  /// Returns the result of a flush. Call it when all records that the flush has waited for are delivered or have
+  /// failed.
   [[nodiscard]] error take(reader flush) {
     if (first_.any) {
       reported_ = std::exchange(first_, {});
@@ -63,13 +65,14 @@ class unreported_failures {
       auto own = by_sender_.extract(sender);
       return own ? std::move(own.mapped().any) : error();
     }
-    // This sender's entry may have been evicted. Success must never be reported wrongly, so a sender without an entry
-    // gets an evicted failure. The empty entry that remains records that the sender has been told.
+    // This sender's entry may have been evicted because of `senders_max`. A flush must not wrongly report success, so a
+    // sender without an entry gets the last evicted failure. The empty entry that remains records that the sender has
+    // been told.
     return std::exchange(by_sender_.try_emplace(sender, forgotten_).first->second, {}).any;
   }
 
-  /// Forgets all failures except the stray ones. Call it at the end of a transaction, whose result covers all its
-  /// records.
+  /// Forgets all failures except those that were added with `is_stray`. Call it at the end of a transaction, whose
+  /// result covers all its records.
   void clear() {
     for (first_failure* const one : {&first_, &reported_, &forgotten_}) one->any = one->stray;
     for (auto& [sender, own] : by_sender_) own.any = own.stray;

@@ -44,8 +44,8 @@ class owned_message {
   std::vector<header> headers_;
 };
 
-/// A record whose send call has returned, but that is not in a batch yet. For a declared_topic, one object holds a
-/// whole run of such records.
+/// A record whose send call has returned, but that is not in a batch yet. For a declared_topic, one object holds many
+/// such records, encoded into a temporary batch (`run`).
 struct waiting_record {
   waiting_record(const message& from, delivery_callback to) : kept(from), done(std::move(to)) {}
 
@@ -62,15 +62,16 @@ struct waiting_record {
   error removed_for;
   send_permit permit;
 
-  // These members are used only for a run. `kept` then holds nothing but the topic name.
+  // These members are used only for the records of a declared_topic, which are encoded into the temporary batch `run`.
+  // `kept` then holds nothing but the topic name.
   declared_topic* topic = nullptr;
   std::shared_ptr<producer_batch> run;
-  /// The partition that each record of the run specifies, if any.
+  /// The partition that each record in `run` specifies, if any.
   std::vector<std::optional<std::int32_t>> partitions;
 };
 
 /// The records of a producer that wait for topic metadata or for buffer space. The records of one topic keep their
-/// order, and a missing topic does not delay other topics. Pure.
+/// order, and a missing topic does not delay other topics. Does no IO and reads no clock.
 class waiting_records {
  public:
   using record_ptr = std::shared_ptr<waiting_record>;
@@ -86,9 +87,10 @@ class waiting_records {
   /// The oldest record whose topic is not marked as missing, or null if there is none.
   [[nodiscard]] record_ptr next() const { return ready_.empty() ? nullptr : by_turn_.at(*ready_.begin()); }
   [[nodiscard]] bool has_topic(std::string_view topic) const { return topics_.contains(topic); }
-  /// Whether a record of this sender waits that may go to this partition.
+  /// Whether this sender has a waiting record that specifies this partition, or that is for the same topic and
+  /// specifies no partition.
   [[nodiscard]] bool has_from(sender_id sender, const topic_partition& where) const;
-  /// Whether the records of the topic wait for its metadata, and not for room.
+  /// Whether the records of the topic wait for its metadata, and not for buffer space.
   [[nodiscard]] bool is_missing(std::string_view topic) const;
 
   /// The record's `turn` must be higher than that of all waiting records.
@@ -97,8 +99,8 @@ class waiting_records {
   record_ptr remove(std::uint64_t turn);
   /// Removes and returns all records, the oldest first.
   [[nodiscard]] std::vector<record_ptr> remove_all();
-  /// The topic or partition of the record that next() returned is not known. next() skips that topic until
-  /// retry_missing(), or until the record is removed.
+  /// Call it if the metadata lacks the topic or partition of the record that next() returned. next() then skips that
+  /// topic until retry_missing(), or until the record is removed.
   void set_missing(const waiting_record& record) { ready_.erase(record.turn); }
   void retry_missing();
 
