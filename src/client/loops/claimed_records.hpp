@@ -11,9 +11,9 @@
 
 namespace kafka::client {
 
-/// The records that a worker thread has claimed together, so that it takes the loop's lock only once for all of them.
-/// The worker starts them one after the other. Meanwhile, any thread that holds the lock may find out which records are
-/// finished, and take back those that are not started.
+/// The records that a worker thread of run_parallel has taken from the key_schedule at once ("claimed"), so that it
+/// takes the loop's lock only once for all of them. The worker starts them one after the other. Meanwhile, any thread
+/// that holds the lock may find out which records are finished, and take back those that are not started.
 class claimed_records {
  public:
   struct entry {
@@ -58,8 +58,8 @@ class claimed_records {
     return index < next_in(open_.load()) ? &entries_[index].record : nullptr;
   }
 
-  /// Whether more than one claimed record is unreported. A slow handler could then hold up records that report() or
-  /// take_back() would hand to the schedule.
+  /// Whether more than one record has yet to be passed on by report() or take_back(). A slow handler could then hold up
+  /// other records, which those two functions would return to the key_schedule.
   [[nodiscard]] bool hides_more() const noexcept {
     return end_of(open_.load(std::memory_order_relaxed)) > reported_ + 1;
   }

@@ -12,10 +12,10 @@ namespace kafka::client {
 
 namespace {
 
-/// The number of unfinished records per worker thread that one partition may have. All partitions together may have
-/// twice as many.
+/// Limits the unfinished records per worker thread. A partition is suspended at about this many, and polling pauses
+/// when all partitions together have twice as many.
 constexpr std::size_t unfinished_max = 1000;
-/// How many records are added to the schedule each time that the lock is taken.
+/// How many records are added to the key_schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;
 constexpr std::chrono::milliseconds look_interval{100};
 constexpr std::chrono::milliseconds idle_interval{1000};
@@ -72,7 +72,7 @@ void consumer_workers::poll() {
   const std::size_t room = (limit - std::min(limit, memory_.bytes())) / (2 * record_bytes_) + 1;
   const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max()});
   try {
-    // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the schedule
+    // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the key_schedule
     // would count as processed.
     const std::lock_guard lock(mutex_);
     tasks_.reserve(schedule_.reserve(wanted));
@@ -119,9 +119,9 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   auto found = readings_.find(where);
   if (found != readings_.end()) {
     const bool is_moved = found->second.seek_version != seek_version;  // by a seek since the last heed_choices()
-    // A closing loop adds no records to the schedule, so the old `reading` would keep reporting the end of its last
-    // record. An automatic commit may already have passed transaction markers after that offset, and must not be
-    // undone.
+    // A closing loop adds no records to the key_schedule, so an existing `reading` would keep reporting the offset
+    // after its last record. An automatic commit may already have passed transaction markers after that offset, and
+    // must not be undone. So such a `reading` is replaced.
     const bool is_passed = is_closing_ && !found->second.is_open;
     if (!is_moved && !is_passed) return found->second;
   }
@@ -139,7 +139,8 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
 void consumer_workers::rewind(const reading& one, const record_view& first) {
   batches spent;
   const std::lock_guard lock(mutex_);
-  // Take back the claimed records first. Otherwise a worker would start records that the truncation has removed.
+  // First take back the records that workers have taken but not started. Otherwise a worker would start records that
+  // the truncation of the log has removed.
   gather(spent);
   std::vector<key_schedule::ticket> dropped;
   schedule_.rewind(one.number, first.offset(), first.leader_epoch(), dropped);
@@ -162,7 +163,8 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
     const record_chunk& content = batch->content;
     protocol::record_cursor walk = content.cursor;
     reading* to = nullptr;
-    // Workers may free the batch as soon as they have its last record.
+    // Count down a copy of `content.count`, because the workers may free the batch as soon as they have its last
+    // record.
     for (std::size_t left = content.count; left > 0; left -= views.size()) {
       views.resize(std::min<std::size_t>(left, records_at_once));
       content.decode(walk, views.size(), views.data());
@@ -201,8 +203,8 @@ void consumer_workers::share_room() {
   std::vector<topic_partition> suspended;
   std::vector<topic_partition> resumed;
   {
-    // A partition is suspended once it uses as much room as is still free, so a partition with a slow key never takes
-    // all the room.
+    // A partition is suspended once it has as many unfinished records or bytes as are still free under the limits. That
+    // keeps a partition with a slow key from using up the limits alone.
     const std::lock_guard lock(mutex_);
     const key_schedule::load all = schedule_.all();
     const std::size_t limit = bytes_max();
@@ -229,7 +231,7 @@ void consumer_workers::squeeze() {
   const std::size_t limit = bytes_max();
   const std::size_t kept = memory_.bytes();
   if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16)) return;
-  // The batches in one buffer, and their records that no thread has begun.
+  // The batches in one buffer, and their records that no worker has started.
   struct buffer {
     std::map<kept_batch*, std::vector<key_schedule::ticket>> batches;
     std::size_t bytes = 0;
@@ -249,8 +251,8 @@ void consumer_workers::squeeze() {
     for (const auto& [lease, one] : buffers) {
       const bool is_running = std::any_of(one.batches.begin(), one.batches.end(),
                                           [](const auto& each) { return each.second.size() < each.first->left; });
-      // Copying is useless if a running handler keeps the buffer alive anyway, or if the waiting records fill more than
-      // half of it.
+      // Copying the waiting records out of the buffer, to free it, is useless if a running handler keeps the buffer
+      // alive anyway, or if the waiting records fill more than half of the buffer.
       if (is_running || 2 * one.bytes > lease->bytes()) continue;
       for (const auto& [batch, tickets] : one.batches) move_out(batch, tickets, spent);
     }

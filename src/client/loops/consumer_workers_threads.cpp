@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The threads of run_parallel that call the handler. While all workers are busy, each takes the lock only once for many
-// records, and wakes no other worker.
+// The threads of run_parallel that call the handler. While all workers are busy with quick handlers, each takes the
+// lock only once for many records, and wakes no other worker.
 #include <algorithm>
 #include <string>
 #include <utility>
@@ -11,12 +11,14 @@ namespace kafka::client {
 
 namespace {
 
-/// A worker claims only as many records at once as it is expected to handle in this time.
+/// A worker takes as many records at once as it is expected to handle in this time, but at least one, and at most
+/// `taken_max`.
 constexpr std::chrono::microseconds taken_time{100};
 constexpr std::size_t taken_max = 128;
 /// Waking another worker costs about `taken_time / call_part`.
 constexpr std::size_t call_part = 10;
-/// How long claimed records may wait for an unexpectedly slow handler before an idle worker takes them over.
+/// How long records that a worker has taken may wait for an unexpectedly slow handler before an idle worker takes them
+/// over.
 constexpr std::chrono::milliseconds held_up_max{1};
 
 /// Identifies the worker of run_parallel that runs on this thread. Both pointers are null on other threads.
@@ -43,8 +45,8 @@ error consumer_workers::seek(consumer_engine& engine, const topic_partition& par
   const bool is_offset = to.what() == position::kind::absolute;
   const bool retries = is_offset && is_record_of(own, partition) && to.value() <= own->offset();
   if (retries || !is_offset) {
-    // offsets_of() returns nothing while the position of an earlier seek is being looked up. The entry that was saved
-    // for that seek then remains.
+    // Remember the first unfinished record before the seek. While the position of an earlier seek is being looked up,
+    // offsets_of() returns nothing, and the entry that was saved for that seek remains.
     for (const auto& [where, first] : engine.offsets_of({partition}, progress_stage::processed))
       loop->unfinished_at_seek_.insert_or_assign(where, position::at(first.offset, first.leader_epoch));
   }
@@ -131,7 +133,7 @@ bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
 }
 
 bool consumer_workers::fill(worker& self) {
-  // Claim a fair share of the ready records, but at least as many as would justify waking another worker.
+  // Take a fair share of the ready records, but at least as many as would justify waking another worker.
   const std::size_t pace = std::min(self.pace, pace_);
   const std::size_t share = std::max({schedule_.ready() / workers_.size(), pace / call_part, std::size_t{1}});
   const std::size_t most = awaited_ > 0 ? 1 : pace;
@@ -146,7 +148,7 @@ bool consumer_workers::fill(worker& self) {
   if (self.taken.size() == 0) return false;
   self.taken.open();
   wake_threads();
-  // Wake an idle worker, which takes over the claimed records if this worker's handler is slow; see rest().
+  // Wake an idle worker, which takes over this worker's unstarted records if this worker's handler is slow; see rest().
   if (self.taken.hides_more() && !is_watched_ && idle_ > called_) call_thread();
   return true;
 }

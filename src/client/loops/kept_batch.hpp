@@ -30,8 +30,9 @@ class kept_memory {
     const std::size_t bytes_;
   };
 
-  /// Counts the buffer that holds `bytes` until the last copy of the returned pointer is destroyed. Consecutive calls
-  /// for batches of one response return the same lease, so their buffer is counted once.
+  /// Adds the size of the buffer that holds `bytes` to bytes(), until the last copy of the returned pointer is
+  /// destroyed. Consecutive calls for batches of one response return the same `lease` object, so their buffer is
+  /// counted once.
   [[nodiscard]] std::shared_ptr<const lease> keep(const shared_bytes& bytes);
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.load(std::memory_order_relaxed); }
 
@@ -42,7 +43,7 @@ class kept_memory {
   std::size_t last_size_ = 0;
 };
 
-/// Polled records of one batch, until the last of them is handled.
+/// Keeps the polled records of one batch alive until the last of them is finished or dropped.
 struct kept_batch {
   kept_batch(record_chunk chunk, kept_memory& memory);
 

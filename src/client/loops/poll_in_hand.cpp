@@ -83,8 +83,8 @@ void poll_in_hand::report_progress() {
   }
   report();
   if (engine_.choices() == choices_) return;
-  // Note seeks now: the handler may be about to unassign a partition in which it has called seek, and the seek could
-  // not be detected afterwards.
+  // Check for seeks now, and skip the remaining records of those partitions. The handler may be about to unassign a
+  // partition in which it has called seek, and the seek could not be detected afterwards.
   for (auto& [where, one] : parts_) {
     if (engine_.change_since_poll(where) == consumer_engine::partition_change::moved) one.is_gone = true;
   }

@@ -22,12 +22,13 @@
 
 namespace kafka::client {
 
-/// The records of one poll while a loop passes them to its handler in order. Leaves out those that are no longer
-/// wanted, and reports to the engine how far the handler has got. Only for the loop's thread or strand, except for
-/// report_progress() and slow_handlers().
+/// The records of one poll while a loop passes them to its handler in order. Leaves out records that a seek, a pause or
+/// an assignment change has made obsolete, and reports to the engine how far the handler has got. Only for the loop's
+/// thread or strand, except for report_progress() and slow_handlers().
 class poll_in_hand final : public record_loop {
  public:
-  /// `is_on_strand`: whether the caller runs on the loop's strand. Null: the loop stays on this thread.
+  /// `is_on_strand` returns whether the calling thread runs on the loop's strand. Pass null if the loop stays on the
+  /// thread that constructs this object.
   poll_in_hand(consumer_engine& engine, style how, std::function<bool()> is_on_strand = nullptr);
   poll_in_hand(const poll_in_hand&) = delete;
   poll_in_hand& operator=(const poll_in_hand&) = delete;
@@ -61,10 +62,10 @@ class poll_in_hand final : public record_loop {
   /// Marks all received records as processed.
   void finish_all() noexcept;
 
-  /// Whether the loop must report its progress and contact its group again: ten times a second, or ten times within
-  /// max.poll.interval.ms if that is more often.
+  /// Whether it is time for the loop to report its progress, tell its group that it is alive and handle rebalances.
+  /// True up to ten times a second, or ten times within max.poll.interval.ms if that is more often.
   [[nodiscard]] bool is_sign_due() {
-    // Reading the exact clock takes as long as a quick handler.
+    // Check the coarse clock first, because reading the exact clock takes as long as a quick handler.
     if (system::coarse_now() + system::coarse_clock_lag < due_at_) return false;
     const steady_time now = std::chrono::steady_clock::now();
     if (now < due_at_) return false;
@@ -91,7 +92,8 @@ class poll_in_hand final : public record_loop {
     prefix processed;
     std::size_t reported_received = 0;
     std::size_t reported_processed = 0;
-    /// For other threads: the last processed record, until it is reported.
+    /// The last processed record, or null once it has been reported to the engine. report_progress() reads this when it
+    /// is called on another thread.
     std::atomic<const record_view*> unreported{nullptr};
     /// If set, the partition's remaining records of this poll are skipped, even if the partition is assigned again.
     bool is_gone = false;

@@ -13,8 +13,9 @@ namespace kafka::client {
 /// The failures of a loop since its last progress. Thread-safe.
 class retry_series {
  public:
-  /// Returns how to log this failure, if at all: the first as a warning, then one per `stall_threshold` as an error.
-  /// `is_pending` means that the operation has not failed but is still running, which is not logged as a warning.
+  /// Records a failure, and returns the level at which to log it, if at all: a warning for the first failure, and then
+  /// one error per `stall_threshold`. `is_pending` means that the operation has not failed but is still running, which
+  /// is not logged as a warning.
   [[nodiscard]] std::optional<log_level> add(const error& why, bool is_pending, steady_time now) {
     const std::lock_guard lock(mutex_);
     if (first_at_ == never) first_at_ = now;

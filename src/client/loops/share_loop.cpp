@@ -10,15 +10,15 @@ namespace {
 /// A worker requests as many records as it can handle in this time. Further records would wait in this consumer while
 /// other members are idle.
 constexpr std::chrono::nanoseconds work_ahead = std::chrono::milliseconds(100);
-/// A worker's demand grows to at most this multiple of the records that it has just handled, because a few quick
-/// records say little about the next ones.
+/// The number of records that a worker requests grows to at most this multiple of the records that it has just handled,
+/// because a few quick records say little about the next ones.
 constexpr std::size_t appetite_growth_max = 8;
-/// After a pause of this length, a worker's demand falls back to one record: the next records may be slow ones that
+/// After a pause of this length, a worker requests only one record again: the next records may be slow ones that
 /// another member has just released.
 constexpr std::chrono::milliseconds appetite_lifetime{500};
-/// Brokers may exceed the demand to complete a batch only if one worker wants at least `whole_batch_appetite` records,
-/// and all free workers together `whole_batch_demand`. At that pace, even a large batch is handled before its records
-/// are released for having waited too long.
+/// Brokers may return more records than requested to complete a batch only if one worker wants at least
+/// `whole_batch_appetite` records, and all free workers together `whole_batch_demand`. At that pace, even a large batch
+/// is handled before its records are released for having waited too long.
 constexpr std::size_t whole_batch_appetite = 100;
 constexpr std::size_t whole_batch_demand = 500;
 

@@ -15,7 +15,7 @@ struct share_supply {
   explicit share_supply(acquired_records polled);
 
   [[nodiscard]] bool is_used_up() const noexcept { return next_ >= records_.size(); }
-  /// The next record that may be started; null at the end. Any thread.
+  /// Returns the next record whose handler may be started, or null if none is left. Callable from any thread.
   [[nodiscard]] const acquired_record* take() noexcept {
     for (std::size_t at = next_++; at < records_.size(); at = next_++) {
       if (acquired_queue::hand_over(records_[at])) return &records_[at];

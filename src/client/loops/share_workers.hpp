@@ -30,10 +30,11 @@ class share_workers {
   void work() noexcept;
   /// Returns the records of the last poll, and polls first if they are used up. Returns null when the loop must end.
   [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
-  /// False if the handler threw.
+  /// Calls the handler, and accepts the record if the handler returns. If the handler throws, calls retry_after(),
+  /// reports the error and returns false.
   bool handle(const acquired_record& record);
   /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
-  /// because their delivery may be the last. Returns the error of a flush that did not complete.
+  /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
   [[nodiscard]] error finish(std::size_t threads) noexcept;
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
