@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Decides who seals a closed batch: the thread that closed the batch, or a worker. The batch keeps its place in its
-// queue meanwhile.
+// Decides who seals a closed batch, that is, who compresses it and computes its checksum: the thread that closed the
+// batch, or a worker. The batch keeps its place in its queue meanwhile.
 #include <algorithm>
 #include <new>
 #include <utility>
@@ -9,18 +9,18 @@
 
 namespace kafka::client {
 
-/// Batches for one request, which become ready together. If each were sent as soon as it is sealed, the first batches
-/// would use up the requests that flow control allows.
+/// Batches for one request, which become ready for sending together. If each were sent as soon as it is compressed, the
+/// first batches would use up the requests that flow control allows.
 struct sealing_group {
   std::vector<accumulator::queue*> queues;
-  /// The number of sealing tasks that have not ended.
+  /// The number of the group's compression tasks that have not ended.
   std::atomic<std::size_t> left{0};
 };
 
 namespace {
 
-/// Claims a batch that was offered to the workers. Returns false if the batch is not on offer, so at most one caller
-/// succeeds.
+/// Makes `by` responsible for compressing a batch that is waiting for a worker. Returns false if the batch is not in
+/// that state (sealer::any_worker), so at most one caller succeeds.
 bool take_offer(producer_batch& batch, sealer by) noexcept {
   sealer before = sealer::any_worker;
   return batch.sealed_by.compare_exchange_strong(before, by);
@@ -38,8 +38,8 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
     batch.seal_failure = batch.writer.seal(how, batch.sealed_bytes);
   } catch (const std::bad_alloc&) {
     batch.seal_failure = {client_errc::out_of_memory, "compressing a batch"};
-    // Sealing without compression needs no memory. It lets the delivery reports show the records, so that the
-    // application can send them again.
+    // Finish the batch without compression, which needs no further memory. The delivery reports can then show the
+    // records, so that the application can send them again.
     (void)batch.writer.seal({}, batch.sealed_bytes);
   }
   batch.sealed.store(true, std::memory_order_release);
@@ -78,7 +78,7 @@ void accumulator::seal_closed(queue& of, std::span<const batch_ptr> batches) {
     sealed_.notify_all();
   }
   // The tasks are posted last, because posting may run the application's executor, and other threads may be waiting for
-  // these batches to be sealed.
+  // these batches to be compressed.
   for (const batch_ptr& batch : batches) {
     if (batch->sealed_by == sealer::any_worker) post_sealing(of, batch, nullptr);
   }
@@ -97,7 +97,8 @@ void accumulator::seal_together(std::span<const offered_batch> batches) {
 
 void accumulator::post_sealing(queue& of, const batch_ptr& batch, std::shared_ptr<sealing_group> group) {
   if (!group) ++sealing_backlog_;
-  // A task that waits must not keep the memory and the callbacks of a batch that has failed.
+  // The task holds only a weak reference, so that a queued task does not keep the memory and the callbacks of a batch
+  // that has failed.
   auto task = [this, &of, offered = std::weak_ptr(batch), group = std::move(group)] {
     if (const batch_ptr wanted = offered.lock(); wanted && take_offer(*wanted, sealer::its_holder))
       seal(*wanted, of.settings_->compression, of.settings_->compression_level);
@@ -130,8 +131,8 @@ steady_time accumulator::await_head(const queue& of, producer_batch& batch, stea
     batch.last_error = {client_errc::timed_out, "no worker had time to compress the batch"};
     seal(batch, compression::none, {});
   }
-  // Check again soon: the worker that is sealing this batch does not wake the strand while other batches of its group
-  // are unsealed.
+  // Check again soon: the worker that is compressing this batch does not wake the strand while other batches of the
+  // same sealing_group are unfinished.
   constexpr std::chrono::milliseconds look_again{10};
   return batch.sealed ? now : now + look_again;
 }

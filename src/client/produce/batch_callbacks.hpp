@@ -29,7 +29,8 @@ class batch_callbacks {
       runs_.reserve(2 * runs_.size() + 1);
   }
 
-  /// Indexes must ascend.
+  /// Adds the callback of the record at `index` in the batch. Each call must have a higher `index` than the previous
+  /// one.
   void add(delivery_callback&& done, timestamp_ms timestamp, std::int32_t index) {
     if (last_block_.size() == last_block_.capacity()) begin_block();
     if (begins_run(timestamp, index)) {
@@ -73,7 +74,8 @@ class batch_callbacks {
     last_block_.reserve(std::clamp(size_, block_min, block_max));
   }
 
-  // The last block and the last run are kept outside their vectors, so that a batch of one record needs one allocation.
+  // The last block of callbacks and the last `run` (records with the same timestamp) are kept outside their vectors, so
+  // that a batch of one record needs only one allocation.
   std::vector<std::vector<delivery_callback>> blocks_;
   std::vector<delivery_callback> last_block_;
   std::vector<run> runs_;

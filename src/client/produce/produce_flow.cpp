@@ -13,13 +13,15 @@ namespace {
 /// A queueing delay up to this long is tolerated, because it keeps the link busy while threads of the client or the
 /// broker pause.
 constexpr auto harmless_queue = std::chrono::milliseconds(20);
-/// Stands for usual_time() until the first response, which also waits for the connection.
+/// The value of usual_time() until the first response has arrived. The first request also has to wait for the
+/// connection.
 constexpr auto first_response_time = std::chrono::seconds(1);
-/// After this many late responses, although no more requests were in flight than should fit into the round trip, one
-/// request is sent alone to measure the round trip again.
+/// After this many late responses that queueing cannot explain, because no more requests were in flight than fit into
+/// the round trip, one request is sent alone to measure the round trip again.
 constexpr int unexplained_max = 16;
-/// A gap between responses that is longer than this counts as the service time at once. While waiting for a second gap
-/// to confirm it, the producer would close batches faster than the broker handles them.
+/// An interval between two responses that is longer than this is taken at once as the time that the broker needs per
+/// request. While waiting for a second interval to confirm that, the producer would close batches faster than the
+/// broker handles them.
 constexpr auto long_gap = std::chrono::seconds(2);
 /// Batches that the application fills one after the other are collected for this fraction of the round trip. Otherwise
 /// each batch would get a request of its own, for which a slow broker needs as long as for a full request.
@@ -72,8 +74,8 @@ std::size_t produce_flow::small_requests_limit() const noexcept {
 }
 
 bool produce_flow::is_overdue(bool is_small, steady_time now) const noexcept {
-  // A false alarm costs little for open batches, because they grow meanwhile. For closed batches it leaves the link
-  // idle, so their threshold is higher.
+  // Wrongly treating a request as overdue costs little if only open batches wait (`is_small`), because they grow
+  // meanwhile. If closed batches wait, it leaves the link idle, so the threshold is higher for them.
   const duration patience = is_small ? std::min(shortest(&response::took), unqueued_time_) * 5 / 4 : 2 * unqueued_time_;
   return !flights_.empty() && now - flights_.front().sent_at > patience + harmless_queue;
 }
@@ -83,8 +85,8 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   // same size, however small that is.
   if (!takes_bytes(planned.bytes, std::min(allowed_.request_bytes_max, bytes_limit_ / 2))) return never;
   if (in_flight_.requests + planned.requests >= requests_in_time()) return never;
-  // While few bytes are in flight, the link is not the limit. More requests would then only keep closed batches from
-  // sharing a request.
+  // While few bytes are in flight, the bandwidth is not the bottleneck, so the lower bound of the limit is only two
+  // requests. More would only keep closed batches from sharing a request.
   const std::size_t least = in_flight_.bytes + planned.bytes < large_flight / 2 ? 2 : usual_requests;
   std::size_t limit = is_small ? small_requests_limit() : std::max(requests_limit_, least);
   if (is_overdue(is_small, now)) limit = std::min(limit, usual_requests);
@@ -93,7 +95,7 @@ steady_time produce_flow::next_request(const amount& planned, bool is_small, ste
   const std::size_t before = in_flight_.*counted + planned.*counted;
   if (before >= limit) return never;
   if (before == 0 || !round_trip_) return now;
-  // The broker needs long for each request. Pause between requests, so that the few that it can handle are not all
+  // If the broker needs long for each request, pause between requests, so that the few that it can handle are not all
   // spent on the first batches that are due.
   if (requests_in_time() < usual_requests) return unfilled_sent_at_ + service_ / 4;
   // A request that would only queue at the broker waits until the application has refilled the buffer space that the
@@ -152,14 +154,16 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   const duration took = now - done.sent_at;
   const duration gap = now - std::max(done.sent_at, std::exchange(responded_at_, now));
   const bool was_alone = done.all.requests == 1;
-  // If this gap and all recent gaps but one are too short for a queue to explain the late response, the round trip
-  // itself has grown.
+  // `gap` is the time since the previous response, or since the request was sent if that was later. If this gap and all
+  // recent gaps but one are too short for a queue at the broker to explain a late response, the round trip itself has
+  // grown.
   const duration queue_gap = took / (2 * static_cast<duration::rep>(done.all.requests));
   const auto long_gaps = std::ranges::count_if(recent_, [&](const response& one) { return one.gap > queue_gap; });
   if (took > usual_time() && gap <= queue_gap && long_gaps <= 1) round_trip_ = took;
   const bool is_late = round_trip_ && took > usual_time();
-  // The service time is at most the gap, and equals the gap if the request was queued at the broker. A single short
-  // pause of the broker proves nothing, so the previous gap must confirm it.
+  // The time that the broker needs per request (`service_`) is at most `gap`, the interval before this response, and
+  // equals it if the request was queued at the broker. A single short pause of the broker proves nothing, so the
+  // previous interval must confirm an increase, unless `gap` exceeds `long_gap`.
   service_ = !is_late ? std::min(service_, gap) : gap > long_gap ? gap : std::min(gap, recent_.front().gap);
   std::shift_right(recent_.begin(), recent_.end(), 1);
   recent_.front() = {took, gap};
@@ -168,7 +172,7 @@ void produce_flow::fit_requests(const flight& done, steady_time now) {
   if (!is_queued || gap <= queue_gap) unqueued_time_ = took;
 
   auto fitting = 1 + static_cast<std::size_t>(seconds_of(*round_trip_) / seconds_of(shortest(&response::gap)));
-  if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // the short gaps may be old
+  if (done.all.requests < usual_requests) fitting = std::min(fitting, usual_requests);  // `recent_` may be outdated
   if (!is_queued) {
     unexplained_ = 0;
   } else if (done.all.requests <= fitting && fitting < usual_requests) {

@@ -12,7 +12,7 @@
 
 namespace kafka::client {
 
-/// Flow control for the Produce requests to one broker. Pure.
+/// Flow control for the Produce requests to one broker. Does no IO and reads no clock.
 ///
 /// Holding a request back is useful only if it can still grow. So full requests are limited only to what the link
 /// carries, and the broker handles, well within the request timeout. Five requests that are not full may be in flight,
@@ -38,7 +38,8 @@ class produce_flow {
     timed_out,
     other,  ///< The request's duration says nothing about the broker or the link.
   };
-  /// The limit for requests, unless the user allows more and the responses show that the broker keeps up.
+  /// The highest limit for requests in flight that are not full, unless the user allows more and the responses show
+  /// that the broker keeps up.
   static constexpr std::size_t usual_requests = 5;
   struct settings {
     std::chrono::milliseconds request_timeout{};
@@ -78,8 +79,9 @@ class produce_flow {
   [[nodiscard]] virtual bool takes_bytes(std::size_t planned, std::size_t batch) const noexcept {
     return in_flight_.bytes + planned == 0 || in_flight_.bytes + planned + batch <= bytes_limit_;
   }
-  /// The maximum time that a request of this size needs if the link has lately proved slow; otherwise zero. An earlier
-  /// timeout may also mean a hung broker, so it counts as such proof only for a request that `repeats` a batch.
+  /// An upper estimate of the time that a request of this size needs if the link has lately proved slow; otherwise
+  /// zero. The timeout of an earlier request may also mean a hung broker, so it counts as a sign of a slow link only if
+  /// this request `repeats` a batch.
   [[nodiscard]] duration transfer_time(std::size_t bytes, bool repeats, steady_time now) const noexcept;
   /// How long the broker needs for each request, if requests have queued there. The network's latency is not included.
   [[nodiscard]] duration service_time() const noexcept { return service_; }
@@ -139,9 +141,10 @@ class produce_flow {
   /// The shortest duration of a request since the round trip was last measured anew, as by a request that was sent
   /// alone.
   std::optional<duration> round_trip_;
-  /// The duration of the last request that cannot have waited in a queue for all the requests before it.
+  /// The duration of the last request that is known not to have queued at the broker after all the requests before it.
   duration unqueued_time_{};
-  /// Late responses in a row, although no more requests were in flight than fit into the round trip.
+  /// The number of late responses in a row that queueing cannot explain, because no more requests were in flight than
+  /// fit into the round trip.
   int unexplained_ = 0;
   steady_time unfilled_sent_at_{};
   steady_time responded_at_{};

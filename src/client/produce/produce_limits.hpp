@@ -9,11 +9,11 @@ namespace kafka::client {
 
 /// The maximum sizes of what a producer sends, in bytes before compression.
 struct produce_limits {
-  /// A batch of several records.
+  /// The limit for a batch of several records.
   std::size_t batch = 0;
-  /// A batch of a single record.
+  /// The limit for a batch that holds a single record.
   std::size_t record = 0;
-  /// A request with several batches.
+  /// The limit for a request with several batches.
   std::size_t request = 0;
 };
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Holds batches back while produce_flow allows no more for their broker, and lets their partitions take turns.
+// The part of produce_machine that holds batches back while produce_flow allows no more for their broker, and serves
+// the waiting partitions of that broker in rotation.
 #include <algorithm>
 #include <iterator>
 #include <utility>
@@ -95,8 +96,8 @@ void produce_machine::wait_for(produce_state& state, std::int32_t node_id, bool 
   }
   state.waits_for = node_id;
   if (node_id < 0) return;
-  // Queue this partition before those that already have a batch in the planned request. After them, it would miss that
-  // request although the request has room.
+  // Queue this partition before those that already have a batch in the request that is being built. If it were queued
+  // after them, it would miss that request although the request has room.
   std::deque<produce_state*>& waiting = load_of(node_id).waiting;
   auto place = waiting.end();
   while (place != waiting.begin() && (*std::prev(place))->next_request > state.next_request) --place;

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the partitions whose records wait while none is acknowledged, whether or not the brokers respond.
+// Finds stalled partitions: those that have pending records but get none acknowledged, whether or not the brokers
+// respond.
 #include "client/produce/produce_machine.hpp"
 
 namespace kafka::client {
@@ -29,7 +30,8 @@ void produce_machine::check_stalls(const broker_directory& brokers, steady_time 
                                    std::vector<found_stall>& out) {
   for (produce_state* state : active_) {
     const producer_batch* oldest = state->line.oldest_unreported();
-    // A partition without records is not checked, so a stall from before such a pause must end here.
+    // A partition is not checked while it has no records. If its oldest batch was opened after such an idle period,
+    // reset the stall time from before that period.
     const steady_time was_due = std::exchange(state->stall_checked_at, now) + stall_check;
     if (oldest && oldest->opened_at > was_due) state->stalled = {};
     state->stalled.check(oldest != nullptr, 0, step);

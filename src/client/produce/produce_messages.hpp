@@ -22,9 +22,9 @@ struct producer_batch;
 struct completed_batch {
   std::shared_ptr<producer_batch> batch;
   error failure;
-  /// -1 if the broker does not return it (acks 0, or a failure).
+  /// The offset of the first record. -1 if the broker does not return it, as with acks=0 or after a failure.
   std::int64_t base_offset = -1;
-  /// -1 unless the broker stamped the records itself.
+  /// -1 unless the broker has set the timestamps itself (LogAppendTime).
   timestamp_ms log_append_time = -1;
   steady_time completed_at{};
 };

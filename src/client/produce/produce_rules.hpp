@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// What an interface on top of the producer engine can choose beyond producer_config.
+// The options that an API on top of the producer engine, such as that of librdkafka, can set in addition to
+// producer_config.
 #pragma once
 
 #include <array>
@@ -28,7 +29,8 @@ struct topic_settings {
 /// Data that the sender attaches to a record and gets back with the record's result. The engine never reads it.
 using record_note = std::array<std::uint64_t, 5>;
 
-/// Whether records failed for another reason than a timeout, a purge or the end of their producer.
+/// Whether records have failed for a reason other than a timeout, a cancellation or purge, or the closing of their
+/// producer. Sending later records would then leave a gap in the partition; see produce_rules::stops_at_gap.
 [[nodiscard]] inline bool leaves_gap(const error& why) noexcept {
   return why != client_errc::cancelled && why != client_errc::closed && why != client_errc::timed_out;
 }
@@ -37,8 +39,8 @@ class produce_flow;
 
 /// The defaults are those of kafka::producer.
 struct produce_rules {
-  /// Every record has a note, and is admitted by a record_budget. buffer_memory then limits only idle buffers, and new
-  /// buffers may start small once half of it is in use.
+  /// Every record has a record_note, and a record_budget limits the records instead of buffer_memory. buffer_memory
+  /// then limits only idle buffers, and new buffers may start small once half of it is in use.
   bool has_notes = false;
   /// A compressed batch keeps its uncompressed records, too.
   bool keeps_uncompressed = false;
@@ -49,9 +51,10 @@ struct produce_rules {
   /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
   /// `retries`, and which errors end a transactional producer.
   bool librdkafka_retries = false;
-  /// See router::omit_unsupported_fields.
+  /// Fields that a broker's API version lacks are left out of requests as librdkafka does, such as the instance id of a
+  /// static member, although the request then does less.
   bool omits_unsupported_fields = false;
-  /// After a failure that leaves_gap(), no record is sent any more: all fail with `cancelled`.
+  /// After a failure for which leaves_gap() is true, no further record is sent: all fail with `cancelled`.
   bool stops_at_gap = false;
   /// Like stops_at_gap, but only for the failed record's partition, and also after a timeout. Other partitions
   /// continue.

@@ -15,7 +15,7 @@ namespace kafka::client {
 
 struct record_amount {
   std::uint64_t records = 0;
-  /// The bytes of keys and values. Only records with notes are counted.
+  /// The bytes of keys and values. Only records with a record_note, as librdkafka's API sends them, are counted.
   std::uint64_t bytes = 0;
 
   record_amount& operator+=(const record_amount& more) noexcept {
@@ -25,27 +25,28 @@ struct record_amount {
   }
 };
 
-/// A record without a result is in exactly one of `waiting`, `queued`, `ready` and `in_flight`.
+/// A record that has no result yet is counted in at most one of `waiting`, `queued`, `ready` and `in_flight`.
 struct produce_status {
   struct partition {
     partition_view leader;
-    /// In the accumulator.
+    /// Records in the partition's queue in the accumulator.
     record_amount queued;
-    /// In closed batches that wait to be sent, for the first time or again.
+    /// Records in closed batches that wait to be sent, for the first time or again.
     record_amount ready;
     /// Records in requests. They also count as `unsent` or `unanswered` of their broker.
     std::uint64_t in_flight = 0;
 
     // The following counters are totals since the producer was created.
     std::uint64_t appended = 0;
-    /// In requests that were sent and have ended. A retry counts again.
+    /// Records in requests that were sent and have ended. A record that is retried counts again.
     record_amount sent;
     std::uint64_t acknowledged = 0;
     /// The sequence number after the last one that was acknowledged.
     std::int32_t next_sequence = 0;
   };
   struct topic {
-    /// Records that wait for the topic's metadata. Only records with notes are counted.
+    /// Records that wait for the topic's metadata. Only records with a record_note, as librdkafka's API sends them, are
+    /// counted.
     record_amount waiting;
     steady_time refreshed_at{};
     std::map<std::int32_t, partition> partitions;

@@ -11,7 +11,7 @@ bool record_budget::await(std::size_t bytes) {
   const std::uint64_t place = claims_.claim(room_claims::last, bytes);
   const auto leave = [place](record_budget* self) {
     self->claims_.drop(place);
-    self->changed_.notify_all();  // other waiters may have counted this record as both claimed and used
+    self->changed_.notify_all();  // other waiters may have counted these bytes in both `claims_` and `used_`
   };
   const std::unique_ptr<record_budget, decltype(leave)> claimed(this, leave);  // also if the thread is cancelled
   changed_.wait(lock, [&] {

@@ -47,7 +47,8 @@ class record_budget {
 
   const std::uint64_t count_max_;
   const std::uint64_t bytes_max_;
-  /// Records and bytes are one number, so that one atomic operation changes both: up to 2^27 records and 128 GiB.
+  /// `used_` holds the number of records in its low 27 bits and their bytes above them, so that one atomic operation
+  /// changes both. That allows fewer than 2^27 records and 128 GiB.
   static constexpr std::uint64_t one_byte = std::uint64_t{1} << 27U;
   std::atomic<std::uint64_t> used_{0};
   std::atomic<bool> wants_room_{false};

@@ -11,12 +11,13 @@
 namespace kafka::client {
 
 /// Decides which batches a producer with workers still compresses on the thread that closes them. A batch qualifies if
-/// compressing it takes little longer than handing it to a worker, as long as such batches add up to at most a quarter
-/// of the time. Pure.
+/// compressing it takes little longer than handing it to a worker, as long as the estimated time for such batches stays
+/// within a quarter of each `period`; take() describes an exception. Does no IO and reads no clock.
 class sealing_budget {
  public:
   /// Whether the calling thread should compress the batch itself. `is_only`: the producer has no other batch. The
-  /// sender then probably waits for this batch, so a worker would not run in parallel with anything.
+  /// sender then probably waits for this batch, so a worker would not run in parallel with anything, and the limit per
+  /// `period` does not apply.
   [[nodiscard]] bool take(const topic_settings& how, std::size_t bytes, bool is_only, steady_time now) noexcept {
     const std::chrono::nanoseconds cost = cost_of(how, bytes);
     if (cost > batch_cost_max) return false;
@@ -41,7 +42,8 @@ class sealing_budget {
   static constexpr std::chrono::microseconds batch_cost_max{200};
   static constexpr std::chrono::microseconds period{10'000};
 
-  /// Rough figures for text on a slow processor. A measured time would include every preemption.
+  /// Rough compression times for text on a slow processor. They are not measured at run time, because a measurement
+  /// would include the time for which the thread was preempted.
   [[nodiscard]] static std::chrono::nanoseconds cost_per_byte(const topic_settings& how) noexcept {
     using std::chrono::nanoseconds;
     const std::int32_t level = how.compression_level.value_or(0);

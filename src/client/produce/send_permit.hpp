@@ -14,13 +14,13 @@ class record_watch;
 using sender_id = std::uint64_t;
 inline constexpr sender_id no_sender = 0;
 
-/// Ties the records of a send to the transaction in which the call began. The accumulator checks it under the lock of
-/// the partition, so it does not matter how long the sender was held up in between. Thread-safe.
+/// Ties the records of a send to the transaction in which the call began. The accumulator checks the permit under the
+/// lock of the partition, so it does not matter how long the sender was held up in between. Thread-safe.
 class send_permit {
  public:
-  /// The number for a send that was not admitted.
+  /// The transaction number for a send that is rejected, because the producer is closing or no transaction is open.
   static constexpr std::uint64_t denied = 0;
-  /// The number for all records of a producer without transactions. Transactions have higher numbers.
+  /// The transaction number for all records of a producer without transactions. Real transactions have higher numbers.
   static constexpr std::uint64_t untransacted = 1;
 
   explicit send_permit(std::uint64_t transaction = untransacted) noexcept : value_(transaction) {}
@@ -35,7 +35,8 @@ class send_permit {
   /// Cancels the records that another thread has yet to append with this permit.
   void revoke() noexcept { value_.fetch_or(revoked, std::memory_order_relaxed); }
 
-  /// The place of the send in room_claims. Only the appending thread uses it. Copies of the permit do not get it.
+  /// The send's position among those that wait for buffer space (room_claims). Only the appending thread uses it.
+  /// Copies of the permit do not get it.
   std::uint64_t place = room_claims::last;
   /// The sending thread, if another thread appends the record. Copies of the permit do not get it.
   sender_id sender = no_sender;
