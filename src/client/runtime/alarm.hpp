@@ -37,7 +37,7 @@ class alarm : public std::enable_shared_from_this<alarm> {
     });
   }
 
-  /// Cancels all requests, and ignores later ones.
+  /// Cancels all pending calls of the function, and makes ring_by() do nothing from now on.
   void stop() {
     const std::lock_guard lock(mutex_);
     is_stopped_ = true;

@@ -77,8 +77,9 @@ void broker_monitor::on_event(connection_id connection, const net::connection_ev
     peer.can_check = true;
   } else if (const auto* failed = std::get_if<net::event::request_failed>(&what); failed && on) {
     if (failed->why == client_errc::connection_lost) peer.has_failed = true;
-    // A request can time out before it is overdue, because `request_timeout` may be shorter than `patience`. Such a
-    // timeout also counts as a missed response, unless it came so early that it says nothing about the broker.
+    // A request can time out before this monitor counts its response as overdue, because `request_timeout` may be
+    // shorter than `patience`. Such a timeout also counts as a missed response, unless it came so early that it says
+    // nothing about the broker.
     const auto half = std::min(patience, source_->brokers().config().request_timeout) / 2;
     const bool is_late = failed->why == client_errc::request_timed_out && on->due() <= now - half;
     if (is_late && !on->waits_for_members()) peer.missed_at = std::min(peer.missed_at, now);
@@ -86,7 +87,8 @@ void broker_monitor::on_event(connection_id connection, const net::connection_ev
     if (!on) peer.checks = 0;
     if (closed->refused != refusal::none && closed->refused != refusal::passing) peer.refuses = true;
     // Only a connection of the core that closes before it is ready counts as a failure here. A healthy broker also
-    // closes idle connections, and a broker at its connection limit rejects the extra connection of a check.
+    // closes idle connections, and a broker at its connection limit rejects the extra connection that this monitor
+    // opens for its health checks.
     if (on && !on->is_ready) peer.has_failed = true;
     if (!on || peer.has_failed) peer.check_at = now + retry_interval;
   } else {
@@ -116,8 +118,8 @@ void broker_monitor::on_end() {
 
 network_actions broker_monitor::check(steady_time now) {
   const std::lock_guard lock(mutex_);
-  // A broker may be silent because the client has lost its network. So when one broker does not respond to its check,
-  // check all brokers: otherwise the idle ones would still be reported as fine.
+  // A broker may be silent because the client has lost its network. So when one broker does not respond to its health
+  // check, check all brokers: otherwise the idle ones would still be reported as fine.
   for (auto& [id, one] : brokers_) {
     if (now < one.suspects_at) continue;
     one.suspects_at = never;
@@ -141,14 +143,15 @@ steady_time broker_monitor::check(std::int32_t node_id, broker& one, steady_time
   }
   if (!is_read_.load(std::memory_order_relaxed)) return now + net::overlap_delay;
   if (now < one.check_at) return one.check_at;
-  // The core may have no reason to connect again to a broker that has failed, so only a check can show that the broker
-  // is back. Unless a response is overdue, the check waits until the metadata lists the broker.
+  // The core may have no reason to connect again to a broker that has failed, so only a health check can show that the
+  // broker is back. Unless a response is overdue, the check waits until the metadata lists the broker.
   broker_directory& brokers = source_->brokers();
   const node& address = brokers.address_of(node_id);
   const bool needs_check = !one.refuses && (overdue <= now || std::ranges::count(brokers.known(), node_id) != 0);
   if (needs_check && !send_check(address, one, now, out)) {
-    // The attempt_budget allows no connection for a check. The wait then counts as an unanswered check only if the
-    // whole cluster seems to hang: handshakes are slow, and no connection has received anything recently.
+    // The attempt_budget allows no new connection for the health check. The wait then counts as a check without a
+    // response only if the whole cluster seems to hang: handshakes are slow, and no connection has received anything
+    // recently.
     const auto works = [now](const watched_link& each) { return now < each.heard_at + retry_interval; };
     const bool hangs = brokers.attempts().is_slow(address, now) && std::ranges::none_of(source_->links(), works);
     if (hangs || one.missed_at == never) one.asked_at = hangs ? std::min(one.asked_at, now) : never;
@@ -174,7 +177,7 @@ bool broker_monitor::send_check(const node& address, broker& one, steady_time no
     opening.port = address.port;
     brokers.attempts().on_open(one.checks, address, now);
   } else if (one.can_check) {
-    // The check is ApiVersions v0, which every broker supports and which has an empty body.
+    // The health check is an ApiVersions v0 request, which every broker supports and which has an empty body.
     const steady_time limit = deadline_after(now, std::max(brokers.config().request_timeout, check_patience));
     out.send.push_back({one.checks, {.id = next_id_++, .key = api_key::api_versions, .deadline = limit}});
   }
@@ -187,9 +190,9 @@ std::map<std::int32_t, broker_state> broker_monitor::states(steady_time now) con
   const std::lock_guard lock(mutex_);
   std::map<std::int32_t, broker_state> out;
   for (const auto& [id, one] : brokers_) {
-    // An overdue response does not change the state at once, because a check must first show whether the broker is slow
-    // or unreachable. If that is still open after the time that a check needs, the broker counts as slow. This can
-    // happen in the first call of states(), because no checks are sent before it.
+    // An overdue response does not change the state at once, because a health check must first show whether the broker
+    // is slow or unreachable. If that is still undecided after the time that a check needs, the broker counts as slow.
+    // This can happen in the first call of states(), because no checks are sent before it.
     const bool stays_late = one.missed_at <= now - check_patience - check_interval;
     if (one.is_unreachable(now)) {
       out[id] = now < one.removed_at ? broker_state::unreachable : broker_state::fine;

@@ -28,7 +28,7 @@ std::unique_ptr<net::resolver> look_up_canonical_names(const io::executor_ptr& e
                                                        const net::resolve_function& resolve,
                                                        std::string_view bootstrap_servers,
                                                        const std::function<void(std::vector<node>)>& found) {
-  // The "addresses" of this resolver are host names.
+  // This resolver returns canonical host names in the `addresses` member of its results.
   auto lookups = std::make_unique<net::resolver>(
       executor, [resolve](const std::string& host) { return net::resolution{canonical_names(host, resolve), {}}; });
   std::vector<node> configured;

@@ -43,7 +43,8 @@ class codec_workers::link {
     std::shared_ptr<worker_pool> last;
     std::unique_lock lock(mutex_);
     is_stopped_ = true;
-    // A task may release the last owner of its client, and so call stop() itself. Waiting for that task would deadlock.
+    // A task may release the last owner of its client, and so call stop() itself. Do not wait for that task, which
+    // would deadlock.
     ended_.wait(lock, [this] { return running_ == (current == this ? 1U : 0U); });
     last.swap(pool_);
   }

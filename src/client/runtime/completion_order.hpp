@@ -17,7 +17,7 @@ class completion_order {
  public:
   /// Reserves a place in the order for the next operation that this thread completes. A cancellation needs this: it
   /// first removes its operation from the engine, which may let a flush or a close complete on another thread. Without
-  /// the reservation, their handlers could overtake the handler of the cancelled operation.
+  /// the reservation, the handler of that flush or close could overtake the handler of the cancelled operation.
   class reservation {
    public:
     explicit reservation(completion_order& of) noexcept

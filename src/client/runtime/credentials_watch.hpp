@@ -10,7 +10,8 @@
 
 namespace kafka::client {
 
-/// Looks for new credentials while a client pauses after a rejected login. Pure.
+/// Checks periodically for new credentials while a client pauses after a rejected login, so that the pause can end
+/// early. Reads no clock.
 class credentials_watch {
  public:
   /// `have_changed` returns whether the credentials differ from those of the last login.
@@ -22,7 +23,8 @@ class credentials_watch {
   }
   /// When to call check(); `never` while no pause can be in progress.
   [[nodiscard]] steady_time deadline() const noexcept { return check_at_; }
-  /// Returns true at most once for each rejection. May also be called before the deadline.
+  /// Returns true if the credentials have changed, at most once for each on_rejection(). May also be called before
+  /// deadline().
   [[nodiscard]] bool check(steady_time now) {
     if (check_at_ == never || now < quiet_until_) return false;
     if (!have_changed_()) {

@@ -10,7 +10,8 @@
 
 namespace kafka::client {
 
-/// Runs user code on the strand. Exceptions are logged and never passed on, since nobody there could catch them.
+/// Calls `function`, which runs user code where an exception could not be handled, such as on the strand. An exception
+/// is caught, and is logged if `log` is set. `what` names the user code in the log line.
 template <class Function>
 void guarded(const log_handler& log, std::string_view what, Function&& function) noexcept {
   try {

@@ -13,18 +13,20 @@ namespace kafka::client {
   return {client_errc::invalid_state, "the client belongs to the parent process; create another one after fork()"};
 }
 
-/// For calls that can fail. Sets `failure` if it returns true.
+/// For calls that report errors as values. If this process has inherited the client through fork(), sets `failure` and
+/// returns true.
 [[nodiscard]] inline bool is_inherited(const process_origin& origin, error& failure) {
   if (origin.is_inherited()) failure = inherited_client();
   return origin.is_inherited();
 }
 
-/// For calls that throw.
+/// For calls that report errors by throwing. Throws if this process has inherited the client through fork().
 inline void throw_if_inherited(const process_origin& origin) {
   if (origin.is_inherited()) throw inherited_client();
 }
 
-/// For calls that cannot fail: returns `call()`, or an empty result in a child.
+/// For calls that cannot fail: returns `call()`, or an empty result if this process has inherited the client through
+/// fork().
 template <class Call>
 auto unless_inherited(const process_origin& origin, const Call& call) -> decltype(call()) {
   if (origin.is_inherited()) return decltype(call())();

@@ -25,7 +25,7 @@ namespace {
 
 /// Counts a thread that uses the GSS-API library. MIT's library destroys its locks when the process exits, and aborts
 /// if it is used after that, so an exit handler waits briefly for the counted threads. A thread that takes longer is
-/// waiting for the network.
+/// presumably waiting for the network, and not running library code.
 class gss_user {
  public:
   gss_user() {

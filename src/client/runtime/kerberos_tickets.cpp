@@ -17,7 +17,7 @@ namespace {
 using net::kerberos_code;
 
 /// A broker may reject a ticket because the broker's key has changed, which a new ticket fixes. But a rejection may
-/// have other causes, so a cache with a rejected ticket is replaced only when it is at least this old.
+/// have other causes, so a ticket cache with a rejected ticket is replaced only when it is at least this old.
 constexpr std::chrono::seconds rejected_cache_age{5};
 
 /// Checks that the file is a readable keytab. The GSS-API library reports an unreadable keytab with the same error as a
@@ -35,7 +35,7 @@ error check_keytab(const std::string& path) {
                         "export the keytab again, and copy it as a binary file");
 }
 
-/// Returns the same error as a retriable one, for credentials that are probably about to be replaced. Retrying is safe,
+/// Returns a retriable copy of the error, for credentials that are probably about to be replaced. Retrying is safe,
 /// because the KDC does not count these attempts as failed logins.
 error as_retriable(const error& why) {
   return error_parts::with_fields({why.code(), {}, error_class::retriable}, error_parts::fields_of(why));
@@ -175,7 +175,8 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
       return cache ? error() : fetch(now, cache);
     };
     if (error failure = fetches_.take(fetch_unless_done)) {
-      // A cache that one broker has rejected may still be good for the others.
+      // No new ticket could be obtained, so use the current cache while it is valid. Even if one broker has rejected
+      // its ticket, it may still be good for the other brokers.
       const std::lock_guard lock(mutex_);
       if (!cache_ || now >= cache_->usable_until) return failure;
       cache = cache_;
@@ -201,7 +202,8 @@ error kerberos_tickets::from_keytab(const std::string& host, broker& known, time
   // the broker's principal.
   if (failure && !failure.is_temporary() && failure.code != kerberos_code::server_unknown) cache->is_rejected = true;
   const error why = explain(failure, "service " + out.server, true);
-  // With clock skew, a ticket expires earlier than its lifetime says. The next attempt replaces it.
+  // With clock skew, a ticket expires earlier than its lifetime says. Such an error is retriable, because the next
+  // attempt replaces the ticket.
   const bool is_outdated = failure.code == kerberos_code::ticket_expired && now >= cache->obtained + rejected_cache_age;
   return is_outdated ? as_retriable(why) : why;
 }

@@ -21,7 +21,7 @@ namespace kafka::client {
 [[nodiscard]] error missing_ticket(client_errc code, const std::string& problem, const std::string& advice);
 
 /// Obtains the Kerberos tickets of one client. Thread-safe. Its calls block for as long as the KDC or DNS takes, but a
-/// call that needs neither does not wait for one that does.
+/// login that needs neither waits only for other logins to the same host.
 ///
 /// Tickets from a keytab are kept in a cache in memory that belongs to this object, so clients with different
 /// principals do not affect each other. A refresh fills a new cache, while logins continue with the old one.
@@ -45,8 +45,9 @@ class kerberos_tickets {
  private:
   struct memory_cache;
 
-  /// Lets one thread at a time contact the KDC. Threads that were waiting while an attempt failed return that attempt's
-  /// error. So they neither queue up for an unresponsive KDC nor add to the failures that lock an account.
+  /// Serializes attempts of one kind that may contact the KDC, such as the logins to one broker. Threads that were
+  /// waiting while an attempt failed return that attempt's error. So they neither queue up for an unresponsive KDC nor
+  /// add to the failures that lock an account.
   struct turn {
     std::mutex mutex;
     std::atomic<std::uint32_t> failures{0};

@@ -86,7 +86,8 @@ connection_supply make_connection_supply(const runtime_options& options, const i
   out.session.client_id = options.client_id;
   out.session.software_version = software_version();
   out.session.idle_timeout = options.connection.connections_max_idle;
-  // A server that accepts connections but never responds is no better than one that accepts none.
+  // `connect_timeout` also limits the handshake, because a server that accepts connections but never responds is no
+  // better than one that accepts none.
   out.session.handshake_timeout = std::min(options.connection.request_timeout, options.connection.connect_timeout);
   out.session.login_timeout = std::min(options.connection.request_timeout, login_timeout_max);
   out.session.frame_bytes_max = options.connection.response_bytes_max;

@@ -309,7 +309,7 @@ token_service::fetcher from_oidc(const security_config& config, token_endpoint f
   };
 }
 
-/// Reads the file for each login, so that a new token in it counts at once.
+/// Reads the file for each login, so that a new token in the file is used at once.
 token_provider from_file(token_file from) {
   return [from = std::move(from)](const token_request&, const token_answer& answer) {
     bearer_token token{.extensions = from.extensions};
@@ -328,7 +328,7 @@ token_service::fetcher from_aws(const security_config& config, aws_access access
 }  // namespace
 
 double random_renewal_point() {
-  // 85 to 95 %, as in Java's clients.
+  // Between 85 and 95 % of the login's lifetime, as in Java's clients.
   return 0.85 + 0.1 * static_cast<double>(std::random_device()() & 0xFFFFU) / 0x10000;
 }
 

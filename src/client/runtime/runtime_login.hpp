@@ -38,8 +38,8 @@ struct login_supply {
 /// there. Throws kafka::error for a configuration that cannot authenticate to any broker.
 [[nodiscard]] login_supply make_login_supply(const security_config& config, const io::executor_ptr& strand,
                                              const log_handler& log, const thread_start_handler& on_thread_start = {});
-/// The part of a login's lifetime after which to authenticate again. It is random, so that connections do not all do
-/// so at once.
+/// The fraction of a login's lifetime after which to authenticate again. It is random, so that connections do not all
+/// re-authenticate at once.
 [[nodiscard]] double random_renewal_point();
 
 }  // namespace kafka::client

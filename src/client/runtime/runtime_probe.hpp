@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A client's connection, used by one thread that waits for each of its steps.
+// A single connection to a broker that one thread uses in a blocking way, waiting for each step.
 #pragma once
 
 #include <algorithm>
@@ -60,7 +60,7 @@ class waiting_loop {
   std::stop_callback<waker> wake_;
 };
 
-/// One connection, opened at once. It consists of the same parts as the connections of clients.
+/// A single connection that the constructor starts to open. It uses the same net::connection as the clients do.
 class probe final : net::connection_owner {
  public:
   /// `addresses` are the resolved addresses of `server`. `memory` holds what earlier connections to that server have

@@ -7,8 +7,8 @@
 
 namespace kafka::client {
 
-/// For the beginning of each thread: calls connection_config::on_thread_start. Exceptions are dropped, since nobody
-/// could catch them there.
+/// Calls connection_config::on_thread_start. Call it at the beginning of a thread that the library has started.
+/// Exceptions are dropped, because nobody could catch them on that thread.
 inline void begin_thread(const connection_config& config, std::string_view purpose) noexcept {
   if (!config.on_thread_start) return;
   try {

@@ -88,8 +88,8 @@ void token_source::take(const bearer_token& token, instant now) {
 void token_source::fail(const error& why, instant now, milliseconds pause) {
   const backoff pauses{config_.login_retry_backoff, config_.login_retry_backoff_max};
   retry_at_ = deadline_after(now.steady, std::max<milliseconds>(pauses.wait(failures_++, random_), pause));
-  // After a final failure, wait longer. Nothing is lost while the old token is valid, and a wrong secret that is sent
-  // too often may lock the account.
+  // After a non-retriable failure, wait login_refresh_min before the next refresh. Nothing is lost while the old token
+  // is valid, and a wrong secret that is sent too often may lock the account.
   if (!why.retriable()) refresh_at_ = deadline_after(now.steady, config_.login_refresh_min);
   last_failure_ = why;
   events_.emplace_back(failure{why});
@@ -139,7 +139,7 @@ steady_time token_source::deadline() const noexcept {
   return out;
 }
 
-/// The same formula as in Java's clients.
+/// Returns when to refresh a token with the remaining lifetime `life`, by the same formula as in Java's clients.
 steady_time token_source::refresh_time(milliseconds life, steady_time now) {
   const double part = config_.login_refresh_factor + config_.login_refresh_jitter * random_.unit();
   const milliseconds proposed(static_cast<milliseconds::rep>(static_cast<double>(life.count()) * part));

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Keeps one OAuth token for all connections of a client. Pure: a driver calls the token provider, supplies the time and
-// delivers the results.
+// Keeps one OAuth token for all connections of a client. It does no IO and reads no clock: a driver calls the token
+// provider, supplies the time and delivers the results.
 #pragma once
 
 #include <chrono>
@@ -18,10 +18,11 @@
 
 namespace kafka::client {
 
-/// Returns the current token, or lets callers wait for the next one. Each caller gets one `answer`: a token, a
-/// non-retriable failure, or a retriable failure once several requests in a row have failed or login_connect_timeout
-/// plus login_read_timeout has passed. A token is refreshed before it expires, whether or not anybody needs it. After
-/// each call, deliver the events that next() returns, and call tick() at deadline().
+/// Returns the current token, or lets callers wait for the next one. Unless it is removed with forget(), each caller
+/// gets one `answer` event: a token, a non-retriable failure, or a retriable failure once several requests in a row
+/// have failed or login_connect_timeout plus login_read_timeout has passed. A token is refreshed before it expires,
+/// whether or not anybody needs it. After each call, deliver the events that next() returns, and call tick() at
+/// deadline().
 class token_source {
  public:
   using waiter_id = std::uint64_t;

@@ -34,9 +34,10 @@ class traffic_meter {
   void on_step(const network_actions& step, const broker_directory& brokers);
   /// Call it for each event of a connection, before the core gets the event.
   void on_event(connection_id connection, const net::connection_event& what);
-  /// The request was taken back before it was sent, and is not reported.
+  /// Call it for a request that was withdrawn before it was sent. The request is not reported to `on_request`.
   void forget(request_id request);
-  /// The client has ended, and with it all connections and requests.
+  /// Call it when the client has shut down. Ends all connections, and reports the pending requests as failed with
+  /// `why`.
   void on_end(const error& why);
 
   /// Stops the calls of `on_request`. An asynchronous client finishes shutting down after its destructor has returned,

@@ -78,7 +78,8 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
 
   void line_up(const std::shared_ptr<task_queue>& tasks) {
     if (tasks->is_ready_ || tasks->waiting_.empty() || tasks->running_ >= tasks->running_max_) return;
-    // A client that was idle must not save up worker time, or it would keep the other clients waiting afterwards.
+    // The client with the least worker time (`served_`) is served first. A client that was idle must not save up that
+    // time, or it would keep the other clients waiting afterwards.
     tasks->served_ = std::max(tasks->served_, last_served_);
     ready_.push_back(tasks);
     tasks->is_ready_ = true;
@@ -187,7 +188,7 @@ class worker_pool::crew : public std::enable_shared_from_this<crew> {
   std::size_t alive_ = 0;
   std::size_t busy_ = 0;
   /// How many of the busy threads work for clients with an IO thread. The limit for other clients is raised by this
-  /// number, so that clients with an IO thread cannot use up their spare threads.
+  /// number, so that clients with an IO thread cannot use up the spare threads of those without one.
   std::size_t busy_for_blocking_ = 0;
   std::size_t regular_max_ = 1;
   bool is_one_coming_ = false;
