@@ -10,8 +10,8 @@
 namespace kafka::client {
 
 /// A machine that the core runs only through this interface, so that programs which do not use the machine do not link
-/// it. Its requests have owner::attached, and the core does not pace them. The machine's engine calls the machine, and
-/// takes its results, between the steps of the core.
+/// it. Its requests have owner::attached, and the core's `pacer` does not delay them. The machine's engine calls the
+/// machine, and takes its results, between the steps of the core.
 class attached_machine {
  public:
   virtual ~attached_machine() = default;
@@ -35,7 +35,8 @@ class attached_machine {
   };
 
   virtual void step(const turn& core) = 0;
-  /// Returns the brokers that the response names. The core calls step() afterwards.
+  /// Handles a reply. Returns the broker addresses in the response, for the core to remember. The core calls step()
+  /// afterwards.
   virtual std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) = 0;
   /// When the next step is due.
   [[nodiscard]] virtual steady_time deadline() const = 0;

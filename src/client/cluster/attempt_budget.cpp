@@ -9,19 +9,21 @@ namespace kafka::client {
 
 namespace {
 
-/// A handshake's duration is multiplied by this, for the occupation of its address and for later handshakes' timeouts.
+/// After a handshake, its address counts as occupied (see attempt_budget) for this many times the handshake's duration.
+/// extra_time() applies the same factor to the timeouts of later handshakes.
 constexpr int wait_factor = 3;
 constexpr steady_time::duration occupation_max = std::chrono::seconds(30);
 constexpr std::chrono::seconds slow_handshake{2};
-/// Optional attempts may follow each other at once until they have had no result for this long. Then the pause between
-/// two attempts grows, up to this same duration.
+/// Optional attempts to connect may follow each other at once until none has had a result for this long. After that,
+/// the pause between two attempts grows, up to this same duration.
 constexpr steady_time::duration unpaced_time = std::chrono::seconds(3);
 
 }  // namespace
 
 void attempt_budget::on_open(connection_id connection, const node& address, steady_time now) {
   std::erase_if(attempts_, [now](const attempt& one) { return one.ended_at != never && one.free_at <= now; });
-  // The address is occupied for a moment from the start, because its host may be about to accept the connection.
+  // For a moment from the start, the address gets no optional attempt, because its host may be about to accept this
+  // connection.
   attempts_.push_back({connection, address, now + net::overlap_delay});
 }
 
@@ -32,7 +34,8 @@ void attempt_budget::on_event(connection_id connection, const net::connection_ev
   if (!is_ready && !is_accepted && !std::holds_alternative<net::event::closed>(what)) return;
   const auto found = std::ranges::find(attempts_, connection, &attempt::connection);
   if (found == attempts_.end() || found->ended_at != never) return;
-  // A connect that fails quickly was probably refused. That shows that the network works, so the pauses end.
+  // A connect that fails quickly was probably refused. That shows that the network works, so optional attempts no
+  // longer have to pause.
   if (!is_accepted && found->accepted_at == never && now < found->free_at) first_at_ = never;
   (is_accepted ? found->accepted_at : found->ended_at) = now;
   found->free_at = is_accepted ? never : now + std::min(wait_factor * found->wait(now), occupation_max);

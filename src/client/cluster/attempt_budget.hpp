@@ -17,8 +17,9 @@ namespace kafka::client {
 ///
 /// An attempt that TCP has accepted costs its broker a handshake, even if the client abandons it. So every such
 /// attempt, optional or not, *occupies* its address during the handshake, and for three times as long afterwards (at
-/// most 30 seconds). An occupied address gets no optional attempt. If two addresses are occupied, the whole cluster may
-/// be overloaded, so no address gets an optional attempt.
+/// most 30 seconds). An occupied address gets no optional attempt. If several addresses (usually two) are occupied, the
+/// whole cluster may be overloaded, so no address gets one. The rule for further sockets of a connection is milder; see
+/// the second form of spend().
 class attempt_budget {
  public:
   void on_open(connection_id connection, const node& address, steady_time now);
@@ -27,8 +28,8 @@ class attempt_budget {
   /// Whether an optional attempt may begin now. If so, the attempt is counted. It is denied if `address` is
   /// occupied, if `limit` addresses are, or during the pause after earlier attempts without a result.
   [[nodiscard]] bool spend(const node& address, steady_time now, std::size_t limit = 2);
-  /// Like the other form, for a further socket of a connection that no host has accepted yet. Here, only slow
-  /// handshakes occupy an address.
+  /// Like the other form, for a further socket of a connection that no host has accepted yet. Only addresses whose
+  /// handshake has taken at least two seconds count as occupied here.
   [[nodiscard]] bool spend(connection_id connection, steady_time now);
   /// Like spend(), for a server that was never tried. The pauses between attempts without a result do not delay it.
   [[nodiscard]] bool spend_on_untried(const node& address, steady_time now) {
@@ -36,7 +37,8 @@ class attempt_budget {
   }
   /// Whether slow handshakes are a reason to deny attempts to this address.
   [[nodiscard]] bool is_slow(const node& address, steady_time now) const { return is_occupied(address, true, 2, now); }
-  /// How much longer than usual the first response may take. A new attempt would start at the end of the same queue.
+  /// How much longer than usual the first response on an accepted connection may take. At an overloaded broker, waiting
+  /// is better than reconnecting, because a new connection would start at the end of the broker's accept queue.
   [[nodiscard]] std::chrono::milliseconds extra_time(const net::event::accepted& how, const connection_config& config,
                                                      steady_time now) const;
 

@@ -10,7 +10,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A broker that is started together with its client usually responds within this time.
+/// Failures to connect are not reported by take_news() during this time, because a broker that is started together with
+/// its client usually responds within it.
 constexpr std::chrono::seconds news_after{1};
 
 std::string_view advice_for(const std::error_code& code) {

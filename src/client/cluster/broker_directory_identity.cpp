@@ -9,18 +9,21 @@ namespace kafka::client {
 
 namespace {
 
-/// A starting client opens its connections within this time, plus this many round trips, after its first metadata.
-/// Verifying their cluster would delay the start, and an address can hardly have passed to another broker so soon.
+/// Connections that a client opens within this time, plus this many round trips, after it has learned the cluster id
+/// need not verify their cluster, unless a connection was lost. Verifying would delay the start, and an address can
+/// hardly have passed to another broker so soon.
 constexpr auto trust_min = std::chrono::milliseconds(100);
 constexpr int trusted_round_trips = 12;
 constexpr auto trust_max = std::chrono::seconds(10);
 
-/// A client whose metadata seems outdated alternates between at most this many brokers.
+/// If a broker's metadata seems outdated, look_elsewhere() connects to another broker, unless the lane already has this
+/// many connections.
 constexpr std::size_t sources_max = 3;
 /// This many coordinator lookups in a series, over at least this time, suggest that the broker's metadata is outdated.
 constexpr unsigned vain_lookups = 3;
 constexpr auto vain_lookups_time = std::chrono::seconds(1);
-/// A longer pause ends a series. This is more than an attempt to reach a coordinator takes by default.
+/// A longer pause between two coordinator lookups ends a series of lookups. This is more than an attempt to reach a
+/// coordinator takes by default.
 constexpr auto lookup_pause_max = std::chrono::minutes(1);
 
 }  // namespace
@@ -55,7 +58,8 @@ error broker_directory::on_cluster_id(connection_id connection, const std::strin
   link* const from = where ? &ready_link(where->node_id, where->lane) : nullptr;
   if (config_.check_cluster && !cluster_id_.empty() && cluster_id != cluster_id_) {
     if (!from || from->is_unverified) return net::foreign_cluster(cluster_id, cluster_id_);
-    // Either the cluster was lost when this connection was opened, or a proxy has switched it over.
+    // The connection leads to another cluster, which the client accepts: either no broker of the former cluster was
+    // reachable when the connection was opened, or a proxy has switched the connection over.
     out.log.push_back({log_level::warning, "cluster " + cluster_id + " has replaced cluster " + cluster_id_ + " at " +
                                                describe(where->node_id) + "; continuing with the new cluster"});
     for (auto next = lanes_.begin(); next != lanes_.end();) {
@@ -73,8 +77,9 @@ error broker_directory::on_cluster_id(connection_id connection, const std::strin
 void broker_directory::on_misrouting(const broker& entry, network_actions& out) {
   has_misrouting_ = true;
   if (entry.failures < 2 || entry.address.id < 0) return;
-  // New metadata has not helped. After a failover, all addresses may lead to another cluster while the old one still
-  // responds on the connections that were open. Only new connections can show that.
+  // The broker has failed repeatedly, so new metadata has not helped. After a failover, all addresses may lead to
+  // another cluster while the old one still responds on the connections that were open. Only new connections can show
+  // that, so the idle control connections are closed.
   for (auto next = lanes_.begin(); next != lanes_.end();) {
     const auto [connection, where] = *next++;
     const link& open = ready_link(where.node_id, where.lane);

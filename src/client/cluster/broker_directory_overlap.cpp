@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of broker_directory that tries further servers while requests for any broker wait for a connection.
+// The part of broker_directory that connects to further servers in parallel while a request that any broker can answer
+// is waiting for a slow connection attempt.
 #include <algorithm>
 
 #include "base/deadline.hpp"
@@ -40,7 +41,8 @@ std::vector<std::int32_t> broker_directory::connecting_nodes(lane on) const {
 
 steady_time broker_directory::overlap(lane on, steady_time now, network_actions& out) {
   std::vector<std::int32_t> pending = connecting_nodes(on);
-  // The delay grows, so that a client without a network does not connect to a whole large cluster.
+  // The delay before the next attempt grows with the number of pending ones, so that a client without a network does
+  // not connect to a whole large cluster.
   const int count = static_cast<int>(pending.size());
   const std::chrono::milliseconds delay = net::overlap_delay * count;
   steady_time due{};

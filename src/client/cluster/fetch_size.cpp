@@ -12,11 +12,12 @@ namespace {
 constexpr std::chrono::seconds usual_transfer{2};
 /// The link is idle for one round trip per response, so a transfer should last at least this many round trips.
 constexpr int round_trips_per_transfer = 24;
-/// A transfer should also last this many times the latest wait in a backlog. That wait may be an outlier, so its factor
-/// is smaller than that of the round trip, which is the shortest wait.
+/// A transfer should also last this many times the latest response::backlog_wait (the broker's delay before it sends
+/// records that it already has). That single wait may be an outlier, so this factor is smaller than
+/// `round_trips_per_transfer`, which applies to the shortest wait.
 constexpr int waits_per_transfer = 8;
-/// On a busy machine, a thread may pause for this long. If the latest wait was longer, idle_time() is at least that
-/// wait divided by `single_wait_parts`.
+/// A single wait for a response of up to `thread_pause` may only mean that a thread had to wait for a CPU. If the
+/// latest wait was longer, idle_time() is at least that wait divided by `single_wait_parts`.
 constexpr std::chrono::milliseconds thread_pause{60};
 constexpr int single_wait_parts = 5;
 /// A burst may pass a slow link at once, so a small response says little about the link's speed. A response therefore
@@ -42,8 +43,8 @@ void batch_sizes::add(const shared_bytes& set) {
 }
 
 std::int32_t fetch_size::limit(std::int32_t least, std::int32_t most) const noexcept {
-  // A limit below the size of the first batch returns that batch whole, and nothing else. The limit for a single batch
-  // is far below the measured size, because the next batches may be smaller.
+  // A broker returns the first batch whole even if the limit is smaller, and then nothing else. So to request a single
+  // batch, the limit is set far below the measured batch size, which also works if the next batches are smaller.
   const std::size_t sent = batches_ == 0 ? bytes_ : batches_ == 1 ? batch_bytes_ / 8 : batches_ * batch_bytes_;
   auto needed = static_cast<std::size_t>(std::max(least, 1));
   if (batch_bytes_ != 0 && needed > batch_bytes_) needed = (needed + batch_bytes_ - 1) / batch_bytes_ * batch_bytes_;
@@ -76,9 +77,10 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   const double next = growth < 1 ? fits : std::max(static_cast<double>(bytes_), fits);
   bytes_ = static_cast<std::size_t>(std::clamp<double>(next, fetch_bytes_least, INT32_MAX));
   const double counted = static_cast<double>(asked) / static_cast<double>(std::max<std::size_t>(timing.bytes, 1));
-  // Responses also end at the end of a segment, or before a large batch, so a single short response at most doubles the
-  // inflation. A slow response that has served all partitions does not raise the inflation, because the next response
-  // could then be much slower.
+  // A response far below its limit suggests that the broker counts more bytes than it sends, so `inflation_` raises the
+  // next limit. But responses also end at the end of a segment, or before a large batch, so the first short response at
+  // most doubles `inflation_`. A slow response raises it only if `starves` is set, because the next response could be
+  // much slower still.
   const bool inflates = is_cut_short && (starves || 2 * growth >= small_growth_max);
   const double step = !inflates ? 1 : has_inflated_ ? small_growth_max : 2;
   inflation_ = std::clamp(counted, 1.0, inflation_ * step);
@@ -94,7 +96,8 @@ void fetch_size::on_response(const response& seen, steady_time::duration time_ma
   batch_bytes_ = largest_batch;
   double count = target / per_batch;
   if (count < parts_per_loss) {
-    // One smaller batch is no reason to request several, because the next ones may be large again.
+    // Once single batches are requested, the threshold for staying with them is lower, because the batches after one
+    // smaller batch may be large again.
     const bool fills_link = per_batch >= (was_single ? parts_per_loss * 2 / 3 : parts_per_loss) * idle_time();
     count = fills_link ? 1 : std::clamp<double>(time_max / per_batch, 1, parts_per_loss);
   }

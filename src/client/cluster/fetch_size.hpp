@@ -25,25 +25,27 @@ struct batch_sizes {
 
 /// Fits the size of the fetches from one broker to the network link, so that a response takes about two seconds to
 /// arrive. Larger responses would delay records and other traffic. Smaller responses would leave the link idle between
-/// them, so a broker that is distant, or slow to find its records, gets more time. Only the time from the first byte to
-/// the last counts: a long wait is no reason to request less. If several brokers share a link, the fetch_size of each
-/// broker measures that broker's part. Pure.
+/// them, so a broker that is distant, or slow to find its records, gets more time. A transfer is timed from its first
+/// byte to its last, so a long wait for the first byte is no reason to request less. If several brokers share a link,
+/// the fetch_size of each broker measures that broker's part. Pure.
 ///
 /// For example, the first 256 KiB arrive within a second, so the next fetch requests 512 KiB. If the broker needs half
 /// a second to read each response from object storage, the next fetch requests 1 MiB instead.
 class fetch_size {
  public:
-  /// Responses that take longer would be reported as stalls.
+  /// The longest transfer time to aim for. It is below `stall_threshold`, after which a slow response is reported as a
+  /// stall.
   static constexpr std::chrono::seconds transfer_max{7};
   /// If a batch arrives faster than this, it costs little to receive a part of it twice.
   static constexpr std::chrono::milliseconds slow_batch{50};
 
   struct response {
     response_timing timing;
-    /// In bytes; may be 0 if the transfer took less than `slow_batch`.
+    /// The size of the response's largest batch in bytes; may be 0 if the transfer took less than `slow_batch`.
     std::size_t largest_batch = 0;
-    /// Set if the broker has or just had a backlog: the part of the wait for the first byte that is explained neither
-    /// by the transfer of other responses nor by the broker's wait for new records.
+    /// Set if the broker has, or just had, more records than fit into a response (a backlog): the part of the wait for
+    /// the first byte that is explained neither by the transfer of other responses nor by the broker's wait for new
+    /// records.
     std::optional<steady_time::duration> backlog_wait = {};
     /// The request's limit in bytes if the broker still has more records; otherwise 0.
     std::size_t limit = 0;
@@ -63,7 +65,8 @@ class fetch_size {
   /// How many bytes the broker counts against the limit for each byte that it sends. A broker may count decompressed
   /// bytes, or reserve a part of the limit for remote reads that then time out.
   [[nodiscard]] double inflation() const noexcept { return inflation_; }
-  /// How long the link is idle between two responses of a backlog. Zero until the first response.
+  /// How long the link is idle between two responses while the broker has more records to send. Zero until the first
+  /// response.
   [[nodiscard]] steady_time::duration idle_time() const noexcept;
 
   void on_response(const response& seen, steady_time::duration time_max = transfer_max) noexcept;

@@ -20,7 +20,8 @@ namespace kafka::client {
 /// the known leader. Pure.
 class leader_disputes {
  public:
-  /// While there is a dispute, metadata is requested this often, so that several brokers contribute their view.
+  /// While any partition is tracked here, metadata is requested this often, so that several brokers contribute their
+  /// view.
   static constexpr std::chrono::seconds review_interval{15};
 
   /// Call this when a Metadata response reports an older leader. Returns whether to accept the older leader. With
@@ -46,11 +47,12 @@ class leader_disputes {
   [[nodiscard]] bool empty() const noexcept { return open_.empty(); }
 
  private:
-  /// The known leader must fail this often. All failures between two Metadata responses count as one.
+  /// The known leader must fail this often before the older leader is accepted. All failures between two Metadata
+  /// responses count as one.
   static constexpr unsigned failures_max = 3;
   static constexpr std::chrono::seconds failing_max{3};
-  /// After this time, the older leader is accepted without any failure. Producers with acks=0 need this, because they
-  /// learn of neither failure nor success.
+  /// When brokers have reported the older leader for this long, it is accepted even if the known leader has not failed.
+  /// Producers with acks=0 need this, because they learn of neither failure nor success.
   static constexpr std::chrono::seconds unconfirmed_max{60};
 
   struct dispute {

@@ -16,8 +16,8 @@ class login_gate {
   void refused(const error& why, steady_time now);
   /// Records that a broker has accepted a login, which ends all pauses.
   void accepted() noexcept { *this = {}; }
-  /// Records a call of the application. A call justifies another attempt, but several calls in quick succession do not
-  /// justify one each.
+  /// Records a call of the application. A call shortens the pause before the next login attempt, but after repeated
+  /// rejections some pause remains, so that frequent calls do not cause one attempt each.
   void user_called(steady_time now);
   /// The client has other credentials now, which justify an attempt at once.
   void credentials_changed() noexcept { opens_at_ = {}; }

@@ -26,8 +26,8 @@ namespace kafka::client {
 /// rejects the client. So a single rejection costs little time, and a revoked password soon causes only one failed
 /// login in ten seconds, however many brokers there are. Brokers that have not rejected the client are not held back.
 ///
-/// With a limit, one attempt is made when a series of rejections has lasted that long. From then on, rejections are
-/// final until any broker accepts a login.
+/// If security_config::rejected_login_timeout is set, one attempt is made when a series of rejections has lasted that
+/// long. From then on, rejections are final until any broker accepts a login.
 class login_pacer {
  public:
   login_pacer() = default;
@@ -42,7 +42,7 @@ class login_pacer {
   void accepted(std::int32_t node_id) noexcept;
   /// Forgets the rejections of a broker that is gone, or that now fails for another reason.
   void forget(std::int32_t node_id) noexcept;
-  /// Gives each broker one attempt without a pause.
+  /// Allows one login attempt at each rejecting broker without a pause.
   void release() noexcept;
   /// Call this after a final rejection. From then on, login_gate spaces the attempts.
   void give_up() noexcept;
@@ -59,7 +59,8 @@ class login_pacer {
     bool is_released = false;
   };
 
-  /// When the limit is reached for the series that a rejection at `now` would belong to; `never` without a limit.
+  /// When `limit_` (rejected_login_timeout) expires for the series that a rejection at `now` would belong to; `never`
+  /// without a limit.
   [[nodiscard]] steady_time limit_for(steady_time now) const noexcept;
 
   std::optional<std::chrono::milliseconds> limit_;
@@ -68,7 +69,8 @@ class login_pacer {
   bool has_given_up_ = false;
   std::vector<rejecting_broker> brokers_;  // the latest rejection comes last
   steady_time attempted_at_{};
-  /// The random factor of the pauses. All brokers share it, because a broker with a larger factor would never be tried.
+  /// The random factor of the pauses. All brokers share it: each attempt restarts the pauses of all, so a broker with a
+  /// larger factor of its own would always be overtaken by the others.
   double jitter_ = 1;
 };
 

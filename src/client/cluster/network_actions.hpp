@@ -40,11 +40,11 @@ struct open_connection {
   bool is_early = false;
   /// The connection is for client telemetry or for silence_rule. The application is not told about its failures.
   bool is_telemetry = false;
-  /// See net::broker_identity.
+  /// Whether the handshake may spend an extra round trip on verifying `cluster_id`; see net::broker_identity.
   bool verifies_cluster = false;
 };
 /// The responses to requests that were sent may come this much later, because a quota keeps the broker from reading
-/// (KIP-219), or because the connection waits in its accept queue.
+/// (KIP-219), or because the connection waits in the broker's accept queue.
 struct postpone_answers {
   connection_id connection = 0;
   std::chrono::milliseconds by{};

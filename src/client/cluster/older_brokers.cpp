@@ -61,7 +61,8 @@ bool omit_as_librdkafka(any_request& request, std::int16_t version) {
 error explain_unsendable(const outgoing& request, api_key key, const protocol::api_versions& broker, const error& why) {
   const protocol::api_spec* const api = protocol::find_api(key);
   const auto offered = broker.range(key);
-  // A newer broker is no remedy if this one has a version that fits, or only versions above those of the request.
+  // The error names a newer Kafka release only if that would help. It would not if no version can encode the request,
+  // or if this broker already supports the needed version or a later one.
   const auto needed = api ? first_fitting_version(request, *api) : std::nullopt;
   if (!needed || (offered && offered->max >= *needed)) {
     if (why) return why;

@@ -13,8 +13,8 @@ namespace kafka::client {
 bool fit_to_version(any_request& request, std::int16_t version);
 
 /// Resets the further fields that `version` lacks and that librdkafka leaves out, although the request then does less:
-/// the member of a transaction's offsets, and the instance id of a static member. Returns whether a JoinGroup request
-/// has lost its instance id.
+/// the generation and member id in TxnOffsetCommit, and the instance id of a static member. Returns whether a JoinGroup
+/// request has lost its instance id.
 bool omit_as_librdkafka(any_request& request, std::int16_t version);
 
 /// The error for a request that cannot be sent to this broker. If a newer broker would help, it names the release of

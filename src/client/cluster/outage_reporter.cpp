@@ -9,9 +9,11 @@ namespace kafka::client {
 
 namespace {
 
-/// When a broker restarts, other brokers take over within this time.
+/// The usual delay before a problem is reported. When a broker restarts, other brokers normally take over within this
+/// time.
 constexpr std::chrono::milliseconds passing{1500};
-/// A new leader, or a new coordinator that loads its state, needs up to this time.
+/// The delay before an error that indicates a change of leader or coordinator is reported. A new leader, or a new
+/// coordinator that loads its state, may need this long.
 constexpr std::chrono::milliseconds changing_hands{5000};
 
 /// Whether the problem lasts until the user acts.
@@ -28,7 +30,7 @@ bool is_another_problem(const error& before, const error& why) noexcept {
 
 std::chrono::milliseconds report_delay_for(outage::subject about, const error& why) noexcept {
   if (about == outage::subject::stalled) return {};
-  // One broker has no Kerberos principal, and the next bootstrap server is being tried.
+  // One broker has no Kerberos principal. The report waits, because the next bootstrap server may work.
   if (error_parts::lacks_token(why) && error_parts::remedy_of(why) == remedy::host_name) return passing;
   if (is_up_to_user(why)) return {};
   const bool changes_hands = why == broker_errc::leader_not_available || why == broker_errc::not_coordinator ||
@@ -37,8 +39,8 @@ std::chrono::milliseconds report_delay_for(outage::subject about, const error& w
   return changes_hands ? changing_hands : passing;
 }
 
-/// Appends the name of partition number `count` to a list of partitions that are stalled for one reason. The list names
-/// only the first few.
+/// Appends `name` to a list of partitions that are stalled for one reason. `count` is their number, including this one.
+/// The list names only the first few.
 void add_name(std::string& names, std::size_t count, const std::string& name) {
   constexpr std::size_t named_max = 5;
   if (count <= named_max) names += (count > 1 ? ", " : "") + name;
@@ -114,7 +116,7 @@ void outage_reporter::observe(outage::subject about, findings present, steady_ti
   for (auto& [what, why] : present) {
     const auto [known, is_new] = lasting_.try_emplace({about, what});
     entry& one = known->second;
-    // A problem that was reported is reported again only for a new cause that the user must act on.
+    // A problem that was reported is skipped here, unless it has a new cause that the user must act on.
     if (!is_new && one.reported && !(is_up_to_user(why) && is_another_problem(one.why, why))) continue;
     const steady_time due = now + report_delay_for(about, why);
     one = {std::move(why), one.reported ? due : std::min(one.report_at, due), false};

@@ -22,7 +22,7 @@ namespace kafka::client {
 [[nodiscard]] bool breaks_connection(const error& why) noexcept;
 
 /// A problem that keeps a consumer from its records while the client keeps trying. It is reported to the user once,
-/// however long it lasts.
+/// however long it lasts. Exceptions are a new cause that the user must act on, and outage_reporter::ask_again().
 struct outage {
   enum class subject : std::uint8_t {
     brokers,  ///< No broker responds, or no broker knows the leaders of the partitions.
@@ -31,7 +31,7 @@ struct outage {
     stalled,  ///< A partition makes no progress, for any other reason.
   };
   subject about{};
-  /// The cause. An empty error means that the last reported problem of this subject is over.
+  /// The cause. An empty error means that a reported problem of this subject is over.
   error why;
 };
 

@@ -16,13 +16,13 @@ using std::chrono::milliseconds;
 /// Pauses begin after this many responses without a result. The first failure may be over already, so one retry is
 /// free.
 constexpr unsigned free_answers = 2;
-/// A machine that has waited by itself is not delayed further if it has waited for at least the pacer's backoff divided
-/// by `own_pause_part`. For this comparison the backoff starts at no more than `own_pause_base`, because machines begin
-/// with short pauses for transient failures.
+/// If the sender of a request has itself paused for at least the pacer's backoff divided by `own_pause_part`, the pacer
+/// adds no delay. For this comparison the backoff starts at no more than `own_pause_base`, because senders begin with
+/// short pauses for transient failures.
 constexpr int own_pause_part = 4;
 constexpr milliseconds own_pause_base{100};
-/// If an empty response took at least this long, the broker counts as having waited. Some brokers wait for less than
-/// max_wait_ms.
+/// If an empty Fetch response took at least this long, the broker has waited for records, so the next fetch needs no
+/// pause. Some brokers wait for less than max_wait_ms.
 constexpr milliseconds long_poll_min{50};
 /// If a request was not repeated for this long, its earlier failures are forgotten.
 constexpr std::chrono::minutes memory{5};
@@ -129,7 +129,7 @@ void mix(std::uint64_t& hash, std::string_view text) noexcept {
   mix(hash, std::hash<std::string_view>{}(text));
 }
 
-/// The shortest pause after which a machine's next attempt counts as delayed by the machine itself.
+/// If the sender has paused for at least the returned time before this attempt, the pacer adds no delay.
 milliseconds least_pause(const backoff& pause, unsigned attempt) noexcept {
   milliseconds out = std::min(pause.initial, own_pause_base);
   while (attempt-- > 0 && out < pause.max) out *= 2;
@@ -163,7 +163,8 @@ void pacer::look_at(const protocol::fetch_request& request, const question& aske
     }
   }
   reading& known = readings_[asked.node];
-  // In a session, a request names only partitions that changed.
+  // Whether the request has other offsets or partitions than the last one. In a fetch session, a request names only the
+  // partitions that changed.
   const bool moved = request.topics.empty() ? !request.forgotten_topics_data.empty() : offsets != known.offsets;
   if (std::exchange(known.got_records, false)) moved ? advanced(asked) : stalled(asked);
   if (!request.topics.empty()) known.offsets = offsets;

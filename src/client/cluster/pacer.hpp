@@ -61,11 +61,11 @@ class pacer {
     question asked;
     /// Responses in a row that brought no result.
     unsigned answers = 0;
-    steady_time last = never;  // never: until set_time() sets it
+    steady_time last = never;  // the time of the last such response; `never` until set_time() sets it
   };
   /// The fetches from one broker.
   struct reading {
-    std::uint64_t offsets = 0;  // a hash of the offsets in the last request
+    std::uint64_t offsets = 0;  // a hash of the offsets in the last request that named partitions
     std::int32_t wait_ms = 0;
     std::int32_t min_bytes = 0;
     bool got_records = false;
@@ -79,7 +79,7 @@ class pacer {
 
   backoff pause_;
   random_source random_;
-  std::vector<stall> stalls_;  // empty as long as all is well
+  std::vector<stall> stalls_;  // the requests whose last attempt brought no result
   bool has_news_ = false;
   std::map<std::int32_t, reading> readings_;
 };

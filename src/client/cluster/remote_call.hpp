@@ -70,7 +70,8 @@ template <class Request>
   return {make_shared_as<remote_call, typed_call<Request>>(std::move(request))};
 }
 
-/// Null if the call is of another API. Each API has one type of request.
+/// Casts `call` to the typed_call for `Request`. Null if the call is of another API. Each API has one type of request,
+/// so the API key identifies the type.
 template <class Request>
 [[nodiscard]] typed_call<Request>* as_call_of(remote_call* call) noexcept {
   return call && call->key() == Request::api.key ? static_cast<typed_call<Request>*>(call) : nullptr;

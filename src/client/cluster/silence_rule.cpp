@@ -12,9 +12,11 @@ namespace kafka::client {
 
 namespace {
 
-/// JoinGroup and SyncGroup wait for other members. They are due when their broker has sent nothing for this long.
+/// JoinGroup and SyncGroup wait for other members. Their responses count as due when their broker has sent nothing for
+/// this long.
 constexpr std::chrono::seconds rebalance_silence{4};
-/// A leader that is cut off from its cluster responds to fetches as if nothing were written.
+/// When a connection's fetches have been empty for about this long, another broker may be asked about the leader. A
+/// leader that is cut off from its cluster responds to fetches as if nothing were written.
 constexpr std::chrono::seconds empty_fetches_max{24};
 constexpr std::chrono::seconds round_pause_max{4};
 constexpr std::chrono::seconds connect_pause{30};
@@ -41,10 +43,10 @@ void silence_rule::await(link& on, link::awaited request) {
 
 late_effect silence_rule::effect_of(const outgoing& request, const net::request& sent) const {
   if (sent.key == api_key::produce && (has_producer_id_ || !sent.expects_response)) return late_effect::none;
-  // Without a transactional id, the broker only allocates a producer id.
+  // Without a transactional id, the broker only allocates a producer id, so a late request is harmless.
   const auto* const init = get_if<protocol::init_producer_id_request>(&request.request);
   if (init && !init->transactional_id) return late_effect::none;
-  // Since KIP-890, each transaction has its own epoch.
+  // Since KIP-890, each transaction has its own producer epoch, so a late EndTxn cannot end the next transaction.
   if (sent.key == api_key::end_txn && sent.version >= 5) return late_effect::none;
   // The coordinator does not check the epoch of a member that joins or leaves, so it would execute a late request.
   const auto* const heartbeat = get_if<protocol::consumer_group_heartbeat_request>(&request.request);
@@ -59,7 +61,8 @@ void silence_rule::on_sent(connection_id connection, broker_directory::broker_la
   link* const on = find(connection);
   if (!on) return;
   on->assign_to(where);
-  // If the broker may hold the response, the deadline is the request timeout after that time.
+  // The broker may hold some responses on purpose, as for a fetch. The request's deadline is the request timeout after
+  // that wait, so subtracting the timeout gives the time at which the response is due.
   const bool is_held = !link::is_of_rebalance(sent.key) && sent.deadline != never;
   const steady_time due = is_held ? std::max(now, sent.deadline - brokers_.config().request_timeout) : now;
   await(*on, {sent.id, sent.key, due, effect_of(request, sent), sent.expects_response});
@@ -68,7 +71,8 @@ void silence_rule::on_sent(connection_id connection, broker_directory::broker_la
   }
   ++spare_requests_;
   spare_bytes_ += header_bytes + static_cast<std::int64_t>(sent.body.size);
-  // With acks=0, records may still be on their way. The end of a share session releases its acquired records.
+  // Closing the connection may now do harm even without a request in flight: with acks=0, records may still be on their
+  // way, and the end of a share session releases its acquired records.
   if (!sent.expects_response) on->lasting_effect = late_effect::disruption;
   if (sent.key == api_key::share_fetch) on->lasting_effect = late_effect::write;
   if (on->doubted_at == never && (sent.key == api_key::fetch || sent.key == api_key::share_fetch))
@@ -86,7 +90,8 @@ void silence_rule::forget(connection_id connection, request_id id) {
 }
 
 void silence_rule::on_heard(link& from, steady_time now) {
-  // The broker was only slow. If it is overloaded, logins at each slow response would make that worse.
+  // An overdue response has arrived, so the broker was only slow. For a while, no connections are opened for probes,
+  // because their logins would burden an overloaded cluster further.
   if (overdue_since_ != never && from.is_ready && overdue_at(from) <= now) connect_at_ = now + connect_pause;
   from.heard_at = now;
   if (witness_ && from.opened_at <= witness_->silent_since) witness_.reset();
@@ -119,7 +124,8 @@ void silence_rule::on_event(connection_id connection, const net::connection_even
       witness_.reset();
     const link ended = std::move(*on);
     links_.erase(links_.begin() + (on - links_.data()));
-    // The broker may limit the connections of each client, so a probe's connection must not keep out a needed one.
+    // A connection has failed before it was ready. The broker may limit the connections of each client, so the
+    // connections for probes to that broker are closed to make room.
     if (!ended.is_ready)
       close_if(unneeded, [&](const link& one) { return one.is_own && one.node_id == ended.node_id; });
   }
@@ -161,8 +167,9 @@ void silence_rule::flush(steady_time now) {
     links_.push_back({.id = opening.connection, .opened_at = now});
     if (const auto where = brokers_.find(opening.connection)) links_.back().assign_to(*where);
     check_at_ = std::min(check_at_, now + patience);
-    // When the network returns, a pending attempt for a probe would compete with this one in the accept queue. The
-    // driver closes before it opens, so it could not close an attempt that this same step has begun.
+    // Close pending attempts to connect to this broker for a probe: when the network returns, they would compete with
+    // the new connection in the accept queue. Attempts that began in this step stay, because the driver carries out a
+    // step's closes before its opens.
     close_if(unneeded, [now, id = links_.back().node_id](const link& one) {
       return one.is_own && !one.is_ready && one.node_id == id && one.opened_at < now;
     });
@@ -194,14 +201,16 @@ steady_time silence_rule::heard_at(std::int32_t node_id) const {
 steady_time silence_rule::due(const link& one) const {
   if (one.is_own || !setup_) return never;
   if (!one.is_ready) {
-    // The directory tries other bootstrap servers by itself.
+    // broker_directory tries other bootstrap servers by itself, and a wait for a login token is not the broker's
+    // silence.
     if (one.is_bootstrap || brokers_.awaits_login()) return never;
     return std::max(one.due(), heard_at(one.node_id)) + *setup_;
   }
   if (one.requests.empty() || !one.requests.front().expects_response) return never;
   const steady_time from = std::max(one.due(), one.heard_at);
   if (!one.waits_for_members()) return from;
-  // While the path is in doubt, responses on new connections say nothing about this one.
+  // While `witness_` suggests that the network has lost the old connections, the broker's responses on new connections
+  // do not show that an old one works.
   const bool may_be_forgotten = witness_ && one.opened_at <= witness_->silent_since;
   return (may_be_forgotten ? from : std::max(from, heard_at(one.node_id))) + rebalance_silence;
 }
@@ -257,7 +266,8 @@ void silence_rule::review(steady_time now) {
   check_at_ = std::min(check_at_, close_own_at_);
 }
 
-/// Needs no deadline of its own, because each fetch that is sent schedules a review.
+/// Starts a round of probes if a connection's fetches have long been empty, and the client has had enough other traffic
+/// (see `traffic_per_probe`). It sets no timer, because each fetch that is sent schedules a call of review().
 void silence_rule::review_empty_fetches(steady_time now) {
   link* first = nullptr;
   for (link& one : links_) {
@@ -268,7 +278,8 @@ void silence_rule::review_empty_fetches(steady_time now) {
   if (close_own_at_ != never) close_own_at_ = now + 2 * empty_fetches_max;
   const std::int64_t price = traffic_per_probe * probe_bytes_;
   if (spare_requests_ < traffic_per_probe || spare_bytes_ < price) return;
-  // One more probe can be saved up, because a probed broker's response cannot clear that broker itself.
+  // Charge the probe to the recent traffic. Credit for one more probe may remain, because a broker's response says
+  // nothing about that broker's own health, so a second probe may be needed soon.
   spare_requests_ = std::min(spare_requests_ - traffic_per_probe, traffic_per_probe);
   spare_bytes_ = std::min(spare_bytes_ - price, price);
   suspects_.insert(first->node_id);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Sends probes about the suspects that silence_rule.cpp has found, and acts on the evidence.
+// Asks other brokers about the silent brokers that silence_rule.cpp has found, and closes the connections that the
+// responses show to be useless.
 #include <algorithm>
 #include <tuple>
 
@@ -12,20 +13,23 @@ namespace kafka::client {
 
 namespace {
 
-/// How long a connection without a late effect may stay silent once the path works.
+/// Once a new connection has shown that the network works, an old silent connection is closed after at most this time,
+/// plus a margin, if its requests are harmless to repeat (late_effect::none).
 constexpr std::chrono::seconds repeatable_wait_max{3};
 constexpr std::chrono::minutes own_idle_max{1};
 constexpr std::chrono::minutes verdicts_remembered{5};
 constexpr unsigned verdict_doublings_max = 8;
 
-/// The factor by which recent verdicts lengthen the wait before connections are closed again.
+/// The factor by which recent closings of connections (history::verdicts) lengthen the wait before connections are
+/// closed again.
 int backoff_factor(auto& past, steady_time now) {
   if (now - past.judged_at > verdicts_remembered) past.verdicts = 0;
   return 1 << std::min(past.verdicts, verdict_doublings_max);
 }
 
-/// Whether other brokers lead the topics of the records in flight. A partition without a leader waits for its last
-/// replica.
+/// Whether `listing` shows, for the topics of this connection's non-idempotent Produce requests, that the broker was
+/// replaced. That is not so if a topic is missing, or has a leaderless partition with a replica on this broker, which
+/// may then lead it again.
 bool has_successors(const watched_link& of, const protocol::metadata_response& listing) {
   const auto waits = [&](const auto& one) {
     return one.leader_id < 0 && std::ranges::count(one.replica_nodes, of.node_id);
@@ -60,7 +64,8 @@ void silence_rule::close_own_connections(connection_id except) {
 
 void silence_rule::begin_round(steady_time now) {
   identify();
-  // After a round without a response, the follow-ups decide where to connect.
+  // If the last round of probes got no response and follow_up() has already run, this round leaves it to follow_up() to
+  // open connections.
   const bool may_connect = std::exchange(is_answered_, false) || follow_ups_ == 0;
   if (close_own_at_ != never) close_own_at_ = now + own_idle_max;
   const bool is_overdue = overdue_since_ != never;
@@ -68,8 +73,9 @@ void silence_rule::begin_round(steady_time now) {
     follow_up_at_ = std::min(follow_up_at_, now + answer_time + *setup_ / 2);
     check_at_ = std::min(check_at_, follow_up_at_);
   }
-  // For a leader, the client's Metadata request is the probe. A bootstrap server may be the suspect under another
-  // name. At first, the rule probes such a server anyway, because a new connection would cost a login.
+  // If a leader is silent, the client's own Metadata request serves as the probe. Otherwise another broker is asked. A
+  // bootstrap server may be the silent broker under another name, but at first it is asked anyway, because a new
+  // connection would cost a login.
   const bool is_asked = has_silent_leaders_ || ask_elsewhere(is_overdue && now - overdue_since_ < 2 * patience, now) ||
                         (may_connect && connect_to_one(brokers_.known(), now));
   if (!is_asked && is_overdue) (void)ask_elsewhere(true, now);
@@ -89,7 +95,8 @@ void silence_rule::follow_up(steady_time now) {
 }
 
 bool silence_rule::can_ask(const link& one, steady_time now) const {
-  // Version 0 would list all topics. With acks=0, a quota mutes a connection without notice.
+  // Metadata version 0 would list all topics. Produce connections get no probes, because with acks=0, a quota mutes a
+  // connection without notice.
   if (one.metadata_version < 1 || one.lane == lane::produce || one.paused_until > now) return false;
   if (one.requests.empty()) return true;
   const steady_time free_at = one.requests.front().due;
@@ -129,7 +136,8 @@ bool silence_rule::connect_to_one(const std::vector<std::int32_t>& nodes, steady
 void silence_rule::connect(std::int32_t node_id, steady_time now, bool must_be_new) {
   const node* const address = brokers_.find_address(node_id);
   if (!address || now < connect_at_ || brokers_.is_login_in_doubt() || brokers_.awaits_login()) return;
-  // Open connections outlast a change of the password, and repeating the old one may lock the account.
+  // After a rejected login, connect only if a response is overdue. The password may have changed, which open
+  // connections survive, and repeating the old one may lock the account.
   if (was_last_login_rejected_ && overdue_since_ == never) return;
   histories_[node_id].asked_at = now;
   const auto leads_there = [&](const link& one) {
@@ -144,9 +152,11 @@ void silence_rule::connect(std::int32_t node_id, steady_time now, bool must_be_n
   }
   const auto is_opening = [&](const link& one) { return !one.is_own && !one.is_ready && leads_there(one); };
   if (std::ranges::any_of(links_, is_opening)) return;  // net::dialer repeats that attempt
-  // A large cluster survives the loss of several brokers, so their hanging handshakes must not use up the budget.
+  // A large cluster survives the loss of several brokers, so attempt_budget tolerates more hanging handshakes before it
+  // denies this attempt.
   const bool is_large = brokers_.known().size() > 3;
-  // An old attempt is replaced, because TCP retries it ever more rarely, and does not look up the name again.
+  // An earlier attempt to connect is replaced unless it is recent, because TCP retries it ever more rarely, and does
+  // not look up the name again.
   const steady_time recently = now - patience - answer_time - 2 * *setup_;
   if ((earlier != links_.end() && earlier->opened_at > recently) ||
       !brokers_.attempts().spend(*address, now, is_large ? 4 : 2))
@@ -163,7 +173,8 @@ request_id silence_rule::ask(link& on, const any_request& probe, steady_time now
   KAFKA_ASSERT(on.lane != lane::produce, "no probe delays records");
   net::request sent{.id = next_probe_++, .key = key_of(probe)};
   sent.version = sent.key == api_key::metadata ? on.metadata_version : on.lookup_version;
-  // A missed deadline closes the connection, so the requests that follow must be the first to miss theirs.
+  // A missed deadline closes the connection, which a probe should not cause. So the probe gets a deadline after those
+  // of the requests that follow it.
   const std::chrono::milliseconds timeout = brokers_.config().request_timeout;
   sent.deadline = deadline_after(deadline_after(now + patience, timeout), timeout);
   if (probe.codec().encode(probe.storage(), sent.version, sent.body)) return 0;
@@ -175,13 +186,14 @@ request_id silence_rule::ask(link& on, const any_request& probe, steady_time now
 
 void silence_rule::choose_witness(steady_time now) {
   const auto is_old = [this](const link& one) { return one.opened_at <= silent_since_; };
-  if (std::ranges::count_if(links_, is_old) < 2) return;  // only a second silent connection points to the path
+  if (std::ranges::count_if(links_, is_old) < 2) return;  // one silent connection does not implicate the network
   const auto worth = [&](const link& one) {
     if (!is_old(one) || one.paused_until > now) return 0;
     if (one.requests.empty()) return can_ask(one, now) ? 2 : 0;
     const link::awaited& oldest = one.requests.front();
     if (oldest.key == api_key::metadata && oldest.due == now) return 3;
-    // Produce, Fetch and ListOffsets may wait for a disk or for other brokers.
+    // Produce, Fetch and ListOffsets may wait for a disk or for other brokers, so their silence says nothing about the
+    // network.
     const bool may_be_slow = one.carries_records() || oldest.key == api_key::list_offsets;
     return !may_be_slow && one.effect() == late_effect::none ? 1 : 0;
   };
@@ -225,7 +237,8 @@ std::chrono::milliseconds silence_rule::on_answer(connection_id connection, requ
   if (codec_of<protocol::metadata_request>().decode(body, on->metadata_version, response)) return {};
   const auto& listing = *get_if<protocol::metadata_response>(&response);
   probe_bytes_ = header_bytes + static_cast<std::int64_t>(body.size());
-  // If the new connection was slow too, the witness may be merely slower. Even a broker of another cluster proves
+  // A quick response on a new connection to the broker of `witness_` shows that the network has lost the old
+  // connection. After a slow response, the old connection may merely be slower. Even a broker of another cluster proves
   // that the network works.
   const bool is_quick = now - on->opened_at <= answer_time + 2 * *setup_;
   if (witness_ && witness_->proof == 0 && witness_->node_id == on->node_id && is_quick) {
@@ -283,7 +296,8 @@ bool silence_rule::judge(connection_id source, const protocol::metadata_response
     is_evidence = true;
   }
   if (is_evidence) {
-    // The lookups that follow must not go to the same broker under another name.
+    // Close the bootstrap connections that may lead to a broker that is gone, so that the next Metadata and
+    // FindCoordinator requests do not go to that broker under another name.
     close_if("reconnecting to refresh the metadata", [&](const link& one) {
       return one.is_bootstrap && one.id != source && gone.contains(one.node_id) && one.effect() == late_effect::none;
     });
@@ -312,7 +326,8 @@ bool silence_rule::abandon(std::int32_t node_id, const protocol::metadata_respon
   const steady_time limit = now - (backoff_factor(past, now) - 1) * patience;
   const bool is_late =
       std::ranges::any_of(links_, [&](const link& one) { return applies(one) && overdue_at(one) <= limit; });
-  // A broker that is cut off responds to other requests, but completes no rebalance and has no new records.
+  // A broker that is cut off from its cluster responds to other requests, but completes no rebalance and has no new
+  // records.
   const auto is_fruitless = [&](const link& one) {
     return applies(one) && (one.waits_for_members() ? one.requests.front().due + 2 * patience <= limit
                                                     : one.is_doubted && one.opened_at <= limit);
@@ -342,8 +357,8 @@ void silence_rule::judge_path(steady_time now) {
   KAFKA_ASSERT(seen.proof != seen.connection && seen.proven_at <= now, "another connection has proven the path");
   history& past = histories_[any_node];
   const duration margin = (answer_time / 2 + *setup_ / 2) * backoff_factor(past, now);
-  // TCP doubles its pause after each retransmission. So a connection that has merely been through an outage may stay
-  // silent for as long again.
+  // TCP doubles its pause after each retransmission. So after a network outage, an intact connection may stay silent
+  // for as long as the outage lasted.
   const steady_time since = find(seen.connection) ? seen.asked_at : std::min(seen.asked_at, seen.silent_since);
   const duration outage = seen.proven_at - since;
   const steady_time certain_at = seen.proven_at + outage + margin;

@@ -14,8 +14,8 @@ namespace kafka::client {
 
 /// How often a client checks what is stalled.
 constexpr std::chrono::seconds stall_check{1};
-/// A stall is reported to the application after this time. Together with the time until the first check, that makes at
-/// most ten seconds.
+/// A stall is reported to the application after this time. Checks notice a stall a little late, so the report normally
+/// comes within ten seconds.
 constexpr std::chrono::seconds stall_threshold{8};
 
 /// A stall that a check has found.

@@ -22,7 +22,8 @@ constexpr unsigned bit_of(compression codec) noexcept {
   return 1U << static_cast<unsigned>(codec);
 }
 
-/// The first of the broker's codecs that this build has.
+/// The first of the broker's codecs that this build has and that is not in the bit set `rejected`; otherwise no
+/// compression.
 compression choose_codec(const std::vector<std::int8_t>& accepted, unsigned rejected) noexcept {
   for (const std::int8_t number : accepted) {
     if (number < 0 || number > static_cast<std::int8_t>(compression::zstd)) continue;
@@ -51,7 +52,8 @@ std::chrono::milliseconds telemetry_machine::interval() const noexcept {
 
 void telemetry_machine::want_id(operation_id operation, steady_time deadline) {
   waiting_.push_back({operation, deadline, {}});
-  // Brokers do not throttle a request without an id, so the caller need not wait for the end of a long backoff.
+  // Brokers do not throttle a subscription request without a client instance id, so the caller need not wait for the
+  // end of a long backoff.
   if (id_.is_zero()) due_ = steady_time::min();
 }
 
@@ -158,8 +160,8 @@ void telemetry_machine::step(const turn& core) {
                    .lane = lane::telemetry,
                    .request = {},
                    .deadline = std::min(core.now + config_.request_timeout, terminate_by_)};
-  // A closing client cannot wait for the push interval. It therefore requests a subscription only after a broker has
-  // rejected a push for its subscription id or codec, which allows that request at once.
+  // A closing client cannot wait for the push interval. It therefore requests a subscription only if a broker has
+  // rejected a push for its subscription id or codec, because brokers then accept that request at once.
   if (needs_subscription_ && (!is_closed_ || waits_whole_interval_)) {
     in_flight_ = request_kind::subscription;
     request.request = remote(protocol::get_telemetry_subscriptions_request{.client_instance_id = id_});
@@ -205,7 +207,8 @@ void telemetry_machine::on_subscription(protocol::get_telemetry_subscriptions_re
   subscription_ = std::move(response);
   needs_subscription_ = subscription_.requested_metrics.empty();
   if (needs_subscription_ && is_closed_) is_stopped_ = true;
-  // Spreads the pushes of clients that start together: 0.8 to 1.2 intervals, as in librdkafka.
+  // Spreads the first pushes of clients that start together over 0.8 to 1.2 intervals, as in librdkafka. With
+  // `waits_whole_interval_`, the range is 1 to 1.2 intervals.
   const steady_time::duration fifth = std::chrono::duration_cast<steady_time::duration>(interval()) / 5;
   const steady_time::duration::rep fifths = std::exchange(waits_whole_interval_, false) ? 1 : 2;
   const steady_time::duration jitter(random_.below(static_cast<std::uint64_t>((fifths * fifth).count())));
@@ -240,7 +243,8 @@ void telemetry_machine::on_failure(const reply& answer, steady_time now) {
   last_failure_ = answer.failure;
   const bool is_push = in_flight_ != request_kind::subscription;
   if (is_push && answer.outcome != write_outcome::not_written) {
-    // The broker may have exported the push. Its deltas must not be counted twice.
+    // The broker may have received the push. So the meter is not rolled back, or the push's deltas could be counted
+    // twice.
     due_ = now + interval();
     if (in_flight_ == request_kind::last_push) is_stopped_ = true;
   } else {

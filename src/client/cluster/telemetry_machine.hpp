@@ -20,8 +20,8 @@
 namespace kafka::client {
 
 /// Gets the cluster's metrics subscription for this client, and pushes those metrics at its interval (KIP-714). Pure.
-/// At most one request is in flight, on lane::telemetry. The machine keeps using the same broker until a request fails.
-/// No failure reaches the application, except through instance_id.
+/// At most one request is in flight, on lane::telemetry. The machine keeps using the same broker until a request fails
+/// or that broker becomes unusable. Apart from the log, failures reach the application only as results of want_id().
 ///
 /// Brokers reject a request that comes within the interval after the previous one, except for the first push after a
 /// subscription and the terminating push. Intervals therefore start when a response arrives.
@@ -33,7 +33,8 @@ class telemetry_machine {
 
   [[nodiscard]] telemetry_meter& meter() noexcept { return meter_; }
 
-  /// Adds a result to `turn::ids` when the id is known or cannot be obtained, at `deadline` at the latest.
+  /// Adds a result to `turn::ids` when the client instance id is known or cannot be obtained, at `deadline` at the
+  /// latest.
   void want_id(operation_id operation, steady_time deadline);
   void cancel(operation_id operation);
   /// Fails the calls that wait for the id. Nothing is sent any more, unless push_last() follows.
@@ -82,7 +83,8 @@ class telemetry_machine {
   uuid id_;
   protocol::get_telemetry_subscriptions_response subscription_;
   bool needs_subscription_ = true;
-  /// The broker counts a rejected push, too, so the first push for the next subscription must not be early.
+  /// Set after a push was rejected for its subscription id or codec. The broker counts that push too, so the first push
+  /// for the next subscription must wait for a whole interval.
   bool waits_whole_interval_ = false;
   /// Bit N: a broker has rejected codec N.
   unsigned rejected_codecs_ = 0;

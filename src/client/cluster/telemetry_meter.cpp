@@ -110,7 +110,7 @@ class telemetry_meter::payload {
     add_total(name, which);
     add_gauge(name, ".rate", rate_of(which));
   }
-  /// Adds nothing if nothing was measured. The Java client sends NaN then.
+  /// Adds the metrics NAME.avg and NAME.max, unless there are no samples. (The Java client sends NaN in that case.)
   void add_samples(const char* name, const summary& values, double divisor, std::int32_t node_id = -1) {
     if (values.count == 0) return;
     add_gauge(name, ".avg", values.mean() / divisor, node_id);

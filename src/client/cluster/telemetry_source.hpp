@@ -13,7 +13,8 @@
 
 namespace kafka::client {
 
-/// The counts that only the engine has. The counters never decrease.
+/// The counts that the engine keeps on the application's side, and that the core cannot measure. The counters never
+/// decrease.
 struct application_counts {
   std::uint64_t records = 0;
   std::uint64_t bytes = 0;

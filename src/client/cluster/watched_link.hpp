@@ -43,9 +43,10 @@ struct watched_link {
   steady_time heard_at{};
   steady_time paused_until{};
   /// When silence_rule is to probe another broker about this one, because the connection's fetches have long been
-  /// empty. A share consumer probes even while it receives records.
+  /// empty. For a share consumer, ShareFetch responses with records do not reset this time.
   steady_time doubted_at = never;
-  /// A probe was sent because `doubted_at` had passed, and nothing has shown since that the broker is healthy.
+  /// A round of probes has begun because `doubted_at` had passed, and nothing has shown since that the broker is
+  /// healthy.
   bool is_doubted = false;
   /// The requests in flight, in the order in which their responses are expected.
   std::vector<awaited> requests = {};
