@@ -14,10 +14,12 @@
 
 namespace kafka::client {
 
-/// For each partition, the number of the assignment that gave it to this member. A partition may be lost and assigned
-/// again before a poll reports the loss. Meanwhile, another member may have read it and committed a higher offset.
+/// For each partition, an id that is new each time the group assigns it to this member. Commits name the id, so that
+/// outdated ones can be rejected: a partition may be lost and assigned again before a poll reports the loss, and
+/// another member may have committed a higher offset meanwhile.
 using ownership_ids = std::map<topic_partition, std::uint64_t>;
-/// For a commit that the coordinator alone shall accept or reject, whichever member owns the partition.
+/// An ownership id that skips the client's check of ownership, so that only the coordinator accepts or rejects the
+/// commit.
 inline constexpr std::uint64_t any_ownership_id = UINT64_MAX;
 
 /// What the group reports to the consumer, in order.

@@ -21,7 +21,8 @@
 
 namespace kafka::client {
 
-/// Where to start fetching a partition, and the version that the partition's results carry from now on.
+/// Where to start fetching a partition. The partition's results carry `version` from now on (fetched::version), so that
+/// results for an earlier position can be recognized.
 struct fetch_start {
   topic_partition partition;
   position from;
@@ -63,8 +64,8 @@ struct fetched {
   /// -1 if not known yet.
   std::int64_t high_watermark = -1;
   std::int64_t last_stable_offset = -1;
-  /// Charges the budget for the response with these batches; null if there are none. Release the charge once none of
-  /// the batches is waiting for a poll.
+  /// Counts the response with these batches against the fetch_budget; null if there are no batches. Reset the pointer
+  /// once none of the batches is waiting for a poll.
   std::shared_ptr<fetch_charge> charge;
   error failure;
   /// If `from_offset` is the group's committed offset: the metadata of that commit, if run_parallel has written it.

@@ -14,17 +14,20 @@ struct consumer_rules {
   bool looks_up_assigned_offsets = true;
   bool revokes_deleted_topics = false;
   bool patterns_match_internal_topics = false;
-  /// See group::membership::accept_other_topics. A subscription to a pattern always accepts other topics.
+  /// Whether the member accepts assigned partitions of topics that it has not subscribed to; see
+  /// group::membership::accept_other_topics. A subscription to a pattern always does.
   bool accepts_other_topics = false;
-  /// See group::member_settings.
+  /// Passed on as group::member_settings::times_own_session.
   bool times_own_session = false;
   /// See router::omit_unsupported_fields.
   bool omits_unsupported_fields = false;
   group::commit_retries commit_retries = {};
   bool checks_crcs = true;
-  /// The pause after a failed fetch, instead of the growing retry back-off.
+  /// The pause after a failed fetch, instead of the growing retry back-off. After an error that needs_help(), the pause
+  /// is at least retry.backoff.max.ms.
   std::optional<std::chrono::milliseconds> fetch_error_backoff = {};
-  /// The consumer belongs to a processor, which commits the partitions' first positions itself, in its transactions.
+  /// The consumer belongs to a processor, which itself commits, in its transactions, the offsets at which partitions
+  /// without a committed offset start.
   bool has_first_positions = false;
   /// After a failover, a partition without a usable offset starts at its beginning even without
   /// consumer_config::new_partitions_from_start.

@@ -43,7 +43,8 @@ bool early_connections::step(const group_session& group, const metadata& cluster
   if (member.stands() == group::membership::standing::outside) return false;
   if (next_ == stage::coordinator) {
     next_ = stage::subscription;
-    // The member needs the group lane at once, and the control lane only for the offsets of its assignment.
+    // The member needs the coordinator's group connection at once, so the bootstrap connection is reused for that if
+    // possible. It needs the control connection only later, to fetch the committed offsets of its assignment.
     brokers.reuse_bootstrap(group.coordinator().node_id(), lane::group, now);
     brokers.connect_early(group.coordinator().node_id(), lane::group, now, out);
     brokers.connect_early(group.coordinator().node_id(), lane::control, now, out);

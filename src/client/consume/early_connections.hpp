@@ -15,8 +15,8 @@ namespace kafka::client {
 /// first record does not wait for one handshake after another. Pure.
 class early_connections {
  public:
-  /// If the subscribed topics have more leaders, the member waits for its assignment and connects only to the leaders
-  /// that it needs.
+  /// If the subscribed topics have more leaders than this, the member waits for its assignment and connects only to the
+  /// leaders that it needs.
   static constexpr std::size_t leaders_max = 6;
 
   /// Call this after each step of the group, before its requests are sent. Returns true in the step in which the member

@@ -10,7 +10,7 @@ namespace kafka::client {
 /// for its own log, so each new leader is asked again. Pure.
 class epoch_probe {
  public:
-  /// The result is needed for the records before `end_offset`.
+  /// `epoch` is the leader epoch to look for. The result is needed for the records before `end_offset`.
   epoch_probe(std::int32_t epoch, std::int64_t end_offset) noexcept : epoch_(epoch), end_offset_(end_offset) {}
 
   [[nodiscard]] std::int32_t epoch() const noexcept { return epoch_; }

@@ -10,7 +10,8 @@ namespace kafka::client {
 
 namespace {
 
-/// The start of a log moves, so an older response is not used.
+/// The start of a log moves, so the result of an early ListOffsets request is used only for this long after the
+/// request.
 constexpr std::chrono::seconds lookup_ahead_age_max{2};
 
 }  // namespace

@@ -9,11 +9,11 @@ namespace kafka::client {
 
 namespace {
 
-/// If a full budget has stopped fetching for this long, the application works in bursts. A shorter stop may only mean
-/// that its thread had to wait for a CPU.
+/// If a full fetch_budget has stopped fetching for this long, the application works in bursts. A shorter stop may only
+/// mean that its thread had to wait for a CPU.
 constexpr auto long_stop = std::chrono::milliseconds(100);
-/// In this time, a very fast application polls all records that are still buffered when fetching resumes. Longer round
-/// trips therefore need a larger buffer.
+/// With round trips of at least this length, the fetch_budget may grow further and responses may be larger. In this
+/// time, a very fast application polls all records that are still buffered when fetching resumes.
 constexpr auto long_round_trip = std::chrono::milliseconds(5);
 
 }  // namespace
@@ -26,7 +26,8 @@ void fetch_machine::check_budget(steady_time now) {
 
 std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) const {
   const auto whole = static_cast<std::size_t>(config_.fetch_bytes_max);
-  // Many small responses near the limit would cost more than exceeding it by one response per broker.
+  // Even if the fetch_budget is nearly full, a response may have this size. Many small responses would cost more than
+  // exceeding the budget by one response per broker.
   const auto least = std::min(whole, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
   // A response need only bring enough records to last until the next one arrives. A larger one would only take memory.
   const double distance = std::max(1.0, std::chrono::duration<double>(from.size.idle_time()) / long_round_trip);
@@ -40,7 +41,8 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
 void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
   std::size_t left_out = std::exchange(from.backlogs, 0);
   const auto count = [&](fetch_state& state) {
-    // Only a partition that the next fetch from this broker can read counts as a backlog.
+    // A partition has a backlog if the broker has more records for it. It counts only if the next fetch from this
+    // broker can read the partition.
     const bool is_served = state.now == phase::fetching && !state.deferred && !state.last_error &&
                            (state.preferred < 0 || state.preferred == sent.node_id);
     if (state.has_backlog && left_out > 0) --left_out;
@@ -63,7 +65,8 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   count_backlogs(sent, from);
   const steady_time::duration others = receiving_time_ - from.receiving_time_before;
   receiving_time_ += seen.timing.transfer;
-  // Before a backlog appeared, the broker may have waited for records.
+  // Subtract the parts of the wait that do not show a slow broker: the transfers of other responses and, if the broker
+  // had no backlog before, its wait for new records.
   const steady_time::duration explained = had_backlog ? others : others + config_.fetch_wait_max;
   if (had_backlog || from.backlogs > 0) seen.backlog_wait = seen.timing.wait - std::min(explained, seen.timing.wait);
   if (from.backlogs > 0) seen.limit = static_cast<std::size_t>(from.bytes_max);
@@ -72,7 +75,9 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   const auto served = std::ranges::count_if(from.named, [this](const entry* one) {
     return one->second.state.has_backlog && one->second.state.served == turn_;
   });
-  // With responses below the minimum, the end of a backlog would wait for fetch_wait_max more than once.
+  // `starves` lets fetch_size raise the limit even on a slow link. That is needed if a partition with a backlog got no
+  // records, or if responses stay below fetch.min.bytes. In the second case, the last fetch.min.bytes of a backlog
+  // would take several fetches, and the broker would hold each of them for fetch.max.wait.ms.
   seen.starves = std::cmp_less(served, from.backlogs) || std::cmp_less(bytes, config_.fetch_bytes_min);
   from.size.on_response(seen);
   if (bytes > 0) idle_time_ = from.size.idle_time();

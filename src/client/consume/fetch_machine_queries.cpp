@@ -10,10 +10,11 @@ namespace kafka::client {
 
 namespace {
 
-/// A gateway may have dropped a connection that has been idle for longer.
+/// The connection of an offset query may carry fetches for this long after its response. A gateway may have dropped a
+/// connection that has been idle for longer.
 constexpr auto spare_age_max = std::chrono::seconds(30);
-/// A fetch is abandoned only if its partitions have been read for this long. Its max_wait_ms grows with that time, so
-/// an earlier fetch returns too soon for a new fetch session to gain anything.
+/// abandon_fetches() gives up on a fetch only if its partitions have been read for this long. A fetch's max_wait_ms
+/// grows with that time, so before then the response comes too soon for a new fetch session to gain anything.
 constexpr auto abandon_after = std::chrono::milliseconds(10);
 constexpr std::size_t queried_topics_max = 1000;
 constexpr std::int16_t reliable_epochs_from = 9;  // KAFKA-9212
@@ -54,8 +55,9 @@ void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, stea
   const partition_view& leader = found->second->view.partitions[index];
   if (leader.leader < 0) return;
   brokers_->connect_early(leader.leader, lane::fetch, now, *network_);
-  // The query's metadata may be outdated. Only a Fetch response would show that, because the other requests have no
-  // topic id. So the leader is used only if the partition's next request is a Fetch.
+  // The query's metadata may be from before a recreation of the topic. Only a Fetch response would show that, because
+  // ListOffsets and OffsetForLeaderEpoch have no topic id. So the leader is used only if the partition's next request
+  // is a Fetch.
   const fetch_state& state = partition.second.state;
   topic_state& seen = partition.second.seen;
   const bool needs_check = state.probe || (state.offset_epoch >= 0 && state.offset_epoch != leader.leader_epoch);
@@ -64,7 +66,7 @@ void fetch_machine::use_queried_leader(entry& partition, metadata& cluster, stea
   seen.queried = found->second;
   seen.topic = &seen.queried->view;
   seen.leader = &leader;
-  cluster.invalidate();  // as for any partition whose topic the view lacks
+  cluster.invalidate();  // still request metadata, because the cluster_view lacks the topic
 }
 
 bool fetch_machine::confirms_queried(entry& partition, std::int16_t error_code, bool by_name) {
@@ -85,7 +87,8 @@ std::optional<lane> fetch_machine::spare_lane(std::int32_t node_id, const metada
   if (from == sources_.end() || now >= from->second.spare_until) return std::nullopt;
   const auto where = brokers_->find(from->second.spare);
   if (!where || from->second.was_throttled || brokers_->throttles(node_id, now)) return std::nullopt;
-  // The connection must be idle, except for the client's own Metadata request, which unlike a query never takes long.
+  // The connection must be idle, except for the client's own Metadata request, which, unlike an offset query, is
+  // normally quick.
   const bool has_metadata = where->lane == lane::control && cluster.asked() != cluster.answered();
   if (brokers_->ready_link(node_id, where->lane).in_flight > (has_metadata ? 1U : 0U)) return std::nullopt;
   return where->lane;
@@ -108,8 +111,9 @@ void fetch_machine::abandon_fetches(const metadata& cluster, steady_time now) {
   for (auto& [id, sent] : in_flight_) {
     if (sent.what != purpose::fetch) continue;
     source& from = sources_.at(sent.node_id);
-    // Abandoning a fetch costs its session. That pays only if the broker is probably waiting for new records, a
-    // partition is waiting to be fetched from that broker, and a spare connection can take the next fetch.
+    // Abandoning a fetch (ignoring its response, and fetching on another connection) costs its fetch session. That pays
+    // only if the broker is probably waiting for new records, a partition is waiting to be fetched from that broker,
+    // and a spare connection can take the next fetch.
     const bool is_held = !from.awaits_ends && from.backlogs == 0 && now - from.arranged_at >= abandon_after;
     if (!is_held || !from.others_wait || from.has_abandoned || !spare_lane(sent.node_id, cluster, now)) continue;
     const auto needs_it = [asker = sent.asker](const entry& one) { return one.second.state.asked_by == asker; };

@@ -57,8 +57,9 @@ error fetch_machine::why_stalled(const entry& partition, const metadata& cluster
 void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
   const auto from = sources_.find(state.source);
   if (from == sources_.end()) return;
-  // For a partition at its end, any response of its broker counts as progress. Before the end, only full responses
-  // count, because other partitions may take all the room in the responses for a while.
+  // Add the broker's responses to the partition's progress, so that a wait with a good reason is no stall. At the
+  // partition's end, any successful response counts. Before the end, only responses that had no room for all partitions
+  // count, because other partitions may fill the responses for a while.
   const turns_seen now{state.source, is_at_end, is_at_end ? from->second.responses : from->second.full_responses};
   const turns_seen before = std::exchange(state.seen_turns, now);
   const bool has_records =
@@ -84,13 +85,15 @@ void fetch_machine::check_stalls(const metadata& cluster, const broker_directory
   for (entry& partition : states_) {
     fetch_state& state = partition.second.state;
     const bool fetches = state.now == phase::fetching;
-    // A partition that is paused, needs no request to its broker, or waits for room in the budget is not stalled.
+    // A partition is not stalled if it is paused or stopped, waits for its committed offset, or waits for room in the
+    // fetch_budget.
     const bool is_wanted = !partition.second.paused && !is_at_rest(state) && !(fetches && budget_->is_full());
     const bool is_at_end = fetches && !state.last_error && state.end >= 0 && state.offset >= state.end;
     const bool is_late = answer_due(state) <= now && !brokers.throttles(state.source, now);
     count_turns(state, is_at_end);
     const bool waits = is_wanted && (!is_at_end || is_late);
-    // An idle consumer may have skipped the check that would have found the response late.
+    // An idle consumer skips checks (see may_stall_from()). If the response has been late for a while, the stall counts
+    // as having begun one check interval ago.
     const bool was_overlooked = was_idle && waits && is_late && answer_due(state) + 2 * stall_check <= now;
     state.stalled.check(waits, state.moves + state.turns_of_others, step,
                         was_overlooked ? stall_check : std::chrono::seconds(0));

@@ -67,8 +67,8 @@ void group_assignment::fail(error why) {
 error group_assignment::check_commit(const topic_partition& where, std::uint64_t ownership_id,
                                      const group::membership& member) const {
   if (ownership_id == any_ownership_id) return {};
-  // The partition's new owner has started at the group's committed offset. A commit from this member would overwrite
-  // that offset.
+  // This member does not own the partition. The owner has started at the group's committed offset, which a commit from
+  // this member would overwrite.
   if (ownership_id == 0 || !member.assigned().contains(where)) {
     return error(broker_errc::illegal_generation, to_string(where) + " is not assigned to this member")
         .with_partition(where);
@@ -99,7 +99,8 @@ void group_assignment::complete(pending_release what, const error& failure, grou
     return;
   }
   if (!failure && overtaken_revocations_ == 0) {
-    // Commits may have been requested during the wait.
+    // Further commits of these partitions may have been requested during the wait for the earlier ones. If so, wait
+    // again.
     const auto open = offsets_.oldest_open_commits();
     const auto is_open = [&](const topic_partition& where) { return open.contains(where); };
     if (std::ranges::any_of(what.partitions, is_open)) return wait_for_commits(std::move(what));
@@ -119,7 +120,7 @@ void group_assignment::complete(pending_release what, const error& failure, grou
 }
 
 void group_assignment::complete_releases(group::membership& member, steady_time now) {
-  // Completing one release may end the wait of another.
+  // Completing one release of partitions may fail pending commits, and so end the wait of another release.
   for (auto over = offsets_.take_committed(); !over.empty(); over = offsets_.take_committed()) {
     for (group::offsets::committed& one : over) {
       if (auto release = releases_.extract(one.done)) {
@@ -132,7 +133,8 @@ void group_assignment::complete_releases(group::membership& member, steady_time 
 }
 
 std::vector<group::offsets::committed> group_assignment::take_committed() {
-  // Once the session is closed, no step completes releases any more, so their results are dropped here.
+  // Once the group_session is closed, complete_releases() is no longer called. So the results of waits for commits
+  // (`releases_`) are dropped here, and only those of real commits are returned.
   for (group::offsets::committed& one : offsets_.take_committed()) {
     if (releases_.erase(one.done) == 0) committed_.push_back(std::move(one));
   }

@@ -24,9 +24,10 @@ namespace kafka::client {
 /// The partitions of a member, from their assignment until they are released or lost. Pure.
 ///
 /// What always holds:
-/// - Each assignment of a partition has a new ownership id, and check_commit() accepts only the current one.
-/// - A partition is reported as assigned when its committed offset is known. A partition that is revoked or lost before
-///   then is never reported.
+/// - Each assignment of a partition has a new ownership id, and check_commit() accepts only the current one, or
+///   `any_ownership_id`.
+/// - With `looks_up_offsets`, a partition is reported as assigned when its committed offset is known. A partition that
+///   is revoked or lost before then is never reported.
 /// - The group learns that partitions are released only when their commits have completed, or when time is up.
 class group_assignment {
  public:
@@ -85,7 +86,8 @@ class group_assignment {
   std::uint64_t last_ownership_id_ = 0;
   std::vector<assignment_change> changes_;
 
-  /// Revocations that were reported and not completed yet, and how many of them were overtaken by a loss.
+  /// Revocations that were reported and not completed yet, and how many of them were still open when the member lost
+  /// its partitions.
   std::size_t open_revocations_ = 0;
   std::size_t overtaken_revocations_ = 0;
   /// The releases that wait for commits, by the operation id under which `offsets_` reports the end of the wait. These

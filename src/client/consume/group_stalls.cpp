@@ -8,8 +8,8 @@ namespace kafka::client {
 
 namespace {
 
-/// After this time, the member requests the group's status, so that the response arrives before a stall would be
-/// reported to the application.
+/// When the member has waited to join, or has had no partitions, for this long, it requests the group's description, so
+/// that the response arrives before a stall would be reported to the application.
 constexpr std::chrono::seconds status_wanted_after{5};
 /// The longest pause between requests for the status. A member may have no partitions for days, because other members
 /// own them all.
@@ -54,8 +54,8 @@ std::optional<stall> group_stalls::check(const member_state& member, const std::
                                          const cluster_view& view, steady_time now, steady_time::duration step,
                                          const std::function<error()>& why_waiting) {
   using standing = group::membership::standing;
-  // A member whose earlier memberships ended at once has made no progress until a heartbeat succeeds, because the new
-  // membership may end in the same way.
+  // The standing `unproven` means that the member has joined, but that its earlier memberships ended at once. The new
+  // one may end in the same way, so `joining_` is not reset until a heartbeat succeeds.
   if (member.standing != standing::unproven || member.lacks_offsets) {
     joining_.check(member.standing == standing::joining || member.lacks_offsets, member.partitions_waiting, step);
   }
@@ -93,8 +93,9 @@ void group_stalls::on_status(std::optional<group_status> status, std::string_vie
   if (state != group_status::awaits_joins && state != group_status::awaits_assignment) return;
   status_.reset();  // during a rebalance, the status does not show who owns the partitions
   idle_ = {};
-  // A rebalance does not excuse the wait of a member that was rejected. Such a member may be waiting, again and again,
-  // for its own former membership to expire.
+  // If the member is waiting for this phase of the rebalance, the wait is no stall, and `joining_` is reset. That does
+  // not apply to a member that the coordinator has rejected: it may be waiting, again and again, for its own former
+  // membership to expire.
   if (state != awaited_in || was_refused()) return;
   joining_ = {};
   status_pause_ = status_wanted_after;

@@ -21,7 +21,8 @@
 namespace kafka::client {
 
 /// Notices that a member does not get into its group, gets nothing to read there, or does not learn where to start,
-/// whatever the coordinator responds. A wait that the group's status explains is no stall. Pure.
+/// whatever the coordinator responds. A wait is no stall if the group's description (group_status) explains it, as with
+/// a rebalance that waits for other members. Pure.
 class group_stalls {
  public:
   /// The member at the time of a check.
@@ -37,7 +38,7 @@ class group_stalls {
     bool awaits_group = false;
   };
 
-  /// The subscription has changed.
+  /// Call this when the subscription has changed. The waits so far no longer count.
   void restart() noexcept { joining_ = idle_ = {}; }
   /// The coordinator has responded with this error.
   void on_refusal(error why);

@@ -49,7 +49,7 @@ class group_subscription {
   /// Like known_topics(), but if the coordinator matches the pattern, the topics that the lookup for `lists_topics` has
   /// found. Null while the topics of a pattern are not known.
   [[nodiscard]] const std::set<std::string>* listed_topics(const metadata& cluster) const noexcept;
-  /// The latest id of each topic that the metadata follows.
+  /// The latest known id of each topic for which the client keeps requesting metadata.
   [[nodiscard]] const group::topic_ids& ids() const noexcept { return ids_; }
 
  private:
@@ -67,7 +67,7 @@ class group_subscription {
 
   consumer_rules rules_;
   bool is_metadata_stale_ = false;
-  /// The version of the view, and the topics and ids that the member wanted, when metadata was last passed to it.
+  /// The cluster_view::version, and the topics and ids that the member wanted, when metadata was last passed to it.
   std::uint64_t passed_version_ = 0;
   group::topic_names passed_topics_;
   std::set<uuid> passed_ids_;

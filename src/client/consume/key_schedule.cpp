@@ -105,7 +105,7 @@ void key_schedule::drop_tail(line which, std::vector<ticket>& dropped) {
     going.push_back(one);
   }
   if (going.empty()) return;
-  // The line now ends before the dropped records, as if they had never been added.
+  // The partition's queue now ends before the dropped records, as if they had never been added.
   lines_[which].end = slots_[going.back()].offset;
   lines_[which].leader_epoch = slots_[going.back()].epoch_before;
   drop(going);
@@ -124,8 +124,8 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
   out.leader_epoch = of.leader_epoch;
   if (of.first == none || slots_[of.first].offset < of.log_begin) return out;
   std::int64_t from = slots_[of.first].offset + 1;
-  // The next owner uses the ranges only if its log has their leader epoch. So records and gaps that were only read
-  // ahead must not raise that epoch.
+  // The partition's next owner skips the ranges only if its log has their leader epoch. So a range that begins after
+  // the last handled or skipped record (a mere gap in the offsets) is left out, and does not raise that epoch.
   const std::int64_t processed_end = std::max(of.handled_end, skipped_end);
   const auto add_range = [&](std::int64_t until, std::int32_t epoch) {
     if (from >= std::min(until, processed_end)) return;
@@ -193,8 +193,9 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   made.same_key = {last_of_key, none};
   made.same_line = {of.last, none};
   made.of = to;
-  // The previous record's epoch may end in a gap. Paired with this record's offset, that epoch would look like a
-  // truncation (KIP-320).
+  // The leader epoch to commit with this offset is normally that of the previous record. After a gap in the offsets,
+  // that epoch may have ended inside the gap, and the pair would look like a truncation (KIP-320). The record's own
+  // epoch is then used.
   made.epoch_before = offset > of.end ? leader_epoch : of.leader_epoch;
   made.bytes = bytes;
   made.now = state::waiting;

@@ -16,7 +16,8 @@ namespace kafka::client {
 ///
 /// What always holds:
 /// - Records with equal keys are taken in the order in which they were added, and by only one thread at a time.
-/// - take() returns the record that was added first among those whose key is free, so that gaps close soon.
+/// - take() returns the record that was added first among those whose key is free, so that the offset that can be
+///   committed advances soon.
 /// - Everything below the position of a partition is handled, and the record at the position is not.
 /// - Only records that are not handled take memory: one slot each, which is reused afterwards.
 class key_schedule {
@@ -28,8 +29,8 @@ class key_schedule {
 
   /// `from` is the offset of the first record that will be added, or lower.
   [[nodiscard]] line open(std::int64_t from, std::int32_t leader_epoch);
-  /// Forgets the partition. Its records in hand stay in hand until they are finished, and other records with their keys
-  /// wait until then. The tickets of the partition's remaining records are appended to `dropped`.
+  /// Forgets the partition. Its records that threads have taken stay taken until they are finished, and other records
+  /// with their keys wait until then. The tickets of the partition's remaining records are appended to `dropped`.
   void close(line which, std::vector<ticket>& dropped);
 
   /// The log was truncated, and the next record will have this offset. Forgets the records from there on as close()
@@ -38,45 +39,48 @@ class key_schedule {
 
   /// Allocates what is needed to add and finish this many more records. Returns an upper bound for their tickets.
   std::size_t reserve(std::size_t more);
-  /// Adds a record. The offsets of a line must increase, except after rewind(). Records with an equal `key` are handled
-  /// in the order in which they were added, even if they are in different lines.
+  /// Adds a record. The offsets in a partition's queue (`line`) must increase, except after rewind(). Records with an
+  /// equal `key` are handled in the order in which they were added, even if they are in different partitions.
   ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
   /// Takes the next record that is ready. Returns `none` if no record can be taken now.
   [[nodiscard]] ticket take();
-  /// Takes the next record with the same key as `after`, for the thread that has `after` in hand and will handle both
-  /// in order. Returns `none` if there is no such record, or if that record is already taken or its line is frozen.
+  /// Takes the next record with the same key as `after`, for the thread that has taken `after` and will handle both in
+  /// order. Returns `none` if there is no such record, or if that record is already taken or freeze() has stopped its
+  /// partition.
   [[nodiscard]] ticket take_next(ticket after);
   /// Returns a record that was taken, but whose handler has not started. Put back several records with one key in the
-  /// order in which they were taken. Returns false if close() or rewind() has removed the record from its line; the
-  /// record is then dropped.
+  /// order in which they were taken. Returns false if close() or rewind() has removed the record from its partition's
+  /// queue; the record is then dropped.
   bool put_back(ticket one);
   /// Marks a record as handled. All earlier records with its key must be handled too. The ticket may then be reused.
   void finish(ticket one);
   /// Marks a record whose handler has started and failed. Later records with its key are blocked until close() or
-  /// rewind() drops the failed record. Returns false, and drops the record, if it was already removed from its line.
+  /// rewind() drops the failed record. Returns false, and drops the record, if close() or rewind() has already removed
+  /// it from its partition's queue.
   bool fail(ticket one);
-  /// Drops the records after the last one of this line that is handled, failed or in hand. The records that remain are
-  /// those needed to close the gaps between handled records.
+  /// Drops the partition's records after the last one that is handled, failed or taken by a thread. The records that
+  /// remain are those needed to close the gaps between handled records.
   void drop_tail(line which, std::vector<ticket>& dropped);
-  /// No more records of this line can be taken until the line is closed.
+  /// Stops the partition: no more of its records can be taken. close() ends this state.
   void freeze(line which);
 
-  /// Records that are not handled, in hand or not, and the sum of their bytes.
+  /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes.
   struct load {
     std::size_t records = 0;
     std::size_t bytes = 0;
   };
   [[nodiscard]] const load& all() const noexcept { return all_; }
   [[nodiscard]] const load& of(line which) const noexcept { return lines_[which].unfinished; }
-  /// How many records take() would return now.
+  /// How many records are ready for take() now.
   [[nodiscard]] std::size_t ready() const noexcept { return ready_.size(); }
-  /// How many records of this line are in hand.
+  /// How many records of this partition threads have taken and not yet finished, failed or put back.
   [[nodiscard]] std::size_t in_hand(line which) const noexcept { return lines_[which].in_hand; }
-  /// Whether no record is in hand and none can be taken. Records may still be waiting, such as after a failed record.
+  /// Whether no thread has a record, and no record can be taken. Records may still be waiting, such as after a failed
+  /// record.
   [[nodiscard]] bool is_still() const noexcept { return in_hand_ == 0 && ready_.empty(); }
-  /// Appends the tickets of the line's unfinished records that are not in hand.
+  /// Appends the tickets of the partition's unfinished records, except those that a thread has at present.
   void append_waiting(line which, std::vector<ticket>& out) const;
-  /// Changes with each record of the line that is finished.
+  /// How many records of the partition were finished since open().
   [[nodiscard]] std::uint64_t finished(line which) const noexcept { return lines_[which].finished; }
 
   struct position {
@@ -86,10 +90,10 @@ class key_schedule {
     std::int32_t leader_epoch = -1;
   };
   [[nodiscard]] position position_of(line which) const noexcept;
-  /// The offset at which the records that were added to the line end.
+  /// The offset after the last record that was added for this partition and not dropped since.
   [[nodiscard]] std::int64_t end(line which) const noexcept { return lines_[which].end; }
-  /// The ranges that are handled beyond the line's position. Offsets below `skipped_end` that were never added may be
-  /// records that were handled earlier and then skipped.
+  /// The partition's offset ranges that are handled beyond position_of(). Offsets below `skipped_end` that were never
+  /// added count as handled too, because the caller may have skipped them as handled earlier.
   [[nodiscard]] processed_ranges beyond(line which, std::int64_t skipped_end = 0) const;
 
  private:
@@ -154,11 +158,12 @@ class key_schedule {
 
   void make_ready(ticket one);
   void put_in_hand(slot& one);
-  /// Removes the record from the lists of its key and of its line, and frees its slot.
+  /// Removes the record from the lists of its key and of its partition, and frees its slot.
   void remove(ticket one);
   void leave_line(slot& one);
   void drop(const std::vector<ticket>& which);
-  /// Takes the records from this offset on out of the line. Records in hand keep blocking their keys.
+  /// Takes the records from this offset on out of the partition's queue. Records that a thread has taken keep blocking
+  /// their keys; the others are dropped.
   void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
   /// Removes outdated entries from `ready_`. Call it after records have left the state `ready` other than by take().
   void clean_ready();
@@ -171,7 +176,7 @@ class key_schedule {
   /// The records that can be taken, as a heap with the lowest slot::turn in front.
   std::vector<std::pair<std::uint64_t, ticket>> ready_;
   std::uint64_t next_turn_ = 0;
-  std::size_t in_hand_ = 0;  // includes the records of closed lines
+  std::size_t in_hand_ = 0;  // the records that threads have taken, including those of closed partitions
   load all_;
 };
 

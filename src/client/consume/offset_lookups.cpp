@@ -111,7 +111,8 @@ offset_lookups::positions offset_lookups::receive() {
     std::erase_if(calls_, [](const call& one) { return one.missing.empty(); });
     if (offsets_.awaits_extent()) {
       // The extent (how many partitions the group has read of each topic) decides where a partition without a committed
-      // offset starts. Until the extent is known, such partitions are looked up again.
+      // offset starts. Until the extent is known, such partitions are marked as failed, so that they are looked up
+      // again.
       for (const auto& [where, stored] : response.what) {
         if (stored.offset < 0) response.failed.try_emplace(where);
       }

@@ -25,7 +25,8 @@ namespace kafka::client {
 /// - A look-up sees this consumer's earlier commits. It is requested only when the earlier commits of its partition
 ///   have completed, and ignores the responses to requests that were sent before then. Later commits do not delay it.
 /// - Look-ups of one partition are independent: cancelling one affects no other.
-/// - Only calls fail. A partition needs to know where to start, so its request is repeated after any error.
+/// - Only the look-ups of calls fail. An assigned partition needs to know where to start, so its request is repeated
+///   after any error.
 class offset_lookups {
  public:
   using positions = group::offsets::positions;
@@ -61,7 +62,7 @@ class offset_lookups {
 
   [[nodiscard]] std::vector<result> take_results() { return std::exchange(results_, {}); }
   [[nodiscard]] positions take_manual() { return std::exchange(manual_found_, {}); }
-  /// How many partitions cannot be read yet.
+  /// How many partitions cannot be read yet, because they are waiting for their committed offsets.
   [[nodiscard]] std::size_t partitions_waiting() const noexcept { return assigned_.size() + manual_.size(); }
   /// The partitions that cannot be read yet, because they are waiting for their committed offsets.
   [[nodiscard]] std::vector<topic_partition> waiting() const;

@@ -39,9 +39,10 @@ void partition_ages::on_first_records(const std::vector<offset_result>& results)
   }
   for (const offset_result& one : results) {
     if (!has_time(one) || committed_.contains(one.partition)) continue;
-    // When partitions are added, a group that commits first positions has offsets for exactly the lower partitions, and
-    // the records of the added ones may have old event times. To avoid skipping those records, such a partition counts
-    // as old only if its first record is also about as old as the oldest record of the committed partitions.
+    // When partitions are added, a group that commits each partition's start offset at once has offsets for exactly the
+    // lower partitions, and the records of the added ones may have old event times. To avoid skipping those records,
+    // such a partition counts as old only if its first record is also about as old as the oldest record of the
+    // committed partitions.
     const bool looks_added =
         !limits_.expects_idle && committed_.size() > 1 && one.partition > committed_.rbegin()->first;
     if (looks_added && std::abs(one.timestamp - oldest) > limits_.time_to_notice.count()) continue;

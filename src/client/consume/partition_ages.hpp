@@ -27,9 +27,9 @@ class partition_ages {
  public:
   struct limits {
     std::chrono::milliseconds time_to_notice{};
-    /// The group commits no first positions, so it is likely to leave partitions idle. The time to notice a partition
-    /// is then at most the topic's age at that partition's first record: partitions that began together are equally
-    /// old.
+    /// The group does not commit the start offsets of newly assigned partitions, so it is likely to have no offset for
+    /// an idle partition. `time_to_notice` is then capped by the topic's age at that partition's first record, because
+    /// partitions that began together are equally old.
     bool expects_idle = false;
   };
 

@@ -84,8 +84,8 @@ bool processed_ranges::covers(std::int64_t offset, std::int32_t epoch) const noe
 }
 
 void processed_ranges::extend(const processed_ranges& earlier, std::int64_t from) {
-  // Leader epochs never decrease along a log. If these ranges have a newer epoch than `earlier`, the log after them no
-  // longer has the records that `earlier` lists.
+  // Leader epochs never decrease along a log. If this object's ranges have a newer epoch than `earlier`, the log after
+  // them no longer has the records that `earlier` lists.
   if (leader_epoch > earlier.leader_epoch || earlier.end() <= from) return;
   leader_epoch = earlier.leader_epoch;
   for (const offset_range& one : earlier.ranges) {

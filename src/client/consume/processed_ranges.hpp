@@ -31,8 +31,9 @@ struct processed_ranges {
   /// The leader epoch at the end of the last range. A record with a higher epoch is not the one that was handled, but
   /// has replaced it after a truncation.
   std::int32_t leader_epoch = -1;
-  /// True if the ranges come from a text of version 1, which may name a record without naming an earlier one with the
-  /// same key. All other ranges contain, with each record, all earlier ones of its key from the committed offset on.
+  /// True if the ranges come from commit metadata in format version 1, which may list a record as handled without an
+  /// earlier one with the same key. All other ranges contain, with each record, all earlier ones of its key from the
+  /// committed offset on.
   bool needs_key_check = false;
 
   /// Whether the record with this offset and leader epoch was handled. The result is valid only for the log in which
@@ -55,11 +56,12 @@ struct progress_place {
   std::int64_t offset = 0;
 };
 
-/// The text to commit as metadata. Ranges below the offset are left out. If there are too many ranges, the first are
-/// kept, because a later record must not be skipped when an earlier one is repeated. Empty if no range lies beyond the
-/// offset, or if the topic has no id by which it could be recognized.
+/// Encodes the ranges as the metadata of an offset commit. Ranges below `where.offset` are left out. If there are too
+/// many ranges, the first are kept, because a later record must not be skipped when an earlier one is repeated. Empty
+/// if no range lies beyond the offset, or if the topic has no id by which it could be recognized.
 [[nodiscard]] std::string text_of(const processed_ranges& handled, const progress_place& where);
-/// Parses commit metadata. Returns no value unless it is a valid text of processed ranges for exactly this place.
+/// Parses commit metadata. Returns no value unless it is a valid text of processed ranges for exactly the group, topic,
+/// partition and offset in `where`.
 [[nodiscard]] std::optional<processed_ranges> read_handled(std::string_view metadata, const progress_place& where);
 
 }  // namespace kafka::client

@@ -27,8 +27,9 @@ class rebalance_timer {
       has_joined_ = has_joined_ || current != state::revoking;
       return std::nullopt;
     }
-    // With KIP-848, a member that has given up partitions is stable before it gets its next epoch. A member that joins
-    // again may get the generation that it had.
+    // A rebalance is over once the member is stable with a new generation, or after a join. With KIP-848, a member that
+    // has given up partitions is stable before it gets its next epoch. A member that joins again may get the generation
+    // that it had.
     if (generation == generation_ && !has_joined_) return std::nullopt;
     generation_ = generation;
     has_joined_ = false;

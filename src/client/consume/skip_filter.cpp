@@ -44,8 +44,9 @@ void skip_filter::fetch_again() noexcept {
 }
 
 void skip_filter::resume(processed_ranges handled, std::int64_t offset) {
-  // If the ranges are unchanged, `begin_` stays, so that they remain valid for offsets before `offset`. A loop needs
-  // that: it commits the offset after its last record, but resumes at the next record that is not skipped.
+  // If the ranges are unchanged, `begin_` stays, so that they remain valid for offsets before `offset`. A consumer loop
+  // needs that: it commits the offset after its last record, but resumes at the next record that is not skipped, which
+  // may be later.
   if (!is_parsed_ || offset < begin_ || handled != handled_) {
     if (handled.leader_epoch != unchecked_.leader_epoch) unchecked_ = {};
     metadata_.clear();

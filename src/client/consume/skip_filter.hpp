@@ -17,13 +17,14 @@ namespace kafka::client {
 
 struct fetched;
 
-/// Decides which records of a partition the loops skip, because the group has handled them beyond its committed offset.
-/// Pure.
+/// Decides which records of a partition the consumer's loops, such as run_parallel, skip because the group has already
+/// handled them. The metadata of the committed offset lists those records as processed_ranges. Pure.
 ///
 /// What always holds:
 /// - A record is skipped only in the log in which it was handled. A leader epoch has one leader, so two logs with a
 ///   record of the same epoch agree up to that record. Until a batch has the epoch that the ranges name, the leader
-///   must therefore confirm that its log has that epoch. Neither offsets nor epochs may fall.
+///   must therefore confirm that its log has that epoch. If the fetched offsets or epochs fall, the ranges are
+///   rejected.
 /// - Once a record has been delivered, no later record with the same key is skipped.
 class skip_filter {
  public:
@@ -33,13 +34,13 @@ class skip_filter {
   enum class verdict : std::uint8_t {
     accepted,
     rejected,     ///< The ranges do not apply to this log, and the filter must not be used any more.
-    needs_probe,  ///< Only the leader can confirm the epoch. Drop the set, and fetch again with probe().
+    needs_probe,  ///< Only the leader can confirm the epoch. Drop the batches, and fetch again with probe().
   };
-  /// Call this with each fetched set, in order, before its records are passed to skips().
+  /// Call this with each fetch result of the partition, in order, before its records are passed to skips().
   [[nodiscard]] verdict check(const fetched& set, std::string_view group);
   [[nodiscard]] epoch_probe probe() const noexcept { return {handled_.leader_epoch, end()}; }
-  /// Call this when sets that were already accepted will be fetched again. The log may have changed by then, so it is
-  /// checked again.
+  /// Call this when records that check() has already accepted will be fetched again. The log may have changed by then,
+  /// so it is checked again.
   void fetch_again() noexcept;
   /// Call this when reading goes back to `offset`. `handled` has the records after `offset` that are already handled,
   /// and must include the ranges of handled() from there on.
@@ -67,17 +68,21 @@ class skip_filter {
   std::int64_t begin_;
   processed_ranges handled_;
 
-  /// The ranges of a version 1 text, which need a check of keys. Records that pass the check are added to `handled_`.
+  /// The ranges of commit metadata in format version 1. A record in them is skipped only if no earlier record with its
+  /// key was delivered, and is then added to `handled_`.
   processed_ranges unchecked_;
-  /// Where the checked records end, and whether the last one was skipped.
+  /// The offset after the last record that skips() has checked against `unchecked_`, and whether that record was
+  /// skipped.
   std::int64_t checked_end_ = 0;
   bool skipped_last_ = false;
-  /// Hashes of the keys of checked records that were not skipped. A collision only repeats a record.
+  /// Hashes of the keys of the records that were checked against `unchecked_` and not skipped. A collision only repeats
+  /// a record.
   std::unordered_set<std::size_t> delivered_keys_;
 
-  /// The offset of the last resume(). No fetched set begins before it, unless the log was truncated.
+  /// The offset of the last resume(). No fetch result begins before it, unless the log was truncated.
   std::int64_t resumed_at_ = 0;
-  /// Where the accepted sets end, and the epoch of their last batch.
+  /// The offset after the fetch results that check() has accepted, and the leader epoch of the last batch that it has
+  /// examined.
   std::int64_t fetched_end_ = 0;
   std::int32_t fetched_epoch_ = -1;
   bool is_same_log_ = false;

@@ -26,7 +26,7 @@ enum class start_cause : std::uint8_t {
   return policy == offset_reset::latest || policy == offset_reset::by_duration;
 }
 
-/// See consumer_config and consumer_rules.
+/// Copies of the settings in consumer_config and consumer_rules that start_of() needs.
 struct start_settings {
   offset_reset reset = offset_reset::latest;
   std::chrono::milliseconds reset_duration{};
@@ -46,7 +46,7 @@ struct partition_start {
   start_report report = start_report::none;
 };
 
-/// The only place that decides where a partition without an offset starts. `now` is the wall-clock time.
+/// Decides where a partition without a usable offset starts. `now` is the wall-clock time.
 [[nodiscard]] inline partition_start start_of(start_cause cause, const start_settings& with, timestamp_ms now) {
   std::optional<position> by_reset;
   if (with.reset == offset_reset::earliest) by_reset = position::oldest();

@@ -17,10 +17,12 @@ void topic_history::update(group::offsets& offsets, bool is_needed) {
   const auto reported = offsets.take_extent();
   if (!reported) return;
   const bool is_before_joining = is_needed && !std::exchange(is_known_, true);
-  // on_status() decides what the gaps mean, because that depends on whether the group has members.
+  // A gap is a partition without a committed offset between partitions that have one. on_status() decides whether it
+  // counts as an added partition, because that depends on whether the group has members.
   if (is_before_joining) gaps_ = offsets.gaps();
   for (const auto& [topic, count] : offsets.gaps()) {
-    // No earlier client has read a topic that is newer than this member.
+    // If the topic appeared after this member subscribed, no earlier client can have left the gap in its committed
+    // offsets. So the partitions from the gap on count as added ones.
     const auto first = topics_.find(topic);
     if (first != topics_.end() && first->second.is_late) read_before_.try_emplace(topic, count);
   }
@@ -81,8 +83,8 @@ void topic_history::check_ages(const std::vector<topic_partition>& partitions, c
   const group::offsets::by_topic::value_type* topic = nullptr;
   std::vector<std::int32_t> uncommitted;
   for (const topic_partition& where : partitions) {
-    // One check covers one topic. It is needed only where the group's offsets are the sole evidence of an added
-    // partition.
+    // One partition_ages check covers one topic. It is needed only where the group's offsets are the sole evidence of
+    // an added partition.
     if ((topic && topic->first != where.topic) || !is_new_to_group(where) || is_new_to_member(where)) continue;
     const auto committed = offsets.extent_offsets().find(where.topic);
     if (committed == offsets.extent_offsets().end() || committed->second.contains(where.partition)) continue;
@@ -142,7 +144,8 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
     first_seen& first = topics_[where.topic];
     const topic_view* topic = view.find(where.topic);
     if (topic && !topic->id.is_zero() && topic->id != first.id) {
-      // All records of the new topic arrived while the old one was being read.
+      // The topic was recreated while the group was reading it, so all records of the new topic are unread. With a
+      // first count of 0, all its partitions count as added ones.
       if (!first.id.is_zero()) {
         first.partitions = 0;
         recreated.insert(where.topic);
@@ -152,7 +155,8 @@ void topic_history::classify(assignment_change& assigned, const cluster_view& vi
     const start_cause cause = recreated.contains(where.topic) ? start_cause::reassigned : cause_of(where);
     if (stored.offset < 0) assigned.causes[where] = cause;
     if (stored.offset < 0 && first.partitions && !is_new_to_member(where)) {
-      // The group starts with these partitions. Later commits of only the first few do not make the others added ones.
+      // Unless an earlier count is known, the group begins to read the topic with the partitions that this member first
+      // saw. If only the first few of them get commits, the others must not count as added ones later.
       read_before_.try_emplace(where.topic, static_cast<std::int32_t>(*first.partitions));
     }
     stored.topic = topic && !topic->is_of_former_cluster ? first.id : uuid{};

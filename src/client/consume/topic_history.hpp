@@ -28,13 +28,14 @@ class topic_history {
   /// Learns from the group's committed offsets how many partitions of each topic the group has read. Requests those
   /// offsets if `is_needed`.
   void update(group::offsets& offsets, bool is_needed);
-  /// Whether the group's offsets have arrived, and also its status if that is needed to interpret them.
+  /// Whether the group's offsets have arrived, and also its description (group_status) if that is needed to interpret
+  /// them.
   [[nodiscard]] bool is_known() const noexcept { return is_known_ && !awaits_status(); }
 
   enum class membership : std::uint8_t { never, earlier, now };
   /// Whether the group's offsets are ambiguous until on_status() is called.
   [[nodiscard]] bool awaits_status() const noexcept { return awaits_status_; }
-  /// When to request the status.
+  /// When to request the group's description for on_status().
   [[nodiscard]] steady_time status_due() const noexcept { return awaits_status_ ? status_at_ : never; }
   /// Call this if the group's status shows a rebalance, and therefore no assignments. Returns whether the status is
   /// worth requesting again.
@@ -46,7 +47,8 @@ class topic_history {
   /// member. A partition above the highest one in `held`, which the members own, was added, whatever its timestamps
   /// are.
   void on_status(membership members, const std::set<topic_partition>& held = {});
-  /// The group protocol that decides which request describes the group. It may differ from this member's protocol.
+  /// Selects the request for the group's description: DescribeGroups or ConsumerGroupDescribe. It may differ from this
+  /// member's protocol.
   [[nodiscard]] group_protocol status_protocol() const noexcept { return status_protocol_; }
   void on_no_classic_group() noexcept { status_protocol_ = group_protocol::consumer; }
 
@@ -57,10 +59,11 @@ class topic_history {
   /// check covers one topic, and none starts while another is running. Each partition is checked once.
   void check_ages(const std::vector<topic_partition>& partitions, const group::offsets& offsets,
                   partition_ages::limits with);
-  /// Whether a check of ages is running. Until it ends, the results of cause_of() are not final.
+  /// Whether a partition_ages check is running. Until it ends, the results of cause_of() are not final.
   [[nodiscard]] bool checks_ages() const noexcept { return ages_.has_value(); }
   [[nodiscard]] std::vector<assignment> take_query() { return ages_ ? ages_->take_query() : std::vector<assignment>(); }
-  /// Returns the partitions without a committed offset that no longer count as added ones.
+  /// Takes the results of take_query(). When the partition_ages check ends, returns the partitions without a committed
+  /// offset that it has shown to be old, and that therefore no longer count as added ones.
   [[nodiscard]] std::vector<topic_partition> on_query_results(const std::vector<offset_result>& results,
                                                               const group::offsets& offsets);
 
@@ -78,7 +81,7 @@ class topic_history {
   void classify(assignment_change& assigned, const cluster_view& view);
 
  private:
-  /// Each topic as it was when this member first saw it.
+  /// A topic as it was when this member first saw it.
   struct first_seen {
     uuid id;
     std::optional<std::size_t> partitions;

@@ -12,8 +12,9 @@ namespace {
 /// `disputed_id_trust` if it has another.
 constexpr std::chrono::milliseconds id_trust{1000};
 constexpr std::chrono::milliseconds disputed_id_trust{100};
-/// The longest wait for the metadata to agree with the coordinator, which may itself be the broker that lags. This is
-/// less than a revocation waits for its commit with the shortest session timeout that brokers allow by default.
+/// The longest wait for the metadata to agree with the coordinator, which may itself be the broker that lags. It is
+/// shorter than the time that a revocation waits for its commit, even with the shortest session timeout that brokers
+/// allow by default.
 constexpr std::chrono::seconds id_dispute_max{2};
 
 }  // namespace
@@ -30,7 +31,8 @@ bool topic_id_gate::admits(const std::set<std::string>& topics, const watched& i
     doubted.push_back(name);
     const report& last = reported_[name];
     const bool differs = group::differ(last.id, known->id);
-    // A response without the topic is never reused later, because the topic may have been recreated by then.
+    // Ask the coordinator again if its last response is too old. A response without the topic expires at once, because
+    // the topic may be recreated at any time.
     must_ask = must_ask || now > (last.id.is_zero() ? last.at : last.at + (differs ? disputed_id_trust : id_trust));
     is_disputed = is_disputed || differs;
   }

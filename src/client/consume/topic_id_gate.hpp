@@ -20,14 +20,15 @@ namespace kafka::client {
 ///
 /// A consumer that fetches a topic learns of its deletion at once. A consumer that is paused, has a backlog or owns
 /// none of the topic's partitions would not notice for minutes, so it requests the topic's id from the coordinator. If
-/// that id differs from the client's, the gate stays closed until the client's metadata has it too, or until a short
-/// timeout.
+/// that id differs from the client's, admits() returns false until the client's metadata has that id too, or until a
+/// short timeout.
 class topic_id_gate {
  public:
   /// Whether a fetch would have shown that this topic was deleted.
   using watched = std::function<bool(const std::string& topic)>;
 
-  /// Whether offsets of these topics may pass now. If not, take_request() may have a request for the coordinator.
+  /// Whether offsets of these topics may be committed or looked up now. If not, take_request() may have a request for
+  /// the coordinator.
   [[nodiscard]] bool admits(const std::set<std::string>& topics, const watched& is_watched, metadata& cluster,
                             steady_time now);
   [[nodiscard]] std::optional<protocol::metadata_request> take_request() { return std::exchange(request_, {}); }

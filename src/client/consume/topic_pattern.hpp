@@ -12,8 +12,8 @@ namespace kafka::client {
 
 using topic_matcher = std::function<bool(std::string_view topic)>;
 
-/// Returns a function that tells whether a topic's whole name matches `pattern`, a std::regex. Returns null if the
-/// pattern is invalid; `problem` then says why.
+/// Returns a function that tells whether a topic's whole name matches `pattern`, which has the syntax of std::regex.
+/// Returns null if the pattern is invalid; `problem` then says why.
 [[nodiscard]] inline topic_matcher matcher_of(const std::string& pattern, std::string& problem) {
   try {
     return name_matcher(pattern);

@@ -25,7 +25,7 @@ class whole_topics {
   void follow(const std::vector<std::string>& names, metadata& cluster, steady_time now);
   [[nodiscard]] bool is_empty() const noexcept { return topics_.empty(); }
   [[nodiscard]] bool contains(const std::string& topic) const { return topics_.contains(topic); }
-  /// The partitions that no earlier call returned.
+  /// The partitions of the followed topics that no call has returned since follow().
   [[nodiscard]] std::vector<found> take_found(const cluster_view& view);
   /// Adds the error of each topic that cannot be read yet to `out`.
   void add_missing(const cluster_view& view, outage_reporter::findings& out) const;
