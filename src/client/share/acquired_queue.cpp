@@ -15,12 +15,14 @@ acquired_records client::acquired_queue::take(std::size_t count, bool hands_over
   std::vector<record_chunk> chunks;
   for (; count > 0 && !waiting_.empty(); waiting_.pop_front()) {
     leased_chunk& next = waiting_.front();
-    // A loop takes a whole lease that may be at its last delivery. If the loop's handler polled the rest of that lease,
-    // the loop's earlier records would count as received too.
+    // If this may be the last delivery, a consumer loop takes all remaining records of the share_lease. A lease only
+    // counts how many of its first records the application has received. So if the loop's handler polled the rest, the
+    // records that the loop has not handled yet would count as received too.
     if (!hands_over && next.lease->may_be_last()) count = std::max(count, next.chunk.count);
     const std::size_t taken = std::min(count, next.chunk.count);
     const std::int64_t first = next.first_offset();
-    // Skip void records, which have lost their locks and which share_ledger will withdraw, and withdrawn records.
+    // Skip records that have lost their locks, which share_ledger will discard, and records that were already released
+    // because the application did not reach them.
     if (next.lease->is_void() || !next.lease->first_unshown()) continue;
     // If memory runs out, each record must be either in `out`, which releases it, or still waiting.
     if (chunks.size() == chunks.capacity()) chunks.reserve(2 * chunks.size() + 1);

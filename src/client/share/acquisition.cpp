@@ -35,7 +35,8 @@ std::span<acquired_range> joined(std::span<acquired_range> sorted) {
   return sorted.first(count);
 }
 
-/// Uses up the acquired ranges from the front, batch by batch.
+/// Walks through a partition's batches and its acquired offset ranges together, and adds each acquired offset to an
+/// `acquisition`.
 class acquisition_reader {
  public:
   acquisition_reader(std::span<acquired_range> ranges, acquisition& out) : ranges_(ranges), out_(out) {}
@@ -84,8 +85,8 @@ class acquisition_reader {
     }
   }
 
-  /// Rejects corrupt records. Other unreadable records are released, because another member may have the codec or the
-  /// memory for them.
+  /// Acknowledges the acquired offsets below `end`, which cannot be read. Corrupt records are rejected. Other
+  /// unreadable records are released, because another member may have the codec or the memory for them.
   void give_up(std::int64_t end, const error& why) {
     if (!has_below(end)) return;
     const std::int64_t first = ranges_.front().first_offset;

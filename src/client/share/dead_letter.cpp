@@ -8,8 +8,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A write that fails faster than this starts no letter_pause: it hardly delays the loop, and the cause may be specific
-/// to that record.
+/// If a write to the dead-letter topic fails faster than this, later writes are not suspended (letter_pause): it hardly
+/// delays the consumer's loop, and the cause may be specific to that record.
 constexpr std::chrono::milliseconds blocking_write{200};
 
 std::string reason_of(const std::exception_ptr& thrown, bool is_rejected) {
@@ -45,13 +45,14 @@ bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool
     if (!fails_by_itself) return false;
     state_ = acknowledged::releasing;
   }
-  // The record was already acknowledged before this handler got it.
+  // No dead letter is needed if the handler has accepted the record, or if the record was acknowledged or released in
+  // another way.
   if (state_ < acknowledged::guarded) return false;
   share_link& link = *lease_.from->link;
   const bool is_closed = link.is_closed;
   const bool is_rejected = state_ == acknowledged::rejecting;
   // After closing, or after an exception that a cancellation has caused, the record is left for another delivery and
-  // gets no dead letter. The exception is what may be the last delivery, after which the broker would archive the
+  // gets no dead letter. That does not apply if this may be the last delivery, after which the broker would archive the
   // record.
   const bool is_left_to_others = (is_closed || (is_cancelled && thrown && !is_rejected)) && !lease_.may_be_last();
   if (!is_left_to_others && (lease_.letter || is_rejected || lease_.attempt >= options_.attempts)) {
@@ -60,7 +61,8 @@ bool dead_letter::is_due(const std::exception_ptr& thrown, steady_time now, bool
     std::unique_lock lock(link.pause_mutex);
     const letter_pause pause = link.pause;
     lock.unlock();
-    // After closing, the write is tried despite a pause, because it cannot be repeated later.
+    // While writes are suspended after a failure (letter_pause), the record is kept for a later write. Once the
+    // consumer is closed, the write is tried anyway, because there is no later chance.
     if (now < pause.until && !is_closed) keep_unwritten(pause.failure, 0, pause.until - now);
     return true;
   }

@@ -11,7 +11,8 @@
 
 namespace kafka::client {
 
-/// The handler that with_dead_letters returns inside a `Function`. A loop reads `attempts` before its first record.
+/// The handler that with_dead_letters returns inside a `Function`. A consumer loop reads `attempts` with
+/// letter_attempts_of(), so that the number is known before the first record arrives.
 template <class Function>
 struct letter_handler {
   Function call;
@@ -32,7 +33,7 @@ template <class Function>
 }
 
 /// Applies the rules of with_dead_letters to one call of the handler. From construction on, it holds back the record's
-/// rejection or release, so that the broker cannot archive the record before its dead letter is written.
+/// rejection or release by the handler, so that the broker cannot archive the record before its dead letter is written.
 class dead_letter {
  public:
   /// Throws kafka::error (invalid_argument) if the topic or the handler is missing, or `attempts` is below 1.
@@ -45,9 +46,9 @@ class dead_letter {
 
   /// False if the handler has already failed, and only the dead letter remains to be written.
   [[nodiscard]] bool needs_handler() const noexcept { return !lease_.letter; }
-  /// Call this once, after the handler. If it returns true, write to_message() and call on_written(). During a
-  /// letter_pause, it keeps the record and throws like on_written(). With `is_cancelled`, an exception is attributed to
-  /// the cancellation and not to the record.
+  /// Call this once, after the handler. If it returns true, write to_message() and call on_written(). While writes are
+  /// suspended after a failure (letter_pause), it keeps the record and throws like on_written(). With `is_cancelled`,
+  /// an exception is attributed to the cancellation and not to the record.
   [[nodiscard]] bool is_due(const std::exception_ptr& thrown, steady_time now, bool is_cancelled = false);
   /// The dead letter. It refers to this object's memory.
   [[nodiscard]] message to_message();

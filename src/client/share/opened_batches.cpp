@@ -16,7 +16,8 @@ namespace {
 struct packed_batch {
   protocol::record_batch batch;
   protocol::batch_records records = {};
-  /// False if decompression has failed. The strand then repeats it in opened_batches::open(), and so gets the error.
+  /// False if decompression has failed. The client's strand then repeats the decompression in opened_batches::open(),
+  /// and so gets the error.
   bool is_open = false;
 
   [[nodiscard]] const std::byte* address() const noexcept { return batch.bytes().data(); }

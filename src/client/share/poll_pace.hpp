@@ -21,7 +21,8 @@ class poll_pace {
     demand.unshown_timeout = unshown_timeout_;
     return demand;
   }
-  /// Call this when a poll returns. The result is the end of its demand, or `never` if no poll had begun.
+  /// Call this when a poll returns. Returns the time until which its share_demand should stay in force, or `never` if
+  /// no poll had begun.
   steady_time end(std::size_t records, steady_time now) noexcept {
     if (began_at_ == never) return never;
     const steady_time until = std::exchange(began_at_, never) + demand_min;
@@ -33,10 +34,12 @@ class poll_pace {
   void on_withdrawn() noexcept { is_slow_ = true; }
 
  private:
-  /// The minimum duration of a demand. Without it, polls with a very short timeout would never receive a record.
+  /// The minimum time for which the consumer fetches on behalf of a poll, even if the poll returns earlier. Without it,
+  /// polls with a very short timeout would never receive a record.
   static constexpr std::chrono::milliseconds demand_min{100};
-  /// An application that needs less than this per record no longer counts as slow. At this pace, it processes a large
-  /// batch well within the time that the records may wait.
+  /// An application that needs less than this per record no longer counts as slow, so brokers may again send more
+  /// records than it has asked for. At this pace, it processes a large batch well before unreceived records are
+  /// released.
   static constexpr std::chrono::microseconds quick_record{100};
   static constexpr std::chrono::seconds unshown_timeout_max{20};
 
@@ -46,8 +49,8 @@ class poll_pace {
     if (returned_ > 0) {
       is_slow_ = is_slow_ && pause >= returned_ * quick_record;
     } else {
-      // If the application polls briefly and rarely, the timeout grows, so that acquired records are kept until its
-      // next poll.
+      // If the application polls briefly and rarely, the timeout for releasing unreceived records grows, so that
+      // acquired records are kept until its next poll.
       unshown_timeout_ = std::clamp<steady_time::duration>(was_short_ ? 2 * pause : steady_time::duration(),
                                                            unshown_timeout_min, unshown_timeout_max);
     }

@@ -37,7 +37,7 @@ struct share_results {
   std::vector<std::pair<std::int32_t, std::int32_t>> fetch_limits;
 };
 
-/// The state that the member, sessions and ledgers of one share consumer have in common.
+/// The state that the share_member, share_session and share_ledger objects of one share consumer have in common.
 struct share_context {
   consumer_config config;
   std::shared_ptr<share_link> link;
@@ -59,7 +59,7 @@ struct share_context {
   steady_time confirmed_until = {};
   /// A share_ledger needs share_link::confirmed_limit, which has expired, so the step must request it.
   bool needs_limit = false;
-  /// Copied from the last demand.
+  /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};
 

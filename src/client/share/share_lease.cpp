@@ -8,13 +8,14 @@ namespace kafka::client {
 bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept {
   if (what == acknowledged::reject) what = acknowledged::rejecting;
   if (what == acknowledged::release || what == acknowledged::retry) what = acknowledged::releasing;
-  // If the records are destroyed before the dead letter is written, the rejection must not be sent. The record is
-  // released instead.
+  // A `guarded` record takes any acknowledgement. A record whose rejection or release is waiting for its dead letter
+  // changes only to `unused`: if the application destroys it before the letter is written, it must be released and not
+  // rejected.
   for (acknowledged before = state;
        before == acknowledged::guarded || (before > acknowledged::guarded && what == acknowledged::unused);) {
     if (state.compare_exchange_weak(before, what)) return true;
   }
-  // The dead_letter may have removed its guard meanwhile.
+  // The dead_letter may have reset the state to `not_yet` meanwhile. The acknowledgement then applies directly.
   if (what == acknowledged::rejecting) what = acknowledged::reject;
   if (what == acknowledged::releasing) what = acknowledged::retry;
   acknowledged undecided = acknowledged::not_yet;
@@ -52,7 +53,7 @@ bool share_lease::keep(std::int64_t offset, acknowledged before, std::optional<u
   next->attempt = unwritten ? attempt : attempt + 1;
   if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
   {
-    // Under the lock, so that a ledger which sees the state `kept` also finds the successor.
+    // Under the lock, so that a share_ledger which sees the state `kept` also finds the new lease in `successors_`.
     const std::lock_guard lock(mutex_);
     successors_.reserve(successors_.size() + 1);
     if (!state_of(offset).compare_exchange_strong(before, acknowledged::kept)) return false;

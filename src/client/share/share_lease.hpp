@@ -25,7 +25,8 @@ namespace kafka::client {
 /// A topic id and a partition number.
 using share_key = std::pair<uuid, std::int32_t>;
 
-/// How long acquired records wait for the application before they are released to other members.
+/// The usual and minimum time for which acquired records wait for the application before they are released to other
+/// members. poll_pace may lengthen it.
 inline constexpr std::chrono::seconds unshown_timeout_min{2};
 /// The default and the minimum of the brokers' share.delivery.count.limit.
 inline constexpr int default_delivery_limit = 5;
@@ -38,10 +39,11 @@ struct share_demand {
   bool is_exact = false;
   /// A fetch that skips aborted or compacted offsets may request up to this many records.
   std::int32_t records_max = 0;
-  /// When the demand ends. No fetch waits longer.
+  /// When the consumer stops fetching for this poll. A fetch's wait at the broker ends then too, except for a minimum
+  /// of a few milliseconds.
   steady_time until = never;
   steady_time::duration unshown_timeout = unshown_timeout_min;
-  /// From this time, the demand is for exactly `records_later` records.
+  /// From this time, the application wants exactly `records_later` records.
   steady_time shrinks_at = never;
   std::int32_t records_later = 0;
 };
@@ -53,7 +55,8 @@ struct letter_pause {
   steady_time until{};
 };
 
-/// The state of a consumer that its leases need. It may outlive the consumer, and any thread may use it.
+/// The part of a share consumer's state that each share_lease needs. It may outlive the consumer, and any thread may
+/// use it.
 struct share_link {
   share_link(std::function<void()> wake_machine, int limit) : wake(std::move(wake_machine)), delivery_limit(limit) {}
 
@@ -64,24 +67,25 @@ struct share_link {
     return delivery_limit == default_delivery_limit && attempts >= delivery_limit_min ? attempts : 0;
   }
 
-  /// Makes the machine take a step.
+  /// Makes the share_machine take a step.
   const std::function<void()> wake;
   std::atomic<bool> is_closed{false};
-  /// A loop is ending, or has ended and no poll has followed. The consumer acquires no records, and releases those that
-  /// are waiting unless their delivery may be the last.
+  /// A consumer loop, such as run(), is ending, or has ended and no poll has followed. The consumer acquires no
+  /// records, and releases those that are waiting unless their delivery may be the last.
   std::atomic<bool> is_stopping{false};
   /// consumer_config::share_delivery_count_limit.
   const int delivery_limit;
   /// dead_letter_options::attempts; 0 without dead letters.
   std::atomic<int> letter_attempts{0};
-  /// The group's delivery limit according to DescribeConfigs, or 0 if the request was not made or failed.
+  /// The group's delivery limit according to DescribeConfigs, or 0 if the request was not made, has failed, or has not
+  /// returned the limit.
   std::atomic<int> confirmed_limit{0};
   std::mutex pause_mutex;  // guards pause
   letter_pause pause;
 };
 
 /// The state of an acquired offset. `accept` to `renew` have the values of kafka::decision. `renew`, `gap` and
-/// `unreadable` occur only in the ledger's ranges, never in a lease.
+/// `unreadable` occur only in an acknowledged_span, never in share_lease::states.
 ///
 /// | from | to | by | when |
 /// |---|---|---|---|
@@ -104,14 +108,14 @@ enum class acknowledged : std::uint8_t {
   reject,
   renew,
   gap,         ///< There is no record.
-  unused,      ///< Released without a decision of the application.
+  unused,      ///< Released by the client, without an acknowledgement by the application.
   unreadable,  ///< Rejected, because the batch is corrupt.
   retry,       ///< To be released after a delay.
   kept,        ///< keep() has moved the record to a new lease, the successor.
-  collected,   ///< share_ledger has collected the decision.
+  collected,   ///< share_ledger has taken over the acknowledgement.
   // share_ledger::collect_decisions skips `collected` and the following states.
-  delayed,    ///< The ledger keeps the lock until the backoff of a retry ends.
-  guarded,    ///< Undecided. A rejection or release will wait for the dead_letter.
+  delayed,    ///< share_ledger keeps the lock until the backoff of a retry ends.
+  guarded,    ///< Not acknowledged yet. A rejection or release will wait for the dead_letter.
   rejecting,  ///< A rejection is waiting for the dead_letter.
   releasing,  ///< A release is waiting for the dead_letter.
 };
@@ -122,14 +126,15 @@ struct unwritten_letter {
   std::string reason;
   /// Why the last write failed.
   error failure;
-  /// How many writes in a row have failed; 0 if a pause prevented the last one.
+  /// How many writes in a row have failed; 0 if a letter_pause prevented the last one.
   int writes = 0;
   /// The remaining time of the letter_pause.
   steady_time::duration pause{};
 };
 
-/// Records with consecutive offsets that one fetch has acquired, and their states. A decision takes no mutex, and wakes
-/// the IO thread only if the ledger is not about to collect anyway.
+/// Records with consecutive offsets that one fetch has acquired, and their states. The application's acknowledgement of
+/// a record is an atomic change of its state. It wakes the IO thread only if share_ledger is not about to collect the
+/// acknowledgements anyway.
 struct share_lease {
   enum class attention : std::uint8_t { quiet, changed, listening };
 
@@ -151,13 +156,15 @@ struct share_lease {
         open(records.count),
         records_(std::move(records)) {}
 
-  /// Decides the records in this range that are still undecided. Returns whether the decision applies to any.
+  /// Acknowledges those records in this range that are not acknowledged yet, and notifies share_ledger. Returns whether
+  /// any record has changed, but false if closing has already released the records (`is_given_up`).
   bool decide(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
     const bool any = set(offset, count, what);
     if (any) announce();
     return any && !is_given_up;
   }
-  /// Like decide(), but the caller must notify the ledger.
+  /// Like decide(), but the caller must notify share_ledger with announce(), and `is_given_up` does not affect the
+  /// result.
   bool set(std::int64_t offset, std::size_t count, acknowledged what) noexcept {
     bool any = false;
     for (auto* state = states.data() + (offset - first_offset); count > 0; --count, ++state) {
@@ -167,8 +174,8 @@ struct share_lease {
     }
     return any;
   }
-  /// Notifies the ledger of a change. The accesses are sequentially consistent, so either the ledger sees the change
-  /// after it has set `news`, or this call sees `listening` and wakes the machine.
+  /// Notifies share_ledger of a change. The accesses are sequentially consistent, so either share_ledger sees the
+  /// change after it has set `news`, or this call sees `listening` and wakes the machine.
   void announce() noexcept {
     if (news != attention::changed && news.exchange(attention::changed) == attention::listening) from->link->wake();
   }
@@ -177,7 +184,7 @@ struct share_lease {
     return states[static_cast<std::size_t>(offset - first_offset)];
   }
 
-  /// Marks the records up to this offset as received by the application. Returns false if they were withdrawn.
+  /// Marks the records up to this offset as received by the application. Returns false if withdraw() has released them.
   [[nodiscard]] bool show(std::int64_t offset) noexcept {
     const auto count = static_cast<std::size_t>(offset - first_offset) + 1;
     for (std::size_t before = shown_; (before & ~withdrawn) < count;) {
@@ -188,12 +195,13 @@ struct share_lease {
   }
   /// Reverts the last show(), which must have covered exactly these records.
   void unshow(std::int64_t offset, std::size_t count) noexcept;
-  /// The first offset that the application has not received, or none if all were shown or withdrawn.
+  /// The first offset that the application has not received, or none if it has received all, or withdraw() has released
+  /// the rest.
   [[nodiscard]] std::optional<std::int64_t> first_unshown() const noexcept {
     const std::size_t count = shown_;
     return count < states.size() ? std::optional(first_offset + static_cast<std::int64_t>(count)) : std::nullopt;
   }
-  /// Releases the records that were not shown. The caller must notify the ledger.
+  /// Releases the records that the application has not received. The caller must notify share_ledger with announce().
   void withdraw() noexcept;
 
   /// Whether this may be the last delivery, after which the broker archives released records. With a limit of three or
@@ -210,11 +218,11 @@ struct share_lease {
 
   /// At most `count` records from this offset on; none after forget_records().
   [[nodiscard]] record_chunk records_from(std::int64_t offset, std::size_t count);
-  /// Frees the fetched buffer. Every record must have a decision.
+  /// Drops this lease's reference to the fetched buffer. The application must have acknowledged every record.
   void forget_records();
-  /// Moves a record to a new lease, its successor, without releasing its lock. After a delay, the handler receives the
-  /// record for the next attempt or, with `unwritten`, its dead letter is written again. Returns false if the record's
-  /// state is not `before`.
+  /// Moves a record to a new share_lease, its "successor", without releasing its lock. After a delay, the handler
+  /// receives the record for the next attempt or, with `unwritten`, its dead letter is written again. Returns false if
+  /// the record's state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, std::optional<unwritten_letter> unwritten);
   [[nodiscard]] std::vector<std::shared_ptr<share_lease>> take_successors();
 
@@ -222,7 +230,7 @@ struct share_lease {
   const std::int64_t first_offset;
   /// The broker's delivery count. `attempt` also counts the attempts that keep() adds.
   const int deliveries;
-  // These three change only in keep(), before another thread sees the lease.
+  // `attempt`, `is_successor` and `letter` change only in keep(), before another thread sees the lease.
   int attempt;
   bool is_successor = false;
   std::unique_ptr<const unwritten_letter> letter;
@@ -230,11 +238,12 @@ struct share_lease {
   std::vector<std::atomic<acknowledged>> states;
   std::atomic<attention> news{attention::quiet};
   std::atomic<bool> is_lost{false};
-  /// Closing has released the undecided records. Their states are unchanged, so that a dead_letter can still finish.
+  /// Closing has released the unacknowledged records. Their states are unchanged, so that a dead_letter can still
+  /// finish.
   std::atomic<bool> is_given_up{false};
   std::atomic<bool> wants_renewal{false};
 
-  // Only the ledger uses the remaining public members.
+  // Only share_ledger uses the remaining public members.
 
   /// How many of the `states` are not `collected` yet.
   std::size_t open;
@@ -254,7 +263,7 @@ struct share_lease {
   std::size_t delayed_count = 0;
   /// The latest time for a delayed release, so that it reaches the broker before the lock expires.
   steady_time release_by{};
-  /// When this lease, if it is a successor, is queued for the application.
+  /// For a lease that keep() has created: when its record is queued for the application again.
   steady_time offer_at = never;
   steady_time withdraw_at = never;
 
@@ -263,14 +272,15 @@ struct share_lease {
 
   static bool set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept;
 
-  /// The number of records that were shown, combined with the bit `withdrawn`.
+  /// How many of the first records the application has received. The bit `withdrawn` is set once withdraw() has
+  /// released the rest.
   std::atomic<std::size_t> shown_{0};
   std::mutex mutex_;  // guards what follows
   record_chunk records_;
   std::vector<std::shared_ptr<share_lease>> successors_;
 };
 
-/// Records that are waiting for a poll: the last `chunk.count` of their lease.
+/// Records that are waiting for a poll: the last `chunk.count` records of their share_lease.
 struct leased_chunk {
   std::shared_ptr<share_lease> lease;
   record_chunk chunk;

@@ -99,8 +99,8 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
     const std::int64_t offset = lease->first_offset + (first - begin);
     const auto count = static_cast<std::size_t>(at - first);
     if (what == acknowledged::retry) {
-      // No backoff is needed after the last delivery. A higher delivery count, or a delivery in a batch, shows that the
-      // group's limit is higher than the setting.
+      // No backoff is needed after the last delivery. A delivery count above the configured limit, or a delivery of
+      // several records together, shows that the group's real limit is higher, so the delivery is not the last.
       const int limit = context_.link->delivery_limit;
       const bool is_final =
           lease->deliveries == limit && lease->may_be_last() && context_.link->letter_attempts <= limit;
@@ -122,7 +122,8 @@ void share_ledger::adopt_successors(share_lease& lease) {
   for (auto& next : lease.take_successors()) {
     next->expires = lease.expires;
     next->release_by = lease.release_by;
-    // The result of a renewal that is under way goes to the old lease only.
+    // `never` means that a renewal of the lock is under way. Its result goes only to the old share_lease, so the new
+    // one must renew at once.
     next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
     mark_lost(*next, lease.why_lost);
     next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
@@ -152,7 +153,8 @@ bool share_ledger::is_overdue(const share_lease& lease) {
   if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
   if (!context_.has_reached(lease.withdraw_at)) return false;
   if (link.delivery_limit != default_delivery_limit || possible != 0) return true;
-  // The setting has its default value, so the group's real limit may be lower.
+  // share_delivery_count_limit has its default value, so the group's real limit may be lower. Use the limit that
+  // limit_lookup reads from a broker.
   if (context_.has_reached(context_.confirmed_until)) {
     context_.needs_limit = true;
     return false;
@@ -183,7 +185,8 @@ void share_ledger::renew(const std::shared_ptr<share_lease>& lease) {
     lease->in_hand_since = never;
     if (lease->renew_at != never) lease->renew_at = context_.now;
   }
-  // Waiting records keep their locks as long as the application is working on other records.
+  // Renewals stop after max.poll.interval.ms. For records that the application has received, that time counts from
+  // their receipt or last explicit renewal. For waiting records, it counts from the application's last activity.
   const steady_time since = lease->in_hand_since != never ? lease->in_hand_since : context_.active_at;
   if (!context_.has_reached(lease->renew_at) || context_.now >= since + context_.config.max_poll_interval) return;
   lease->renew_at = never;
@@ -292,11 +295,13 @@ share_ledger::ranges share_ledger::send() {
     if ((one.what == acknowledged::renew) != renews) return false;
     auto& spans = out[one.lease->from->key];
     // If a broker rejects one offset, it rejects all of the request's acknowledgements for that partition. These are
-    // then resent in one request per acquisition, so that one lost lock does not fail the others.
+    // then marked `goes_alone`, and are resent in one request for each fetch that had acquired their records, so that
+    // one lost lock does not fail the others.
     if (!spans.empty() && (one.goes_alone || sent_.back().goes_alone) && one.lease->from != sent_.back().lease->from)
       return false;
     const std::int8_t type = type_on_wire(one.what);
-    // Merge ranges: the renewals of a lease and of its successor may overlap, which brokers reject.
+    // Merge ranges: the renewals of a share_lease and of one that keep() has split off may overlap, which brokers
+    // reject.
     if (!spans.empty() && spans.back().last_offset + 1 >= one.first && spans.back().acknowledge_types.front() == type) {
       spans.back().last_offset = std::max(spans.back().last_offset, one.last);
     } else {
@@ -334,7 +339,8 @@ bool share_ledger::on_answer(const std::map<share_key, error>& results, steady_t
     } else {
       const bool renews = one.what == acknowledged::renew;
       if (renews && !why) start_lock(*one.lease, sent_at, duration);
-      // A group that forbids renewals rejects them with the error for a lost lock, although the lock remains.
+      // A rejected renewal does not by itself mark the lock as lost: a group that forbids renewals rejects them with
+      // the error for a lost lock, although the lock remains.
       if (!renews || ends_locks(why)) mark_lost(*one.lease, why);
       finish(one, why && !is_refused ? why.with_outcome(write_outcome::unknown) : why);
     }

@@ -12,16 +12,16 @@
 namespace kafka::client {
 
 /// The acquisition locks that a member holds at one broker, and the acknowledgements that the broker has not confirmed.
-/// Pure except for the leases.
+/// Pure, except that it shares each share_lease with the application's threads.
 ///
-/// - The result of each of the application's decisions is reported once.
+/// - The result of each of the application's acknowledgements is reported once.
 /// - No acknowledgement is sent for a lost lock. It could complete a later delivery of the record, or succeed only
 ///   because another member has accepted the record.
-/// - If a broker rejects one offset, it rejects all acknowledgements for that partition in the request. The ledger then
-///   resends them in one request per acquisition.
+/// - If a broker rejects one offset, it rejects all acknowledgements for that partition in the request. They are then
+///   resent separately, in one request for each fetch that had acquired them.
 /// - Brokers redeliver a released record at once, so a retry keeps its lock during the backoff.
 /// - Records that the application does not reach in time are released to other members. That costs a delivery attempt,
-///   so it happens only if two attempts remain, or when the member stops.
+///   so it happens only if at least two more deliveries are expected, or when the member stops.
 class share_ledger {
  public:
   using ranges = std::map<share_key, std::vector<protocol::acknowledged_range>>;
@@ -30,11 +30,12 @@ class share_ledger {
 
   /// Starts tracking the acquired records, whose locks last from `since` for `duration`.
   void add(const acquisition& acquired, steady_time since, std::chrono::milliseconds duration);
-  /// Collects the application's decisions, expires locks, and queues the renewals and releases that are due. With
-  /// `listens`, the next decision wakes the machine. Returns whether the application changed any lease.
+  /// Collects the application's acknowledgements, expires locks, and queues the renewals and releases that are due.
+  /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
+  /// share_lease.
   bool collect(bool listens);
-  /// Releases all undecided records. At its last delivery, such a record may be archived without having been processed
-  /// or written to the dead-letter topic, so that case is reported as an error.
+  /// Releases all records that the application has not acknowledged. At its last delivery, such a record may be
+  /// archived without having been processed or written to the dead-letter topic, so that case is reported as an error.
   void release_all();
   /// Marks the locks as lost in each partition for which `why` returns an error.
   void lose(const std::function<error(const share_lease::origin&)>& why);
@@ -81,8 +82,8 @@ class share_ledger {
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
   /// Whether the records have waited too long for the application, and have enough delivery attempts left.
   [[nodiscard]] bool is_overdue(const share_lease& lease);
-  /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if the
-  /// lease is a successor whose delay is over, queues its record for the application.
+  /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if
+  /// share_lease::keep() has created the lease and its delay is over, queues its record for the application again.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
   void release_open(const std::shared_ptr<share_lease>& lease);
   void report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view why);
@@ -93,7 +94,7 @@ class share_ledger {
   void finish(const entry& one, const error& why);
 
   share_context& context_;
-  /// The leases with uncollected states, including those whose locks are lost.
+  /// The leases with records whose acknowledgement is not queued yet, including those whose locks are lost.
   std::vector<std::shared_ptr<share_lease>> leases_;
   std::vector<entry> queued_;
   std::vector<entry> sent_;

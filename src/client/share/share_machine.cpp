@@ -9,8 +9,8 @@ namespace kafka::client {
 
 namespace {
 
-/// While one broker has a backlog, the idle brokers get a fetch only this often, because each such probe delays the
-/// backlog by a round trip.
+/// If brokers are fetched from one at a time and one has a backlog, a fetch goes to an idle broker only this often,
+/// because each such fetch delays the backlog by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
 /// How long a member may lack partitions, although a topic exists, before that is reported as a stall. A topic may
 /// appear long after the member has joined. One heartbeat then starts the initialization of its partitions, which may
@@ -40,7 +40,8 @@ void share_machine::end_demand_at(steady_time until) {
 
 void share_machine::resume() {
   if (!context_.link->is_stopping) return;
-  // The flag is cleared under the lock, so that a step which has seen it set cannot drop the demand that follows.
+  // The flag is cleared under the lock, so that a step which has seen it set cannot discard the share_demand that the
+  // next want() sets.
   const std::lock_guard lock(demand_mutex_);
   context_.link->is_stopping = false;
 }
@@ -67,8 +68,8 @@ void share_machine::follow_user(const turn& core) {
     for (const std::string& topic : topics_) core.topics.want(topic, never, core.now);
     core.topics.forget_unless([this](const std::string& topic) { return topics_.contains(topic); });
   }
-  // An inactive member leaves the group, so that its partitions go to other members: it may be the only one that they
-  // are assigned to.
+  // An inactive member leaves the group, so that its partitions go to other members: the coordinator may have assigned
+  // them to this member alone.
   const bool rests = !topics_.empty() && context_.has_reached(context_.active_at + context_.config.max_poll_interval);
   if (std::exchange(is_resting_, rests) == rests && !is_new) return;
   if (rests)
@@ -115,8 +116,8 @@ void share_machine::fetch(const turn& core, share_demand demand) {
     }
     return;
   }
-  // Fetch from one broker at a time. Otherwise each broker would satisfy the whole demand or, on a slow link, delay the
-  // batches of the other brokers.
+  // Fetch from one broker at a time. Otherwise each broker would send the full number of records that the application
+  // wants or, on a slow link, delay the batches of the other brokers.
   if (!context_.has_reached(asked_until_)) return;
   const auto is_busy = [&](auto& one) { return one.second.is_fetching() || one.second.is_receiving(core); };
   if (is_link_narrow && std::ranges::any_of(sessions_, is_busy)) return;
@@ -149,7 +150,8 @@ bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool 
 }
 
 void share_machine::end_flushes() {
-  // A loop that is ending must receive the records of the fetches in flight.
+  // While a consumer loop is ending, a flush first waits for the fetches in flight, because the records that they
+  // acquire must still be released or handled.
   const bool expects_records = !flushes_.empty() && context_.link->is_stopping &&
                                std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
   for (waiting_flush& one : flushes_) {
@@ -251,7 +253,8 @@ std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, stead
     if (!session.awaits(answer.id)) continue;
     if (id == asked_node_ && answer.id == session.last_fetch()) {
       asked_until_ = {};
-      // The interval starts with the response, or slow probes would run back to back.
+      // The pause before the next fetch from an idle broker starts with this response. Otherwise slow fetches from idle
+      // brokers would run back to back.
       if (!session.has_backlog()) probe_at_ = now + probe_interval;
     }
     return session.on_reply(answer, topics);

@@ -15,8 +15,9 @@
 namespace kafka::client {
 
 /// A share consumer without threads: the member, and a session at each leader of its partitions. It fetches only while
-/// the application is waiting, because each acquisition costs the record a delivery attempt. Pure except for the demand
-/// and the leases. A step must follow each call.
+/// the application wants records (share_demand), because each acquisition costs the record a delivery attempt. Pure,
+/// except that other threads set the share_demand and change each share_lease. A step must follow the calls that give
+/// it work, such as subscribe() or flush().
 class share_machine final : public attached_machine {
  public:
   /// `wake` requests a step. Any thread may call `wake`, even after the machine is destroyed.
@@ -28,19 +29,22 @@ class share_machine final : public attached_machine {
   void use(work_outlet workers) noexcept { context_.workers = std::move(workers); }
   /// Turns off automatic renewal, for applications that rely on the expiry of locks.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
-  /// See share_link::letter_attempts. Any thread.
+  /// Announces dead_letter_options::attempts, which may be the group's delivery limit; see
+  /// share_link::possible_limit(). Any thread.
   void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
-  /// Sets the demand, which holds until it expires or is replaced. A caller that takes records from the results must
-  /// therefore end the demand. Returns whether a step must follow. Any thread.
+  /// Sets how many records the application is waiting for. This share_demand holds until it expires or is replaced, so
+  /// a caller that has got its records from take_results() must end it, or fetching continues. Returns whether a step
+  /// must follow. Any thread.
   bool want(share_demand demand);
-  /// Makes the current demand end no later than `until`. Any thread.
+  /// Makes the share_demand of the last want() end no later than `until`. Any thread.
   void end_demand_at(steady_time until);
-  /// See share_link::is_stopping. A flush then also waits for the fetches in flight. Async-signal-safe.
+  /// Stops acquiring records; see share_link::is_stopping. A flush then also waits for the fetches in flight.
+  /// Async-signal-safe.
   void stop() noexcept { context_.link->is_stopping = true; }
   /// Ends stop(). Any thread.
   void resume();
-  /// Makes is_lost() true for all records. Any thread.
+  /// Makes acquired_record::is_lost() true for all records. Any thread.
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.push_back({operation, until}); }
   void cancel_flush(operation_id operation) {

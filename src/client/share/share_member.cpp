@@ -11,7 +11,8 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// A member that cannot leave in this time is removed when its session ends. The member holds no records meanwhile.
+/// The member stops trying to leave its group after this time, and the coordinator removes it when its session times
+/// out.
 constexpr auto leave_wait_max = 3s;
 constexpr std::chrono::milliseconds heartbeat_pause_min = 100ms;
 constexpr std::chrono::milliseconds heartbeat_timeout_min = 10s;
@@ -103,8 +104,8 @@ void share_member::on_heartbeat(const protocol::share_group_heartbeat_response& 
     }
   }
   was_assigned_ = was_assigned_ || !assignment_.empty();
-  // The coordinator needs about a second to assign new members and topics, and the usual interval is five seconds. So
-  // heartbeats are more frequent just after the member has joined or subscribed.
+  // The coordinator needs about a second to assign new members and topics, and the usual heartbeat interval is five
+  // seconds. So heartbeats are more frequent just after the member has joined or subscribed.
   const auto early =
       std::chrono::floor<std::chrono::milliseconds>(context_.now - subscribed_at_) / (assignment_.empty() ? 10 : 1);
   if (!sends_all_) send_at_ = context_.now + std::max(heartbeat_pause_min, std::min(interval_, early));

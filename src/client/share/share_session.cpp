@@ -26,10 +26,11 @@ constexpr milliseconds settling = 1s;
 /// A broker's wait may seem this much too short, because brokers count in whole milliseconds.
 constexpr milliseconds timer_error = 2ms;
 /// While a session skips offsets without records, each fetch requests one extra record per this many skipped offsets.
-/// The excess over the demand stays small, and the number of fetches grows with the logarithm of the range.
+/// Thus only a few records are acquired beyond those that the application wants, and the number of fetches grows with
+/// the logarithm of the skipped range, until share_demand::records_max is reached.
 constexpr std::int64_t skipped_per_extra_record = 32;
-/// The pause between fetches that only skip offsets grows by a millisecond per this many fetches, in case a broker
-/// never waits.
+/// The pause between fetches that only skip offsets grows by a millisecond per this many fetches, so that a broker
+/// which always responds at once with nothing causes no busy loop.
 constexpr std::int64_t skips_per_millisecond = 128;
 
 template <class Topic>
@@ -153,8 +154,8 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   // A waiting fetch delays the results of its acknowledgements, and all later acknowledgements.
   if (sent_decisions_) wait = std::min(wait, short_wait_max);
   if (ledger_.holds_locks()) wait = std::min(wait, short_wait(context_.now - acquired_at_));
-  // Lock times count from the request, because a broker's wait cannot be distinguished from a delayed response. The
-  // wait must therefore be a small part of the lock duration.
+  // The client counts a lock's duration from the time of the request, because a broker's wait cannot be distinguished
+  // from a delayed response. The fetch's max_wait_ms must therefore be a small part of the lock duration.
   wait_ = std::clamp(wait, short_wait_min, lock_duration_ / 6);
   share_fetch_request request;
   request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
@@ -301,9 +302,11 @@ void share_session::measure(const share_fetch_response& response, const response
   }
   if (asked_ == asking::records) context_.out.fetch_limits.emplace_back(node_, asked_bytes_);
   fetch_size::response seen{timing, sizes.largest};
-  // A share response does not show whether its records were there from the start, so only the time beyond wait_ counts.
+  // A ShareFetch response does not show whether the broker had to wait for its records. So only the time beyond the
+  // fetch's max_wait_ms counts as the broker's delay.
   if (sizes.records > 0) seen.backlog_wait = timing.wait - std::min<steady_time::duration>(timing.wait, wait_);
-  // Locks run while the response is in transit.
+  // The locks are already running out while the response is in transit, so the transfer should take at most a quarter
+  // of their duration.
   size_.on_response(seen, std::min<steady_time::duration>(fetch_size::transfer_max, lock_duration_ / 4));
   if (sizes.records == 0) return;
   last_batches_ = sizes;

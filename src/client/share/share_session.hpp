@@ -13,8 +13,8 @@
 
 namespace kafka::client {
 
-/// A member's share session at one leader. It has one request in flight, because a broker fails a waiting fetch if
-/// acknowledgements overtake it. The session and its locks end with the connection. Pure.
+/// A member's share session at one leader. It has at most one request in flight, because a broker fails a waiting fetch
+/// if acknowledgements overtake it. The session and its locks end with the connection. Pure.
 class share_session {
  public:
   using turn = attached_machine::turn;
@@ -27,7 +27,7 @@ class share_session {
   /// Sets the partitions to fetch from this broker. Locks in other partitions remain as long as this broker is their
   /// leader.
   void read(const std::set<share_key>& partitions, const cluster_view& view);
-  /// The first part of a step: notices a lost connection, decisions and expired locks.
+  /// The first part of a step: notices a lost connection, the application's acknowledgements and expired locks.
   void look(const turn& core);
   /// Sends a fetch with the queued acknowledgements. Returns false if that is not possible now.
   [[nodiscard]] bool fetch(const turn& core, share_demand demand, std::chrono::milliseconds wait);
@@ -39,7 +39,8 @@ class share_session {
   void lose(const error& why);
 
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
-  /// Whether the last fetch made progress, and the broker is responding promptly.
+  /// Whether the broker probably has more records: the last fetch has brought records or skipped offsets, and the
+  /// broker is responding promptly.
   [[nodiscard]] bool has_backlog() noexcept;
   /// Whether a fetch is in flight and not overdue.
   [[nodiscard]] bool is_fetching() noexcept;
@@ -77,7 +78,8 @@ class share_session {
 
   template <class Request>
   void send(const turn& core, asking what, Request request, share_ledger::ranges named);
-  /// Sets the request's max_bytes, and may reduce the number of records to request.
+  /// May raise the request's max_bytes so that each partition's part holds whole batches. It then reduces `records` to
+  /// about as many as fit into the former max_bytes.
   void fit_to_link(protocol::share_fetch_request& request, std::int32_t& records) const;
   /// Adds the partitions that join the session to `named`, and those that leave it to the request.
   void update_partitions(protocol::share_fetch_request& request, share_ledger::ranges& named);
