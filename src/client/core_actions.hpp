@@ -28,7 +28,7 @@ namespace action {
 /// whoever handles the action copies what it needs before the next step.
 struct publish_view {
   const cluster_view* view = nullptr;
-  /// See metadata::take_changes.
+  /// The names of the topics that have changed or were removed. No value if all may have changed.
   std::optional<std::vector<std::string>> changed;
 };
 /// core::last_failure() has changed. The errors of waiting callers name it as their cause. An empty error means that
@@ -51,7 +51,8 @@ struct change_group {
 
   [[nodiscard]] bool is_loss() const noexcept { return news.what == group::membership_news::kind::lost; }
 };
-/// Partitions of whole topics that nobody reads yet. The engine starts them with partitions_added.
+/// Newly found partitions of the topics in event::whole_topics_assigned. The engine starts reading them with
+/// event::partitions_added.
 struct find_partitions {
   std::vector<found_partition> partitions;
   std::uint64_t assignment = 0;

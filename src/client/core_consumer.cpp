@@ -33,8 +33,9 @@ class core::consumer_machines final : public consumer_part {
     if (config.group_id.empty()) return;
     group_.emplace(config, std::move(assignors), whole.config_.seed + 6, rules);
     fetcher_.restrict_to([this](const topic_partition& where) { return group_->membership().assigned_topic(where); });
-    // Queries get their own connections, because a query that times out closes its connection. A broker may still apply
-    // a commit from a closed connection, and so undo a later commit.
+    // The application's queries, such as for offsets, and those of the group do not share a connection with commits,
+    // because a query that times out closes its connection. A broker may still apply a commit from a closed connection,
+    // and so undo a later commit.
     core_.admin_.use_own_lane();
     group_queries_.use_own_lane();
     core_.router_.directory().close_idle_calls();
@@ -82,11 +83,12 @@ class core::consumer_machines final : public consumer_part {
   void take(event::topics_subscribed& event, steady_time now) override {
     core_.on_user_call(now);
     looked_at_ = 0;
-    core_.outages_.observe(outage::subject::group, error(), now);  // so that a new rejection is reported again
+    core_.outages_.observe(outage::subject::group, error(), now);  // so that a new rejection is reported too
     core_.outages_.ask_again(now);
     if (!group_) return;
     if (event.topics.empty() && event.pattern.empty()) fetcher_.let_go();
-    // Applications subscribe again to get partitions that were added. A pattern is always looked up again.
+    // Refresh the metadata of known topics, because applications subscribe again to get partitions that were added. The
+    // topics of a pattern are looked up again anyway.
     for (const std::string& topic : event.topics) {
       if (core_.metadata_.view().find(topic)) core_.metadata_.want(topic, now, now);
     }
@@ -133,8 +135,8 @@ class core::consumer_machines final : public consumer_part {
 
   void on_reply(owner to, reply& answer, steady_time now) override {
     if (to == owner::admin) {
-      // The query's timeout has closed its connection. If the application repeated the query on lane::control, it would
-      // keep failing the offset lookups of seeks, so later queries get their own lane.
+      // An admin query that has timed out has closed its connection. If the application repeated the query on
+      // lane::control, it would keep failing the offset lookups of seeks, so later queries get their own lane.
       const bool has_timed_out = answer.failure == client_errc::request_timed_out && answer.connection != 0;
       if (has_timed_out && fetcher_.is_reading()) core_.admin_.use_own_lane();
       return fetcher_.on_query_reply(answer, now);
@@ -203,7 +205,7 @@ class core::consumer_machines final : public consumer_part {
     if (core_.out_.rebalance_time) meter.on_rebalance(*core_.out_.rebalance_time);
     const group::membership& member = group_->membership();
     meter.set_assigned_partitions(member.assigned().size());
-    // The terminating push still names the member that has left.
+    // An empty member id is ignored, so that the last telemetry push still names a member that has left.
     if (!member.member_id().empty()) core_.telemetry_source_.member_id = member.member_id();
   }
 
@@ -215,8 +217,8 @@ class core::consumer_machines final : public consumer_part {
     group_is_stalled_ = refusal && (group_is_stalled_ || !is_refused);
     // A problem that was reported as a stalled group is not reclassified as unreachable brokers.
     const bool is_silence = breaks_connection(refusal) && !group_is_stalled_;
-    // A single broker that fails is no problem while other brokers know which one has taken over. A login that takes
-    // long has not failed yet.
+    // A failure to connect counts as `silence` only while a Metadata request has no response, because otherwise some
+    // broker can name the successor of a failed one. A wait for a login token is no failure yet.
     const bool is_silent =
         core_.metadata_.asked() != core_.metadata_.answered() && !core_.router_.directory().awaits_login();
     const error& silence = is_silent ? core_.last_failure() : none;
@@ -342,15 +344,15 @@ class core::consumer_machines final : public consumer_part {
   /// that times out closes the shared connection, and an application that repeats the query would keep a seek from ever
   /// completing.
   std::set<std::int32_t> lost_lookups_at_;
-  /// The cached results of the group's deadline() and may_stall(). They change only in steps with
-  /// core::group_has_news_.
+  /// The cached results of the group's deadline() and may_stall(). They change only in steps in which
+  /// core::group_has_news_ is set.
   steady_time group_due_ = never;
   bool group_may_stall_ = false;
   early_connections early_connections_;
   whole_topics whole_topics_;
   std::uint64_t whole_assignment_ = 0;
   std::uint64_t cluster_number_ = 0;
-  std::uint64_t looked_at_ = 0;  // the view's version at the last check; 0: what is read has changed since
+  std::uint64_t looked_at_ = 0;  // cluster_view::version at the last check for missing topics; 0 forces a check
   bool group_is_stalled_ = false;
   std::int32_t reported_generation_ = -1;
   rebalance_timer rebalance_timer_;

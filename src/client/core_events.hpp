@@ -53,7 +53,8 @@ struct admin_call_started {
   std::shared_ptr<admin_operation> call;
   steady_time deadline = never;
 };
-/// The caller no longer needs the result of a call or a flush. Its requests that are still queued are not sent.
+/// The caller no longer needs the result of a call or a flush. Queued requests that only this call needs are dropped
+/// where possible.
 struct operation_cancelled {
   operation_id operation = 0;
 };
@@ -76,7 +77,7 @@ struct flush_requested {
   operation_id operation = 0;
   /// When to report that the flush timed out.
   steady_time deadline = never;
-  /// Batches from this id on were opened after the call.
+  /// The flush waits only for batches with lower ids. Later batches were begun after the call.
   std::uint64_t before = UINT64_MAX;
 };
 struct transaction_asked {
@@ -89,7 +90,8 @@ struct transaction_asked {
 struct partitions_assigned {
   std::vector<fetch_start> partitions;
 };
-/// The consumer reads all partitions of these topics; see whole_topics. Replaces partitions_assigned.
+/// The consumer reads all partitions of these topics; see whole_topics. This replaces an earlier assignment by
+/// partitions_assigned.
 struct whole_topics_assigned {
   std::vector<std::string> topics;
   /// Identifies this assignment in action::find_partitions.
@@ -117,7 +119,7 @@ struct commit_requested {
   operation_id operation = 0;
   group::offsets::positions what;
   steady_time deadline = never;
-  /// For group members: the ownership ids that the user knew when reading the records.
+  /// For group members: the ownership id that each partition had when the application read its records.
   ownership_ids heard = {};
 };
 struct partitions_given_up {
@@ -160,7 +162,8 @@ struct instance_id_wanted {
   operation_id operation = 0;
   steady_time deadline = never;
 };
-/// Everything unfinished fails with `why`, and connections are closed. Only ticks and last_push_wanted may follow.
+/// Everything unfinished fails with `why`, and connections are closed. The terminating telemetry push may still follow;
+/// see last_push_wanted.
 struct closed {
   error why;
 };

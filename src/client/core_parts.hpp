@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The core calls the machines of a producer and of a consumer only through these interfaces. Only add_producer and
-// add_consumer name the implementations, so the linker leaves out the machines that a program does not use.
+// The core runs the machines of a producer and of a consumer through these interfaces. The implementations are named
+// only in core_producer.cpp and core_consumer.cpp, so the linker leaves out the machines that a program does not use.
 #pragma once
 
 #include <iterator>
@@ -66,7 +66,7 @@ class core::consumer_part {
   virtual void take(event::group_left& event, steady_time now) = 0;
   virtual void take(event::operation_cancelled& event, steady_time now) = 0;
   virtual void take(event::closed& event, steady_time now) = 0;
-  /// Both functions return false, and do nothing, if the consumer has no group.
+  /// commit() and look_up() return false, and do nothing, if the consumer has no group.
   [[nodiscard]] virtual bool commit(event::commit_requested& event) = 0;
   [[nodiscard]] virtual bool look_up(event::stored_offsets_wanted& event) = 0;
 

@@ -79,7 +79,9 @@ class core::producer_machines final : public producer_part {
     if (to == owner::producer) return core_.learn(producer_->on_reply(answer, core_.metadata_, now), false);
     if (!transaction_) return;
     core_.learn(transaction_->on_reply(answer, now), false);
-    // The partition's records are not sent yet, so no Produce response shows that their topic must be created again.
+    // If AddPartitionsToTxn has rejected a partition as unknown, its topic may have been deleted. Request metadata,
+    // which lets the broker auto-create the topic. No Produce response would cause that request, because records are
+    // not sent until their partition is in the transaction.
     if (transaction_->take_unknown_partition() && core_.config_.allow_auto_create_topics) core_.metadata_.invalidate();
   }
 
@@ -155,8 +157,8 @@ class core::producer_machines final : public producer_part {
     // cluster number changes, which may happen after the id has changed.
     if (brokers.cluster_id() == cluster_id_ && !(has_other_logs && !checks_cluster_)) return;
     if (std::exchange(cluster_id_, brokers.cluster_id()).empty()) {
-      // An idempotent producer requests its id before it needs metadata. If the connection that brought the id is gone,
-      // the id may come from another cluster.
+      // The cluster id has just become known. An idempotent producer may have got its producer id before that. If the
+      // connection that brought the producer id is gone, the id may come from another cluster, so it is discarded.
       producer_identity& identity = producer_->identity();
       if (identity.source() != 0 && !brokers.find(identity.source())) identity.reset();
       return;

@@ -22,7 +22,8 @@ void core::take(event::instance_id_wanted& event, steady_time now) {
     return out_.instance_ids.push_back({event.operation, {}, why});
   }
   on_user_call(now);
-  // Telemetry does not repeat a rejected login by itself.
+  // The telemetry machine does not connect after a rejected login. A Metadata request makes the client try the login
+  // again.
   if (router_.directory().is_login_in_doubt()) metadata_.invalidate();
   telemetry_->want_id(event.operation, event.deadline);
 }
