@@ -23,7 +23,7 @@ class log_dirs_description : public broker_sweep {
   std::vector<log_directory> result(const error& unfinished) {
     for (broker_failure& one : failures(unfinished)) {
       std::vector<log_directory>& entries = found_[one.broker.id];
-      // The sweep repeats its requests when a broker leaves the cluster. If a repeated request failed, keep the
+      // broker_sweep repeats its requests when a broker leaves the cluster. If a repeated request failed, keep the
       // directories from the earlier response.
       if (!entries.empty()) continue;
       log_directory& entry = entries.emplace_back();
@@ -193,8 +193,8 @@ class quorum_description : public item_operation {
 class fenced_brokers_listing : public item_operation {
  public:
   fenced_brokers_listing() : item_operation(target::any_broker, 1) {
-    // Report unsupported_version both if the broker lacks DescribeCluster, and if its version of DescribeCluster is too
-    // old to have `include_fenced_brokers`.
+    // A broker without DescribeCluster causes unsupported_version. A broker whose DescribeCluster is too old to have
+    // `include_fenced_brokers` causes value_not_encodable, which is converted so that the caller gets the same error.
     inspect_with([](reply& answer) {
       if (answer.failure == client_errc::value_not_encodable)
         answer.failure = {client_errc::unsupported_version, answer.failure.cause()};
@@ -224,8 +224,8 @@ class fenced_brokers_listing : public item_operation {
   std::vector<node> fenced_;
 };
 
-/// Passes the bodies of a request and its response through unchanged. Only one version can be used, because the caller
-/// has already encoded the body.
+/// Passes the bodies of a request and its response through unchanged. Only the API version that the caller specified
+/// can be used, because the caller has already encoded the body.
 class raw_call final : public remote_call {
  public:
   explicit raw_call(raw_request request) : request_(std::move(request)) {}

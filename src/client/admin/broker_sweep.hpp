@@ -9,8 +9,8 @@
 namespace kafka::client {
 
 /// An admin call that sends the same request to every broker, because each broker reports only its own state. The
-/// result names the brokers that failed. Item 0 is the Metadata request that lists the brokers; every further item is
-/// one broker.
+/// result names the brokers that failed. Of the items that admin_operation tracks and retries separately, item 0 is the
+/// Metadata request that lists the brokers, and every further item is the request to one broker.
 class broker_sweep : public admin_operation {
  protected:
   /// `only` has the ids of the brokers that get the request. If it is empty, all brokers do.
@@ -33,11 +33,13 @@ class broker_sweep : public admin_operation {
   };
 
   std::optional<std::int32_t> node_of(std::size_t item) const final;
-  /// No two items share a request.
+  /// Gives each item a different number, because admin_operation only combines items with the same number in one
+  /// request.
   [[nodiscard]] std::size_t turn_of(std::size_t item) const final { return item; }
   question ask(const items& asked) final;
   void on_answer(reply& answer, const items& asked) final;
-  /// Requests metadata again, because a broker that cannot be reached may have left the cluster.
+  /// Called when the request to a broker has failed. Repeats the Metadata request, because that broker may have left
+  /// the cluster.
   void forget_node(std::size_t item) final;
   void on_metadata(const protocol::metadata_response& response);
   void add(node who, error why = {});

@@ -42,7 +42,8 @@ class resource_operation : public admin_operation {
     }
   }
 
-  /// The items that refer to each resource. A request lists a resource only once, even if the caller named it twice.
+  /// For each resource, its indexes in `resources_`. A request lists a resource only once, even if the caller named it
+  /// twice.
   using named_resources = std::map<config_resource, items>;
   [[nodiscard]] named_resources by_resource(const items& asked) const {
     named_resources out;
@@ -50,8 +51,8 @@ class resource_operation : public admin_operation {
     return out;
   }
 
-  /// Applies the broker's result for one resource to the items that refer to it. Returns the items that are now
-  /// complete, with or without an error; none if the resource will be retried.
+  /// Applies the broker's result for one resource to each entry of `resources_` that names that resource. Returns the
+  /// indexes of the entries that are now complete, with or without an error; none if the resource will be retried.
   items conclude(const named_resources& asked, std::int8_t type, const std::string& name, std::int16_t code,
                  const std::optional<std::string>& message, const std::string& context) {
     const auto found = asked.find({static_cast<resource_kind>(type), name});

@@ -8,7 +8,8 @@ namespace kafka::client {
 item_operation::item_operation(target where, std::size_t size)
     : admin_operation(size), where_(where), may_be_done_(size, false) {
   if (where_ == target::any_broker) return;
-  // Controllers apply a request as one change of at most 10,000 records, and an item may need several.
+  // A controller applies a request as one change of at most 10,000 metadata records, and one item (such as a topic) may
+  // need several records. So split a large call into requests of limited size, sent one at a time.
   set_weight_max(1000);
   ask_in_sequence();
 }
@@ -41,7 +42,7 @@ bool item_operation::refuse_all(const items& asked, std::int16_t code, const std
   const auto errc = static_cast<broker_errc>(code);
   const error why(errc, with_message(std::move(context), message));
   if (errc == broker_errc::not_controller) controller_.reset();
-  // The controller may still apply a change for which the request timed out.
+  // The controller may still apply a change after it has responded with request_timed_out, so the outcome is unknown.
   if (errc == broker_errc::request_timed_out) on_unknown_outcome(asked);
   for (const std::size_t item : asked) why.retriable() ? retry(item, why) : refuse(item, why);
   return true;

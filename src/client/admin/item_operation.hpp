@@ -17,8 +17,8 @@ class item_operation : public admin_operation {
 
   item_operation(target where, std::size_t size);
 
-  /// Whether `code` is the error that a retry gets if an earlier request has already made the change. It counts as
-  /// success if the outcome of an earlier request is unknown.
+  /// Whether `code` is the error that a retry gets if an earlier request has already made the change. Such an error
+  /// counts as success if the outcome of an earlier request is unknown.
   [[nodiscard]] virtual bool shows_done(std::size_t /*item*/, broker_errc /*code*/) const { return false; }
   /// Whether this error is final for an item, although it is retriable for producers and consumers. For example, a
   /// producer waits for an unknown topic to be created, but an admin call reports that the topic does not exist.
@@ -26,7 +26,7 @@ class item_operation : public admin_operation {
     return code == broker_errc::unknown_topic_or_partition;
   }
 
-  /// The broker has done what was requested for the item.
+  /// Called by conclude() when the request has succeeded for `item`. By default, that completes the item.
   virtual void on_done(std::size_t item) { complete(item); }
 
   /// Applies the broker's result for one item: completes the item, or schedules a retry if that may help. `context` is
@@ -36,7 +36,7 @@ class item_operation : public admin_operation {
   /// and does nothing, if `code` is 0.
   bool refuse_all(const items& asked, std::int16_t code, const std::optional<std::string>& message,
                   std::string context);
-  /// Whether an earlier request may have done the work although its response was lost.
+  /// Whether an earlier request may have made this item's change, although that request timed out or got no response.
   [[nodiscard]] bool may_be_done(std::size_t item) const { return may_be_done_[item]; }
 
   std::optional<std::int32_t> node_of(std::size_t item) const override;

@@ -23,29 +23,30 @@ class leader_operation : public admin_operation {
   }
 
  protected:
-  /// A partition, and the indexes of the items that refer to it.
+  /// A partition in a request. `named` has its indexes in the list of partitions that the constructor got.
   struct named_partition {
     const topic_partition& where;
     std::int32_t leader_epoch;
     const items& named;
   };
 
-  /// `partitions` has the partition of each item. Items with the same partition share one entry of a request, and get
-  /// the same result.
+  /// Each element of `partitions` is one item of the call, with a result of its own. If a partition occurs several
+  /// times, a request lists it once, and all of its items get the same result.
   explicit leader_operation(std::vector<topic_partition> partitions);
 
   /// Builds the request to one leader. `led` has that leader's partitions, sorted by topic.
   [[nodiscard]] virtual any_request ask_leader(const std::vector<named_partition>& led) = 0;
-  /// A helper for ask_leader() that builds a ListOffsets request. `wanted` gets the items of one partition, and returns
-  /// the position to look up for that partition.
+  /// A helper for ask_leader() that builds a ListOffsets request. `wanted` gets the indexes of one partition
+  /// (named_partition::named), and returns the position to look up for that partition.
   [[nodiscard]] protocol::list_offsets_request list_offsets(const std::vector<named_partition>& led,
                                                             bool read_committed,
                                                             const std::function<position(const items&)>& wanted) const;
   /// Handles the response to the request from ask_leader(). Must call conclude() for each partition in the response.
   virtual void take(reply& answer) = 0;
 
-  /// Applies the leader's result for one partition to the items that refer to it. Returns the items that are now
-  /// complete, with or without an error; none if the partition will be retried.
+  /// Applies the leader's result for one partition to each element of the constructor's list that names that partition.
+  /// Returns the indexes of the elements that are now complete, with or without an error; none if the partition will be
+  /// retried.
   items conclude(const topic_partition& where, std::int16_t code, const std::optional<std::string>& message,
                  const std::string& request);
   [[nodiscard]] const topic_partition& partition(std::size_t item) const { return partitions_[item]; }
@@ -69,7 +70,7 @@ class leader_operation : public admin_operation {
 
   std::vector<topic_partition> partitions_;
   std::map<topic_partition, leader> leaders_;
-  /// The partitions of the response that is being handled.
+  /// While take() handles a response: the requested partitions for which conclude() has not been called yet.
   std::map<topic_partition, items> answered_;
 };
 

@@ -180,8 +180,8 @@ void admin_operation::on_failure(const reply& answer, const items& about, bool l
     }
   }
   const bool may_be_done = !looks_up && answer.outcome != write_outcome::not_written;
-  // If the request may have taken effect, the operation must learn of that even when the error is final, and it may
-  // forbid a retry. So on_unknown_outcome() is called before retriable() is tested.
+  // Retry after a retriable error, unless the request may have taken effect and on_unknown_outcome() forbids sending it
+  // again. That function is called before retriable() is tested, so that it also runs if the error is final.
   const bool again = !(may_be_done && !on_unknown_outcome(about)) && why.retriable();
   for (const std::size_t item : about) {
     if (!is_open(item)) continue;

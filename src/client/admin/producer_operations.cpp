@@ -83,7 +83,7 @@ class transactions_abortion : public leader_operation {
       marker.producer_id = one.producer_id;
       marker.producer_epoch = static_cast<std::int16_t>(one.epoch);
       // The coordinator epoch is -1 if no coordinator has written a marker for this producer to the partition yet, as
-      // during the producer's first transaction.
+      // during the producer's first transaction. Send epoch 0 in that case.
       marker.coordinator_epoch = std::max(0, one.coordinator_epoch);
       marker.topics.push_back({where.topic, {where.partition}, {}});
     }

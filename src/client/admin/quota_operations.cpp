@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// describe_quotas, alter_quotas.
+// The admin calls describe_quotas and alter_quotas.
 #include <algorithm>
 
 #include "client/admin/item_operation.hpp"
@@ -63,7 +63,7 @@ class quotas_alteration : public item_operation {
       : item_operation(target::controller, alterations.size()),
         alterations_(std::move(alterations)),
         validate_only_(validate_only) {
-    // A request may name an entity only once.
+    // A request may name an entity only once, so a duplicate fails with invalid_argument.
     for (std::size_t index = 0; index < alterations_.size(); ++index) {
       const quota_entity& entity = alterations_[index].entity;
       if (!items_.emplace(entity, index).second)

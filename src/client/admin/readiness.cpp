@@ -12,14 +12,15 @@ namespace kafka::client {
 
 namespace {
 
-/// Item 0 looks up the leaders of the topics. Each leader then becomes an item and must respond to a request of its
-/// own, because a bootstrap server may advertise addresses that this client cannot reach. If a leader does not respond,
-/// the leaders are looked up again.
+/// Waits until all partitions of some topics have leaders that this client can reach. It first looks up the leaders
+/// (item 0 of the admin_operation). It then sends a request to each leader (one further item each), because a bootstrap
+/// server may advertise addresses that this client cannot reach. If a leader does not respond, the leaders are looked
+/// up again.
 class readiness_check : public admin_operation {
  public:
   explicit readiness_check(std::vector<std::string> topics) : admin_operation(1), topics_(std::move(topics)) {
-    // Use separate connections. A request that times out closes its connection, and that must not affect the Metadata
-    // requests for which the producer's records wait.
+    // Use other connections than the producer's own requests do. A request that times out closes its connection, and
+    // that must not affect the Metadata requests for which the producer's records wait.
     use_lane(lane::calls);
     for (const std::string& name : topics_) {
       if (error bad = check_name("topic", name)) complete(0, std::move(bad));
@@ -74,7 +75,7 @@ class readiness_check : public admin_operation {
       } else if (targets_[item].is_current) {
         go_on(item);
       } else {
-        targets_[item].node = any_node;  // the broker gets a new item if it becomes a leader again
+        targets_[item].node = any_node;  // so that the broker is checked anew if it becomes a leader again
         complete(item);
       }
     }
@@ -113,7 +114,7 @@ class readiness_check : public admin_operation {
   }
 
   std::vector<std::string> topics_;
-  std::vector<target> targets_{target()};  // indexed by item
+  std::vector<target> targets_{target()};  // the broker that each item of the call checks
   /// The error that find_leaders() found in the last Metadata response, if any.
   error problem_;
   bool has_asked_again_ = false;

@@ -33,7 +33,8 @@ class record_deletion : public leader_operation {
   }
 
  private:
-  /// The high watermark of a partition when the call began. A repeated lookup can only lower `offset`.
+  /// The high watermark of a partition at this call's first lookup. A repeated lookup can only lower `offset`, so that
+  /// records that were written meanwhile are not deleted.
   struct log_end {
     std::int64_t offset = INT64_MAX;
     bool is_known = false;
@@ -60,7 +61,7 @@ class record_deletion : public leader_operation {
   }
 
   /// The offset before which records are deleted. If the caller named the partition several times, this is the highest
-  /// of the offsets, or the end offset if any item requests all records.
+  /// of the offsets, or the end offset if the caller has asked to delete all of its records.
   [[nodiscard]] std::int64_t highest(const topic_partition& where, const items& named) const {
     if (const auto end = ends_.find(where); end != ends_.end()) return end->second.offset;
     std::int64_t offset = 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// elect_leaders, alter_reassignments, list_reassignments.
+// The admin calls elect_leaders, alter_reassignments and list_reassignments.
 #include <algorithm>
 #include <map>
 
@@ -11,8 +11,8 @@ namespace kafka::client {
 
 namespace {
 
-/// A call to the controller with one item per partition. A request may list a partition only once, so a duplicate fails
-/// with invalid_argument.
+/// A call to the controller with a separate result for each partition. A request may list a partition only once, so a
+/// duplicate fails with invalid_argument.
 class partition_operation : public item_operation {
  public:
   explicit partition_operation(std::vector<topic_partition> partitions)
@@ -72,7 +72,8 @@ class leader_election : public partition_operation {
   }
 
   bool shows_done(std::size_t, broker_errc code) const override { return code == broker_errc::election_not_needed; }
-  /// Failed elections are reported and not retried, because only the user can know whether a later one could succeed.
+  /// Makes the errors of an election final, so that they are reported and not retried. Only the user can know whether a
+  /// later election could succeed.
   bool is_answer(broker_errc code) const override {
     return item_operation::is_answer(code) || code == broker_errc::election_not_needed ||
            code == broker_errc::preferred_leader_not_available || code == broker_errc::eligible_leaders_not_available;

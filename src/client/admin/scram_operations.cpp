@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// describe_scram_users, alter_scram_users (KIP-554).
+// The admin calls describe_scram_users and alter_scram_users (KIP-554).
 #include <algorithm>
 #include <map>
 #include <set>
@@ -39,7 +39,7 @@ class scram_users_description : public item_operation {
  private:
   question ask(const items& asked) override {
     protocol::describe_user_scram_credentials_request request;
-    // A request may name a user only once.
+    // A request may name a user only once, so duplicates are left out.
     std::set<std::string> wanted;
     for (const std::size_t item : asked) {
       if (!names_.empty() && wanted.insert(names_[item]).second) request.users->push_back({names_[item], {}});
@@ -87,7 +87,7 @@ class scram_users_alteration : public item_operation {
   }
 
  private:
-  /// Brokers accept only one change per user in a request, so an item waits until the previous change of the same user
+  /// Brokers accept only one change per user in a request, so a change waits until the previous change of the same user
   /// is complete.
   bool waits(std::size_t item) const override { return before_[item] != item && is_open(before_[item]); }
 
@@ -128,7 +128,8 @@ class scram_users_alteration : public item_operation {
   }
 
   std::vector<salted_change> changes_;
-  /// For each item, the index of the previous item with the same user, or the item's own index if there is none.
+  /// For each element of `changes_`, the index of the previous change of the same user, or its own index if there is
+  /// none.
   std::vector<std::size_t> before_;
 };
 

@@ -74,8 +74,8 @@ class share_offset_lookup : public coordinated_operation {
   std::vector<std::vector<share_offset>> found_;
 };
 
-/// Changes the offsets of one share group. The group is the only item; the results of its partitions or topics are kept
-/// separately, by name.
+/// The base of the calls that alter or delete the offsets of one share group. admin_operation tracks and retries the
+/// call as a whole (item 0); this class keeps the result of each partition or topic, by name.
 class share_group_change : public coordinated_operation {
  protected:
   explicit share_group_change(std::string group) : coordinated_operation({std::move(group)}) { refuse_nameless(); }
@@ -193,8 +193,8 @@ class share_offset_deletion : public share_group_change {
 
   std::vector<std::string> topics_;
   std::map<std::string, uuid> ids_;
-  /// An earlier request may have deleted the offsets, but its response was lost. unknown_topic_or_partition then counts
-  /// as success.
+  /// Whether an earlier request, which got no response, may have deleted the offsets. If so, unknown_topic_or_partition
+  /// counts as success.
   bool may_be_gone_ = false;
 };
 
