@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// async::consumer::async_poll. Records are read on the client's strand, but the application receives them only when
-// its handler is called. Until then, it may still cancel, seek, pause, commit or close.
+// async::consumer::async_poll. Records are read on the client's strand, but the application receives them only when its
+// handler is called. Until that call, the application may still cancel, seek, pause, commit or close.
 #include <algorithm>
 #include <atomic>
 #include <boost/asio/bind_executor.hpp>
@@ -37,7 +37,8 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
     pending_poll& pending = engine_->async_poll();
     std::unique_lock lock(pending.mutex);
     const auto earlier = pending.operation.lock();
-    // After a cancellation or a wakeup, the next poll may start before the handler is called.
+    // Only one async_poll may wait at a time. An earlier poll that was cancelled or ended by wakeup() does not count,
+    // even if its handler has not been called yet.
     const bool is_waiting = earlier && !earlier->is_cancelled_ && earlier->wakeups_ == wakeups_;
     if (is_waiting || !pending.loop.expired()) {
       const char* const other = is_waiting ? "another async_poll is already pending" : "async_run is in progress";
@@ -123,8 +124,9 @@ class poll_operation : public std::enable_shared_from_this<poll_operation> {
       const auto self = weak.lock();
       const auto engine = self ? self->client_.lock() : nullptr;
       if (!engine) return;
-      // This callback may run in a worker's task, where a poll is not safe: a poll calls listeners, a listener may
-      // destroy the consumer, and the destructor waits for the task. So poll directly only on the client's strand.
+      // This callback may run inside a task on a worker thread, where a poll could deadlock: a poll calls rebalance
+      // listeners, a listener may destroy the consumer, and the destructor waits for that task. So poll directly only
+      // on the client's strand.
       if (engine->running().inside()) return self->attempt();
       boost::asio::post(strand_of(engine->running()), [self] { self->attempt(); });
     });

@@ -19,8 +19,8 @@ namespace kafka::async {
 
 namespace {
 
-/// One async_run. Its strand acts as the consumer's polling thread. Only completion handlers on the executor own this
-/// object, so it is destroyed at the latest with the execution context.
+/// One async_run. Its strand acts as the consumer's polling thread. Once the loop has started, completion handlers on
+/// the executor own this object, so it is destroyed at the latest with the execution context.
 class run_operation final : public client::async_loop, public std::enable_shared_from_this<run_operation> {
  public:
   run_operation(std::shared_ptr<client::consumer_engine> engine, std::shared_ptr<client::async_operation<>> done,
@@ -36,7 +36,8 @@ class run_operation final : public client::async_loop, public std::enable_shared
   /// Starts the loop, or returns the reason why it cannot start.
   [[nodiscard]] error start() {
     client::pending_poll& pending = engine_->async_poll();
-    // The lock is held until this function returns, so that no other thread finds a loop that has not started.
+    // The lock is held until this function returns, so that another thread that reads `pending.loop` does not find a
+    // loop that is only partly started.
     const std::lock_guard lock(pending.mutex);
     if (pending.is_closing) return closed();
     if (!pending.operation.expired() || !pending.loop.expired()) {
@@ -66,8 +67,8 @@ class run_operation final : public client::async_loop, public std::enable_shared
  private:
   [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
 
-  /// Ends the loop with the result `why`. May be called on any thread. If `after_detaching` is set, the loop detaches
-  /// from the engine without waiting for the record handler, and then calls that function.
+  /// Ends the loop with the result `why`. May be called on any thread. If `after_detaching` is set, the loop calls
+  /// detach() without waiting for the record handler, and then calls `after_detaching`.
   void interrupt(error why, bool cancels_handler, std::function<void()> after_detaching) {
     is_interrupted_ = true;
     boost::asio::post(
@@ -142,8 +143,8 @@ class run_operation final : public client::async_loop, public std::enable_shared
     boost::asio::co_spawn(strand_, handle_records(), boost::asio::bind_cancellation_slot(cancel_.slot(), on_end));
   }
 
-  /// Calls the handler for each remaining record of the poll, but returns early when it is time to commit. That also
-  /// lets the client's own work run on this thread if the handler never suspends.
+  /// Calls the handler for each remaining record of the poll, but returns early when it is time to commit. The early
+  /// return also lets other work of the executor run on this thread if the handler never suspends.
   boost::asio::awaitable<void> handle_records() {
     client::poll_in_hand& in_hand = steps_->in_hand();
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
@@ -183,8 +184,9 @@ class run_operation final : public client::async_loop, public std::enable_shared
     if (is_handling_ && !std::exchange(has_cancelled_, true)) cancel_.emit(boost::asio::cancellation_type::terminal);
   }
 
-  /// Detaches the loop from the engine. Commits each record for which the handler has returned, or which the running
-  /// handler has committed itself. All other records will be read again.
+  /// Ends the loop's use of the consumer_engine. A record counts as processed, and so gets committed, if the handler
+  /// has returned for it, or if the running handler has committed it itself. The other polled records will be read
+  /// again.
   void detach() {
     if (!std::exchange(is_attached_, false)) return;
     if (is_handling_) engine_->confirm_commits();

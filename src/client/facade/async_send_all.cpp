@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// async::producer::async_send for several records. It allocates per operation, and not per record.
+// async::producer::async_send for several records. The code in this file allocates memory per operation, not per
+// record.
 #include <algorithm>
 #include <atomic>
 #include <kafka/async.hpp>
@@ -15,7 +16,7 @@ namespace kafka::async {
 
 namespace {
 
-/// Copies of records, with everything that they refer to.
+/// Copies of records, including the topic names, keys, values and headers that they refer to.
 class owned_messages {
  public:
   explicit owned_messages(std::span<const message> from) : records_(from.begin(), from.end()) {
@@ -94,8 +95,8 @@ class outcome_collector final : public client::open_operation {
 
  private:
   struct entry {
-    /// The number that producer_engine::enqueue returned. It identifies a waiting record to withdraw(), and is 0 if the
-    /// record did not have to wait.
+    /// The number that producer_engine::enqueue() returned. It identifies a record that waits for a batch to
+    /// producer_engine::withdraw(), and is 0 if the record did not have to wait.
     std::atomic<std::uint64_t> turn{0};
     /// Set after the record's entry in `results_` has been written. That entry does not change afterwards.
     std::atomic<bool> is_reported{false};
@@ -160,9 +161,9 @@ class outcome_collector final : public client::open_operation {
   std::vector<entry> entries_;
   /// The topic names that `entry::topic` points to. Filled only if the operation can be cancelled.
   std::set<std::string, std::less<>> topics_;
-  /// The number of delivery callbacks that have not been called yet.
+  /// The number of delivery callbacks that are still expected.
   std::atomic<std::size_t> unreported_;
-  /// The last callback or a cancellation completes the operation, whichever is first.
+  /// Set by the last delivery callback or by a cancellation, whichever is first. Only that one completes the operation.
   std::atomic<bool> is_decided_{false};
 };
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The asynchronous interface of share_engine. It only turns callbacks into completions.
+// async::share_consumer: starts the operations of share_engine, and passes their results to Asio completion handlers.
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
@@ -151,7 +151,7 @@ void close_on_strand(const std::shared_ptr<share_engine>& engine, std::chrono::m
   });
 }
 
-/// Closes the consumer within `closing_wait_max`. This also shortens a close that is already in progress.
+/// Closes the consumer with the timeout `closing_wait_max`. This also shortens a close that is already in progress.
 void close_soon(share_engine& engine) {
   close_on_strand(engine.shared_from_this(), share_engine::closing_wait_max, nullptr);
 }
@@ -212,8 +212,8 @@ void share_consumer::start_flush(const engine_ptr& engine, result_handler<std::v
                                  std::chrono::milliseconds timeout, error* failure) {
   client::start_call<std::vector<decided_range>>(
       engine, std::move(handler), failure, &share_engine::cancel_flush, [&](const auto& done, const std::stop_token&) {
-        // take_failed() removes the failed acknowledgements from the engine, so it is only called if the flush has
-        // succeeded and the handler will get them.
+        // take_failed() removes the failed acknowledgements from the engine. After a flush that has failed, they stay
+        // there for the next flush.
         return engine->flush(client::after(timeout), [done, caller = engine.get()](const error& why) {
           done(why, why ? std::vector<decided_range>() : caller->take_failed());
         });

@@ -16,7 +16,7 @@ struct letter_rules {
   share_consumer::record_handler handler;
 };
 
-// The coroutine owns its arguments, because the function that starts it may end first.
+// The arguments are passed by value, because the coroutine may outlive the function that starts it.
 // NOLINTNEXTLINE(performance-unnecessary-value-param)
 boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const letter_rules> rules, acquired_record record) {
   client::dead_letter letter(rules->options, record);

@@ -19,8 +19,8 @@ namespace {
 
 using loop_operation = std::shared_ptr<client::async_operation<>>;
 
-/// One async_run, on a strand of its own. Only completion handlers on the executor own this object, so it is destroyed
-/// at the latest with the execution context.
+/// One async_run, on a strand of its own. Once the loop has started, completion handlers on the executor own this
+/// object, so it is destroyed at the latest with the execution context.
 class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  public:
   coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, share_consumer::run_options options,
@@ -49,7 +49,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     polling,
     stopping,   ///< Waits for the running handlers to return.
     flushing,   ///< Sends the acknowledgements, and waits for the fetches in flight.
-    last_jobs,  ///< Handles the records that were not released because this delivery may be their last.
+    last_jobs,  ///< Handles the records that were not released, as they may be at their delivery limit.
     last_flush,
     over,
   };
@@ -115,8 +115,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     return engine_->is_closed() || (phase_ == phase::polling && engine_->loops_stopped());
   }
 
-  /// Calls the handler inside a coroutine, so that an exception fails the job in the usual way even if the handler
-  /// throws it before returning its awaitable.
+  /// Calls the handler inside a coroutine, so that co_spawn catches its exception and passes it to end_job() even if
+  /// the handler throws before it returns its awaitable.
   static boost::asio::awaitable<void> call(const share_consumer::record_handler& handler,
                                            const acquired_record& record) {
     co_await handler(record);
@@ -227,7 +227,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;
   client::share_appetite appetite_;
-  // Statistics of the jobs that have ended since the last call of `appetite_.learn()`.
+  // Statistics of the handler calls that have ended since the last call of `appetite_.learn()`.
   std::size_t ended_jobs_ = 0;
   std::size_t succeeded_ = 0;
   steady_time::duration spent_{};

@@ -55,7 +55,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     const reading_call call(*this);
     const std::stop_callback wake(stop, [this] { engine_->nudge(); });
     const auto stopped = [&] { return stop.stop_requested() || engine_->is_abandoned(); };
-    // A poll that does not wait needs neither the clock nor a system call.
+    // Avoid reading the clock for a poll that does not wait.
     const steady_time until = timeout.count() <= 0 ? steady_time::min() : after(timeout);
     while (!stopped()) {
       records out = engine_->poll_now(failure, wanted_errors);
@@ -89,7 +89,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
 
   void commit(group::offsets::positions what, std::chrono::milliseconds timeout, const std::stop_token& stop,
               error& failure) {
-    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
+    // ask() needs no timeout of its own: the request fails at its deadline, with an error that names the cause.
     failure = get<error>(ask<error>(
         stop, [&](auto done) { engine_->commit_offsets(std::move(what), after(timeout), std::move(done)); }));
   }
@@ -99,7 +99,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
         get<error>(ask<error>(stop, [&](auto done) { engine_->commit_received(after(timeout), std::move(done)); }));
   }
 
-  /// Without `what`, commits the received records.
+  /// Commits the offsets in `what` or, without `what`, the offsets after the records that polls have returned.
   void commit_async(std::optional<group::offsets::positions> what, consumer_engine::commit_callback done) {
     if (origin.is_inherited()) return done ? done(inherited_client()) : void();
     const steady_time deadline = after(std::chrono::minutes(1));
@@ -112,7 +112,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   group::offsets::positions committed(const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
                                       const std::stop_token& stop) {
     if (error bad = check_partitions(partitions)) throw bad;
-    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
+    // ask() needs no timeout of its own: the request fails at its deadline, with an error that names the cause.
     auto [why, found] = ask<error, group::offsets::positions>(stop, [&](auto done) {
       engine_->look_up({partitions.begin(), partitions.end()}, after(timeout), std::move(done));
     });
@@ -139,14 +139,15 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   std::vector<offset_result> list_offsets(std::vector<assignment> queries, std::chrono::milliseconds timeout,
                                           const std::stop_token& stop) {
     const steady_time until = after(timeout);
-    // ask() needs no timeout: the core fails the request at its deadline, with an error that names the cause.
+    // ask() needs no timeout of its own: the request fails at its deadline, with an error that names the cause.
     auto [why, found] = ask<error, std::vector<offset_result>>(
         stop, [&](auto done) { engine_->list_offsets(std::move(queries), until, std::move(done)); });
     if (why) throw why;
     return std::move(found);
   }
 
-  /// Calls `loop` with the engine. Throws inside a callback.
+  /// Calls `loop` with the consumer_engine. If this is called from a handler, listener or other callback, it throws an
+  /// error that contains `name`.
   template <class Loop>
   void run(const char* name, const Loop& loop) {
     throw_if_inherited(origin);
@@ -261,8 +262,9 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     return {client_errc::invalid_state,
             std::string(call) + " was called from a handler or listener, or during another poll or run"};
   }
-  /// Handles a poll from inside a callback. A loop's handler may pause all partitions and poll to stay in its group, as
-  /// is usual with other clients. Every other nested poll is rejected, because it could return records out of order.
+  /// Handles a poll from inside a callback. The record handler of a loop such as run() may pause all partitions and
+  /// poll to stay in its group, as is usual with other clients. Every other nested poll is rejected, because it could
+  /// return records out of order.
   [[nodiscard]] error poll_in_callback(steady_time until, const std::stop_token& stop) {
     if (engine_->is_closed() || engine_->is_rebalancing() || reading_by_ != std::this_thread::get_id() ||
         !engine_->has_paused_all())
@@ -289,7 +291,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
   [[nodiscard]] bool is_over_for_user(error_filter wanted_errors) const {
     return wanted_errors == error_filter::thrown_only && engine_->is_abandoned();
   }
-  /// Resets the descriptor, and makes it readable again as soon as a poll may have something to return.
+  /// Makes the file descriptor from descriptor() unreadable, and readable again as soon as a poll may have something to
+  /// return.
   void await_signal() {
     signal_->silence();
     engine_->on_ready([signal = signal_] { signal->wake(); });

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The names of all metrics. Dashboards depend on them, so a name never changes.
+// The names of all metrics. Dashboards depend on them, so a name must not be changed.
 #include <array>
 #include <map>
 #include <set>
@@ -40,7 +40,8 @@ class metric_lister {
     const metric_kind kind = info.name.ends_with("_total") ? metric_kind::counter : metric_kind::gauge;
     pass_on(info, kind, {.sum = value}, first, second);
   }
-  /// Reports the state as a number. A label for the state could clash with a label that an application already adds.
+  /// Reports a broker's state as the numeric value of the metric. If the state were a label, that label's name could
+  /// clash with one that an application already adds.
   void add(const metric_info& info, broker_state value, metric_label first) const {
     add(info, static_cast<std::uint64_t>(value), first);
   }
@@ -100,8 +101,8 @@ constexpr std::string_view throttled_help = "Whether the broker is throttling th
 constexpr std::string_view state_help = "The state of the broker: 0 fine, 1 slow, 2 throttled, 3 unreachable.";
 }  // namespace
 
-// Each list begins with a value that every client of its kind has, so that prometheus_writer rejects a duplicate
-// client before it has added anything.
+// Each overload of for_each_metric() begins with a metric that every client of its kind has, so that prometheus_writer
+// rejects a duplicate client before it has added any of that client's metrics.
 
 void for_each_metric(const producer_metrics& snapshot, const metric_visitor& visit) {
   const metric_lister list(snapshot.client_id, visit);

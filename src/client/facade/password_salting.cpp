@@ -24,7 +24,8 @@ std::string make_salt() {
 
 }  // namespace
 
-/// Hashes each password with a new random salt, on the caller's thread. Only the salt and the hash are sent.
+/// Hashes each password with a new random salt, on the caller's thread. The request contains the salt and the hash in
+/// place of the password.
 admin_call<std::vector<user_result>> admin_calls::alter_scram_users(const std::vector<scram_change>& changes) {
   std::vector<salted_change> out;
   out.reserve(changes.size());

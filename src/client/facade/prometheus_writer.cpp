@@ -35,7 +35,7 @@ void check_labels(const label_list& sorted) {
   }
 }
 
-/// Prometheus treats a label with an empty value as absent.
+/// Appends a label to `out`, unless its value is empty: Prometheus treats such a label as absent.
 void append_label(std::string& out, std::string_view name, std::string_view value) {
   if (value.empty()) return;
   out.append(out.empty() ? "{" : ",").append(name).append("=\"");
@@ -72,7 +72,7 @@ std::string& prometheus_writer::begin_series(const std::string& name, std::strin
 }
 
 void prometheus_writer::add_metric(const metric& one, const label_list& labels) {
-  label_list sorted = labels;  // so that equal sets have the same text
+  label_list sorted = labels;  // so that the same labels in another order give the same text
   std::sort(sorted.begin(), sorted.end());
   check_labels(sorted);
   std::string label_text;

@@ -12,7 +12,7 @@ namespace kafka {
 
 namespace {
 
-/// The engine of the single-threaded loop that this thread runs.
+/// The share_engine for which this thread is inside a single-threaded run(), or null.
 thread_local const client::share_engine* looping_alone = nullptr;
 
 /// The exclusive right to wait for records, held during one call of poll or run. With two waiting threads, the first to
@@ -20,7 +20,7 @@ thread_local const client::share_engine* looping_alone = nullptr;
 /// callbacks may poll under the loop's permit.
 class poll_permit {
  public:
-  /// Owns the engine, because a callback may destroy the consumer.
+  /// Keeps the share_engine alive, because a callback may destroy the consumer during the poll or loop.
   poll_permit(std::shared_ptr<client::share_engine> engine, const char* call, bool is_single_threaded_loop)
       : engine_(std::move(engine)),
         outer_(std::exchange(looping_alone, is_single_threaded_loop ? engine_.get() : nullptr)) {
