@@ -39,8 +39,8 @@ constexpr std::array<client_prefix, 9> client_prefixes{{{"consumer.override.", "
                                                         {"consumer.", "consumer", 1},
                                                         {"producer.", "producer", 1},
                                                         {"admin.", "admin", 1}}};
-/// The rank of the client's own section, such as `[consumer]`. Its properties override those in `[default]`, whatever
-/// prefix they have.
+/// The precedence (`rank` in layout_sorter::take) of the client's own section, such as `[consumer]`. Its properties
+/// override those in `[default]`, whatever prefix they have.
 constexpr int section_rank = 4;
 
 /// Passes a property to `sorter`. Its key is a plain Kafka name, which may begin with one of the `client_prefixes`.
@@ -133,8 +133,8 @@ error read_layout(std::string_view client, std::string_view text, std::vector<pr
   } else if (error failure = sort_sections(client, std::move(properties), sorter)) {
     return failure;
   }
-  // Spring Boot and Quarkus allow references to variables inside a longer value. Such references are only replaced if
-  // their providers are declared.
+  // Spring Boot and Quarkus allow references to variables inside a longer value. value_references only replaces such
+  // references if config.providers declares their providers, so declare them here.
   if (is_of_application && !sorter.has("config.providers"))
     sorter.take({.key = "config.providers", .value = "env,file,directory"}, 0);
   content = sorter.finish();

@@ -23,17 +23,17 @@ struct file_content {
   std::vector<property> properties = {};
   /// Unknown property names, and settings that contradict each other.
   std::vector<mistake> mistakes = {};
-  /// The security.protocol properties that apply to another client, profile or program. Loading fails if one of them
-  /// selects TLS or SASL while this client would use plaintext by default.
+  /// The security.protocol properties that apply to another client, profile or program. They let the loader reject a
+  /// file that selects TLS or SASL for others, while this client would use plaintext by default.
   std::vector<property> protocols_elsewhere = {};
-  /// The lines that may be skipped if they cannot be applied: they are written for another program, and have no bearing
-  /// on this client's security.
+  /// The numbers of the lines that are skipped with a warning, instead of making loading fail, if they cannot be
+  /// applied. Most such lines are written for another program, and have no bearing on this client's security.
   std::set<std::size_t> optional_lines = {};
 };
 
 /// Finds the properties of one kind of client in a file:
-/// - In a file with sections, as an INI file, [default] is for all clients and `[client]` for this kind. Other sections
-///   are for other programs.
+/// - In a file with sections, such as an INI file, [default] is for all clients, and the section named after `client`,
+///   such as [producer], is for this kind. Other sections are for other kinds of clients or other programs.
 /// - Kafka Streams and Kafka Connect have settings for one kind of client under prefixes such as `consumer.`.
 /// - Spring Boot's names begin with `spring.kafka.`, those of Quarkus with `kafka.` and `mp.messaging.`. Other names
 ///   are the application's. Values in these files may refer to variables: `${NAME}` or `${NAME:default}`.

@@ -138,7 +138,7 @@ bool is_flag(std::string_view text) {
   return lower == "required" || lower == "requisite" || lower == "sufficient" || lower == "optional";
 }
 
-/// Kafka's own name for an option of Strimzi's OAuth library; other names stay as they are.
+/// Returns Kafka's own name for an option of Strimzi's OAuth library. Other names are returned unchanged.
 std::string option_name(std::string_view name) {
   constexpr std::array<std::pair<std::string_view, std::string_view>, 5> beginnings{
       {{"oauth.client.id", "clientId"},
@@ -152,7 +152,8 @@ std::string option_name(std::string_view name) {
   return std::string(name);
 }
 
-/// `instead`: the token that was found in place of the expected one.
+/// Builds the error for a syntax error at the scanner's last token, which is of the kind `instead`. The message is
+/// `expected`, unless that token is itself malformed.
 error fault(const jaas_scanner& scanner, jaas_token instead, std::string_view expected) {
   std::string why = "sasl.jaas.config: ";
   if (instead == jaas_token::open_quote) {

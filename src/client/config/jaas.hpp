@@ -27,7 +27,8 @@ struct jaas_entry {
 /// (invalid_config) say what is wrong and where, but never quote the text, which may contain a password.
 [[nodiscard]] error parse_jaas(std::string_view text, jaas_entry& out);
 
-/// Whether the SASL mechanism is GSSAPI. It is Java's default, so Kerberos settings select it if no mechanism is set.
+/// Whether the SASL mechanism is GSSAPI. It is Java's default, so it also applies if no mechanism is set and either
+/// sasl.jaas.config names Krb5LoginModule, or there are Kerberos settings but no sasl.jaas.config and no user name.
 [[nodiscard]] bool uses_kerberos(const security_config& config);
 
 /// Prepares `config` for the property `key`, which the caller is about to set, by removing what would conflict with it.

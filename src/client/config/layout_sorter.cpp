@@ -116,8 +116,8 @@ file_content layout_sorter::finish() {
   for (ranked& each : taken_) {
     if (each.rank == highest[row_key_of(each.what.key)]) content.properties.push_back(std::move(each.what));
   }
-  // A section, channel or kind of client with its own bootstrap.servers may connect to another cluster, so its
-  // security.protocol is no hint about this client.
+  // An INI section, Quarkus channel or kind of client with its own bootstrap.servers may connect to another cluster, so
+  // its security.protocol is no hint about this client.
   const auto has_servers = [this](const left_out& one) {
     return !one.owner.empty() && std::any_of(left_.begin(), left_.end(), [&](const left_out& each) {
       return each.owner == one.owner && letters_of(each.what.key).ends_with("bootstrapservers");

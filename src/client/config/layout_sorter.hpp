@@ -20,7 +20,8 @@ constexpr std::string_view servers_key = "bootstrap.servers";
 /// Collects the properties of a file one by one, and decides which of the client's properties take precedence.
 class layout_sorter {
  public:
-  /// `skipped`: lines for which take() and refuse() do nothing.
+  /// `skipped` has the numbers of the lines whose properties take() does not add, and whose mistakes refuse() does not
+  /// report.
   explicit layout_sorter(std::set<std::size_t> skipped) : skipped_(std::move(skipped)) {}
 
   /// Adds the property's line to file_content::optional_lines, so that an error in it only causes a warning. There are
@@ -29,8 +30,8 @@ class layout_sorter {
   /// layout's prefix, and `rank` is as for take().
   void mark_optional(const property& one, std::string_view name, bool is_for_client, int rank);
   /// Adds a property that applies to this client. Its key must be a Kafka name, without a prefix. It overrides
-  /// properties of a lower `rank` for the same setting, including aliases. Ranks up to 0 are for properties that apply
-  /// to all clients and profiles.
+  /// properties of a lower `rank` for the same setting, including aliases. Ranks up to 0 are for the general settings
+  /// that the file shares among all clients.
   void take(property one, int rank);
   /// Records a property that does not apply to this client, with the key as it is written in the file. `owner` is the
   /// section, prefix, channel or kind of client that the property is for. It is empty for the application's own
@@ -60,11 +61,12 @@ class layout_sorter {
     std::string owner;
   };
 
-  /// Whether skipping the bootstrap.servers of this rank would send credentials to servers that they are not meant for.
+  /// Whether the file has credentials for the servers of a bootstrap.servers property with this `rank` (see take()). If
+  /// that property were skipped, the client would send the credentials to other servers.
   [[nodiscard]] bool has_login_for_servers(int rank) const;
 
   std::set<std::size_t> skipped_;
-  /// The rank of each optional property that sets this client's bootstrap.servers, by line number.
+  /// For each line in `optional_` that sets this client's bootstrap.servers, the `rank` that mark_optional() got.
   std::map<std::size_t, int> servers_ranks_;
   std::set<std::size_t> optional_;
   std::vector<ranked> taken_;
@@ -80,7 +82,7 @@ class layout_sorter {
 /// Whether the key is a TLS or SASL setting, or bootstrap.servers or its alias.
 [[nodiscard]] bool is_of_connection(const std::string& key);
 
-/// Whether the property has credentials, or makes the client use them.
+/// Whether the property contains credentials, or makes the client use credentials.
 [[nodiscard]] bool is_of_login(const property& one);
 
 /// Whether the key identifies a client or its group, such as client.id or group.id. The clients of one application

@@ -33,7 +33,8 @@ std::string_view text_of(const secret& value) noexcept {
 
 enum class login_module : std::uint8_t { none, plain, scram, oauthbearer, aws, kerberos };
 
-/// Recognizes a module by the end of its name: some services document a name with their own packages in front.
+/// Recognizes a JAAS login module by the end of its class name, because some services document a name with their own
+/// packages in front.
 error find_module(std::string_view name, login_module& out) {
   constexpr std::array<std::pair<std::string_view, login_module>, 5> known{{
       {"org.apache.kafka.common.security.plain.PlainLoginModule", login_module::plain},
@@ -74,8 +75,8 @@ bool fits(login_module module, std::string_view mechanism) noexcept {
   return module == login_module::scram ? mechanism.starts_with("SCRAM-") : mechanism == mechanisms_of(module);
 }
 
-/// Also accepts a loopback address without a scheme, because the documentation of local token servers for cloud
-/// services gives their address as `localhost:14293`.
+/// Parses the URL of a token endpoint. Also accepts a loopback address without a scheme, because the documentation of
+/// local token servers for cloud services gives their address as `localhost:14293`.
 std::optional<http_url> parse_token_url(const std::string& address) {
   if (address.find("://") != std::string::npos) return parse_http_url(address);
   const auto local = parse_http_url("http://" + address);
@@ -160,7 +161,7 @@ class login_reader {
     return require("sasl.password", config_.password, "password", out.password);
   }
 
-  /// Krb5LoginModule ignores the case of `true`.
+  /// Whether an option of sasl.jaas.config is `true`. Case is ignored, as in Java's Krb5LoginModule.
   bool is_enabled(std::string_view option) const {
     std::string value;
     take(option, value);
@@ -309,7 +310,8 @@ class login_reader {
     return wrong_setting(std::string(property) + ": two values for the SASL extension " + std::string(name));
   }
 
-  /// Java's clients take the TLS settings for the token endpoint from ssl.* options next to clientId.
+  /// Reads the TLS settings for the token endpoint or AWS STS. They come from https.ca.* and, as in Java's clients,
+  /// from the ssl.* options inside sasl.jaas.config.
   error read_tls(security_config& out) const {
     out.protocol = security_protocol::ssl;
     if (error why = merge("https.ca.location", config_.token_ca_location, "ssl.truststore.location", out.ca_location)) {

@@ -17,13 +17,13 @@
 
 namespace kafka::client {
 
-/// The OpenID provider that issues tokens for a client's id and secret.
+/// The OpenID provider or metadata service from which the client requests OAuth tokens.
 struct token_endpoint {
   net::oidc_client client = {};
-  /// SASL extensions that are sent with its tokens.
+  /// SASL extensions that are sent to the brokers together with each token.
   std::map<std::string, std::string> extensions = {};
-  /// The TLS settings for the provider: which certificates to trust, and the client's own. Only the TLS members are
-  /// set.
+  /// The TLS settings for the provider: which certificates to trust, and the client's own certificate. Only the TLS
+  /// members are set.
   security_config tls = {};
 };
 
@@ -67,7 +67,7 @@ struct login_settings {
   std::optional<aws_access> aws = {};
   /// Set if the mechanism is GSSAPI.
   std::optional<kerberos_settings> kerberos = {};
-  /// A warning to log once; empty: none.
+  /// A warning about unsafe or ignored settings, to be logged once. Empty if there is none.
   std::string warning = {};
 };
 

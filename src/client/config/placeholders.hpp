@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// `${NAME:default}` in the values of files that belong to applications of Spring Boot and Quarkus.
+// Resolves `${NAME:default}` in the values of Spring Boot and Quarkus properties files.
 #pragma once
 
 #include <functional>
@@ -9,7 +9,7 @@
 
 namespace kafka::client {
 
-/// The properties of a file by name, as its application sees them.
+/// The values of a file's properties by name, without those of inactive profiles.
 using application_values = std::map<std::string, std::string, std::less<>>;
 
 /// Replaces each `${NAME}` and `${NAME:default}` by the environment variable NAME, by the property NAME of the file, or

@@ -43,8 +43,9 @@ constexpr std::array aliases{
     property_alias{"topic.metadata.refresh.interval.ms", "metadata.max.age.ms", 1, true},
 };
 
-/// Accepted and ignored: Java classes, Java's metrics, what this client always does, and tuning that it does by itself.
-/// A property that changes records, their order or their protection does not belong here.
+/// Properties that are accepted and ignored. They name Java classes, configure Java's metrics, enable something that
+/// this client always does, or tune something that it tunes by itself. A property that changes records, their order or
+/// their protection does not belong here.
 constexpr std::array without_effect{
     memberless_property{"api.version.fallback.ms"},
     memberless_property{"api.version.request"},
@@ -89,7 +90,7 @@ constexpr std::array without_effect{
     memberless_property{"queue.buffering.max.messages"},
     memberless_property{"queued.min.messages"},
     memberless_property{"reconnect.backoff.jitter.ms"},
-    memberless_property{"sasl.kerberos.kinit.*"},  // a pattern, so that is_secret_property() hides the command
+    memberless_property{"sasl.kerberos.kinit.*"},  // a pattern, so that is_secret_property() hides the value
     memberless_property{"sasl.kerberos.min.time.before.relogin"},
     memberless_property{"sasl.kerberos.ticket.renew.jitter"},
     memberless_property{"sasl.kerberos.ticket.renew.window.factor"},

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Names of properties that have no row of their own in the configuration table.
+// Property names that config_rows() does not list: aliases, properties that only other Kafka clients have, and
+// properties of other software.
 #pragma once
 
 #include <cstdint>
@@ -10,11 +11,11 @@
 
 namespace kafka::client {
 
-/// Another name for a property of the configuration table: librdkafka's name, or an older name of the Java client.
+/// Another name for a property that config_rows() lists: librdkafka's name, or an older name of the Java client.
 struct property_alias {
   std::string_view name;
   std::string_view key;
-  /// The factor that converts a number to the unit of the key.
+  /// The factor that converts a number from the unit of `name` to the unit of `key`.
   std::int64_t factor = 1;
   /// True if librdkafka has both `name` and `key`, with different meanings. If a file sets both, `key` takes
   /// precedence.
@@ -22,7 +23,7 @@ struct property_alias {
 };
 [[nodiscard]] std::span<const property_alias> property_aliases() noexcept;
 
-/// A property of other clients that this client has no member for.
+/// A property of other Kafka clients for which this library's configuration structs have no member.
 struct memberless_property {
   /// A name that ends with `*` matches all names with that prefix.
   std::string_view name;
@@ -52,7 +53,7 @@ struct memberless_property {
 [[nodiscard]] bool is_harmless(const memberless_property& property, std::string_view value) noexcept;
 
 /// Whether the name belongs to other software that shares properties files with Kafka clients: schema registries, the
-/// serializers that use them, Kafka Streams and Kafka Connect.
+/// serializers that use them, Kafka Streams, Kafka Connect, ksqlDB and ZooKeeper.
 [[nodiscard]] bool is_foreign(std::string_view name) noexcept;
 
 }  // namespace kafka::client

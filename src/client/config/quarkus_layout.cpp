@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files of Quarkus: `kafka.NAME` for all clients, and the channels of SmallRye Reactive Messaging.
+// Reads Quarkus properties files: `kafka.NAME` for all clients, and the channels of SmallRye Reactive Messaging.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -122,11 +122,12 @@ class quarkus_profiles {
   std::vector<std::string> active_;
 };
 
-/// The rank of connector-wide properties; those of channels have twice this rank. It exceeds the rank of every profile,
-/// so the scope of a property matters more than its profile.
+/// The precedence (`rank` in layout_sorter::take) of the properties for all channels of the Kafka connector. Those of a
+/// single channel have twice this rank. The value is large so that the scope of a property matters more than its
+/// profile, which only adds a small number.
 constexpr int place_rank = 100;
 
-/// Where a property belongs: to all clients, to all channels or to one of them.
+/// The scope of a property: all clients (`kafka.`), all messaging channels, or one channel.
 struct quarkus_place {
   int rank = 0;
   /// The kind of client, or empty if the property applies to all kinds.
@@ -204,7 +205,7 @@ class channel_settings {
     return std::ranges::any_of(winning, [key](const property& each) { return each.key == key; });
   }
 
-  /// Whether the channels differ in TLS or SASL, or in the servers that their login is for.
+  /// Whether the channels differ in TLS or SASL, or have credentials and differ in their servers.
   [[nodiscard]] bool have_different_connections(const std::vector<property>& winning) const {
     const bool has_login =
         std::ranges::any_of(settings_, [](const auto& each) { return is_of_login(each.second.begin()->second.what); });
@@ -249,7 +250,8 @@ class channel_settings {
       if (!is_misdirected(each)) continue;
       const setting& login = each.second.begin()->second;
       sorter.skip(login.what, login.shown + ": belongs to a different channel than " + first.shown);
-      // Keep TLS, but without SASL. The low rank lets a shared security.protocol override this value.
+      // If the skipped security.protocol selects TLS with SASL, keep TLS, but without SASL. The low rank lets a
+      // security.protocol for all clients override this value.
       if (each.first == "security.protocol" && letters_of(login.what.value) != "saslplaintext")
         sorter.take({each.first, "SSL"}, -1);
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The rows of the configuration table about TLS and SASL.
+// Defines the TLS and SASL properties: each config_row has a property's name, member, documentation and valid values.
 #include <array>
 #include <limits>
 

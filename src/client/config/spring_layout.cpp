@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Files of Spring Boot, with the names of its class KafkaProperties.
+// Reads Spring Boot properties files, whose names are those of Spring's class KafkaProperties.
 #include <algorithm>
 #include <array>
 #include <cstdlib>
@@ -19,8 +19,8 @@ namespace {
 constexpr std::string_view spring_prefix = "spring.kafka.";
 /// The prefix of Spring's Kafka settings in the form of environment variables. Files may use this form too.
 constexpr std::string_view variable_prefix = "SPRING_KAFKA_";
-/// The rank of `spring.kafka.NAME`. Both `spring.kafka.properties.NAME` and the settings for one kind of client
-/// override it.
+/// The precedence (`rank` in layout_sorter::take) of `spring.kafka.NAME`. Both `spring.kafka.properties.NAME` and the
+/// settings for one kind of client override it.
 constexpr int lowest_rank = -1;
 
 /// A setting of Spring's own whose name or value differs from Kafka's.
@@ -150,7 +150,7 @@ std::vector<std::string> profiles_in(std::string_view list) {
   return names;
 }
 
-/// The documents of a file, of which some are only for certain profiles.
+/// The documents of a file, which are the parts between `#---` lines. A document may apply only to certain profiles.
 class spring_documents {
  public:
   spring_documents(const std::vector<std::size_t>& starts, const std::vector<property>& properties) : starts_(starts) {

@@ -30,7 +30,7 @@ error append_content(const std::string& path, file_texts& texts, std::string& te
   return failure ? refused(path + " " + failure.cause()) : error();
 }
 
-/// Editors and `echo` end a file with a newline, which is not part of the password in that file.
+/// Removes a final newline. Editors and `echo` end a file with one, but it is not part of the password in that file.
 void drop_line_end(std::string& text) {
   if (text.ends_with('\n')) text.pop_back();
   if (text.ends_with('\r')) text.pop_back();

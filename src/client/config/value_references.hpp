@@ -23,8 +23,8 @@ using file_texts = std::map<std::string, std::string>;
 
 /// Resolves the references in the values of one properties file.
 ///
-/// A value that is nothing but a reference is always replaced. References inside a longer value are replaced only if
-/// the file declares their provider in config.providers, as in Java. Otherwise they are literal text.
+/// A reference is replaced if the file declares its provider in config.providers, as in Java. The providers `env`,
+/// `file` and `directory` need no declaration if the reference is the entire value. Other references are literal text.
 class value_references {
  public:
   /// `properties` are those of the whole file, with its config.providers. `texts` must outlive this.
@@ -34,9 +34,9 @@ class value_references {
   /// never contains anything that was read there.
   [[nodiscard]] error resolve(std::string_view value, std::string& resolved) const;
 
-  /// Whether the property declares providers: config.providers, or a setting of one.
+  /// Whether the key is config.providers, or a setting of a provider, such as config.providers.NAME.class.
   [[nodiscard]] static bool is_declaration(std::string_view key) noexcept;
-  /// Whether this client can use the provider that the property declares. Errors: invalid_config.
+  /// Returns invalid_config if `declared` is config.providers and lists a provider that this client does not support.
   [[nodiscard]] error check_declaration(const property& declared) const;
 
  private:

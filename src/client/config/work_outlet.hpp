@@ -10,16 +10,16 @@ namespace kafka::client {
 struct work_outlet {
   /// Submits a task; null if the client has no workers. Never throws. Call it without a lock, because it may run the
   /// task at once. It may also run the task late or never, so no deadline may depend on a task that has not begun.
-  /// `partition` is any address that identifies the task's partition. Partitions take turns, and the tasks of one
-  /// partition begin in order.
+  /// `partition` is any address that identifies the task's partition. The library's worker threads serve the partitions
+  /// in rotation, and begin the tasks of one partition in order.
   std::function<void(std::function<void()> task, const void* partition)> post = {};
   /// How many of the library's worker threads run at a time; 0 if the tasks go to the application's executor.
   std::size_t threads = 0;
 
-  /// Whether all tasks are handed over, even those that cost less than the hand-over. This is the case if the
-  /// application has provided the executor.
+  /// Whether even those tasks go to `post` that take less time than passing them to another thread. This is the case if
+  /// the application has provided the executor.
   [[nodiscard]] bool takes_all() const noexcept { return post && threads == 0; }
-  /// Whether to hand over the decompression of so many fetched bytes.
+  /// Whether the decompression of this many fetched bytes should go to `post`, instead of being done by the caller.
   [[nodiscard]] bool takes_fetched(std::size_t bytes) const noexcept {
     constexpr std::size_t worthwhile = 16U << 10U;
     return post && bytes >= (takes_all() ? 1 : worthwhile);
