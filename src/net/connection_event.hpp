@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What a connection reports, on its whole way from the session to the machines of a client.
+// The events that a connection to a broker reports to the client's state machines.
 #pragma once
 
 #include <chrono>
@@ -23,16 +23,18 @@ namespace kafka::net {
 inline constexpr std::chrono::milliseconds overlap_delay{400};
 
 namespace event {
-/// TCP has connected, so the broker will spend a handshake on this connection, whatever the client does.
+/// The TCP connection is established. From now on, giving up this connection may waste the broker's work on the
+/// handshake.
 struct accepted {
-  /// TCP had to repeat its attempt. So the host's accept queue is probably full, but it moves.
+  /// Connecting took long enough for TCP to have retransmitted its SYN. That suggests a host that is alive, but whose
+  /// accept queue is full.
   bool was_delayed = false;
   friend bool operator==(const accepted&, const accepted&) = default;
 };
 /// The handshake is done: requests may be sent, in the versions that the broker supports.
 struct ready {
   protocol::api_versions versions;
-  /// For observers; system::no_socket without one.
+  /// The descriptor of the connection's socket, for the observer's information; system::no_socket if there is none.
   native_descriptor socket = system::no_socket;
   friend bool operator==(const ready&, const ready&) = default;
 };
@@ -40,15 +42,15 @@ struct ready {
 struct response {
   request_id id = 0;
   shared_bytes body;
-  /// The time from its first byte to its last.
+  /// The time between the arrival of the response's first byte and that of its last.
   steady_time::duration transfer{};
   friend bool operator==(const response&, const response&) = default;
 };
-/// More bytes of the oldest request have left, or more of its response have arrived. Reported a few times per second,
-/// and only for messages that take long.
+/// More bytes of the oldest pending request have been sent, or more of its response have arrived. Reported a few times
+/// per second, and only for a request or response whose transfer takes long.
 ///
-/// Before `ready`, this event means that the peer has responded in the handshake. The session's driver reports it
-/// before writing the next step of the handshake.
+/// Before `ready`, this event means that the peer has responded in the handshake. net::connection reports it before
+/// writing the next step of the handshake.
 struct progress {
   /// How much of the response has arrived, and its whole size. Both are 0 while the request is being sent.
   std::size_t arrived = 0;
@@ -67,16 +69,17 @@ struct request_failed {
   write_outcome outcome = write_outcome::unknown;
   friend bool operator==(const request_failed&, const request_failed&) = default;
 };
-/// The login expires soon (KIP-368). The session's driver calls log_in() with credentials that are valid for
-/// longer, or calls renewal_failed(). The driver does not pass this event on.
+/// The SASL session expires soon, so the client must reauthenticate (KIP-368). The code that owns the net::session
+/// calls its log_in() with credentials that are valid for longer, or its renewal_failed(). net::connection does so
+/// itself, and does not pass this event to its observer.
 struct login_wanted {
   friend bool operator==(const login_wanted&, const login_wanted&) = default;
 };
-/// The connection has ended. Each of its unanswered requests was reported as failed before; nothing follows. `why` is
-/// no error if the connection was closed on purpose, or because it was idle.
+/// The connection has ended. Before this event, request_failed was reported for each request without a response; no
+/// event follows. `why` is no error if the connection was closed on purpose, or because it was idle.
 ///
-/// Because of this order, a request that is retried the moment it fails would go to the same connection again. Every
-/// back-off therefore lasts at least a millisecond.
+/// Because request_failed comes first, a request that is retried the moment it fails would go to the closed connection
+/// again. Retries therefore wait for at least a millisecond.
 struct closed {
   error why;
   refusal refused = refusal::none;
@@ -89,7 +92,7 @@ using connection_event = std::variant<event::ready, event::response, event::prog
 
 using protocol::identifies_cluster;
 
-/// Why a connection ends whose broker belongs to another cluster.
+/// The error with which a connection is closed if its broker belongs to another cluster than the expected one.
 [[nodiscard]] inline error foreign_cluster(const std::string& found, const std::string& expected) {
   return {broker_errc::rebootstrap_required,
           "the broker at this address belongs to cluster " + found + " instead of " + expected};
@@ -99,7 +102,7 @@ using protocol::identifies_cluster;
 class connection_observer {
  public:
   virtual void on_event(connection_id connection, connection_event& what) = 0;
-  /// Whether a connection that no host has accepted may open a further socket now.
+  /// Whether a connection whose TCP connect is taking long may now start a further connect in parallel.
   virtual bool allows_overlap(connection_id /*connection*/) { return true; }
 
  protected:

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of a connection between the TCP connect to a SOCKS5 proxy and the first byte for the broker. The dialer's
-// deadline keeps running meanwhile.
+// The SOCKS5 handshake of a connection, which runs after the TCP connect to the proxy and before anything is sent to
+// the broker. The connect timeout also covers this handshake.
 #include <memory>
 #include <span>
 #include <string>
@@ -21,7 +21,7 @@ void connection::write_to_proxy() {
     io::status failure;
     socks_->sent(stream_.write_now({&piece, 1}, failure));
     if (failure.outcome == io::outcome::would_block) return wait_for_room();
-    if (failure) return;  // the pending read reports it, after any reply that gives the reason
+    if (failure) return;  // the pending read reports the failure, after any reply with the reason
   }
 }
 
@@ -33,14 +33,15 @@ void connection::on_proxy_read(const io::status& failure, std::size_t count) {
 }
 
 void connection::on_proxy_timeout() {
-  ++memory_->dial.failures;  // lengthens the next timeout
+  ++memory_->dial.failures;  // lengthens the connect timeout of the next attempt
   socks_->timed_out();
   follow_proxy();
 }
 
 void connection::follow_proxy() {
   if (const error& why = socks_->failure()) {
-    // Every broker is behind the same proxy, so wrong credentials are not tried again for each of them.
+    // Report rejected proxy credentials as a rejected login (refusal::login). Every broker is behind the same proxy, so
+    // the client should not try the same credentials again for each broker.
     const refusal refused = why == client_errc::authentication_failed ? refusal::login
                             : why.retriable()                         ? refusal::none
                                                                       : refusal::protection;

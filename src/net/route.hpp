@@ -15,7 +15,8 @@ struct route {
   /// `host` may be an IPv6 address in brackets. `proxy` has an empty host if there is none.
   route(const address_map& addresses, const host_port& proxy, const std::string& host, std::int32_t port);
 
-  /// The address from the metadata or from bootstrap.servers. TLS and SASL use this one.
+  /// The address from the metadata or from bootstrap.servers. TLS and SASL identify the broker by this address, even if
+  /// the connection goes elsewhere.
   host_port advertised;
   /// The advertised address after broker.address.map is applied.
   host_port target;
@@ -23,15 +24,18 @@ struct route {
   host_port first_hop;
   bool is_mapped = false;
   bool is_proxied = false;
-  /// For errors, such as "via localhost:19092 (broker.address.map)". Empty for a direct connection.
+  /// Describes the proxy or mapping in error messages, such as "via localhost:19092 (broker.address.map)". Empty for a
+  /// direct connection.
   std::string via;
 
   /// The advertised address, followed by `via`.
   [[nodiscard]] std::string name() const;
-  /// For an error whose subject is name(), moves `via` into the problem, because clients replace the subject with their
-  /// own name for the broker. Returns other errors unchanged.
+  /// If the error's message begins with name() (error_fields::subject), moves `via` from there into the description of
+  /// the problem. Clients replace the subject with their own name for the broker, which would drop `via`. Returns other
+  /// errors unchanged.
   [[nodiscard]] error explained(const error& why) const;
-  /// The error of resolving or connecting to first_hop, with name() as its subject.
+  /// Rewrites an error from resolving or connecting to `first_hop`, so that its message begins with name() and says
+  /// whether the proxy is the host that cannot be reached.
   [[nodiscard]] error unreachable(const error& why) const;
 };
 

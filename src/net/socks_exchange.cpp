@@ -36,7 +36,7 @@ struct reply_code {
   error_class severity;
 };
 
-/// Codes 1 to 8. Proxies report a name that they cannot resolve with 1 or 4.
+/// The meanings of the SOCKS5 reply codes 1 to 8. Proxies report a name that they cannot resolve with 1 or 4.
 constexpr reply_code reply_codes[] = {
     {"the proxy could not connect to the broker: general failure", error_class::retriable},
     {"the proxy's rules do not allow this connection", error_class::fatal},
@@ -181,7 +181,7 @@ void socks_exchange::lost(std::string_view reason) {
   std::string text = "the proxy closed the connection";
   if (!reason.empty()) text.append(" (").append(reason).append(")");
   if (stage_ == stage::reply) {
-    // OpenSSH sends no reply code.
+    // If OpenSSH's proxy cannot reach the target, it closes the connection without sending a reply code.
     failure_ = {client_errc::connect_failed, text + ", probably because it could not connect to the broker"};
   } else {
     failure_ = error_parts::mended_by(remedy::proxy, {client_errc::connect_failed, text + " during the handshake"},

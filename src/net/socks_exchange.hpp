@@ -18,19 +18,22 @@
 namespace kafka::net {
 
 struct socks_proxy {
-  /// An empty host: no proxy.
+  /// The host is empty if no proxy is used.
   host_port address = {};
-  /// At most 255 bytes each. An empty user name: no authentication is offered.
+  /// The user name and the password have at most 255 bytes each. If the user name is empty, the client offers no
+  /// authentication.
   std::string username = {};
   secret password = {};
 };
 
-/// A driver sends outgoing(), reads into prepare() and calls commit(), until is_done() or failure(). No byte after the
-/// proxy's last reply is read, so the socket can then be used for TLS or Kafka.
+/// The SOCKS5 handshake, without I/O. The caller sends outgoing(), reads into prepare() and calls commit(), until
+/// is_done() or failure(). No byte after the proxy's last reply is read, so the socket can then be used for TLS or
+/// Kafka.
 ///
 /// Errors are authentication_failed if the credentials are missing or wrong, and otherwise connect_failed, which is
-/// retriable unless the proxy would reject the request again. They have remedy::proxy if the problem is with the proxy
-/// itself rather than with the broker. The caller adds the addresses.
+/// retriable unless the proxy would reject the request again. They have remedy::proxy if the handshake or the
+/// authentication with the proxy fails, but not if the proxy cannot or will not connect to the broker. The caller adds
+/// the addresses.
 class socks_exchange {
  public:
   /// `proxy` must outlive this. A host name in `target` is resolved by the proxy.

@@ -9,7 +9,7 @@
 
 namespace kafka::net {
 
-/// The bytes in the buffers of a transport, as far as it can tell.
+/// How many bytes wait in the buffers below a net::session, such as those of the socket, as far as that is known.
 struct transport_backlog {
   /// Bytes that have arrived, but were not given to the session yet.
   std::size_t unread = 0;
@@ -17,13 +17,16 @@ struct transport_backlog {
   std::size_t unsent = 0;
 };
 
-/// Follows one direction of a connection, to tell a slow link from a peer that hangs or only trickles bytes. Each full
-/// step restarts the timeouts of the requests that wait for these bytes. Pure.
+/// Follows one direction of a connection, to tell a slow link from a peer that hangs or only trickles bytes. Whenever
+/// another `step_bytes` have been transferred, check() returns movement::step, and the caller restarts the timeouts of
+/// the requests that wait for these bytes.
 class transfer_watch {
  public:
-  /// With the default request timeout, a transfer must move about 1 KiB a second to complete each step in time.
+  /// A transfer must move this many bytes within each request timeout. With the default timeout, that is about 1 KiB a
+  /// second.
   static constexpr std::size_t step_bytes = 32U << 10U;
-  /// How often a message in transit is checked. Most are complete before the first check, and cost nothing.
+  /// The interval at which the progress of a request or response in transit is checked. Most are complete before the
+  /// first check.
   static constexpr std::chrono::milliseconds check_interval{250};
 
   enum class movement : std::uint8_t { none, some, step };

@@ -14,7 +14,8 @@ namespace kafka::net {
 
 namespace {
 
-// The longest line of the head. An incomplete line is searched again after every read.
+// The limit for a status, header or chunk size line. It bounds the work, because an incomplete line is searched for its
+// end again after every read.
 constexpr std::size_t line_bytes_max = 16U << 10U;
 
 std::string_view without_padding(std::string_view text) noexcept {
@@ -91,7 +92,7 @@ bool http_answer::take_line(std::string_view& line) {
   return true;
 }
 
-/// Parses one line of the head.
+/// Parses the status line, one header, or the empty line that ends the headers.
 bool http_answer::read_head() {
   // A peer that uses another protocol may never end its first line, so check the first bytes without waiting for that.
   // If only the first byte of a TLS alert has arrived, wait for the second, so that the error can suggest https.

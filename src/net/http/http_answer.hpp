@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One exchange of HTTP/1.1, as bytes. Pure.
+// An HTTP/1.1 request, and the parser for its response. Does no I/O.
 #pragma once
 
 #include <chrono>
@@ -66,7 +66,8 @@ class http_answer {
  private:
   enum class state : std::uint8_t { head, sized_body, open_body, chunk_size, chunk, complete };
 
-  /// Parses as far as the received bytes allow. False when it needs more.
+  /// Parses the next part of the response: a line, a chunk or the body. Returns false if there is nothing more to parse
+  /// until further bytes arrive.
   bool advance();
   /// False if the line is not complete yet, or too long.
   bool take_line(std::string_view& line);

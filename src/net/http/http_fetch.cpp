@@ -94,7 +94,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     if (!address) return finish(std::get<error>(step));
     const auto to = io::parse_endpoint(*address, static_cast<std::uint16_t>(next_hop().port));
     if (!to) return take(dialer_.connect_failed("not a valid address", now()));
-    error unused;  // if changed files cannot be used, the previous ones stay in use
+    error unused;  // if changed certificate files cannot be used, the previous ones stay in use
     if (request_.url.is_secure && !proxy_ && options_->tls)
       stream_.protect(options_->tls->current(now(), unused), request_.url.host);
     arm(dialer_.deadline());
@@ -124,7 +124,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
           if (!ended) self->write();
         });
       }
-      if (failure) return;  // the read reports the reason
+      if (failure) return;  // the pending read reports the reason for the failure
     }
   }
 
@@ -191,7 +191,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
   http_request request_;
   std::optional<http_proxy> proxy_;
   std::optional<secret> begin_;  // the CONNECT request, until the proxy has opened the tunnel
-  http_fetched done_;            // null after the call or a cancel
+  http_fetched done_;            // null after finish() or cancel()
   resolver names_;
   resolver::ticket look_up_ = 0;
   dial_memory memory_;

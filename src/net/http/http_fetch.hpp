@@ -22,7 +22,7 @@ struct http_fetch_options {
   /// Null if no URL uses https.
   std::shared_ptr<tls_source> tls = {};
   std::chrono::milliseconds connect_timeout = std::chrono::seconds(10);
-  /// The limit from the end of the connect to the end of the response.
+  /// The longest time from establishing the TCP connection until the end of the response.
   std::chrono::milliseconds read_timeout = std::chrono::seconds(10);
   resolve_function resolve = resolve_by_system;
   /// Reads environment variables, such as those that name the proxies.

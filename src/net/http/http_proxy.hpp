@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The proxies that the environment names, by the rules of curl. Pure.
+// Selects an HTTP proxy from environment variables such as https_proxy, by the rules of curl. Does no I/O.
 #pragma once
 
 #include <functional>

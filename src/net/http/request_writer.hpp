@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// A request of HTTP/1.1, as bytes. Pure.
+// Builds the text of an HTTP/1.1 request. Does no I/O.
 #pragma once
 
 #include <string_view>
@@ -25,7 +25,7 @@ class request_writer {
   /// Writes headers that are already formatted, if there are any. The last one may lack its line end.
   void formatted_headers(std::string_view lines);
 
-  /// Ends the head and returns the whole request. Content-Length is the last header, unless the body is empty.
+  /// Ends the headers and returns the whole request. Content-Length is the last header, unless the body is empty.
   [[nodiscard]] secret finish(std::string_view body = {}) &&;
 
  private:

@@ -55,7 +55,8 @@ std::string_view first_in(const aws_profile& profile, const std::array<std::stri
 }
 
 /// Profile settings for sources of credentials that this client does not support. They take precedence over the access
-/// keys in a profile (but see profile_of()), so such a profile is an error.
+/// keys in a profile, so such a profile is an error. As an exception, profile_of() drops login_session and
+/// credential_process if the keys are in ~/.aws/credentials.
 constexpr std::array<std::string_view, 4> foreign_ways{"sso_account_id", "sso_role_name", "login_session",
                                                        "credential_process"};
 
@@ -66,8 +67,8 @@ bool leads_to_keys(const aws_profile& profile) {
   return !first_in(profile, names).empty() || !first_in(profile, foreign_ways).empty();
 }
 
-/// Whether access keys may be requested from `url`. Without TLS, the host must be a loopback address or one of the
-/// local addresses of AWS's credential services, which routers do not forward.
+/// Whether access keys may be requested from `url`. Without TLS, the host must be a loopback address or lie in the
+/// local address ranges that AWS's credential services use (169.254.0.0/16 and fd00:ec2::/32).
 bool is_safe(const http_url& url) {
   const bool is_number = url.host.find_first_not_of("0123456789.") == std::string::npos;
   return url.is_secure || url.is_loopback() || (is_number && url.host.starts_with("169.254.")) ||

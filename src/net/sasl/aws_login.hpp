@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Finds the access keys of a program that runs on, or for, Amazon Web Services, and makes the token for Amazon MSK.
-// Pure except for the files that it reads: a driver sends its requests and supplies the time.
+// Finds the access keys of a program that runs on, or for, Amazon Web Services, and makes the token for Amazon MSK. It
+// reads files but does no network I/O: the caller sends the HTTP requests and supplies the time.
 #pragma once
 
 #include <chrono>
@@ -39,7 +39,8 @@ struct aws_login_settings {
 /// identity (EKS), the chosen profile in ~/.aws/credentials and ~/.aws/config, the container credentials service (ECS,
 /// EKS), the instance metadata service (EC2). The metadata service is contacted only if
 /// AWS_EC2_METADATA_SERVICE_ENDPOINT or a profile names it, because outside EC2 the request would get no response. A
-/// profile with a setting that this client does not support is an error, not a reason to look further.
+/// profile whose source of credentials this client does not support, such as SSO, is an error, not a reason to look
+/// further.
 class aws_login {
  public:
   aws_login(aws_login_settings settings, environment variables, std::string_view broker_host);
@@ -65,7 +66,7 @@ class aws_login {
     std::string external_id;
     std::string seconds;
   };
-  /// A service, and the setting that names it.
+  /// The URL of an AWS service and, for error messages, the name of the setting that the URL comes from.
   struct service_address {
     std::string address;
     std::string_view setting;
@@ -98,7 +99,7 @@ class aws_login {
   aws_keys keys_;
   /// The roles that are still to be assumed, as a stack: the last element comes next.
   std::vector<role> roles_;
-  /// The profiles that led to the keys.
+  /// The profiles that use_profile() has visited so far, to detect a cycle of source_profile settings.
   std::vector<std::string> visited_;
   awaited awaited_ = awaited::keys_as_json;
   /// The URL of the instance metadata service, and the header with the session token that it requires.

@@ -37,8 +37,8 @@ struct aws_request {
 [[nodiscard]] secret signed_aws_query(const aws_request& request, const aws_keys& keys,
                                       std::chrono::system_clock::time_point now, std::chrono::seconds valid);
 
-/// What Amazon MSK accepts as a token of OAUTHBEARER: the URL of a signed request, which only the brokers evaluate. The
-/// keys must not have expired.
+/// Creates the OAUTHBEARER token for Amazon MSK: the base64url encoding of a signed request's URL. The client does not
+/// send that request; the brokers verify it. The keys must not have expired.
 [[nodiscard]] bearer_token make_msk_token(std::string_view region, const aws_keys& keys,
                                           std::chrono::system_clock::time_point now);
 

@@ -73,7 +73,7 @@ std::optional<std::chrono::sys_seconds> read_http_date(std::string_view text) {
   std::optional<unsigned> day;
   std::optional<unsigned> year;
   std::optional<std::chrono::seconds> time;
-  // The forms differ in separators and order, but the day always stands before the year.
+  // HTTP's three date formats differ in separators and order, but in all of them the day comes before the year.
   while (!text.empty()) {
     const std::size_t end = std::min(text.find_first_of(separators), text.size());
     const std::string_view word = text.substr(0, end);

@@ -9,12 +9,13 @@ namespace gss = system::gss;
 
 namespace {
 
-// RFC 1964, sections 1 and 2.1.1, and RFC 2743, section 4.1.
+// The object identifiers of the Kerberos mechanism and of two name types, from RFC 1964, sections 1 and 2.1.1, and RFC
+// 2743, section 4.1.
 constexpr gss::oid kerberos_mechanism{9, "\x2a\x86\x48\x86\xf7\x12\x01\x02\x02"};
 constexpr gss::oid principal_name_type{10, "\x2a\x86\x48\x86\xf7\x12\x01\x02\x02\x01"};
 constexpr gss::oid service_name_type{10, "\x2a\x86\x48\x86\xf7\x12\x01\x02\x01\x04"};
 
-// RFC 2744, appendix A.
+// Constants of the GSS-API C bindings, from RFC 2744, appendix A.
 constexpr gss::status gss_error_bits = 0xFFFF0000;
 constexpr gss::status gss_continue_needed = 1;
 constexpr gss::status gss_no_credential = 7U << 16U;
@@ -26,7 +27,7 @@ constexpr int gss_initiate_only = 1;
 constexpr int gss_major_code = 1;
 constexpr int gss_minor_code = 2;
 
-/// A minor status in this block of 256 is a Kerberos error.
+/// The first of the 256 minor status codes that are Kerberos errors. Their lowest byte is the kerberos_code.
 constexpr gss::status first_kerberos_status = 0x96C73A00;
 
 kerberos_code kerberos_code_of(gss::status major, gss::status minor) noexcept {
@@ -77,7 +78,8 @@ gss_failure gss_context::check(gss::status major, gss::status minor) const {
     return std::string(take(text).reveal());
   };
   gss_failure out{minor != 0 ? describe(minor, gss_minor_code) : "", kerberos_code_of(major, minor)};
-  // MIT's library maps a minor status of 0 to a small number of its own, whose text is that of errno 0.
+  // MIT's library maps a minor status of 0 to a small number of its own, whose text is that of errno 0 and explains
+  // nothing. Kerberos error codes have the highest bit set. Without that bit, lead with the major status's text.
   const bool is_meaningful = (minor & 0x80000000U) != 0;
   if (!is_meaningful || out.text.empty()) {
     const std::string detail = out.text.empty() ? "" : " (" + out.text + ")";

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Owners for the objects of the GSS-API library, with Kerberos as the mechanism. The library must outlive them.
+// A Kerberos security context, which owns its GSS-API handles. The loaded GSS-API library must outlive it.
 #pragma once
 
 #include <chrono>
@@ -13,8 +13,8 @@
 
 namespace kafka::net {
 
-/// The errors that the client tells apart: those of RFC 4120, section 7.5.9, and from 128 on those that the libraries
-/// of MIT and Heimdal share.
+/// The Kerberos error codes that the client distinguishes. Codes below 128 are from RFC 4120, section 7.5.9. The others
+/// are library errors that have the same numbers in MIT Kerberos and Heimdal.
 enum class kerberos_code : std::uint8_t {
   other = 0,
   client_unknown = 6,
@@ -40,7 +40,7 @@ enum class kerberos_code : std::uint8_t {
 
 /// The result of a call. True if it failed.
 struct gss_failure {
-  /// The library's description, which contains no keys or tickets.
+  /// The description of the failure, usually from the GSS-API library. It contains no keys or tickets.
   std::string text = {};
   kerberos_code code = kerberos_code::other;
 
@@ -57,8 +57,8 @@ class gss_context {
   gss_context& operator=(const gss_context&) = delete;
   ~gss_context();
 
-  /// Acquires the client's credential. Call it once, first. Empty arguments select the library's defaults; a cache or a
-  /// keytab needs `acquire_cred_from`. May wait for the KDC.
+  /// Acquires the client's credential. Call it once, first. Empty arguments select the library's defaults; `cache` and
+  /// `keytab` may only be set if the library has the function `acquire_cred_from`. May wait for the KDC.
   [[nodiscard]] gss_failure acquire(const std::string& principal, const std::string& cache, const std::string& keytab);
   /// How long the credential was valid when it was acquired.
   [[nodiscard]] std::chrono::seconds lifetime() const noexcept { return std::chrono::seconds(lifetime_); }

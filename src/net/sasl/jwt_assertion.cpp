@@ -17,7 +17,7 @@ namespace {
 
 using jwt_members = std::vector<json_field>;
 
-/// Replaces a member of the same name, because a JWT must not have duplicates.
+/// Adds a member, or replaces the member with the same name, because a JWT must not have duplicates.
 void set_json(jwt_members& members, std::string_view name, std::string json) {
   for (json_field& each : members) {
     if (each.name != name) continue;
@@ -63,7 +63,7 @@ void append_jwt_part(secret_text& out, const jwt_members& members) {
   append_base64url(out, json);
 }
 
-/// A UUID of version 4.
+/// Formats the random bits in `id` as a version 4 UUID.
 std::string uuid_text(const assertion_id& id) {
   std::string text = "xxxxxxxx-xxxx-4xxx-yxxx-xxxxxxxxxxxx";
   unsigned used = 0;

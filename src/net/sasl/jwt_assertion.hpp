@@ -16,9 +16,10 @@
 
 namespace kafka::net {
 
-/// See the members of security_config that begin with `assertion_`.
+/// How to obtain or sign an assertion. The values come from the members of security_config that begin with
+/// `assertion_`, which document them.
 struct assertion_settings {
-  /// If this is set, the other members are not used.
+  /// A file with a signed assertion. If this is set, the other members are not used.
   std::string file = {};
   std::string key_location = {};
   secret key_pem = {};

@@ -38,7 +38,7 @@ bool is_p256_key(const EVP_PKEY& key) {
 }
 #endif
 
-/// Empty if the key fits the algorithm.
+/// Says why the key cannot be used with the algorithm. Returns an empty string if it can.
 std::string_view why_key_does_not_fit(const EVP_PKEY& key, assertion_algorithm algorithm) {
   const bool is_rsa = is_rsa_key(key);
   if (is_rsa && EVP_PKEY_bits(&key) < 2048) return "RS256 needs an RSA key of at least 2048 bits";  // RFC 7518, 3.3

@@ -23,7 +23,8 @@ namespace {
 // The lifetime that is assumed for a token if neither the token nor the provider's response states one. It is short, so
 // that the token is unlikely to expire earlier.
 constexpr std::chrono::seconds usual_lifetime{300};
-// Longer than the lifetime of any token, and short enough to add to a clock.
+// The cap for `expires_in`, in seconds. It exceeds any realistic lifetime, and adding it to the current time does not
+// overflow.
 constexpr double lifetime_max = 1e9;
 constexpr std::size_t words_bytes_max = 500;
 
@@ -179,7 +180,8 @@ error read_oidc_token(const oidc_client& who, const http_answer& answer, std::ch
     return {client_errc::malformed_response,
             provider + ": the response is not a JSON object; check the token endpoint URL"};
   }
-  // Google exchanges an assertion for an ID token. Its access tokens are opaque, so brokers cannot validate them.
+  // Google exchanges an assertion for an ID token. Its access tokens are opaque, so brokers cannot validate them. So
+  // after sending an assertion, prefer the ID token unless the access token is a JWT with an expiry time.
   const bool takes_id_token = who.uses_assertion() && id_token.is == json_member::kind::string &&
                               !id_token.text.empty() && !expiry_of(access_token.text.reveal());
   const json_member& token = takes_id_token ? id_token : access_token;

@@ -17,10 +17,10 @@ namespace kafka::net {
 
 /// How the client proves its identity to the token endpoint.
 enum class oidc_method : std::uint8_t {
-  client_secret,     ///< RFC 6749, 4.4
+  client_secret,     ///< the client credentials grant with a secret: RFC 6749, 4.4
   client_assertion,  ///< the same grant, with an assertion in place of the secret: RFC 7523, 2.2
-  jwt_bearer,        ///< RFC 7523, 2.1
-  azure_imds,        ///< by running on a machine with a managed identity
+  jwt_bearer,        ///< the grant whose only credential is an assertion: RFC 7523, 2.1
+  azure_imds,        ///< by running on an Azure machine with a managed identity
 };
 
 /// The client's OAuth credentials, and the token endpoint from which it requests tokens.

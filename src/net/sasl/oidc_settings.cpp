@@ -152,7 +152,8 @@ error choose_oidc_method(const security_config& config, oidc_client& who, std::s
   }
   if (who.method == oidc_method::jwt_bearer && !who.client_secret.empty())
     add_warning(warning, "the client secret is ignored, because the jwt-bearer grant sends only the assertion");
-  // The metadata service has no TLS, and its requests do not leave the host.
+  // Warn about a remote token endpoint without TLS. Azure's metadata service is exempt: it has no TLS, and requests to
+  // it do not leave the host.
   if (!who.url.is_secure && !who.url.is_loopback() && who.method != oidc_method::azure_imds) {
     add_warning(
         warning,

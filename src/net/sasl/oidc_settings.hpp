@@ -15,8 +15,8 @@ namespace kafka::net {
 /// appends the query from sasl.oauthbearer.config. Errors: invalid_config.
 [[nodiscard]] error complete_metadata_url(const security_config& config, std::string& address);
 
-/// Sets the method and the assertion settings of `who`, whose URL and secret are set. Adds to `warning` what is unsafe
-/// or ignored. Errors: invalid_config.
+/// Sets the method and the assertion settings of `who`, whose URL and client secret must already be filled in. Appends
+/// a description of unsafe or ignored settings to `warning`. Errors: invalid_config.
 [[nodiscard]] error choose_oidc_method(const security_config& config, oidc_client& who, std::string& warning);
 
 }  // namespace kafka::net

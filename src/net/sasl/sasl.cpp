@@ -11,15 +11,15 @@ namespace kafka::net {
 
 namespace {
 
-// The part of a peer's error text that is kept: enough for any sentence.
+// A broker's error text is cut off after this many bytes.
 constexpr std::size_t reason_bytes_max = 1'000;
 
 bool is_scram(std::string_view mechanism) noexcept {
   return mechanism == "SCRAM-SHA-256" || mechanism == "SCRAM-SHA-512";
 }
 
-/// Returns a hint for a rejected password that has quotes or white space around it; otherwise empty. Properties files
-/// and -X take both literally.
+/// Returns a hint for a rejected password that has quotes or white space around it; otherwise empty. In properties
+/// files and in kafka-cli's -X option, both become part of the password.
 std::string_view oddity_of(const secret& password) {
   constexpr std::string_view space = " \t";
   const std::string_view text = password.reveal();

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// The logins over SaslAuthenticate. Pure: random values are arguments.
+// The client's side of the SASL mechanisms, whose messages travel in SaslAuthenticate requests. Does no I/O, and takes
+// random values as arguments.
 #pragma once
 
 #include <cstdint>
@@ -28,7 +29,7 @@ struct credentials {
   std::string username = {};
   secret password = {};
   bearer_token token = {};
-  /// Never null with SCRAM.
+  /// The cache for the key that SCRAM derives from `password`. Must not be null if the mechanism is SCRAM.
   std::shared_ptr<salted_password> salted = {};
 };
 
@@ -58,13 +59,13 @@ class sasl_login {
 /// token are redacted from `why`.
 [[nodiscard]] std::string login_cause(const credentials& who, std::string_view why);
 
-/// Errors: invalid_config for an unknown mechanism or for credentials that cannot be sent (a NUL in a name),
-/// unsupported_feature with the name of the build option. `nonce` must be printable ASCII without commas, and never
-/// repeat.
+/// Creates the sasl_login for PLAIN, SCRAM or OAUTHBEARER. Errors: invalid_config for GSSAPI, for an unknown mechanism,
+/// or for credentials that cannot be sent (such as a NUL in a name); unsupported_feature with the name of the build
+/// option. `nonce` must be printable ASCII without commas, and never repeat.
 [[nodiscard]] error make_login(const credentials& who, std::string_view nonce, std::unique_ptr<sasl_login>& out);
 
-/// Whether this client supports the mechanism: no error, or the reason.
-/// AWS_MSK_IAM is a login with OAUTHBEARER, see aws_login. For GSSAPI, see sasl_gssapi.
+/// Returns an error if the mechanism is unknown, or missing from this build. Two supported mechanisms are not passed to
+/// make_login(): AWS_MSK_IAM uses OAUTHBEARER with a token from aws_login, and GSSAPI uses make_gssapi_login().
 [[nodiscard]] error check_mechanism(std::string_view mechanism);
 
 }  // namespace kafka::net

@@ -8,8 +8,8 @@ namespace kafka::net {
 
 namespace {
 
-/// The bit for "no security layer", then a maximum message size of 0. No authorization identity follows: brokers take
-/// the principal from the ticket.
+/// The client's reply to the broker's offer of security layers: the bit for "no security layer", then a maximum message
+/// size of 0. No authorization identity follows: brokers take the principal from the ticket.
 constexpr std::string_view no_security_layer("\x01\0\0\0", 4);
 
 class gssapi_login final : public sasl_login {
@@ -45,7 +45,8 @@ class gssapi_login final : public sasl_login {
     if (gss_failure failure = start_.context->unwrap(token, message)) return failure;
     const std::string_view offer = message.reveal();
     if (offer.size() != no_security_layer.size()) return {"the broker's offer of security layers is malformed"};
-    // The RFC demands a message size of 0 from a server without a security layer, but Kafka sends 65536.
+    // Check only the bit for "no security layer", not the message size after it. RFC 4752 demands a size of 0 from a
+    // server without a security layer, but Kafka sends 65536.
     if ((offer.front() & no_security_layer.front()) == 0)
       return {"the broker requires a SASL security layer, which Kafka clients do not support"};
     has_chosen_layer_ = true;

@@ -75,7 +75,8 @@ class oauthbearer_login final : public sasl_login {
 
   std::string explain(std::string_view text) const override {
     const std::string last = reason_in(text);
-    // Either text may say more than the other, and often they are the same.
+    // The broker gives a reason in both of its responses (`reason_` and `last`). Report both, unless one contains the
+    // other.
     if (last.find(reason_) != std::string::npos) return login_cause(who_, last);
     if (reason_.find(last) != std::string::npos) return login_cause(who_, reason_);
     return login_cause(who_, reason_ + ": " + last);
@@ -114,7 +115,7 @@ error check_extension(std::string_view name, std::string_view value) {
 std::optional<std::chrono::sys_seconds> expiry_of(std::string_view token) {
   const std::size_t first = token.find('.');
   const std::size_t second = first == std::string_view::npos ? first : token.find('.', first + 1);
-  // An encrypted token has five parts.
+  // A signed JWT has three parts, separated by dots. An encrypted one has five, and its claims cannot be read.
   if (second == std::string_view::npos || token.find('.', second + 1) != std::string_view::npos) return std::nullopt;
   std::string claims(token.substr(first + 1, second - first - 1));
   std::replace(claims.begin(), claims.end(), '-', '+');

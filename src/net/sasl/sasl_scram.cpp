@@ -115,7 +115,8 @@ class scram_login final : public sasl_login {
     return {.next = out};
   }
 
-  /// Checks that the broker knows the password, too. Any server could claim that our proof is right.
+  /// Checks that the broker knows the password, too. Without this check, an impostor could simply accept the client's
+  /// proof.
   step verify(std::string_view message) {
     const auto text = take_scram_attribute(message, 'v');
     const auto signature = text ? decode_base64(*text) : std::nullopt;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Descriptions of certificates for people.
+// Describes certificates and their problems in text for error messages and tools.
 #pragma once
 
 #include <chrono>
@@ -38,7 +38,7 @@ struct certificate_finding {
 /// contains.
 [[nodiscard]] std::string subject_of(const x509_st& certificate);
 
-/// A certificate in a form for people.
+/// A summary of a certificate, for showing it to the user.
 struct shown_certificate {
   /// Its subject, hosts and issuer, in one line.
   std::string text;

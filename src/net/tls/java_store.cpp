@@ -26,7 +26,8 @@ namespace {
 using digest = std::array<unsigned char, SHA_DIGEST_LENGTH>;
 using byte_vector = std::vector<unsigned char>;
 
-/// How keytool encrypts private keys in JKS files: Sun's own scheme, which OpenSSL does not know.
+/// The object identifier of the algorithm with which keytool encrypts private keys in JKS files. It is Sun's own
+/// algorithm, which OpenSSL does not support.
 constexpr std::string_view sun_key_protector = "1.3.6.1.4.1.42.2.17.1.1";
 
 /// Owns bytes, and wipes them in its destructor.
@@ -82,7 +83,8 @@ owned_key unlock(const unsigned char* content, std::size_t size, const secret& p
   return owned_key(d2i_AutoPrivateKey(nullptr, &start, static_cast<long>((*key).size())));
 }
 
-/// False if the key is not encrypted as in a JKS file. `out` stays null if no password fits.
+/// Decrypts the private key `locked` with the passwords in `text`. Returns false if the key is not encrypted with the
+/// algorithm of JKS files. If no password fits, returns true and leaves `out` null.
 bool open_key(std::string_view locked, const key_text& text, owned_key& out) {
   const auto* at = reinterpret_cast<const unsigned char*>(locked.data());
   const std::unique_ptr<X509_SIG, decltype(&X509_SIG_free)> whole(

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The layout of Java's old key stores, JKS and JCEKS. java_store opens what is encrypted in them.
+// Parses Java's old key store formats, JKS and JCEKS. Decrypting the private keys is left to read_java_store().
 #pragma once
 
 #include <string_view>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Certificates and private keys, from all common kinds of files.
+// Reads certificates and private keys in the formats PEM, DER, PKCS#12, JKS and JCEKS.
 #pragma once
 
 #include <string>
@@ -22,12 +22,13 @@ struct identity {
 
 /// What a key store contains.
 struct store_content {
-  /// The first key; none in a trust store.
+  /// The first private key of the store. Null if the store has none, or if only its certificates were requested.
   owned_key key = {};
   std::vector<owned_certificate> certificates = {};
 };
 
-/// Bytes, and where they come from: the property and, if there is one, the file.
+/// The content of a key, certificate or key store, with its passwords and, for error messages, the property and file
+/// that it comes from.
 struct key_text {
   std::string property;
   secret bytes;
@@ -53,7 +54,8 @@ struct key_text {
 [[nodiscard]] std::string why_key_is_locked(const key_text& text);
 
 /// Appends all certificates of a PEM text, a PKCS#12, JKS or JCEKS file, or a DER certificate. It is an error if there
-/// is none. Here and below, errors are invalid_config and never contain the content.
+/// is none. The errors of this function, read_private_key() and read_identity() are invalid_config, and contain no keys
+/// or passwords.
 [[nodiscard]] error read_certificates(const key_text& text, std::vector<owned_certificate>& out);
 
 /// Reads a key without a certificate: PEM or, as Java's clients also accept, PKCS#8 as DER or plain base64.

@@ -60,7 +60,7 @@ bool set_times(X509& certificate, const certificate_request& request) {
          ASN1_TIME_set(X509_getm_notAfter(&certificate), std::chrono::system_clock::to_time_t(request.valid_until));
 }
 
-/// Sets `failure` for a host that is neither a name nor an address.
+/// Adds the hosts as subject alternative names. Sets `failure` for a host that is neither a name nor an address.
 bool add_hosts(X509& certificate, const std::vector<std::string>& hosts, error& failure) {
   if (hosts.empty()) return true;
   const std::unique_ptr<GENERAL_NAMES, free_names> names(GENERAL_NAMES_new());

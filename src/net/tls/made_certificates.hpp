@@ -24,14 +24,15 @@ struct certificate_request {
 };
 
 struct made_certificate {
-  /// The certificate, then those of its issuers except the root: what its owner presents.
+  /// The chain that the certificate's owner presents to peers: the certificate, then those of its issuers except the
+  /// root.
   std::string chain_pem = {};
   /// PKCS#8, not encrypted.
   secret key_pem = {};
 };
 
-/// Creates a certificate for a server or a client, with an ECDSA key on P-256. Without `issuer`, the certificate is
-/// self-signed. If `is_authority` is also set, it is a root CA, whose `chain_pem` peers have to trust. Errors:
+/// Creates a certificate for a server, a client or a CA, with an ECDSA key on P-256. Without `issuer`, the certificate
+/// is self-signed. If `is_authority` is also set, it is a root CA, whose `chain_pem` peers have to trust. Errors:
 /// invalid_argument for an invalid host, unsupported_feature without OpenSSL.
 [[nodiscard]] made_certificate make_certificate(const certificate_request& request, const made_certificate* issuer,
                                                 error& failure);

@@ -8,9 +8,9 @@
 
 namespace kafka::net {
 
-/// The PEM text with the lines that OpenSSL wants. Restores the line feeds that a one-line property cannot have: they
-/// may be written as \n, replaced by spaces, or left out; Java's clients accept all three. Removes indentation and
-/// decodes base64.
+/// Returns the PEM text in the layout that OpenSSL requires. Restores the line feeds that a one-line property cannot
+/// have: they may be written as \n, replaced by spaces, or left out; Java's clients accept all three. Also removes
+/// indentation, and decodes a text that is base64-encoded as a whole.
 [[nodiscard]] secret with_line_feeds(std::string_view pem);
 
 }  // namespace kafka::net

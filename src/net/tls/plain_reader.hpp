@@ -8,7 +8,7 @@
 
 namespace kafka::net {
 
-/// The maximum content of a TLS record.
+/// The maximum number of unencrypted bytes in a TLS record.
 inline constexpr std::size_t tls_record_bytes = 16U << 10U;
 
 /// Divides the unencrypted buffers of one write into chunks that fill whole TLS records where possible.
@@ -18,8 +18,9 @@ class plain_reader {
 
   [[nodiscard]] bool empty() const noexcept { return pieces_.empty(); }
 
-  /// The next bytes, for at most `records` records. Whole records are used in place, from a single piece. Smaller
-  /// pieces are copied together into `room`, which is as large as a record.
+  /// Returns the next bytes to encrypt, which fill at most `records` TLS records. If the current buffer still holds a
+  /// whole TLS record or is the last one, the result points into it. Otherwise bytes from several buffers are copied
+  /// together into `room`, which must be as large as a TLS record.
   [[nodiscard]] std::span<const std::byte> next(std::size_t records, std::span<std::byte> room) const noexcept {
     const auto first = pieces_.front().subspan(offset_);
     if (first.size() >= tls_record_bytes)

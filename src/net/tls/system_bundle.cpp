@@ -25,7 +25,7 @@ namespace {
 class parsed_bundle {
  public:
   explicit parsed_bundle(secret text) : text_(std::move(text)) {
-    char no_password[] = "";  // without one, OpenSSL would ask on the terminal
+    char no_password[] = "";  // without a password, OpenSSL could prompt on the terminal
     entries_ = PEM_X509_INFO_read_bio(reading(text_.reveal()).get(), nullptr, nullptr, no_password);
   }
   parsed_bundle(const parsed_bundle&) = delete;
@@ -34,7 +34,7 @@ class parsed_bundle {
 
   [[nodiscard]] std::string_view text() const noexcept { return text_.reveal(); }
 
-  /// Whether there was anything to add.
+  /// Adds the bundle's certificates and revocation lists to `store`. Returns false if the bundle has none.
   [[nodiscard]] bool add_to(X509_STORE& store) const {
     bool has_any = false;
     for (int at = 0; at < sk_X509_INFO_num(entries_); ++at) {
@@ -61,11 +61,12 @@ struct bundle_cache {
 
 constinit std::atomic<bool> was_bundle_cached{false};
 
-/// Frees the cached bundle when this module is unloaded. Otherwise a plugin would leak a megabyte each time. The cache
-/// stays usable afterwards.
+/// Frees the cached bundle when this module is unloaded. Otherwise a plugin would leak a megabyte each time it is
+/// unloaded. The cache stays usable afterwards.
 struct bundle_release {
   ~bundle_release() {
-    // Initializing fails if OpenSSL has been cleaned up, after which its objects cannot be freed.
+    // Free the bundle only if one was cached, the module is being unloaded, and OpenSSL is still usable.
+    // OPENSSL_init_crypto() fails once OpenSSL has been cleaned up, after which its objects cannot be freed.
     if (!was_bundle_cached || !system::is_module_unloading() || OPENSSL_init_crypto(0, nullptr) != 1) return;
     auto& cache = per_process<bundle_cache>();
     if (const std::unique_lock lock(cache.mutex, std::try_to_lock); lock) cache.last.reset();

@@ -12,7 +12,7 @@ namespace kafka::net {
 /// leave errors in OpenSSL's queue, if the file is unreadable, damaged or has none. Thread-safe.
 ///
 /// Every call reads the file, but parses it only if its bytes differ from those of the process's last usable bundle.
-/// Stores share the parsed objects and nothing else.
+/// The stores of different clients then share the parsed certificates and lists, but are otherwise independent.
 [[nodiscard]] bool add_system_bundle(x509_store_st& store, const std::string& path);
 
 }  // namespace kafka::net

@@ -97,11 +97,12 @@ struct tls_channel::state {
   bool is_ready = false;
   bool is_ended = false;
   bool is_closed = false;
-  bool was_asked = false;     // see tls_progress
-  bool was_accepted = false;  // see tls_progress
+  bool was_asked = false;     // the server has requested a client certificate
+  bool was_accepted = false;  // the peer has sent application data, so it has no objection to our certificate
   bool is_unlisted = false;   // the server has named the CAs that it accepts, and ours is not among them
   error failure;
-  /// What is wrong with the peer's certificate, and the chain that it sent. OpenSSL forgets both.
+  /// What is wrong with the peer's certificate, and the chain that the peer sent, as PEM. Both are saved during the
+  /// verification, because OpenSSL does not keep them after a failed handshake.
   error objection;
   std::string refused_chain;
   std::string greeting;
@@ -146,14 +147,15 @@ void tls_channel::state::check_host() {
   // A name may end with a dot. Certificates and brokers use it without the dot.
   if (host.ends_with('.')) host.pop_back();
   X509_VERIFY_PARAM* const rules = SSL_get0_param(connection.get());
-  // The zone of an IPv6 address, as in fe80::1%eth0, has a meaning only on this machine.
+  // The zone of an IPv6 address, as in fe80::1%eth0, has a meaning only on this machine, so it is left out of the
+  // address that the certificate must match.
   const bool is_address = X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1;
   bool is_usable = !host.empty();
   if (is_address) {
     if (!context->checks_host_name()) X509_VERIFY_PARAM_set1_ip(rules, nullptr, 0);
   } else {
     is_usable = is_usable && SSL_set_tlsext_host_name(connection.get(), host.c_str()) == 1;
-    // An empty name would switch the check off.
+    // `is_usable` is false for an empty name, with which X509_VERIFY_PARAM_set1_host() would switch the check off.
     if (is_usable && context->checks_host_name()) {
       is_usable = X509_VERIFY_PARAM_set1_host(rules, host.c_str(), host.size()) == 1;
     }
@@ -203,7 +205,8 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   const auto* const connection =
       static_cast<const SSL*>(X509_STORE_CTX_get_ex_data(check, SSL_get_ex_data_X509_STORE_CTX_idx()));
   auto& self = *static_cast<state*>(SSL_get_app_data(connection));
-  // A bad signature leaves errors in OpenSSL's queue, which would be reported in place of the verification result.
+  // A bad signature leaves errors in OpenSSL's queue. Clear them, or they would be reported in place of the
+  // verification result.
   if (!is_good) ERR_clear_error();
   // Only the peer's own certificate must be covered by a usable revocation list. A CA's certificate (depth above 0) is
   // accepted without such a list, but still rejected if a list revokes it.

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// One TLS connection without a socket: plain bytes on one side, encrypted bytes on the other. Pure except for OpenSSL.
+// One TLS connection without a socket: plain bytes on one side, encrypted bytes on the other. Does no I/O.
 #pragma once
 
 #include <cstddef>
@@ -15,7 +15,7 @@
 
 namespace kafka::net {
 
-/// A driver moves the encrypted bytes between this object and the socket. After every call, it sends outgoing(). It
+/// The caller moves the encrypted bytes between this object and the socket. After every call, it sends outgoing(). It
 /// writes received bytes into prepare(), calls commit(), and then calls decrypt() until that returns 0. The handshake
 /// happens during these calls. Single-threaded.
 class tls_channel {
@@ -30,22 +30,25 @@ class tls_channel {
   ~tls_channel();
 
   void start(certificate_judge judge = {});
-  /// The client shows no certificate, although its context has one. Must be called before anything is received.
+  /// Makes the client present no certificate, even if its tls_context has one. Must be called before anything is
+  /// received.
   void withhold_certificate() noexcept;
 
   /// Encrypts plain bytes, in order, until about 256 KiB wait to be sent. Returns how many it took: none before the
-  /// handshake is done, and none after the end.
+  /// handshake is done, and none after the TLS connection was closed or has failed.
   [[nodiscard]] std::size_t encrypt(std::span<const std::span<const std::byte>> pieces);
   /// Encrypted bytes for the peer, kept until sent(). Valid until the next call of a member that is not const.
   [[nodiscard]] std::span<const std::byte> outgoing() const noexcept;
   void sent(std::size_t count) noexcept;
 
-  /// The peer will send at least this many more plain bytes: the next reads may be large.
+  /// Announces that the peer will send at least `count` more plain bytes. If that is a large amount, prepare() returns
+  /// a larger buffer.
   void expect(std::size_t count) noexcept;
   /// The memory to read encrypted bytes into; never empty. Valid until commit().
   [[nodiscard]] std::span<std::byte> prepare();
   void commit(std::size_t count) noexcept;
-  /// Returns the number of plain bytes from the peer; 0 when more must be received first, or at the end.
+  /// Decrypts received bytes into `into`, and returns the number of plain bytes. Returns 0 if more must be received
+  /// first, or if the TLS connection has ended or failed.
   [[nodiscard]] std::size_t decrypt(std::span<std::byte> into);
 
   /// The handshake is done, as far as this side knows. With TLS 1.3, a server checks the client's certificate
@@ -54,7 +57,8 @@ class tls_channel {
   /// The peer announced that it sends nothing more.
   [[nodiscard]] bool is_ended() const noexcept;
   /// Why nothing more can be sent or received. authentication_failed: either side refuses a certificate, and the text
-  /// says what to do. not_kafka: the peer does not use TLS. connection_lost: an effect of a broken transport.
+  /// says what to do. not_kafka: the peer does not use TLS. connection_lost: the connection was aborted, or its data
+  /// was corrupted.
   [[nodiscard]] const error& failure() const noexcept;
   /// The error to report if the socket was closed before the handshake was done. If the peer has sent nothing, the
   /// error says that the port may not use TLS.
@@ -66,7 +70,8 @@ class tls_channel {
   /// Adds close_notify to outgoing(), once. Does not wait for anything.
   void close();
 
-  /// For people: "TLSv1.3 TLS_AES_256_GCM_SHA384"; empty before the handshake is done.
+  /// The TLS version and the cipher suite, such as "TLSv1.3 TLS_AES_256_GCM_SHA384"; empty before the handshake is
+  /// done.
   [[nodiscard]] std::string description() const;
   /// The peer's certificates as PEM, its own first, for tools that show them. Also available after a failed handshake.
   [[nodiscard]] std::string peer_chain_pem() const;

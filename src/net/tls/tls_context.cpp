@@ -57,7 +57,7 @@ owned_context make_context(const SSL_METHOD* method, error& failure) {
   if (SSL_CTX_get_min_proto_version(context.get()) < TLS1_2_VERSION)
     SSL_CTX_set_min_proto_version(context.get(), TLS1_2_VERSION);
   SSL_CTX_set_options(context.get(), SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_COMPRESSION);
-  // Kafka does not resume sessions.
+  // The client does not resume TLS sessions, so OpenSSL need not cache them.
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   // SSL_MODE_RELEASE_BUFFERS is left off: it saves 34 KiB per idle connection, but halves the speed of small requests.
   SSL_CTX_set_mode(context.get(), SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);

@@ -53,8 +53,9 @@ class tls_context {
 };
 
 /// Provides the tls_context of a client whose certificate and key files may be replaced at any time. Checks the files
-/// before a connection, at most once a second, and creates a new context when they have changed. If the files do not
-/// match each other, because only some have been replaced yet, the old context stays in use. Used on one strand.
+/// before a connection, at most once a second unless has_changed() has found a change, and creates a new context when
+/// they have changed. If the files do not match each other, because only some have been replaced yet, the old context
+/// stays in use. Used on one strand.
 class tls_source {
  public:
   /// `failure` says why there is no first context. The object must not be used then.

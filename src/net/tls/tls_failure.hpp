@@ -20,9 +20,9 @@ struct tls_progress {
   tls_peer peer = tls_peer::broker;
   /// The handshake is done.
   bool is_ready = false;
-  /// The broker asked for a client certificate.
+  /// The server has requested a client certificate.
   bool was_asked = false;
-  /// The peer has sent plain bytes: it accepted our certificate, or requires none.
+  /// The peer has sent application data, which shows that it has accepted our certificate or requires none.
   bool was_accepted = false;
   /// What is wrong with the peer's certificate.
   error objection = {};

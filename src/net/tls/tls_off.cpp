@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Replaces TLS in a build without OpenSSL. There is never a context, so no channel ever does anything.
+// Replaces TLS in a build without OpenSSL. Creating a tls_context always fails here, so the members of tls_channel are
+// only stubs.
 #include <cstddef>
 #include <string>
 #include <utility>

@@ -67,8 +67,9 @@ bool has_hashed_files(const std::string& folder) {
   return false;
 }
 
-/// Whether OpenSSL uses the system's folder of certificates, but looks for the bundle under a name that does not exist
-/// here. An OpenSSL with a folder or a bundle of its own was set up to trust only those.
+/// Whether OpenSSL's default `folder` is one of the system's certificate directories, while its default bundle `file`
+/// does not exist. The caller then looks for the system's bundle under other names. It does not if OpenSSL has a folder
+/// or a bundle of its own, because such an OpenSSL was set up to trust only those.
 bool misses_system_bundle(const std::string& file, const std::string& folder) {
   std::error_code ignored;
   if (fs::symlink_status(system::to_path(file), ignored).type() != fs::file_type::not_found) return false;
@@ -110,7 +111,8 @@ error trust_system(SSL_CTX& context) {
                                                   ", from which no certificates can be read")
         .about_file();
   }
-  // OpenSSL reads the files in this folder when it needs them.
+  // Register the folder if the environment names it, or if it has files that OpenSSL can look up by hash. OpenSSL reads
+  // those files later, when it verifies a certificate.
   const bool has_folder = (named_folder || has_hashed_files(folder)) &&
                           SSL_CTX_load_verify_locations(&context, nullptr, folder.c_str()) == 1;
   found = found || (has_folder && (named_folder || !misses_system_bundle(file, folder)));
@@ -155,7 +157,8 @@ std::vector<std::string> files_at(const std::string& path) {
 error trust(ssl_ctx_st& context, const security_config& config, bool allows_empty_folder) {
   if (config.ca_location.empty() && config.ca_pem.empty()) return trust_system(context);
   X509_STORE& store = *SSL_CTX_get_cert_store(&context);
-  // As Java does, this trusts each certificate that is given, also an issuer below the root or the broker's own.
+  // Trust each configured certificate, as Java does, even if it is not a root CA's but an intermediate CA's or the
+  // broker's own.
   X509_STORE_set_flags(&store, X509_V_FLAG_PARTIAL_CHAIN);
   if (!config.ca_location.empty()) {
     std::error_code ignored;
