@@ -44,8 +44,8 @@ class acquired_record : public record_view {
  public:
   /// The delivery attempt, starting at 1.
   [[nodiscard]] int attempt() const noexcept;
-  /// Whether the lock is known to be lost: it expired, the leader changed, the connection closed, or the consumer was
-  /// closed. Another member may have the record by now, and acknowledging it will fail.
+  /// Whether the lock is known to be lost, for example because it expired, the leader changed, the connection closed,
+  /// or the consumer was closed. Another member may have the record by now, and acknowledging it will fail.
   [[nodiscard]] bool is_lost() const noexcept;
 
   /// Acknowledges the record; the acknowledgement is sent soon. Only the first acknowledgement of a record takes
@@ -54,9 +54,9 @@ class acquired_record : public record_view {
   bool accept() const noexcept { return decide(decision::accept); }
   /// In the handler of a loop, such as share_consumer::run, this is the same as retry().
   bool release() const noexcept { return decide(decision::release); }
-  /// Releases the record after share_retry_backoff, doubled for each earlier attempt. Releases it sooner if its lock
-  /// cannot be renewed or the consumer closes. Later acknowledgements have no effect. A flush does not wait for the
-  /// delay.
+  /// Releases the record after share_retry_backoff, doubled for each earlier attempt, up to share_retry_backoff_max.
+  /// Releases it sooner if this was its last delivery, its lock cannot be renewed, the loop stops or the consumer
+  /// closes. Later acknowledgements have no effect. A flush does not wait for the delay.
   bool retry() const noexcept;
   bool reject() const noexcept { return decide(decision::reject); }
   /// Locks are renewed automatically until consumer_config::max_poll_interval has passed. This call renews the lock
@@ -135,7 +135,8 @@ struct decided_range {
   std::int64_t last_offset = 0;
   kafka::decision decision = kafka::decision::accept;
   /// No error: the broker has confirmed the acknowledgement. Otherwise the records count as released, unless the
-  /// outcome is `unknown`, in which case the broker may still have applied the acknowledgement.
+  /// outcome is `unknown`, in which case the broker may still have applied the acknowledgement. After a failed renewal,
+  /// the records may still be locked.
   error failure = {};
 
   [[nodiscard]] std::uint64_t size() const noexcept {

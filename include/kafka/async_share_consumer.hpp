@@ -103,9 +103,10 @@ class share_consumer {
   /// or another loop fails with invalid_state.
   ///
   /// Completes after all handlers have ended: without an error after stop(), with operation_aborted if it was
-  /// cancelled, with closed if the consumer was closed or destroyed. Like stop(), partial and total cancellation let
-  /// the handlers finish and wait for their acknowledgements. Terminal cancellation, and closing or destroying the
-  /// consumer, cancel the handlers, and wait for nothing else.
+  /// cancelled, with closed if the consumer was closed or destroyed, and with the error of a poll from which the loop
+  /// cannot recover. Like stop(), partial and total cancellation let the handlers finish and wait for their
+  /// acknowledgements. Terminal cancellation, and closing or destroying the consumer, cancel the handlers, and wait for
+  /// nothing else.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
@@ -169,8 +170,8 @@ class share_consumer {
 };
 
 /// kafka::with_dead_letters, as a handler for async_run. Cancellation does not interrupt a write to the dead-letter
-/// topic, so `writer` must live until async_run has completed. The record of a cancelled handler goes to the
-/// dead-letter topic only on its last delivery.
+/// topic, so `writer` must live until async_run has completed. If a cancelled handler throws without having rejected
+/// its record, the record goes to the dead-letter topic only on its last delivery.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,
                                                                dead_letter_options options,
                                                                share_consumer::record_handler handler);

@@ -52,7 +52,7 @@ struct finding {
   std::string text = {};
   /// The most likely fix, in one sentence. Empty if there is nothing to fix.
   std::string mend = {};
-  /// How long the step took.
+  /// How long the step took. Zero if it was not timed, as for a certificate or the topic.
   std::chrono::microseconds time{0};
 
   friend bool operator==(const finding&, const finding&) = default;
@@ -62,14 +62,15 @@ struct diagnosis_options {
   /// Also checks what the client may do with this topic and this group. Empty: no check.
   std::string topic = {};
   std::string group = {};
-  /// Stops the diagnosis early.
+  /// Stops the diagnosis early. diagnose() then returns false.
   std::stop_token stop = {};
 };
 
 /// Connects as a client with this configuration would: first to each bootstrap server, then to each address that the
-/// brokers advertise, one after the other. Reports each step as soon as its result is known, on the calling thread.
-/// Changes nothing in the cluster, except that looking up a group's coordinator can make the brokers create
-/// `__consumer_offsets`. Rejected credentials are not retried on any other server, because that could lock the account.
+/// brokers advertise, one after the other. Calls `report` on the calling thread while the diagnosis runs; the steps of
+/// connecting to a server are reported together, when that attempt has ended. Changes nothing in the cluster, except
+/// that looking up a group's coordinator can make the brokers create `__consumer_offsets`. Rejected credentials are not
+/// retried on any other server, because that could lock the account.
 ///
 /// Each step at each server may take `connection.connect_timeout`, and the whole diagnosis may take `api_timeout`.
 /// Returns whether such a client would work: at least one bootstrap server works, every advertised address works, and

@@ -38,8 +38,8 @@ struct metric {
   std::string_view name = {};
   /// Describes the metric in one sentence.
   std::string_view help = {};
-  /// In the notation of OpenTelemetry: `s`, `By`, or what is counted, such as `{record}`. Empty for a metric that is
-  /// always 0 or 1.
+  /// In the notation of OpenTelemetry: `s`, `By`, or what is counted, such as `{record}`. Empty for a flag, which is 0
+  /// or 1, and for the state of a broker.
   std::string_view unit = {};
   metric_kind kind = metric_kind::gauge;
   /// `client_id`, followed by `topic`, `partition` or `node_id` where they apply.

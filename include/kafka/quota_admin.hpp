@@ -18,7 +18,7 @@ namespace kafka {
 /// default for all entities that have no quota of their own. Java's ClientQuotaEntity.
 using quota_entity = std::map<std::string, std::optional<std::string>>;
 
-/// Describes the entity, as in `user alice, client-id default`.
+/// Describes the entity, as in `client-id default, user alice`.
 [[nodiscard]] std::string to_string(const quota_entity& value);
 
 /// Selects quotas. The defaults select all.

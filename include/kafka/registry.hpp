@@ -123,7 +123,7 @@ struct config {
   /// A bearer token that does not change.
   secret token = {};
   /// Where bearer tokens come from: an OpenID provider or a token file, with the same members as for brokers.
-  /// `protocol` and `mechanism` are ignored. `token_provider` is not supported.
+  /// `protocol`, `mechanism` and the members that begin with `login_` are ignored. `token_provider` is not supported.
   std::optional<security_config> oauth = {};
   /// The HTTP headers `target-sr-cluster` and `Confluent-Identity-Pool-Id`. Empty: not sent.
   std::string logical_cluster = {};
@@ -140,7 +140,8 @@ struct config {
   std::chrono::milliseconds retry_backoff = std::chrono::milliseconds(100);
   std::chrono::milliseconds retry_backoff_max = std::chrono::seconds(2);
 
-  /// Beyond this size, the cache drops its oldest entries.
+  /// Three quarters of this size are for schemas that are looked up by id, and the rest is for versions of subjects.
+  /// Each part of the cache drops its oldest entries when it exceeds its share.
   std::size_t cache_bytes_max = std::size_t{64} << 20U;
   /// For how long the client remembers that an id does not exist.
   std::chrono::milliseconds missing_id_ttl = std::chrono::minutes(1);
@@ -150,8 +151,8 @@ struct config {
 };
 
 /// Sets the members that these properties name, as Confluent's clients do; docs/schemas.md lists them. Other properties
-/// are skipped, except the `sasl.*` properties that a credentials source inherits. The last value of a key counts.
-/// Errors: invalid_config, which names the key. The configuration is then unchanged.
+/// are skipped, except the `sasl.*` and `https.ca.*` properties that a credentials source inherits. The last value of a
+/// key counts. Errors: invalid_config, which names the key. The configuration is then unchanged.
 error set_properties(config& to, const std::vector<property>& properties);
 
 /// Like set_properties, with the properties of a file that kafka::load_properties can read, followed by those in
@@ -160,9 +161,9 @@ error load_properties(const std::string& path, config& to, const load_options& o
 
 /// A blocking client with one thread of its own. Thread-safe.
 ///
-/// Each call retries until config::api_timeout, and then fails with client_errc::timed_out and the last error. A
-/// stop request ends it with client_errc::cancelled. Calls throw kafka::error, or store it in their `error&` and return
-/// null or an empty list.
+/// After a retriable error, a call retries until config::api_timeout, and then fails with client_errc::timed_out and
+/// the last error. A stop request ends it with client_errc::cancelled. Calls throw kafka::error, or store it in their
+/// `error&` and return null or an empty list.
 class client {
  public:
   /// Does not connect. Throws kafka::error (invalid_config, or unsupported_feature for https without TLS).

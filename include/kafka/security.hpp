@@ -22,7 +22,7 @@ enum class security_protocol : std::uint8_t { plaintext, ssl, sasl_plaintext, sa
 struct bearer_token {
   secret value = {};
   /// When the token expires. The client requests a new one before then, by default after about 0.8 of its lifetime (see
-  /// login_refresh_factor).
+  /// login_refresh_factor). Without an expiry time, the token is not kept for later authentications.
   std::chrono::system_clock::time_point expires = {};
   /// SASL extensions. Names consist of letters only, such as logicalCluster.
   std::map<std::string, std::string> extensions = {};
@@ -75,7 +75,7 @@ struct security_config {
   // --- which servers to trust
 
   /// A file or directory of trusted certificates: PEM, PKCS#12, JKS or JCEKS. If ca_pem is empty too, the system's
-  /// certificates are used. The client checks the files for changes before each connection.
+  /// certificates are used. The client checks the files for changes when it connects, at most once a second.
   std::string ca_location = {};
   secret ca_password = {};
   /// Trusted certificates as PEM text, which may contain any number of them.
@@ -87,7 +87,7 @@ struct security_config {
 
   // --- the client's own certificate, for mutual TLS
 
-  /// The private key and certificate chain in one file: PKCS#12, JKS or PEM.
+  /// The private key and certificate chain in one file: PKCS#12, JKS, JCEKS or PEM.
   std::string keystore_location = {};
   secret keystore_password = {};
   /// The certificate chain and the private key separately, as PEM files or PEM text.
@@ -148,7 +148,8 @@ struct security_config {
   std::string curves = {};
 
   /// A file or directory of certificate revocation lists, as PEM or DER. If set, there must be a current list from the
-  /// issuer of each broker's certificate. The client checks the files for changes before each connection.
+  /// issuer of each broker's certificate. The client checks the files for changes when it connects, at most once a
+  /// second.
   std::string crl_location = {};
 
   // --- assertions: signed JWTs that take the place of client_secret

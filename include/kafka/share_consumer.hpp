@@ -64,15 +64,16 @@ class share_consumer {
   /// a poll, because each delivery uses up an attempt. Records that arrive too late for this poll, or exceed its limit,
   /// are kept for further polls for two seconds, or for up to 20 seconds if the application polls without blocking.
   /// They are then released, unless they have fewer than two deliveries left; see
-  /// consumer_config::share_delivery_count_limit. Throws kafka::error if no records can come: closed, invalid_state
-  /// without topics, or the error with which the group has permanently rejected this member.
+  /// consumer_config::share_delivery_count_limit. Throws kafka::error if no records can come, such as closed,
+  /// invalid_state without topics, authentication_failed, or the error with which the group has permanently rejected
+  /// this member.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, const std::stop_token& stop = {});
   /// Like the overload above, but stores errors in `failure`, and also reports failed acknowledgements and unreadable
   /// batches. A problem that may resolve itself is reported only once while it lasts.
   [[nodiscard]] acquired_records poll(std::chrono::milliseconds timeout, error& failure,
                                       const std::stop_token& stop = {});
-  /// Sets the record limit for the next polls, for example to the number of free workers; at least 1. It limits the
-  /// records that are acquired only if exact_records is set.
+  /// Sets the record limit for the next polls, for example to the number of free workers; at least 1. Unless
+  /// exact_records is set, brokers may acquire more records than this for the consumer, to complete a batch.
   void set_poll_records_max(std::size_t count) noexcept;
 
   /// Waits until all acknowledgements so far have completed. Returns the acknowledgements that failed since the last
@@ -148,7 +149,7 @@ struct dead_letter_options {
 /// again, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks and
 /// then fails, further writes pause for as long as that write has blocked.
 ///
-/// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic or attempts.
+/// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic, attempts or a handler.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,
                                                                dead_letter_options options,
                                                                share_consumer::record_handler handler);

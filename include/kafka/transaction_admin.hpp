@@ -86,7 +86,8 @@ struct transaction_description {
   std::int64_t producer_id = -1;
   std::int32_t epoch = -1;
   std::chrono::milliseconds timeout{0};
-  /// When the open transaction began; -1: none is open.
+  /// When the latest transaction began, or -1. A broker may still report this time after the transaction has ended, so
+  /// use `state` to see whether a transaction is open.
   timestamp_ms started = -1;
   /// The partitions that the transaction has written to, sorted.
   std::vector<topic_partition> partitions{};

@@ -29,9 +29,10 @@ class early_heartbeats {
     settled_at_ = now + settling;
     held_until_ = {};
   }
-  /// Keeps the pauses between heartbeats short until the time `until`, for a change of the assignment that is equally
-  /// likely at any time before then. Has no effect if more than `prompt_series` series have started without the group
-  /// becoming stable.
+  /// Until the time `until`, caps the pauses between heartbeats, which otherwise double, at 200 ms or 1/25 of the
+  /// heartbeat interval, whichever is longer. Call it if partitions may be assigned at any moment before then, so that
+  /// the member notices them soon. Has no effect if start() has been called more than `prompt_series` times without the
+  /// group becoming stable.
   void hold_until(steady_time until) noexcept {
     if (unsettled_ <= prompt_series) held_until_ = until;
   }

@@ -30,7 +30,8 @@ using topic_settings = std::map<std::string, std::string>;
 [[nodiscard]] bool has_policy(const topic_settings& settings, const char* policy);
 inline constexpr const char* future_limit_key = "message.timestamp.after.max.ms";
 /// The limit that `key` sets, which is message.timestamp.after.max.ms or message.timestamp.before.max.ms. Falls back to
-/// message.timestamp.difference.max.ms, which sets both limits before Kafka 3.6. INT64_MAX: no limit.
+/// message.timestamp.difference.max.ms, which sets both limits before Kafka 3.6. INT64_MAX: no limit, which is always
+/// the case for a topic with LogAppendTime.
 [[nodiscard]] std::int64_t timestamp_limit(const topic_settings& settings, const std::string& key);
 /// The settings that determine how long compaction keeps overwritten records and tombstones.
 inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.retention.ms"};

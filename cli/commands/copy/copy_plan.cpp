@@ -213,8 +213,9 @@ class planner {
           starts_[where] = stored->second.begin;
         } else if (from.what == start_kind::oldest || topic->is_new ||
                    (is_added(plan, where.partition) && (is_from_end || job_.options.follows))) {
-          // A topic or partition that was created after the copy began is read from its start too. Starting near its
-          // end would skip the records that were written before this process noticed it.
+          // A topic that was created after the copy began is read from its start too. So is such a partition, with
+          // --follow or if the range is counted from the end. Starting later would skip the records that were written
+          // before this process noticed it.
           starts_[where] = log.bounds.oldest;
         } else if (from.what == start_kind::newest || from.what == start_kind::absolute) {
           starts_[where] = begin_of(from, log.bounds).value();

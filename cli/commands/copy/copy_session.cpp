@@ -248,8 +248,8 @@ void copy_session::commit() {
   open_records_ = 0;
   if (std::exchange(open_memory_, 0) > 0) sizes_.compare(job_, reader_.metrics(), writers_.written_bytes());
   on_commit_();
-  // Check now whether another copy process wants to take over. Directly after a commit, the stored progress covers all
-  // written records, so that process would not have to compare the target with the source.
+  // Without transactions, check now whether another copy process wants to take over. Directly after a commit, the
+  // stored progress covers all written records, so that process would not have to compare the target with the source.
   if (!job_.interrupted) claims_.renew(commit_interval / 2);
 }
 

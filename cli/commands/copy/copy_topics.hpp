@@ -11,7 +11,7 @@ namespace kafka::cli::copying {
 
 /// Adds the named or matching topics to `job.topics`. Throws if the pattern matches nothing, except with --follow-new.
 void select_topics(copy_job& job);
-/// The names of the source cluster's topics. Empty without --pattern. Thread-safe.
+/// The names of the source cluster's topics, without the internal ones. Empty without --pattern. Thread-safe.
 [[nodiscard]] std::vector<std::string> listed_topics(copy_job& job);
 /// Returns the `names` that match --pattern and are not in `job.topics`, except for the progress topic.
 [[nodiscard]] std::vector<std::string> unselected_among(const copy_job& job, std::vector<std::string> names);

@@ -59,7 +59,7 @@ class copy_writer {
   /// Sends the batches that are still lingering, without waiting for the responses.
   void push();
   /// Waits for the responses to all records. `patience` limits how long to wait without any response, as in wait_for().
-  /// Calls `on_delay` after every half second of waiting.
+  /// A writer with a codec calls `on_delay` after every half second of waiting.
   void flush(std::optional<std::chrono::milliseconds> patience = {}, const std::function<void()>& on_delay = {});
   /// Drops the records that are not sent yet. Afterwards, flush() only waits for the requests in flight, and commit()
   /// must not be called.

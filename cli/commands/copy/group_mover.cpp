@@ -40,7 +40,7 @@ partition_offsets offsets_in(copy_cluster& cluster, const std::string& group,
 }
 
 /// Runs `step`, and returns the message of its exception, so that one group's failure does not stop the other groups.
-/// Empty if `step` succeeds.
+/// Empty if `step` succeeds. Rethrows client_errc::closed, which a signal causes.
 std::string obstacle_of(const std::function<void()>& step) {
   try {
     step();

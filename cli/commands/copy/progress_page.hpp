@@ -60,7 +60,8 @@ struct progress_page {
   std::int64_t from = 0;
   std::int64_t next = 0;
   std::int64_t target_from = 0;
-  /// The leader epoch that the last copied record has in the source; -1: unknown.
+  /// The leader epoch that the last copied record has in the source; -1: unknown, or cleared so that a restarted copy
+  /// continues at `next` and not directly after that record.
   std::int32_t leader_epoch = -1;
   /// The number of records that this page and all earlier pages of the partition list.
   std::int64_t records = 0;
@@ -72,8 +73,8 @@ struct progress_page {
   /// The target offset of another producer's first record, once copied records have been written after it; otherwise
   /// -1.
   std::int64_t others_from = -1;
-  /// The target offset after the last duplicate, which is a record that a failed copy process has written and that the
-  /// copy writes a second time. 0: no duplicate is known.
+  /// A target offset after all known duplicates. A duplicate is a record that a failed copy process has written and
+  /// that the copy writes a second time. 0: no duplicate is known.
   std::int64_t repeats_end = 0;
   /// Set when a topic is copied back to its original cluster without transactions. The copy has then skipped the source
   /// records that are copies of target records at or after this target offset.

@@ -17,7 +17,7 @@ class send_window {
   static constexpr std::uint64_t most = 32U << 20U;
 
   /// The limit leaves room in the producer's `buffer_memory`, because a send that blocks on a full buffer would fail
-  /// during an outage.
+  /// during an outage. However, it may always grow to 16 MiB, even if the buffer is smaller.
   explicit send_window(std::uint64_t buffer_memory = 2 * most) : most_(std::clamp(buffer_memory / 2, most / 2, most)) {}
 
   [[nodiscard]] std::uint64_t limit() const noexcept { return limit_; }

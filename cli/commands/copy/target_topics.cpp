@@ -217,7 +217,8 @@ std::size_t fewest_replicas(const topic_description& topic) {
   return fewest;
 }
 
-/// Warns if the target, which must exist, has weaker settings or fewer replicas than the source.
+/// Warns if the target, which must exist, has weaker settings or fewer replicas than the source. With
+/// --replication-factor, the replicas are not compared.
 void compare_durability(copy_job& job, const topic_copy& topic, const topic_settings& source,
                         const topic_settings& target) {
   for (const std::string& text : weaker_settings(source, target)) job.warn_about_target(topic, text);

@@ -53,7 +53,7 @@ void topic_claims::refuse_loops(const topic_list& topics) {
 
 bool topic_claims::judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at) {
   // If this copy's target does not exist, a process that copies in the opposite direction has lost its source and will
-  // stop, so records cannot loop.
+  // stop, so records cannot loop. A copy with --follow is checked anyway.
   if (!job_.options.follows && (topic.target.partitions.empty() || topic.to_create)) return true;
   const std::string back = copy_name(job_.target.description.cluster_id, topic.target.name, topic.source.name);
   for (const run_claim& claim : claims_in(progress, back, topic)) {

@@ -44,7 +44,7 @@ class topic_claims {
   void verify();
   /// If the copy uses no transactions, calls verify() if the last call was more than `age_max` ago.
   void renew(clock::duration age_max = std::chrono::milliseconds(1500));
-  /// How long it took to write this process's `run_claim` records: a few round trips.
+  /// How long it took to write this process's `run_claim` records: a few round trips. Capped at 30 seconds.
   [[nodiscard]] clock::duration write_time() const noexcept { return write_time_; }
 
   /// Marks this process's `run_claim` as ended for each topic that it no longer copies. Writes nothing while a

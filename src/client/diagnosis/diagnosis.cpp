@@ -319,8 +319,8 @@ std::string_view release_like(const protocol::api_versions& versions) {
     }
     return found;
   };
-  // Maps the highest supported level of metadata.version to a release. Brokers without that feature are older or not
-  // Apache Kafka, and are judged by their Metadata version below.
+  // Maps the highest supported level of metadata.version to a release. Brokers without that feature are older, use
+  // ZooKeeper or are not Apache Kafka, and are judged by their Metadata version below.
   constexpr std::array levels{row{1, "3.3"},  row{8, "3.4"},  row{9, "3.5"},  row{12, "3.6"},
                               row{15, "3.7"}, row{20, "3.8"}, row{21, "3.9"}, row{22, "4.0"},
                               row{26, "4.1"}, row{28, "4.2"}, row{30, "4.3"}, row{31, "4.4"}};

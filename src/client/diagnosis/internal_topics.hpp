@@ -22,7 +22,8 @@ inline constexpr std::size_t internal_topic_replicas = 3;
 [[nodiscard]] protocol::describe_configs_request ask_about_internal_topics(const std::vector<node>& brokers);
 
 struct missing_coordinators {
-  /// A warning for each internal topic that does not exist and needs more brokers than the cluster has.
+  /// A warning for each internal topic that does not exist and needs more brokers than the cluster has. The topic for
+  /// share groups counts only if the cluster has enabled them.
   std::vector<finding> warnings;
   bool of_groups = false;
 };

@@ -33,8 +33,9 @@ struct unreachable_broker {
   bool is_checked = true;
 };
 
-/// Suggests a value for broker.address.map: `configured`, and an entry for each of these brokers. `subject` is a
-/// bootstrap server that works. Returns nothing if no entry can be written, or if no broker was checked.
+/// Suggests a value for broker.address.map: `configured`, and an entry for each of these brokers, except those whose
+/// address is malformed or shared with another of them. `subject` is a bootstrap server that works. Returns nothing if
+/// no entry can be written, or if no broker was checked.
 [[nodiscard]] std::optional<finding> suggest_address_map(const std::string& subject, std::string_view configured,
                                                          const std::vector<unreachable_broker>& brokers);
 
