@@ -13,8 +13,9 @@ namespace {
 /// Limits the pending commits of a loop such as consumer::run, because the loop may finish thousands of polls while one
 /// commit is being retried.
 constexpr std::size_t open_loop_commits_max = 4;
-/// A renewal looks up the group's committed offsets and commits them again, so that they do not expire. This is how
-/// long both steps may take together, and also the shortest time between two renewals.
+/// A renewal looks up the group's committed offsets and commits them again, so that they do not expire. This is the
+/// shortest time between two renewals. Each renewal cancels the previous one, which therefore has at least this long
+/// for both steps.
 constexpr std::chrono::seconds renewal_time_max{4};
 
 }  // namespace

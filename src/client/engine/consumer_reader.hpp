@@ -82,7 +82,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] std::uint64_t seek_version_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.polled_seek_version; });
   }
-  /// The offset after the last record that polls have taken from the fetched_queue.
+  /// The offset at which the next poll continues, usually the one after the last record that polls have taken from the
+  /// fetched_queue. Empty while the position is being looked up.
   [[nodiscard]] std::optional<std::int64_t> position_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.at.offset; });
   }
@@ -110,8 +111,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] consumer_metrics common_metrics() const;
   /// How many fetched bytes wait to be polled.
   [[nodiscard]] std::size_t bytes_waiting() const noexcept { return budget_->used(); }
-  /// Sends ListOffsets requests to the leaders. `done` gets the error of any partition that failed. It runs on the
-  /// strand, unless the call ends at once or is cancelled.
+  /// Sends ListOffsets requests to the leaders. `done` gets the error of the call, or else that of the first partition
+  /// that failed. It runs on the strand, unless the call ends at once or is cancelled.
   operation_id list_offsets(std::vector<assignment> queries, steady_time deadline,
                             std::function<void(error, std::vector<offset_result>)> done,
                             const std::stop_token& stop = {}) {

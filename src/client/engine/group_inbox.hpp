@@ -20,7 +20,7 @@ class group_inbox {
  public:
   /// Which errors a poll returns: `all` for callers that take errors as values, and `thrown_only` for callers that get
   /// exceptions. A persistent problem that may still resolve itself is not thrown, because an exception would only end
-  /// the caller's loop.
+  /// the caller's loop. `none` matches no error.
   enum class error_filter : std::uint8_t { all, thrown_only, none };
 
   [[nodiscard]] bool is_empty() const noexcept { return changes_.empty() && errors_.empty(); }
@@ -77,7 +77,8 @@ class group_inbox {
   void set_refusal(error why) {
     if (!has_ended_) refusal_ = std::move(why);
   }
-  /// Records a final rejection by the group, which lasts until the next subscription, and queues it as an error.
+  /// Records a final rejection by the group, which lasts until the next subscription or manual assignment, and queues
+  /// it as an error.
   void end_membership(const error& why) {
     refusal_ = why;
     has_ended_ = true;

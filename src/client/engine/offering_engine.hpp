@@ -77,7 +77,7 @@ class offering_engine final : public consumer_reader {
   /// Polls, and returns whole batches even if the last one exceeds poll_records_max. `failure` is either the error of
   /// one partition, or `closed`.
   std::vector<record_chunk> poll_batches(error& failure);
-  /// The leader epoch of the batch before a partition's position, and whether the position has skipped offsets without
+  /// The leader epoch that belongs to a partition's position, and whether the position has skipped offsets without
   /// records, such as transaction markers.
   struct way_to_position {
     std::int32_t leader_epoch = -1;

@@ -26,7 +26,8 @@ namespace kafka::client {
 
 /// What is known of a partition's log. Replaced when its topic is recreated, and after a failover.
 struct log_state {
-  /// The id of the topic whose records were last returned. The topic may have been recreated since.
+  /// The id of the topic whose records were last returned or, until there are any, first fetched. The topic may have
+  /// been recreated since.
   uuid topic_id = {};
   /// The topic id to use while `topic_id` is zero. It comes from the assignment, or from before a seek to a position
   /// that is not an offset.
@@ -65,10 +66,12 @@ struct log_state {
 
 /// The position at which a partition is read. Replaced by a seek, and when the topic is recreated.
 struct position_state {
-  /// The offset after the last record that a poll has taken from the fetched_queue. `progress` says how far the
-  /// application lags behind this offset.
+  /// The offset at which the next poll continues, usually the one after the last record that a poll has taken from the
+  /// fetched_queue. Empty while the position is being looked up. `progress` says how far the application lags behind
+  /// this offset.
   std::optional<std::int64_t> offset = {};
-  /// The leader epoch of the batch before `offset`.
+  /// The leader epoch that belongs to `offset`, or -1. It is usually that of the batch before `offset`; see
+  /// fetched_set::reached.
   std::int32_t leader_epoch = -1;
   partition_progress progress = {};
   /// The end offset that was last passed to on_partition_end.
@@ -303,7 +306,7 @@ class partition_table {
                                                       bool is_of_group);
   /// Returns false if the seek must be ignored, because its offset is taken to refer to the log from before a failover
   /// or a recreation of the topic (`former_log`). After a failover, the application is instead told of a position_move
-  /// from that offset.
+  /// from that offset, unless a move of the partition already waits to be reported.
   [[nodiscard]] bool admits_seek(const topic_partition& where, assigned_partition& one, position to);
   /// Remembers the committed offsets that the application has looked up. A partition that later starts at its looked-up
   /// offset gets assigned_partition::uses_group, so that it restarts at the group's offset after a failover.
@@ -360,7 +363,8 @@ class partition_table {
   }
   /// The offset of the first record that has not reached `stage`. Empty while the position is being looked up.
   [[nodiscard]] std::optional<progress_mark> progress_of(const assigned_partition& one, progress_stage stage) const;
-  /// Returns progress_of() for each of these partitions, in the form that a commit needs.
+  /// Returns progress_of() for these partitions, in the form that a commit needs. Leaves out those that are not
+  /// assigned, have no known position or count as deleted.
   [[nodiscard]] positions offsets_of(const partitions& which, progress_stage stage) const;
   /// The offsets for an automatic commit. `only_stored` limits them to partitions for which the group already has a
   /// committed offset.
@@ -450,7 +454,8 @@ class partition_table {
   /// Partitions of the group that are no longer read, because others were assigned manually, but must still be reported
   /// as revoked or lost.
   std::set<topic_partition> parting_;
-  /// The names of the topics that were last subscribed to.
+  /// The names of the topics that were last subscribed to: an empty set after unsubscribe(), and unset for a pattern or
+  /// a manual assignment.
   std::optional<std::set<std::string>> subscribed_;
   /// For the last assign_topics(): its id (0 if there is no such assignment), the value of `turn_` at that call, and
   /// the start position.

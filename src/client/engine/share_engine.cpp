@@ -15,9 +15,9 @@ namespace {
 /// logged, or passed to the decision_handler.
 constexpr std::size_t problems_max = 100;
 constexpr std::size_t failed_ranges_max = 10'000;
-/// Each lost connection fails some acknowledgements, which are kept for the next flush. If the application has never
-/// flushed after this many closed connections, it probably does not collect failures (a loop flushes only at its end),
-/// so no more failures are kept.
+/// A lost connection may fail acknowledgements, which are kept for the next flush. If the application has never flushed
+/// after this many closed connections, it probably does not collect failures (a loop flushes only at its end), so no
+/// more failures are kept.
 constexpr std::uint64_t unflushed_connections_max = 20;
 
 void check_for_sharing(const consumer_config& config) {

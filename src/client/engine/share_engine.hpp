@@ -158,7 +158,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   bool has_flushed_ = false;
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
-  /// The error of the first failed acknowledgement that has not been reported to the application. Closing returns it.
+  /// The error of the first failed acknowledgement that has not been reported to the application. Closing returns it,
+  /// unless `given_up_` is set.
   error unreported_;
   error given_up_;
   bool has_left_ = false;

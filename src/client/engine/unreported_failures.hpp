@@ -81,7 +81,8 @@ class unreported_failures {
     std::erase_if(by_sender_, [](const auto& own) { return !own.second.any; });
     last_forgotten_ = no_sender;
   }
-  /// How many records have failed since the last flush, except those that the application has cancelled.
+  /// How many records have failed since the last flush, except those that failed with `cancelled` or that clear() has
+  /// forgotten.
   [[nodiscard]] std::uint64_t records() const noexcept { return records_; }
 
  private:

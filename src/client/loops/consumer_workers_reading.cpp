@@ -12,8 +12,8 @@ namespace kafka::client {
 
 namespace {
 
-/// Limits the unfinished records per worker thread. A partition is suspended at about this many, and polling pauses
-/// when all partitions together have twice as many.
+/// Limits the unfinished records per worker thread. A partition is suspended at about this many, or earlier if other
+/// partitions have unfinished records too. Polling pauses when all partitions together have twice as many.
 constexpr std::size_t unfinished_max = 1000;
 /// How many records are added to the key_schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;

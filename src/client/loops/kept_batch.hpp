@@ -31,8 +31,8 @@ class kept_memory {
   };
 
   /// Adds the size of the buffer that holds `bytes` to bytes(), until the last copy of the returned pointer is
-  /// destroyed. Consecutive calls for batches of one response return the same `lease` object, so their buffer is
-  /// counted once.
+  /// destroyed. Consecutive calls for one buffer, such as for the uncompressed batches of one response, return the same
+  /// `lease` object, so that buffer is counted once.
   [[nodiscard]] std::shared_ptr<const lease> keep(const shared_bytes& bytes);
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.load(std::memory_order_relaxed); }
 

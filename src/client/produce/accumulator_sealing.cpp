@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Decides who seals a closed batch, that is, who compresses it and computes its checksum: the thread that closed the
-// batch, or a worker. The batch keeps its place in its queue meanwhile.
+// batch, or a worker. The batch keeps its place in its queue meanwhile. If it expires before a worker starts on it, the
+// strand seals it without compression.
 #include <algorithm>
 #include <new>
 #include <utility>

@@ -28,9 +28,9 @@ constexpr auto long_gap = std::chrono::seconds(2);
 constexpr double gathering_part = 1.0 / 32;
 
 constexpr std::size_t flow_bytes_min = 256U << 10U;
-/// The initial limit of the bytes in flight, for each multiple of usual_requests that the user allows. If the link is
-/// too slow for that, the requests wait in the connection or in a proxy. Their timeouts restart while bytes are being
-/// sent or large requests get responses.
+/// The initial limit of the bytes in flight, for each multiple of usual_requests that the user allows, up to a total of
+/// `flow_bytes_max`. If the link is too slow for that, the requests wait in the connection or in a proxy. Their
+/// timeouts restart while bytes are being sent or large requests get responses.
 constexpr std::size_t flow_bytes_first = 1U << 20U;
 /// The limit of the bytes in flight may grow to this, or to three quarters of the buffer if that is more. The rest of
 /// the buffer is left for the next batches.
@@ -74,8 +74,9 @@ std::size_t produce_flow::small_requests_limit() const noexcept {
 }
 
 bool produce_flow::is_overdue(bool is_small, steady_time now) const noexcept {
-  // Wrongly treating a request as overdue costs little if only open batches wait (`is_small`), because they grow
-  // meanwhile. If closed batches wait, it leaves the link idle, so the threshold is higher for them.
+  // While a request is overdue, next_request() lowers the limit of requests in flight to at most usual_requests. Doing
+  // so needlessly costs little if only open batches wait (`is_small`), because they grow meanwhile. If closed batches
+  // wait, the lower limit leaves the link idle, so the threshold is higher for them.
   const duration patience = is_small ? std::min(shortest(&response::took), unqueued_time_) * 5 / 4 : 2 * unqueued_time_;
   return !flights_.empty() && now - flights_.front().sent_at > patience + harmless_queue;
 }

@@ -15,12 +15,13 @@ namespace kafka::client {
 /// Flow control for the Produce requests to one broker. Does no IO and reads no clock.
 ///
 /// Holding a request back is useful only if it can still grow. So full requests are limited only to what the link
-/// carries, and the broker handles, well within the request timeout. Five requests that are not full may be in flight,
-/// as with Java's client, because all later records must wait for them if the broker turns slow. Requests whose batches
-/// are still open are spread over the round trip, so that no record waits for long.
+/// carries, and the broker handles, well within the request timeout, unless the broker has proved slow. Initially, five
+/// requests that are not full may be in flight, as with Java's client, because all later records must wait for them if
+/// the broker turns slow. Requests whose batches are still open are spread over the round trip, so that no record waits
+/// for long.
 ///
-/// For open batches, the limit of five adapts to the responses. A broker that handles one request at a time never
-/// responds twice within its service time, so it needs only round trip / service time requests, and one more that
+/// The limit of five adapts to the responses, mainly for open batches. A broker that handles one request at a time
+/// never responds twice within its service time, so it needs only round trip / service time requests, and one more that
 /// waits. Jitter and overlapping requests make responses late as well, but bring some responses close together. The
 /// shortest recent gap between responses therefore stands for the service time. A late response sets the limit to what
 /// the broker needs by that measure, and a timely response allows twice as many requests as were in flight. Responses
@@ -143,8 +144,8 @@ class produce_flow {
   std::optional<duration> round_trip_;
   /// The duration of the last request that is known not to have queued at the broker after all the requests before it.
   duration unqueued_time_{};
-  /// The number of late responses in a row that queueing cannot explain, because no more requests were in flight than
-  /// fit into the round trip.
+  /// The number of late responses that queueing cannot explain, because no more requests were in flight than fit into
+  /// the round trip. A timely response, or one to a request that was sent alone, resets it.
   int unexplained_ = 0;
   steady_time unfilled_sent_at_{};
   steady_time responded_at_{};

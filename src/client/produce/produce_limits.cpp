@@ -9,13 +9,14 @@
 namespace kafka::client {
 namespace {
 
-/// max.request.size of Java's producer.
+/// The default max.request.size of Java's producer.
 constexpr std::size_t standard_record = 1U << 20U;
 /// Without max.request.size, a request takes batches of more partitions up to this size.
 constexpr std::size_t standard_request = 4U << 20U;
 /// Event Hubs closes a connection when it receives a request of more than 1,046,528 bytes.
 constexpr std::size_t event_hubs_request = 1'000'000;
-/// The most that a request adds to a single batch: the client id, the topic's name and the fixed fields.
+/// The most room that is left for what a request adds to a single batch: the client id, the topic's name and the fixed
+/// fields.
 constexpr std::size_t framing_max = 1024;
 
 }  // namespace

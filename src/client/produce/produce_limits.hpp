@@ -7,13 +7,13 @@
 
 namespace kafka::client {
 
-/// The maximum sizes of what a producer sends, in bytes before compression.
+/// The maximum sizes of what a producer sends, in bytes. `batch` and `record` apply before compression.
 struct produce_limits {
   /// The limit for a batch of several records.
   std::size_t batch = 0;
   /// The limit for a batch that holds a single record.
   std::size_t record = 0;
-  /// The limit for a request with several batches.
+  /// The limit for a request with several batches, which count with their size after compression.
   std::size_t request = 0;
 };
 

@@ -46,7 +46,8 @@ struct produce_rules {
   bool keeps_uncompressed = false;
   /// The maximum number of records in a batch. It applies only to records that are appended one by one.
   std::int32_t batch_records_max = INT32_MAX;
-  /// Records fail once brokers have reported their topic as unknown for this long. Unset: they fail at their timeout.
+  /// Records fail once brokers have reported their topic as unknown for this long. If it is set, records also fail once
+  /// their topic has been recreated without their partition. Unset: they fail at their timeout.
   std::optional<std::chrono::milliseconds> missing_topic_max = {};
   /// librdkafka, and not Java's client, is the model for which errors are retried, which retries count against
   /// `retries`, and which errors end a transactional producer.

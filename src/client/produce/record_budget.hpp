@@ -17,13 +17,13 @@ namespace kafka::client {
 /// has handled its result, which may be after the producer has ended. Thread-safe.
 class record_budget {
  public:
-  /// A `count_max` of 0 is no limit.
+  /// A `count_max` of 0 allows as many records as `used_` can count.
   record_budget(std::size_t count_max, std::size_t bytes_max)
       : count_max_(std::min<std::uint64_t>(count_max == 0 ? SIZE_MAX : count_max, one_byte - 1)),
         bytes_max_(std::min<std::uint64_t>(bytes_max, UINT64_MAX / one_byte)) {}
 
   /// Counts a record. If there is no room, blocks if `waits` is set, and otherwise returns false. Also returns false
-  /// for a record that could never fit. Waiting records get their bytes in the order of their arrival.
+  /// for a record that could never fit. A call with `waits` leaves free the bytes that earlier waiting calls need.
   [[nodiscard]] bool take(std::size_t bytes, bool waits) {
     return waits ? try_take(bytes, claims_.total()) || await(bytes) : try_take(bytes, 0);
   }

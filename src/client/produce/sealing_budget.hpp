@@ -12,7 +12,8 @@ namespace kafka::client {
 
 /// Decides which batches a producer with workers still compresses on the thread that closes them. A batch qualifies if
 /// compressing it takes little longer than handing it to a worker, as long as the estimated time for such batches stays
-/// within a quarter of each `period`; take() describes an exception. Does no IO and reads no clock.
+/// within a quarter of each `period`; take() describes an exception, and take_beside_backlog() has another quarter.
+/// Does no IO and reads no clock.
 class sealing_budget {
  public:
   /// Whether the calling thread should compress the batch itself. `is_only`: the producer has no other batch. The

@@ -24,8 +24,9 @@ struct watched_link;
 ///
 /// A broker that hangs keeps its connections open, so a single connection cannot tell it from a slow broker. While a
 /// response is overdue, the monitor therefore sends a *check*: an ApiVersions request, which needs no permission and no
-/// work, on a separate connection that the core does not know. Checks begin with the first call of states(), so that an
-/// application that reads no metrics adds no connection to an overloaded broker.
+/// work, on a separate connection that the core does not know. Checks also show when a broker is back after a failed
+/// connection. They begin with the first call of states(), so that an application that reads no metrics adds no
+/// connection to an overloaded broker.
 class broker_monitor {
  public:
   /// A response is overdue once it has taken this much longer than its request allows the broker to wait, as a Fetch
@@ -87,8 +88,8 @@ class broker_monitor {
     bool is_suspected = false;
     steady_time missed_at = never;
     steady_time asked_at = never;
-    /// A connection has ended with a `refusal`, such as a rejected login, and none has become ready since. No health
-    /// checks are sent then, because further failed logins can lock an account.
+    /// A connection has ended with a `refusal` other than `passing`, such as a rejected login, and none has become
+    /// ready since. No health checks are sent then, because further failed logins can lock an account.
     bool refuses = false;
     /// If this broker has not responded to its health check by this time, all brokers get `is_suspected`, so that they
     /// are checked too. `never` if this is not pending.

@@ -19,7 +19,8 @@ namespace kafka::client {
 
 namespace {
 
-/// How long a broker may take for each step of a login.
+/// The upper bound of a session's `login_timeout`, the time that a broker gets for each step of a login. A shorter
+/// `request_timeout` lowers that time, and a later deadline of the whole handshake extends it.
 constexpr std::chrono::milliseconds login_timeout_max{10'000};
 /// Azure drops a connection that is idle for four minutes, without telling either side. Microsoft recommends this
 /// limit.

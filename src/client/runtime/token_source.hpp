@@ -20,9 +20,9 @@ namespace kafka::client {
 
 /// Returns the current token, or lets callers wait for the next one. Unless it is removed with forget(), each caller
 /// gets one `answer` event: a token, a non-retriable failure, or a retriable failure once several requests in a row
-/// have failed or login_connect_timeout plus login_read_timeout has passed. A token is refreshed before it expires,
-/// whether or not anybody needs it. After each call, deliver the events that next() returns, and call tick() at
-/// deadline().
+/// have failed or login_connect_timeout plus login_read_timeout has passed. A token with an expiry time is refreshed
+/// before it expires, whether or not anybody needs it. After each call, deliver the events that next() returns, and
+/// call tick() at deadline().
 class token_source {
  public:
   using waiter_id = std::uint64_t;

@@ -107,7 +107,7 @@ class traffic_meter {
   };
   std::optional<arrived_response> arrived_;
 
-  mutable std::mutex mutex_;  // guards what follows; the strand alone writes, so it may read without the lock
+  mutable std::mutex mutex_;  // guards the next two; the strand alone writes, so it may read without the lock
   connection_counts counts_;
   std::string cluster_id_;
 
