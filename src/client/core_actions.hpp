@@ -70,9 +70,9 @@ struct replace_cluster {
 /// What a step of the core asks of its surroundings. The driver first carries out the network_actions, and then passes
 /// all actions to the engine, because the engine runs the application's callbacks, which may close the client.
 ///
-/// The engine processes the lists in this order, each from the front, so that a callback finds the topics, the causes
-/// of failures and the metrics up to date. A transaction fails after its records, and before the calls that wait for
-/// it.
+/// The engine processes each list from the front. It begins with the topics, the causes of failures and the metrics, so
+/// that a callback finds them up to date. A transaction fails after its records, and before the calls that wait for it.
+/// The driver itself completes `instance_ids`, after the engine has run.
 struct actions : network_actions {
   std::vector<action::publish_view> view;                 ///< At most one.
   std::vector<action::report_last_failure> reachability;  ///< At most one.

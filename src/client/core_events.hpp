@@ -100,7 +100,8 @@ struct whole_topics_assigned {
 struct position_sought {
   fetch_start to;
 };
-/// The group assigned partitions to this member; see fetch_machine. The opposite is partitions_given_up.
+/// Adds partitions to those that are fetched, for example because the group has assigned them or whole_topics has found
+/// them. The opposite is partitions_given_up.
 struct partitions_added {
   std::vector<fetch_start> partitions;
   /// If set, applies to the topics of these partitions instead of consumer_config::offset_reset.

@@ -15,7 +15,7 @@
 namespace kafka::client {
 
 /// Returns `why` with advice on what to check when no bootstrap server is reachable, unless it already has a remedy
-/// that is more specific.
+/// that is more specific, or there is no advice for its error code.
 [[nodiscard]] error with_advice(const error& why);
 
 /// Returns `why` as a fatal error, so that calls fail instead of retrying.

@@ -9,9 +9,9 @@ namespace kafka::client {
 
 namespace {
 
-/// Connections that a client opens within this time, plus this many round trips, after it has learned the cluster id
-/// need not verify their cluster, unless a connection was lost. Verifying would delay the start, and an address can
-/// hardly have passed to another broker so soon.
+/// Connections that a client opens soon after it has learned the cluster id (within `trust_min` plus
+/// `trusted_round_trips` round trips, and at most `trust_max`) need not verify their cluster, unless a connection was
+/// lost. Verifying would delay the start, and an address can hardly have passed to another broker so soon.
 constexpr auto trust_min = std::chrono::milliseconds(100);
 constexpr int trusted_round_trips = 12;
 constexpr auto trust_max = std::chrono::seconds(10);

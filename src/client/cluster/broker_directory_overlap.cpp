@@ -13,8 +13,9 @@ namespace {
 /// How long a login may pause before another server is tried. The broker may have to look up the user in a slow
 /// directory service.
 constexpr std::chrono::milliseconds login_silence_max{8000};
-/// How long a server that has accepted the connection may stay silent before another one is tried. This is longer than
-/// `net::overlap_delay`, because the server may be overloaded, and so may the others.
+/// How long a server that has accepted the connection may stay silent before another one is tried. The time is
+/// multiplied by the number of pending attempts. It is longer than `net::overlap_delay`, because the server may be
+/// overloaded, and so may the others.
 constexpr std::chrono::milliseconds accepted_silence_max{1000};
 
 }  // namespace

@@ -29,8 +29,9 @@ struct batch_sizes {
 /// byte to its last, so a long wait for the first byte is no reason to request less. If several brokers share a link,
 /// the fetch_size of each broker measures that broker's part. Pure.
 ///
-/// For example, the first 256 KiB arrive within a second, so the next fetch requests 512 KiB. If the broker needs half
-/// a second to read each response from object storage, the next fetch requests 1 MiB instead.
+/// For example, the first 256 KiB take one second to arrive, so the next fetch requests 512 KiB. If the wait for the
+/// first byte was half a second, as with a broker that reads from object storage, a transfer may last `transfer_max`
+/// (seven seconds), so the next fetch requests 1.75 MiB instead.
 class fetch_size {
  public:
   /// The longest transfer time to aim for. It is below `stall_threshold`, after which a slow response is reported as a

@@ -85,7 +85,8 @@ class silence_rule {
   using duration = steady_time::duration;
   using link = watched_link;
 
-  /// A response is overdue this long after it was due.
+  /// A response is overdue this long after it was due. Except on ready produce and fetch connections, `setup_` is
+  /// added.
   static constexpr std::chrono::seconds patience{2};
   /// A nearby broker that works responds to a probe within this time.
   static constexpr std::chrono::milliseconds answer_time{1000};
@@ -135,8 +136,9 @@ class silence_rule {
   /// Drops the entries of `links_` that broker_directory has closed, and updates the node ids and lanes of the others.
   void identify();
   [[nodiscard]] steady_time heard_at(std::int32_t node_id) const;
-  /// Like link::due(), but no earlier than the last data from the broker. `never` if silence on this connection is no
-  /// reason for suspicion.
+  /// Like link::due(), but no earlier than the last data on the connection. A handshake, JoinGroup and SyncGroup get
+  /// more time, and data on the broker's other connections usually postpones them too. `never` if silence on this
+  /// connection is no reason for suspicion.
   [[nodiscard]] steady_time due(const link& one) const;
   [[nodiscard]] steady_time overdue_at(const link& one) const;
   void review(steady_time now);

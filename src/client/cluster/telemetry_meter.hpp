@@ -70,7 +70,8 @@ class telemetry_meter {
   };
   /// Returns the payload of a push, and starts the next interval.
   [[nodiscard]] std::string collect(const telemetry_source& source, const request& wanted);
-  /// Call this if no broker has accepted the last payload. The next payload then includes that payload's deltas.
+  /// Call this if no broker has accepted the last payload. The next payload then includes the growth of that payload's
+  /// counters. Its averages and maxima are lost.
   void roll_back() noexcept { reported_ = reported_before_; }
 
  private:

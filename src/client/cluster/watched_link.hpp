@@ -57,7 +57,8 @@ struct watched_link {
   }
   [[nodiscard]] bool waits_for_members() const { return !requests.empty() && is_of_rebalance(requests.front().key); }
   [[nodiscard]] bool carries_records() const { return is_ready && (lane == lane::produce || lane == lane::fetch); }
-  /// When the next response, or the end of the handshake, is due; `never` if nobody waits for one.
+  /// When the next response is due; `never` if no request is in flight. Until the connection is ready, the time at
+  /// which it was opened.
   [[nodiscard]] steady_time due() const {
     if (!is_ready) return opened_at;
     return requests.empty() ? never : std::max(requests.front().due, paused_until);

@@ -35,8 +35,9 @@ struct assignment_change {
   ownership_ids since;
   /// For lost and failed: the cause.
   error why;
-  /// For assigned: offset 0 for each partition in `causes` that was created after this member first saw its topic. The
-  /// engine may commit these offsets, because the next owner may be unable to tell that the partitions are new.
+  /// For assigned: offset 0 for each partition in `causes` that was created after this member first saw its topic,
+  /// which includes all partitions of a recreated topic and, after a failover, of the known topics. The engine may
+  /// commit these offsets, because the next owner may be unable to tell that the partitions are new.
   group::offsets::positions appeared = {};
 };
 

@@ -54,7 +54,8 @@ struct fetched {
   std::uint64_t version = 0;
   /// The id of the partition's topic; zero if ids are not known.
   uuid topic_id = {};
-  /// Data batches in offset order, still compressed. Their CRCs are checked; aborted and control batches are removed.
+  /// Data batches in offset order, still compressed. Their CRCs are checked unless consumer_rules::checks_crcs is
+  /// false. Control batches are removed, and with read_committed also aborted ones.
   std::vector<protocol::record_batch> batches;
   /// Records below this offset, at the front of the first batch, are not wanted.
   std::int64_t from_offset = 0;
@@ -68,7 +69,8 @@ struct fetched {
   /// once none of the batches is waiting for a poll.
   std::shared_ptr<fetch_charge> charge;
   error failure;
-  /// If `from_offset` is the group's committed offset: the metadata of that commit, if run_parallel has written it.
+  /// If `from_offset` is the group's committed offset: the metadata of that commit, if this library has written it (see
+  /// group::is_own_metadata).
   std::string stored_metadata = {};
   /// The earliest offset that the partition has; -1 for results without a fetch.
   std::int64_t log_start_offset = -1;

@@ -30,7 +30,7 @@ struct consumer_rules {
   /// without a committed offset start.
   bool has_first_positions = false;
   /// After a failover, a partition without a usable offset starts at its beginning even without
-  /// consumer_config::new_partitions_from_start.
+  /// consumer_config::new_partitions_from_start. With offset_reset::none, it stops instead.
   bool rereads_after_failover = false;
 };
 

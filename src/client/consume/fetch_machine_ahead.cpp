@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// Looks up the earliest offsets of a member's first partitions while their committed offsets are being fetched. If the
-// group has no committed offsets, reading starts one round trip earlier.
+// Looks up the earliest offsets of a member's first partitions while their committed offsets are being fetched. This
+// happens only with offset_reset::earliest. If the group has no committed offsets, reading starts one round trip
+// earlier.
 #include <algorithm>
 
 #include "client/cluster/lookup_timestamp.hpp"

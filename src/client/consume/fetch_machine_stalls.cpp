@@ -70,7 +70,7 @@ void fetch_machine::count_turns(fetch_state& state, bool is_at_end) const {
 
 steady_time fetch_machine::may_stall_from() const {
   if (!is_idle_) return steady_time::min();
-  // broker_directory notices a late response at this same time, so that one timer serves both checks.
+  // silence_rule notices a late response at this same time, so that one timer serves both checks.
   steady_time first = never;
   for (const auto& [node_id, from] : sources_) {
     if (from.busy || from.has_abandoned)

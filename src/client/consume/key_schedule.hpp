@@ -64,7 +64,8 @@ class key_schedule {
   /// Stops the partition: no more of its records can be taken. close() ends this state.
   void freeze(line which);
 
-  /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes.
+  /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes. Taken
+  /// records that close() or rewind() has removed do not count.
   struct load {
     std::size_t records = 0;
     std::size_t bytes = 0;

@@ -44,7 +44,7 @@ bool topic_history::has_grown() const {
 }
 
 bool topic_history::waits_for_rebalance(steady_time now) {
-  // The retries together take longer than the default heartbeat interval, after which most rebalances end.
+  // The retries together take longer than the default heartbeat.interval.ms, after which most rebalances end.
   constexpr unsigned retries_max = 10;
   status_at_ = now + std::chrono::milliseconds(500);
   return has_grown() && status_retries_++ < retries_max;

@@ -16,7 +16,8 @@ class acquired_queue {
   [[nodiscard]] bool empty() const noexcept { return waiting_.empty(); }
   /// Takes up to `count` records, skipping those that have lost their locks (share_lease::is_void()) or were already
   /// released. With `hands_over`, the records count as received by the application at once. Otherwise the caller is a
-  /// consumer loop, which calls hand_over() for each record.
+  /// consumer loop, which calls hand_over() for each record. A loop may get more than `count` records, because it takes
+  /// all records of a share_lease whose delivery may be the last.
   [[nodiscard]] acquired_records take(std::size_t count, bool hands_over = true);
   /// Marks the record as received by the application, just before its handler runs. Returns false if the record must
   /// not be handled, because it was already released or has lost its lock (share_lease::is_void()). Any thread may call

@@ -17,7 +17,7 @@
 
 namespace kafka::client {
 
-/// The output of a share consumer's machines. The engine takes it after each step, and processes it in this order.
+/// The output of a share consumer's machines. The engine takes it after each step.
 struct share_results {
   std::vector<action::write_log> log;
   std::vector<decided_range> decided;

@@ -58,7 +58,8 @@ class share_ledger {
 
   [[nodiscard]] bool empty() const noexcept { return leases_.empty() && queued_.empty() && sent_.empty(); }
   [[nodiscard]] bool holds_locks() const noexcept;
-  /// The lowest offset of the partition whose acknowledgement has not been collected yet; INT64_MAX if there is none.
+  /// The lowest offset of the partition whose acknowledgement has not been collected yet and whose lock is not lost;
+  /// INT64_MAX if there is none.
   [[nodiscard]] std::int64_t first_undecided(const share_key& key) const;
   /// Whether an acknowledgement that was collected before flush `number` has no result yet.
   [[nodiscard]] bool delays_flush(std::uint64_t number) const noexcept;

@@ -12,9 +12,10 @@ namespace {
 /// If brokers are fetched from one at a time and one has a backlog, a fetch goes to an idle broker only this often,
 /// because each such fetch delays the backlog by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
-/// How long a member may lack partitions, although a topic exists, before that is reported as a stall. A topic may
-/// appear long after the member has joined. One heartbeat then starts the initialization of its partitions, which may
-/// have to create the share coordinator's topic, and only a later heartbeat returns the assignment.
+/// How long share_member::why_unassigned() must return an error, although a topic exists, before that is reported as a
+/// stall. A topic may appear long after the member has joined. One heartbeat then starts the initialization of its
+/// partitions, which may have to create the share coordinator's topic, and only a later heartbeat returns the
+/// assignment.
 constexpr std::chrono::seconds unassigned_threshold{20};
 
 }  // namespace

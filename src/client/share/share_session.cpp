@@ -124,8 +124,9 @@ void share_session::fit_to_link(share_fetch_request& request, std::int32_t& reco
   // A broker divides max_bytes equally among the partitions. It returns nothing for a partition whose part is smaller
   // than a batch, and drops a batch that it has cut off only if two complete batches precede it. It also counts at most
   // one part per partition against min_bytes. So each part gets room for three batches and for min_bytes, and the
-  // number of records limits the response instead. While the size of records is unknown, one record is requested, which
-  // yields one batch.
+  // number of records limits the response instead. While the size of records is unknown, or single batches are wanted,
+  // the request changes only if a part would be smaller than min_bytes. With an unknown size, it then asks for one
+  // record, which yields one batch.
   const bool takes_several = last_batches_.records != 0 && !size_.takes_single_batches();
   if (request.max_bytes == most || (!takes_several && least * partitions_.size() <= limit)) return;
   const std::uint64_t fitting = limit * last_batches_.records / std::max<std::size_t>(last_batches_.bytes, 1);

@@ -18,7 +18,8 @@ namespace kafka::client {
 class share_session {
  public:
   using turn = attached_machine::turn;
-  /// Other sessions stop waiting for a fetch that has exceeded its wait time by this much.
+  /// Other sessions stop waiting for a fetch that has exceeded its wait time by this much. On a slow link (see
+  /// needs_link_alone()), they wait four times as long, and while the response is still arriving.
   static constexpr std::chrono::milliseconds response_grace{250};
 
   share_session(share_context& context, buffer_pool& pool, std::int32_t node)
