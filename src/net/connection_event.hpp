@@ -27,7 +27,7 @@ namespace event {
 /// handshake.
 struct accepted {
   /// Connecting took long enough for TCP to have retransmitted its SYN. That suggests a host that is alive, but whose
-  /// accept queue is full.
+  /// accept queue is full. Always false for a connection through a proxy.
   bool was_delayed = false;
   friend bool operator==(const accepted&, const accepted&) = default;
 };

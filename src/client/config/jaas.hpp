@@ -22,8 +22,8 @@ struct jaas_entry {
   std::map<std::string, secret, std::less<>> options;
 };
 
-/// Accepts the same syntax as Kafka's own parser, with these differences: it rejects values that begin with a
-/// typographic quote, and it accepts no-break spaces and unquoted values that begin with a digit. Errors
+/// Follows the syntax of Kafka's own parser. The main differences are that this function rejects values that begin with
+/// a typographic quote, and accepts no-break spaces and unquoted values that begin with a digit. Errors
 /// (invalid_config) say what is wrong and where, but never quote the text, which may contain a password.
 [[nodiscard]] error parse_jaas(std::string_view text, jaas_entry& out);
 

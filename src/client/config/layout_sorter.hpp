@@ -25,17 +25,18 @@ class layout_sorter {
   explicit layout_sorter(std::set<std::size_t> skipped) : skipped_(std::move(skipped)) {}
 
   /// Adds the property's line to file_content::optional_lines, so that an error in it only causes a warning. There are
-  /// two exceptions for a property of this client: TLS and SASL settings, and bootstrap.servers if the file has
-  /// credentials for those servers. Misspelled names of these settings count too. `name` is the key without the
-  /// layout's prefix, and `rank` is as for take().
+  /// two exceptions for a property of this client: the settings that concerns_security() matches, and bootstrap.servers
+  /// if the file has credentials for those servers. Misspelled names of these settings count too. `name` is the key
+  /// without the layout's prefix, and `rank` is as for take().
   void mark_optional(const property& one, std::string_view name, bool is_for_client, int rank);
   /// Adds a property that applies to this client. Its key must be a Kafka name, without a prefix. It overrides
   /// properties of a lower `rank` for the same setting, including aliases. Ranks up to 0 are for the general settings
   /// that the file shares among all clients.
   void take(property one, int rank);
   /// Records a property that does not apply to this client, with the key as it is written in the file. `owner` is the
-  /// section, prefix, channel or kind of client that the property is for. It is empty for the application's own
-  /// properties and those of inactive profiles.
+  /// section, prefix, channel or kind of client that the property is for. It is empty if there is no such owner, for
+  /// example for the application's own properties, the settings of Spring or Quarkus themselves, and the properties of
+  /// inactive profiles.
   void leave(property one, std::string owner);
   /// Reports an unknown property name as a mistake. The error contains `shown`, and suggests a known name that is
   /// similar to `searched`.
@@ -77,9 +78,9 @@ class layout_sorter {
 /// Removes `beginning` from the front of `text`; false if it is not there.
 [[nodiscard]] bool take_off(std::string_view& text, std::string_view beginning) noexcept;
 
-/// Whether the name, in any spelling, is that of a setting of TLS or SASL.
+/// Whether the name, in any spelling, is that of a setting of TLS or SASL, or begins with config.providers.
 [[nodiscard]] bool concerns_security(std::string_view name);
-/// Whether the key is a TLS or SASL setting, or bootstrap.servers or its alias.
+/// Whether the key is bootstrap.servers, its alias, or a setting that concerns_security() matches.
 [[nodiscard]] bool is_of_connection(const std::string& key);
 
 /// Whether the property contains credentials, or makes the client use credentials.

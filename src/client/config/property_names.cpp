@@ -43,9 +43,9 @@ constexpr std::array aliases{
     property_alias{"topic.metadata.refresh.interval.ms", "metadata.max.age.ms", 1, true},
 };
 
-/// Properties that are accepted and ignored. They name Java classes, configure Java's metrics, enable something that
-/// this client always does, or tune something that it tunes by itself. A property that changes records, their order or
-/// their protection does not belong here.
+/// Properties that are accepted and ignored. Most of them name Java classes, configure Java's metrics, enable something
+/// that this client always does, or tune something that it tunes by itself. A property that changes records, their
+/// order or their protection does not belong here.
 constexpr std::array without_effect{
     memberless_property{"api.version.fallback.ms"},
     memberless_property{"api.version.request"},

@@ -11,7 +11,8 @@
 
 namespace kafka::client {
 
-/// Another name for a property that config_rows() lists: librdkafka's name, or an older name of the Java client.
+/// Another name for a property that config_rows() lists: librdkafka's name or, in the case of partitioner.class, the
+/// Java client's.
 struct property_alias {
   std::string_view name;
   std::string_view key;

@@ -13,7 +13,8 @@ struct work_outlet {
   /// `partition` is any address that identifies the task's partition. The library's worker threads serve the partitions
   /// in rotation, and begin the tasks of one partition in order.
   std::function<void(std::function<void()> task, const void* partition)> post = {};
-  /// How many of the library's worker threads run at a time; 0 if the tasks go to the application's executor.
+  /// The maximum number of this client's tasks that the library's worker threads run at a time. It is 0 if the tasks go
+  /// to the application's executor, or if the client has no workers.
   std::size_t threads = 0;
 
   /// Whether even those tasks go to `post` that take less time than passing them to another thread. This is the case if

@@ -113,7 +113,8 @@ class aws_login {
 /// Whether this build supports AWS_MSK_IAM. If not, the error is unsupported_feature with the name of the build option.
 [[nodiscard]] error check_aws_login();
 
-/// The region in the name of a broker of Amazon MSK; empty for other names.
+/// The region in the name of a broker of Amazon MSK; empty for a name outside the domains of AWS. For a name of another
+/// AWS service, the result may not be a region.
 [[nodiscard]] std::string aws_region_of(std::string_view host);
 
 }  // namespace kafka::net

@@ -55,13 +55,13 @@ void warn_of_missing_claims(const assertion_settings& settings, std::string& war
 error read_assertion_settings(const security_config& config, assertion_settings& out, std::string& warning) {
   const bool has_key = has_assertion_key(config);
   // Detect an assertion that was given in place of the file name, because the error about the missing file would reveal
-  // it. Every JWT begins with "eyJ", the base64 of `{"`.
+  // it. A JWT normally begins with "eyJ", which is how base64 starts for `{"` followed by a letter.
   if (config.assertion_file.starts_with("eyJ") && std::ranges::count(config.assertion_file, '.') == 2 &&
       config.assertion_file.find('/') == std::string::npos) {
     return {client_errc::invalid_config,
             "sasl.oauthbearer.assertion.file: expects a file name but contains an assertion"};
   }
-  // Likewise, detect a private key in base64 in place of its file name. The shortest key has 92 characters.
+  // Likewise, detect a private key in base64 in place of its file name. The shortest usable key has 92 characters.
   const std::string& key_file = config.assertion_key_location;
   if (key_file.starts_with('M') && key_file.size() >= 92 && key_file.find_first_of(".-_:\\") == std::string::npos) {
     return {client_errc::invalid_config,

@@ -18,8 +18,8 @@ bool is_scram(std::string_view mechanism) noexcept {
   return mechanism == "SCRAM-SHA-256" || mechanism == "SCRAM-SHA-512";
 }
 
-/// Returns a hint for a rejected password that has quotes or white space around it; otherwise empty. In properties
-/// files and in kafka-cli's -X option, both become part of the password.
+/// Returns a hint for a rejected password that has quotes or white space around it; otherwise empty. Such characters
+/// are easily included by mistake: a properties file keeps quotes and trailing white space in the password.
 std::string_view oddity_of(const secret& password) {
   constexpr std::string_view space = " \t";
   const std::string_view text = password.reveal();

@@ -12,7 +12,7 @@
 
 namespace kafka::net {
 
-/// The text of a file without the white space at both ends, at most 1 MiB. Nothing if the file cannot be read.
+/// The text of a file without the white space at both ends, at most 1 MiB. Nothing if the file cannot be opened.
 [[nodiscard]] std::optional<secret> read_secret_file(const std::string& path);
 
 /// Reads a token for OAUTHBEARER. The token is returned without its expiry time, so it is not cached: the next login

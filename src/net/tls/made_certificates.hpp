@@ -33,7 +33,8 @@ struct made_certificate {
 
 /// Creates a certificate for a server, a client or a CA, with an ECDSA key on P-256. Without `issuer`, the certificate
 /// is self-signed. If `is_authority` is also set, it is a root CA, whose `chain_pem` peers have to trust. Errors:
-/// invalid_argument for an invalid host, unsupported_feature without OpenSSL.
+/// invalid_argument for an invalid host or `issuer` and for any other failure of OpenSSL; unsupported_feature without
+/// OpenSSL.
 [[nodiscard]] made_certificate make_certificate(const certificate_request& request, const made_certificate* issuer,
                                                 error& failure);
 

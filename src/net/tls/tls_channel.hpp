@@ -56,9 +56,10 @@ class tls_channel {
   [[nodiscard]] bool is_ready() const noexcept;
   /// The peer announced that it sends nothing more.
   [[nodiscard]] bool is_ended() const noexcept;
-  /// Why nothing more can be sent or received. authentication_failed: either side refuses a certificate, and the text
-  /// says what to do. not_kafka: the peer does not use TLS. connection_lost: the connection was aborted, or its data
-  /// was corrupted.
+  /// Why nothing more can be sent or received. authentication_failed: either side rejects a certificate, or the two
+  /// sides cannot agree on the handshake, for example on the TLS version or the cipher suite. not_kafka: the peer does
+  /// not use TLS. connection_lost: the connection was aborted, or its data was corrupted. invalid_argument: `host` is
+  /// not a valid host name.
   [[nodiscard]] const error& failure() const noexcept;
   /// The error to report if the socket was closed before the handshake was done. If the peer has sent nothing, the
   /// error says that the port may not use TLS.

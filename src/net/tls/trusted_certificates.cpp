@@ -95,7 +95,8 @@ error trust_system_store(X509_STORE& store) {
 }
 
 /// Trusts the system's CA certificates, and fails if there are none. OpenSSL's own functions for the default paths
-/// would report success in that case.
+/// would report success in that case. A folder that the environment names (SSL_CERT_DIR) is accepted even if it is
+/// empty.
 error trust_system(SSL_CTX& context) {
   X509_STORE& store = *SSL_CTX_get_cert_store(&context);
   const char* const named_file = std::getenv(X509_get_default_cert_file_env());
