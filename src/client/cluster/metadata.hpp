@@ -42,6 +42,7 @@ class metadata {
   void want(std::string_view topic, steady_time until, steady_time now);
   /// Records for this topic wait until `until`. If the topic is missing and may be created, one more request asks the
   /// broker to create it. Unlike want(), this ends with that request, and does not slow down those for other topics.
+  /// A further call asks again, at most every retry_backoff_max.
   void want_created(std::string_view topic, steady_time until, steady_time now);
   /// Ends the unlimited waits for missing topics, except those that are needed. A topic that matches the pattern is
   /// still requested, after growing pauses. Call this whenever the view or the needs have changed.
@@ -141,7 +142,8 @@ class metadata {
   struct interest {
     /// Until when a caller waits for the topic to appear.
     steady_time wanted_until{};
-    /// Until when a request may create the topic because of want_created().
+    /// Until when a request may create the topic because of want_created(). `none` after the broker has denied the
+    /// creation: want_created() then has no effect until the topic appears.
     steady_time creates_until{};
     steady_time used_at{};
     bool looked_up = false;  // a response has covered it, even if the topic does not exist
