@@ -22,8 +22,8 @@ constexpr steady_time::duration unpaced_time = std::chrono::seconds(3);
 
 void attempt_budget::on_open(connection_id connection, const node& address, steady_time now) {
   std::erase_if(attempts_, [now](const attempt& one) { return one.ended_at != never && one.free_at <= now; });
-  // For a moment from the start, the address gets no optional attempt, because its host may be about to accept this
-  // connection.
+  // For net::overlap_delay after this connect begins, no optional connect to the same address is allowed, because the
+  // host may be about to accept this one.
   attempts_.push_back({connection, address, now + net::overlap_delay});
 }
 

@@ -69,8 +69,8 @@ class share_machine final : public attached_machine {
   struct waiting_flush {
     operation_id operation = 0;
     steady_time until = never;
-    /// The flush's value of share_context::flushes. 0 until the acknowledgements that the flush must wait for are
-    /// collected.
+    /// The flush's sequence number, taken from the counter share_context::flushes. 0 until the acknowledgements that
+    /// the flush must wait for are collected.
     std::uint64_t number = 0;
   };
 
