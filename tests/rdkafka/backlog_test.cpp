@@ -71,6 +71,18 @@ TEST_CASE("the queue of a slow consumer that polls with a timeout of 0 does not 
       wait_until([&] { return rd_kafka_queue_length(self.queue.get()) != before - 10; }, std::chrono::seconds(1)));
 }
 
+TEST_CASE("a queue that has outlived the consumer of its backlog returns no further messages") {
+  prefetched_backlog self;
+  const owned<rd_kafka_t> other = quiet_consumer(self.brokers, {});
+  const owned<rd_kafka_queue_t> kept(rd_kafka_queue_new(other.get()));
+  rd_kafka_queue_forward(self.queue.get(), kept.get());
+  self.fetch();
+  self.queue.reset();
+  self.client.reset();
+  std::array<rd_kafka_message_t*, 1> batch{};
+  CHECK(rd_kafka_consume_batch_queue(kept.get(), 0, batch.data(), batch.size()) == 0);
+}
+
 TEST_CASE("a call with a timeout of 0 does not wait for fetched messages that it cannot get") {
   prefetched_backlog self;
   self.fetch();
@@ -107,7 +119,7 @@ TEST_CASE("a batch call with a timeout of 0 takes only the queued messages if a 
   for (const int end : ends) ::close(end);
 }
 
-TEST_CASE("a call with a timeout of 0 waits only once for an IO thread that a callback blocks") {
+TEST_CASE("a call with a timeout of 0 gets all fetched messages while a callback blocks the IO thread") {
   prefetched_backlog self;
   self.fetch();
   std::atomic<bool> is_blocked{false};
@@ -120,9 +132,9 @@ TEST_CASE("a call with a timeout of 0 waits only once for an IO thread that a ca
   rd_kafka_queue_cb_event_enable(results.get(), block, &is_blocked);
   REQUIRE(rd_kafka_commit_queue(self.client.get(), list_of({{0, 0}}).get(), results.get(), nullptr, nullptr) == 0);
   REQUIRE(wait_until([&] { return is_blocked.load(); }));
-  CHECK(self.take() > 0);
-  CHECK(self.take() == 0);
+  CHECK(self.take() == prefetched_backlog::total);
   CHECK_FALSE(self.has_waited);
+  CHECK(self.take() == 0);
   is_blocked = false;
 }
 

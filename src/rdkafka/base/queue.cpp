@@ -94,10 +94,16 @@ void queue::report_room() {
   room_.callbacks.clear();
 }
 
-void queue::clear_refill() {
-  refill_ = nullptr;
-  may_have_some_.store(interrupted_ || !ops_.empty(), std::memory_order_release);
-  filled_.notify_all();
+void queue::refill(std::size_t max, std::unique_lock<std::mutex>& lock) {
+  // Take it out first, because fill_level() may announce a new backlog while the lock is released.
+  refill_callback call = std::exchange(refill_, nullptr);
+  wanted_ += max;
+  lock.unlock();
+  const bool may_have_more = (*call)(*this);
+  lock.lock();
+  wanted_ -= max;
+  if (may_have_more) refill_ = std::move(call);
+  may_have_some_.store(refill_ || forward_ || interrupted_ || !ops_.empty(), std::memory_order_release);
 }
 
 void queue::deferred_wakeup::add(queue& filled) {
@@ -175,7 +181,6 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
   was_polled_.store(true, std::memory_order_relaxed);
   if (wait.is_none() && !may_have_some_.load(std::memory_order_acquire)) return 0;
   target at(*this);
-  call_timeout refill_wait(100);  // the IO thread may be in a callback that waits for this thread
   for (bool is_late = false;; at.follow()) {
     if (wait.is_none() && (max == 0 || !at->refill_)) is_late = true;
     at->was_polled_.store(true, std::memory_order_relaxed);
@@ -183,13 +188,14 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
     const std::size_t count = at->take_now(to, max, is_late || ends_early, other);
     if (other || (count > 0 && !ends_early)) return count;
     if (std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
+    if (wait.is_none()) {
+      at->refill(max, at.lock);
+      continue;
+    }
     if (++at->waiting_ == 1) at->waiting_since_ = std::chrono::steady_clock::now();
     at->wanted_ += max;
     if (max > 0) at->report_room();
-    if (wait.is_none()) {
-      (*at->refill_)();
-      if (at->filled_.wait_until(at.lock, refill_wait.end()) == std::cv_status::timeout) at->refill_ = nullptr;
-    } else if (wait.end() == never) {
+    if (wait.end() == never) {
       at->filled_.wait(at.lock);
     } else {
       is_late = at->filled_.wait_until(at.lock, wait.end()) == std::cv_status::timeout;
@@ -221,7 +227,6 @@ void queue::forward(const std::shared_ptr<queue>& to) {
   for (const queue* each = to.get(); each; each = each->forward_.get()) {
     if (each == this) return;
   }
-  end_backlog();
   target(*this)->report_room();
   const std::lock_guard lock(mutex_);
   forward_ = to;
@@ -253,13 +258,14 @@ void queue::close() {
   filled_.notify_all();
 }
 
-queue::fill queue::fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room) {
+queue::fill queue::fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room,
+                              const refill_callback& refills) {
   const target at(*this);
   if (at->messages_ < at->wanted_) return {};
   const bool is_full = at->weight_ >= weight_max || at->is_closed_;
   const bool has_enough = at->messages_ >= messages_max;
-  // A signal announces each refill, so no poll has to wait. Its callback may also need a lock that the poller holds.
-  if (is_full && !at->listener_ && !at->write_signal_) at->refill_ = on_room;
+  // With a signal, an event loop drains the queue and is called again for the rest. Refills would hold up that loop.
+  if (is_full && !at->listener_ && !at->write_signal_) at->refill_ = refills;
   auto& room = at->room_;
   if (is_full) room.weight = std::max(room.weight, weight_max / 2 + 1);
   if (has_enough) room.messages = std::max(room.messages, messages_max);

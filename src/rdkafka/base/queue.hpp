@@ -106,7 +106,7 @@ class queue : public std::enable_shared_from_this<queue> {
   void put_back(op_ptr what);
   /// Waits until `max` messages are there, and takes them all at once; fewer when the time is over, or after
   /// interrupt(). Returns no message if `other` gets an element that is none.
-  /// With a timeout of 0, it waits only for messages that are already fetched; see awaits_backlog().
+  /// With a timeout of 0, it first refills a queue that was full; see fill_level().
   /// With `max` 0, messages stay where they are; only an error about no partition is taken, if there is a `to`.
   [[nodiscard]] std::size_t take(rd_kafka_message_t** to, std::size_t max, call_timeout& wait, op_ptr& other);
   /// The oldest element that is no message; null: none came.
@@ -125,19 +125,19 @@ class queue : public std::enable_shared_from_this<queue> {
 
   /// Called on any thread, under the lock of a queue.
   using room_callback = std::shared_ptr<const std::function<void()>>;
+  /// Moves some fetched messages into this queue, on the calling thread and without the queue's lock. Returns false if
+  /// there were none. Must not throw.
+  using refill_callback = std::shared_ptr<const std::function<bool(queue&)>>;
   struct fill {
     bool is_full = false;
     std::size_t messages = 0;
   };
   /// Whether records of `weight_max` bytes wait, and how many messages. While a call waits for more messages than there
   /// are, the queue counts as empty. If a limit is reached, `on_room` is called once when that may have changed.
-  [[nodiscard]] fill fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room);
-  /// Whether a call waits for a backlog: fetched messages that the consumer may hold because the queue was full.
-  [[nodiscard]] bool awaits_backlog() {
-    const target at(*this);
-    return at->refill_ && at->messages_ < at->wanted_;
-  }
-  void end_backlog() { target(*this)->clear_refill(); }
+  /// A full queue may leave a backlog of fetched messages in the consumer. Calls with a timeout of 0 then use `refills`
+  /// when they need more messages, until it returns false.
+  [[nodiscard]] fill fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room,
+                                const refill_callback& refills);
 
   /// When a poll of the application was last noticed. It is noticed by the first of these calls after it, at `now`.
   [[nodiscard]] steady_time last_polled(steady_time now);
@@ -187,7 +187,8 @@ class queue : public std::enable_shared_from_this<queue> {
     if (weight_ < room_.weight || messages_ < room_.messages) report_room();
   }
   void report_room();
-  void clear_refill();
+  /// For a call that wants `max` messages. Releases the lock meanwhile.
+  void refill(std::size_t max, std::unique_lock<std::mutex>& lock);
 
   rd_kafka_t* const client_;
   /// False if a poll that does not wait needs no lock.
@@ -207,7 +208,7 @@ class queue : public std::enable_shared_from_this<queue> {
     std::vector<room_callback> callbacks;
     std::size_t weight = 0, messages = 0;
   } room_;
-  room_callback refill_;  // set while there is a backlog
+  refill_callback refill_;  // set while there may be a backlog
   /// The calls that wait, and how many messages they want together.
   std::size_t waiting_ = 0, wanted_ = 0;
   steady_time polled_at_{};

@@ -319,21 +319,16 @@ bool assignment::flows_follow_fetches() const {
   return limits_messages() || (has_held_ && context_.engine().is_full());
 }
 
-void assignment::end_backlogs() {
-  const auto check = [this](queue& polled) {
-    const auto is_for_queue = [&](const client::fetched& result) {
-      const consumed_partition& of = named(result.partition);
-      return is_open(of) && queue_for(of).destination() == polled.destination();
-    };
-    if (polled.awaits_backlog() && !context_.engine().has_fetched(is_for_queue)) polled.end_backlog();
-  };
-  check(*context_.messages);
-  for (const auto& [where, one] : own_queues_) check(*one);
+bool assignment::has_backlog_for(queue& polled) {
+  return context_.engine().has_fetched([&](const client::fetched& result) {
+    const consumed_partition& of = named(result.partition);
+    return is_open(of) && queue_for(of).destination() == &polled;
+  });
 }
 
 bool assignment::update_flows() {
   const auto level_of = [this](queue& of) {
-    return of.fill_level(queued_bytes_max_, queued_messages_max_, context_.waker());
+    return of.fill_level(queued_bytes_max_, queued_messages_max_, context_.waker(), context_.refiller());
   };
   if (!std::exchange(are_flows_outdated_, false) && own_queues_.empty() && !limits_messages())
     return !level_of(*context_.messages).is_full;

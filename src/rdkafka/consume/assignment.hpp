@@ -158,8 +158,8 @@ class assignment {
   void report(consumed_partition& of, rd_kafka_resp_err_t code, const std::string& text);
   /// Tells the engine which partitions have to wait, for a pause or for room in their queue. False: no queue has room.
   [[nodiscard]] bool update_flows();
-  /// Lets polls with a timeout of 0 return if the engine has no further records for them.
-  void end_backlogs();
+  /// Whether the engine holds fetched records that would end up in this queue.
+  [[nodiscard]] bool has_backlog_for(queue& polled);
   /// Whether the engine's next results may change these, or need room that waiting partitions occupy.
   [[nodiscard]] bool flows_follow_fetches() const;
 

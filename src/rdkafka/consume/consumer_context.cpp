@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "rdkafka/handle/messages.hpp"
+#include "rdkafka/system/cancellation.hpp"
 
 namespace kafka::rdkafka {
 
@@ -42,7 +43,7 @@ consumer_context::turn::~turn() {
 
 void consumer_context::start(consumer_config config, const kafka::client::consumer_rules& rules,
                              const std::shared_ptr<kafka::client::runtime>& running, std::function<void()> on_offer,
-                             std::function<void()> feed) {
+                             std::function<void()> feed, std::function<bool(queue&)> refill) {
   link_->running = running;
   const auto in_turn = [this](std::function<void()> what) {
     return [this, what = std::move(what)] {
@@ -58,6 +59,15 @@ void consumer_context::start(consumer_config config, const kafka::client::consum
     if (link->is_over || link->is_woken.exchange(true)) return;
     if (const auto alive = link->running.lock()) alive->call(on_wake);
   });
+  refill_ = std::make_shared<const std::function<bool(queue&)>>(
+      [this, link = link_, refill = std::move(refill)](queue& polled) noexcept {
+        const deferred_cancellation whole;
+        deferred_calls after_lock;
+        const std::lock_guard alive(link->refilling);
+        if (link->is_over || client.origin.is_inherited()) return false;
+        const turn mine(*this);
+        return refill(polled);
+      });
   const auto after_fetch = [link = link_, on_wake] {
     if (std::exchange(link->is_due_in_step, false)) on_wake();
   };
@@ -75,6 +85,7 @@ void consumer_context::end() {
       },
       kafka::never);
   (void)ended->get();
+  const std::lock_guard after_last_refill(link_->refilling);
 }
 
 void consumer_context::post(std::function<void()> what) {

@@ -14,7 +14,7 @@
 
 namespace kafka::rdkafka {
 
-/// The parts of a consumer run only during a `turn`, and never wait in it. Polls need none.
+/// The parts of a consumer run only during a `turn`, and never wait in it. Polls need one only to refill their queue.
 class consumer_context {
  public:
   explicit consumer_context(rd_kafka_t& of)
@@ -35,10 +35,11 @@ class consumer_context {
     std::lock_guard<std::mutex> lock_;
   };
 
-  /// `feed` is what wake() has called. Throws kafka::error (invalid_config).
+  /// `feed` is what wake() has called, and `refill` what refiller() calls; both in a turn. Throws kafka::error
+  /// (invalid_config).
   void start(consumer_config config, const kafka::client::consumer_rules& rules,
              const std::shared_ptr<kafka::client::runtime>& running, std::function<void()> on_offer,
-             std::function<void()> feed);
+             std::function<void()> feed, std::function<bool(queue&)> refill);
   /// Stops the engine, and waits for that. Nothing is called afterwards.
   void end();
   [[nodiscard]] bool has_started() const noexcept { return engine_ != nullptr; }
@@ -54,6 +55,8 @@ class consumer_context {
   /// but delays the step's requests.
   void wake_in_step() const { link_->is_due_in_step = !link_->is_woken.exchange(true); }
   [[nodiscard]] const queue::room_callback& waker() const noexcept { return wake_; }
+  /// Any thread, also after the end.
+  [[nodiscard]] const queue::refill_callback& refiller() const noexcept { return refill_; }
 
   /// Puts an error that is about no partition among the messages. Needs no turn.
   void report(rd_kafka_resp_err_t code, const std::string& text, rd_kafka_topic_t* topic = nullptr) const;
@@ -66,16 +69,18 @@ class consumer_context {
   const queue_ptr messages;
 
  private:
-  /// Queues of other clients may keep the waker.
+  /// Queues of other clients may keep the waker and the refiller.
   struct link {
     std::weak_ptr<kafka::client::runtime> running;
     std::atomic<bool> is_over{false};  // set on the engine's thread
     std::atomic<bool> is_woken{false};
     bool is_due_in_step = false;  // only for the engine's thread
+    std::mutex refilling;         // keeps end() from returning during a refill
   };
 
   const std::shared_ptr<link> link_ = std::make_shared<link>();
   queue::room_callback wake_;
+  queue::refill_callback refill_;
   std::mutex mutex_;
   std::shared_ptr<kafka::client::offering_engine> engine_;  // last: its thread ends first
 };

@@ -43,10 +43,7 @@ void consumer_role::start() {
               });
   context_.start(
       std::move(config), consumer_rules_of(context_.client.conf->texts), running, [this] { group_.advance(); },
-      [this] {
-        feeder_.feed();
-        partitions_.end_backlogs();
-      });
+      [this] { feeder_.feed(); }, [this](queue& polled) { return feeder_.refill(polled); });
 }
 
 void consumer_role::end() {

@@ -40,14 +40,26 @@ void feeder::feed() {
   constexpr int polls_max = 16;  // then connections and other calls get their turn
   for (int polls = 0; partitions_.update_flows(); ++polls) {
     if (polls == polls_max) return context_.wake();
-    error failure;
-    std::vector<client::record_chunk> batches = context_.engine().poll_batches(failure);
-    if (failure == client_errc::closed) return;
-    if (!failure && batches.empty()) return context_.engine().on_ready([wake = context_.waker()] { (*wake)(); });
-    add(batches);
-    if (consumed_partition* const of = failure.partition() ? partitions_.find_read(*failure.partition()) : nullptr)
-      on_failure(*of, failure);
+    if (!feed_once()) return;
   }
+}
+
+bool feeder::refill(queue& polled) {
+  return !is_engine_outdated_ && partitions_.has_backlog_for(polled) && partitions_.update_flows() && feed_once();
+}
+
+bool feeder::feed_once() {
+  error failure;
+  std::vector<client::record_chunk> batches = context_.engine().poll_batches(failure);
+  if (failure == client_errc::closed) return false;
+  if (!failure && batches.empty()) {
+    context_.engine().on_ready([wake = context_.waker()] { (*wake)(); });
+    return false;
+  }
+  add(batches);
+  if (consumed_partition* const of = failure.partition() ? partitions_.find_read(*failure.partition()) : nullptr)
+    on_failure(*of, failure);
+  return true;
 }
 
 void feeder::add(std::vector<client::record_chunk>& batches) {
@@ -92,6 +104,10 @@ void feeder::on_step(const client::actions& step, const client::cluster_view& vi
     const bool is_of_reading = about == client::outage::subject::group || about == client::outage::subject::stalled;
     if (is_of_reading && why && !why.retriable() && why.code().category() == broker_category())
       context_.report(code_of(why), why.message());
+  }
+  if (!step.new_cluster.empty()) {
+    is_engine_outdated_ = true;
+    context_.post([this] { is_engine_outdated_ = false; });
   }
   if (partitions_.flows_follow_fetches()) context_.wake();
   if (step.fetches.empty() && step.requests.empty()) return;

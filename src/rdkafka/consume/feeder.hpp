@@ -21,7 +21,9 @@ class feeder {
 
   /// Moves batches as far as the queues have room; on the engine's thread.
   void feed();
-  /// All records before `end` are in the buffer. Called by the engine, inside feed().
+  /// A queue::refill_callback, for the thread that polls.
+  [[nodiscard]] bool refill(queue& polled);
+  /// All records before `end` are in the buffer. Called by the engine, inside feed() or refill().
   void on_end(const topic_partition& where, std::int64_t end);
   /// As after a seek, the application hears again of those that are at their end.
   void on_resumed(const assignment::partitions& which);
@@ -35,6 +37,8 @@ class feeder {
     steady_time had_records_at{};
   };
 
+  /// Moves the batches of one poll of the engine. Returns false if it had nothing.
+  [[nodiscard]] bool feed_once();
   void add(std::vector<client::record_chunk>& batches);
   void on_failure(consumed_partition& of, const error& why);
   void on_result(const client::fetched& result, std::int32_t leader, steady_time now);
@@ -50,6 +54,8 @@ class feeder {
   std::set<consumed_partition*> at_end_;
   steady_time tick_at_{};
   int open_queries_ = 0;
+  /// The current step has replaced the cluster. The engine drops the former cluster's records only after on_step().
+  bool is_engine_outdated_ = false;
 };
 
 }  // namespace kafka::rdkafka
