@@ -25,7 +25,7 @@
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 #include "cli/text/value_program.hpp"
-#include "client/facade/gapless_producer.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -176,7 +176,7 @@ class production {
         work_(work),
         encoder_(encoder_of(options, work)),
         config_(config_of(options, reads_files, count_, lost_bytes_, warnings_, work.interrupted)),
-        to_(options.is_restore ? client::gapless_producer::make(config_) : producer(config_)),
+        to_(options.is_restore ? client::tool_producer::gapless(config_) : producer(config_)),
         window_(config_.delivery_timeout),
         retention_(options.cluster, options.topic, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {

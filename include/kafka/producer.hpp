@@ -25,7 +25,7 @@ namespace kafka::client {
 class producer_engine;
 class producer_facade;
 struct completed_batch;
-struct gapless_producer;
+struct tool_producer;
 }  // namespace kafka::client
 
 KAFKA_BEGIN_EXPORTS
@@ -248,8 +248,8 @@ class producer {
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
-  friend struct client::gapless_producer;
-  producer(const client::gapless_producer&, producer_config config);
+  friend struct client::tool_producer;
+  producer(const client::tool_producer&, producer_config config);
   void send_all(std::span<const message> records, error& failure);
 
   std::shared_ptr<client::producer_facade> facade_;

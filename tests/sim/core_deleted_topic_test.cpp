@@ -19,7 +19,9 @@ class old_producer : public test::producer_fixture {
  public:
   explicit old_producer(const producer_config& settings = {}, const fake_cluster_options& options = test::nodes(1),
                         rule_set rules = rule_set::native)
-      : producer_fixture(settings, options, test::produce_rules_of(rules)) {
+      : old_producer(settings, options, test::produce_rules_of(rules)) {}
+  old_producer(const producer_config& settings, const fake_cluster_options& options, const produce_rules& rules)
+      : producer_fixture(settings, options, rules) {
     create_topic("t");
     create_topic("other");
     if (is_transactional()) REQUIRE_FALSE(transact(transaction_call::init{}));
@@ -86,6 +88,13 @@ TEST_CASE("a producer that has created its topic again does not repeat that whil
   REQUIRE_FALSE(self.write("t", "after"));
   self.delete_topic("t");
   self.client.run_for(10min);
+  CHECK_FALSE(self.exists("t"));
+}
+
+TEST_CASE("a waiting record of an old benchmark producer fails, and does not create its deleted topic again") {
+  old_producer self({}, test::nodes(1), produce_rules{.recreates_topics = false});
+  self.delete_topic("t");
+  CHECK(self.write("t", "after") == client_errc::timed_out);
   CHECK_FALSE(self.exists("t"));
 }
 

@@ -47,7 +47,6 @@ _LAW = (
     (r"bench/program/system/cores", dict(ours=("system",), boost=(), system=())),
     (r"cli/text/(unpacking_source|gzip_member)", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
-    (r"cli/commands/(copy/copy_writer|produce\.cpp)", dict(ours=("client",), boost=(), system=())),
     (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
     (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),
@@ -55,7 +54,7 @@ _LAW = (
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
 # Private headers whose inline helpers kafka-cli and kafka-bench may use.
-_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp")
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp", "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {

@@ -16,6 +16,7 @@
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/report.hpp"
 #include "bench/program/stopwatch.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -40,7 +41,7 @@ void end_growth_line(const std::stop_token& stop) {
 /// One record to each of many topics that the producer does not know.
 int send_to_new_topics(const growth_options& options, const producer_config& config, const std::stop_token& stop) {
   std::atomic<unsigned> acknowledged{0};
-  producer sender(config);
+  producer sender = client::tool_producer::for_benchmark(config);
   const after_stop closer = close_after_stop(sender, stop, {});
   const process_usage before = process_usage::now();
   for (unsigned number = 0; number < options.topics && !stop.stop_requested(); ++number) {

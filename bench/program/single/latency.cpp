@@ -14,6 +14,7 @@
 #include "bench/program/single/interruption.hpp"
 #include "bench/program/single/producer_options.hpp"
 #include "bench/program/single/report.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -66,7 +67,7 @@ int latency(int argc, char** argv) {
 
   const producer_config config = make_config(options, {.linger = std::chrono::milliseconds(0)});
   return run_until_signal([&](const stop_signals& signals) {
-    producer sender(config);
+    producer sender = client::tool_producer::for_benchmark(config);
     const auto latencies = std::make_unique<histogram>();
     return finish(run(options, sender, *latencies, signals.token()), options.json);
   });

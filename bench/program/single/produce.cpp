@@ -24,6 +24,7 @@
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/report.hpp"
 #include "bench/program/single/thread_times.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -110,7 +111,7 @@ class outcomes {
 class producer_set {
  public:
   producer_set(const producer_config& config, std::size_t count) {
-    while (all_.size() < count) all_.emplace_back(config);
+    while (all_.size() < count) all_.push_back(client::tool_producer::for_benchmark(config));
   }
 
   [[nodiscard]] producer& for_key(bytes_view key) {

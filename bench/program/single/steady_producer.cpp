@@ -12,6 +12,7 @@
 #include "bench/program/single/steady_roles.hpp"
 #include "bench/program/single/steady_tally.hpp"
 #include "bench/program/single/wall_clock.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -108,7 +109,7 @@ steady_report produce_steadily(producer_config config, const steady_load& load, 
   };
   steady_report measured{.role = "producer", .latencies = &context.latencies};
   const std::int64_t created = wall_ns();
-  producer sender(std::move(config));
+  producer sender = client::tool_producer::for_benchmark(std::move(config));
   const after_stop closer = close_after_stop(sender, context.stop, grace_time);
   const auto flush = [&] {
     if (const error failure = sender.flush(ms_of(ns_of(load.timeout_seconds)))) throw failure;

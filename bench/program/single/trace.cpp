@@ -22,6 +22,7 @@
 #include "bench/program/single/producer_options.hpp"
 #include "bench/program/single/quantities.hpp"
 #include "bench/program/single/wall_clock.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -71,7 +72,7 @@ int trace_sends(const trace_options& options, producer_config config, const std:
       print_record(static_cast<std::int64_t>(number), batch.partition(), start);
     if (output_failure == 0) output_failure = flush_lines();
   };
-  producer sender(std::move(config));
+  producer sender = client::tool_producer::for_benchmark(std::move(config));
   const after_stop closer = close_after_stop(sender, stop, grace_time);
   for (std::int64_t number = 0; number < options.records && output_failure == 0; ++number) {
     const auto due_ms =

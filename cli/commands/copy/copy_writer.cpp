@@ -8,7 +8,7 @@
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/text/notice.hpp"
-#include "client/facade/gapless_producer.hpp"
+#include "client/facade/tool_producer.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -103,7 +103,7 @@ void copy_writer::start(const std::string& id) {
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
   // Without a transaction to abort, records that follow a failed record would stay in the target. The gapless producer
   // sends nothing more to such a partition.
-  producer_ = codec_ && id.empty() ? client::gapless_producer::make(std::move(config)) : producer(std::move(config));
+  producer_ = codec_ && id.empty() ? client::tool_producer::gapless(std::move(config)) : producer(std::move(config));
 }
 
 bool copy_writer::init_transactions() {

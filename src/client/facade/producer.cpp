@@ -5,6 +5,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/facade/tool_producer.hpp"
 #include "client/produce/batch_division.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -182,9 +183,10 @@ records delivery_batch::content() const {
 
 producer::producer(producer_config config)
     : facade_(bound_to_process(std::make_shared<producer_facade>(std::move(config)))) {}
-producer::producer(const client::gapless_producer&, producer_config config)
+producer::producer(const client::tool_producer& wanted, producer_config config)
     : facade_(bound_to_process(std::make_shared<producer_facade>(
-          std::move(config), client::produce_rules{.stops_partition_at_gap = true}))) {}
+          std::move(config), client::produce_rules{.stops_partition_at_gap = wanted.stops_partition_at_gap,
+                                                   .recreates_topics = wanted.recreates_topics}))) {}
 std::optional<producer> producer::create(producer_config config, error& failure) {
   return construct_or_report<producer>(failure, std::move(config));
 }

@@ -312,7 +312,7 @@ bool produce_machine::advance(produce_state& state, metadata& cluster, steady_ti
       continue;
     }
     // The view keeps the leaders of a deleted topic, so leader_for() does not wait for the topic.
-    cluster.want_created(batch->partition.topic, expiry(state, *batch), now);
+    if (records_.rules().recreates_topics) cluster.want_created(batch->partition.topic, expiry(state, *batch), now);
     if (!may_send(state, *batch, now)) break;
     const partition_view* leader = leader_for(state, batch, cluster, now);
     state.rests = leader != nullptr;

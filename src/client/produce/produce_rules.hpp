@@ -60,6 +60,8 @@ struct produce_rules {
   /// Like stops_at_gap, but only for the failed record's partition, and also after a timeout. Other partitions
   /// continue.
   bool stops_partition_at_gap = false;
+  /// With allow_auto_create_topics, waiting records make the broker create a deleted topic again.
+  bool recreates_topics = true;
   /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at
   /// least five.
   std::optional<std::size_t> small_requests_max = {};
