@@ -54,6 +54,9 @@ if(KAFKA_HAVE_TLS)
     tls/tls_failure.cpp
     tls/tls_source.cpp
     tls/trusted_certificates.cpp)
+  if(KAFKA_STATIC)
+    target_compile_definitions(asio_kafka_small PRIVATE KAFKA_OWN_OPENSSL)
+  endif()
 else()
   kafka_sources(asio_kafka_small GROUP settings
     sasl/aws_login_off.cpp

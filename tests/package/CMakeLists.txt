@@ -19,7 +19,7 @@ endif()
 
 if(TARGET kafka-cli AND KAFKA_HAVE_TLS AND KAFKA_LINUX AND NOT CMAKE_CROSSCOMPILING)
   add_test(NAME package/the_authorities_of_the_system_are_trusted_and_no_others
-    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/system_trust_test.py" $<TARGET_FILE:kafka-cli>)
+    COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/system_trust_test.py" $<TARGET_FILE:kafka-cli> $<BOOL:${KAFKA_STATIC}>)
   set_tests_properties(package/the_authorities_of_the_system_are_trusted_and_no_others PROPERTIES LABELS package TIMEOUT 300 SKIP_RETURN_CODE 4)
 endif()
 

@@ -107,7 +107,7 @@ class Files(Case):
             self.assertTrue(pinned + b"\0" in file.read_bytes(), file.name)
 
     def test_the_authorities_of_the_system_are_trusted_and_no_others(self):
-        output(sys.executable, ROOT / "tests/package/system_trust_test.py", self.cli)
+        output(sys.executable, ROOT / "tests/package/system_trust_test.py", self.cli, "1")
 
     def test_the_archive_contains_the_manual_page_with_all_levels_of_commands(self):
         page = (self.package / "share/man/man1/kafka-cli.1").read_text(encoding="utf-8")

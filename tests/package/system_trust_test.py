@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""system_trust_test.py KAFKA_CLI: whom kafka-cli trusts by default, in a root folder with the certificates of a test.
+"""system_trust_test.py KAFKA_CLI OWN_OPENSSL: whom kafka-cli trusts by default, in a root folder with the certificates of a test.
 
-Ends with 4 where no such root folder can be entered."""
+OWN_OPENSSL is 1 for a build with KAFKA_STATIC or KAFKA_SELF_CONTAINED, and otherwise 0. Ends with 4 where no such root folder can be entered."""
 
 import os
 import re
@@ -13,6 +13,7 @@ import unittest
 from pathlib import Path
 
 CLI = sys.argv.pop(1)
+OWN_OPENSSL = sys.argv.pop(1) == "1"
 BUNDLE, HASHED = "/etc/ssl/certs/ca-certificates.crt", "/etc/ssl/certs"
 CLEAN = {name: value for name, value in os.environ.items() if not name.startswith(("SSL_", "OPENSSL_", "KAFKA_"))}
 
@@ -73,12 +74,12 @@ class SystemTrust(unittest.TestCase):
             self.assertIn("not trusted", done.stderr)
         return done.returncode == 0
 
-    def test_a_hashed_file_does_not_hide_the_bundle_of_the_system(self):
+    def test_beside_a_hashed_file_only_a_build_with_its_own_openssl_looks_for_the_bundle(self):
         self.put_hashed(HASHED, self.other)
         for bundle in (BUNDLE, "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"):
             with self.subTest(bundle):
                 self.put(bundle, self.issuer)
-                self.assertTrue(self.connects())
+                self.assertEqual(self.connects(), OWN_OPENSSL)
             self.inside(bundle).unlink()
 
     def test_a_hashed_file_is_trusted_with_and_without_a_bundle(self):

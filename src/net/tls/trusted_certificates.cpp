@@ -24,6 +24,13 @@ namespace {
 
 namespace fs = std::filesystem;
 
+/// Whether the binary brings its own OpenSSL to other systems, where the paths built into it may not fit.
+#ifdef KAFKA_OWN_OPENSSL
+constexpr bool has_own_openssl = true;
+#else
+constexpr bool has_own_openssl = false;
+#endif
+
 void add(X509_STORE& store, const std::vector<owned_certificate>& certificates) {
   for (const owned_certificate& each : certificates) {
     if (X509_STORE_add_cert(&store, each.get()) != 1) throw std::bad_alloc();
@@ -67,10 +74,11 @@ bool has_hashed_files(const std::string& folder) {
   return false;
 }
 
-/// Whether OpenSSL's default `folder` is one of the system's certificate directories, while its default bundle `file`
-/// does not exist. The caller then looks for the system's bundle under other names. It does not if OpenSSL has a folder
-/// or a bundle of its own, because such an OpenSSL was set up to trust only those.
+/// Whether the binary's own OpenSSL finds the system's certificate directory at its default `folder`, but nothing at
+/// its default bundle `file`. The caller then looks for the system's bundle under other names. Never true for the
+/// system's OpenSSL, whose paths define what the system trusts, even if it has no bundle.
 bool misses_system_bundle(const std::string& file, const std::string& folder) {
+  if (!has_own_openssl) return false;
   std::error_code ignored;
   if (fs::symlink_status(system::to_path(file), ignored).type() != fs::file_type::not_found) return false;
   return std::ranges::any_of(system::trusted_directories(),
