@@ -76,11 +76,17 @@ class SystemTrust(unittest.TestCase):
 
     def test_beside_a_hashed_file_only_a_build_with_its_own_openssl_looks_for_the_bundle(self):
         self.put_hashed(HASHED, self.other)
+        self.inside(self.openssl_folder / "openssl.cnf").write_text("")
         for bundle in (BUNDLE, "/etc/pki/tls/certs/ca-bundle.crt", "/etc/ssl/ca-bundle.pem"):
             with self.subTest(bundle):
                 self.put(bundle, self.issuer)
                 self.assertEqual(self.connects(), OWN_OPENSSL)
             self.inside(bundle).unlink()
+
+    def test_beside_a_hashed_file_an_openssl_that_was_copied_from_another_system_looks_for_the_bundle(self):
+        self.put_hashed(HASHED, self.other)
+        self.put(BUNDLE, self.issuer)
+        self.assertTrue(self.connects())
 
     def test_a_hashed_file_is_trusted_with_and_without_a_bundle(self):
         self.put_hashed(HASHED, self.issuer)

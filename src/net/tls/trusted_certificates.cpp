@@ -74,13 +74,17 @@ bool has_hashed_files(const std::string& folder) {
   return false;
 }
 
-/// Whether the binary's own OpenSSL finds the system's certificate directory at its default `folder`, but nothing at
-/// its default bundle `file`. The caller then looks for the system's bundle under other names. Never true for the
-/// system's OpenSSL, whose paths define what the system trusts, even if it has no bundle.
+/// Whether an OpenSSL from another system finds this system's certificate directory at its default `folder`, but
+/// nothing at its default bundle `file`. The caller then looks for the system's bundle under other names. Never true
+/// for an OpenSSL that is installed here, which has its openssl.cnf: its paths define what the system trusts, even
+/// without a bundle.
 bool misses_system_bundle(const std::string& file, const std::string& folder) {
-  if (!has_own_openssl) return false;
   std::error_code ignored;
-  if (fs::symlink_status(system::to_path(file), ignored).type() != fs::file_type::not_found) return false;
+  const auto is_there = [&](const fs::path& path) {
+    return fs::symlink_status(path, ignored).type() != fs::file_type::not_found;
+  };
+  fs::path bundle = system::to_path(file);
+  if (is_there(bundle) || (!has_own_openssl && is_there(bundle.replace_filename("openssl.cnf")))) return false;
   return std::ranges::any_of(system::trusted_directories(),
                              [&](const char* each) { return fs::equivalent(system::to_path(folder), each, ignored); });
 }
