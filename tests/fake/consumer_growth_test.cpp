@@ -2,6 +2,7 @@
 // kafka::consumer on topics that gain partitions, or that are unknown for a moment.
 #include <algorithm>
 #include <atomic>
+#include <kafka/admin.hpp>
 #include <kafka/transactional_processor.hpp>
 #include <memory>
 #include <mutex>
@@ -772,6 +773,17 @@ TEST_CASE_METHOD(growth_fixture, "a member with by_duration skips old records if
   CHECK(seen == values{"new"});
 }
 
+TEST_CASE_METHOD(growth_fixture, "without new_partitions_from_start, a deleted committed offset 0 leads to the end") {
+  consumer_config config = latest();
+  config.new_partitions_from_start = false;
+  consumer(config).commit(std::vector<group_offset>{{{"t", 0}, 0}});
+  append(0, "skipped");
+  cluster.delete_records_before("t", 0, 1);
+  consumer reader = member(config);
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 2; }));
+  CHECK(seen.empty());
+}
+
 /// An earlier run has committed the end of the partition, with an epoch and metadata. The reader assigns the partition,
 /// without auto_commit.
 struct quiet_partition_fixture : growth_fixture {
@@ -828,6 +840,64 @@ TEST_CASE_METHOD(quiet_partition_fixture, "a loop renews a quiet partition if th
   cluster.control(api_key::offset_fetch, [](auto& one) { return one.delay(500ms); });
   reader.assign({{"t", 0}});
   CHECK(loop_renews());
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a loop still renews a quiet partition after a failed lookup") {
+  reader.assign({{"t", 0}});
+  REQUIRE(loop_renews());
+  cluster.control(
+      api_key::offset_fetch, [](auto& one) { return one.fail(broker_errc::group_authorization_failed); }, 1);
+  CHECK(loop_renews());
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "with auto_commit, a loop renews a quiet partition without further lookups") {
+  consumer_config config = manual();
+  config.auto_commit = true;
+  reader = consumer(config);
+  reader.assign({{"t", 0}});
+  for (const auto end = std::chrono::steady_clock::now() + 5s; std::chrono::steady_clock::now() < end;)
+    REQUIRE(loop_renews());
+  CHECK(count(api_key::offset_fetch) == 1);
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a loop does not bring back the deleted offset of a quiet partition") {
+  reader.assign({{"t", 0}});
+  REQUIRE(loop_renews());
+  (void)reader.committed({where});  // waits for the renewal in flight
+  admin operations({.bootstrap_servers = cluster.bootstrap_servers()});
+  REQUIRE_FALSE(operations.delete_group_offsets("g", {where}).at(0).failure);
+  CHECK_FALSE(loop_renews());
+  CHECK(stored() == -1);
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture,
+                 "a renewal ends if its partition is committed or unassigned during the lookup") {
+  const bool commits = GENERATE(false, true);
+  reader.assign({{"t", 0}});
+  REQUIRE(until([&] { return reader.position_of(where).has_value(); }));
+  cluster.control(api_key::offset_fetch, [](auto& one) { return one.apply_then_delay(1s); });
+  {
+    const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+    REQUIRE(until([&] { return count(api_key::offset_fetch) == 2; }));
+  }
+  const std::ptrdiff_t before = count(api_key::offset_commit);
+  if (commits) reader.commit(std::vector<group_offset>{{where, 0}});
+  if (!commits) reader.assign({});
+  CHECK_FALSE(until([&] { return count(api_key::offset_commit) > before + (commits ? 1 : 0); }, 3s));
+  CHECK(stored() == (commits ? 0 : 1));
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "close reports no failed commit after a later one has succeeded") {
+  consumer_config config = manual();
+  config.auto_commit = true;
+  reader = consumer(config);
+  cluster.control(
+      api_key::offset_commit, [](auto& one) { return one.fail(broker_errc::group_authorization_failed); }, 1);
+  append(0, "new");
+  reader.assign({{"t", 0}});
+  REQUIRE(poll_until({&reader}, [&] { return stored() == 2; }));
+  reader.assign({});
+  CHECK_FALSE(reader.close());
 }
 
 TEST_CASE_METHOD(quiet_partition_fixture, "the renewal of a quiet partition does not undo another client's commit") {

@@ -132,9 +132,11 @@ TEST_CASE("a call with a timeout of 0 gets all fetched messages while a callback
   rd_kafka_queue_cb_event_enable(results.get(), block, &is_blocked);
   REQUIRE(rd_kafka_commit_queue(self.client.get(), list_of({{0, 0}}).get(), results.get(), nullptr, nullptr) == 0);
   REQUIRE(wait_until([&] { return is_blocked.load(); }));
-  CHECK(self.take() == prefetched_backlog::total);
+  const std::size_t max = GENERATE(1U, 700U, 10'000U);
+  ssize_t taken = 0;
+  while (const ssize_t count = self.take(max)) taken += count;
+  CHECK(taken == prefetched_backlog::total);
   CHECK_FALSE(self.has_waited);
-  CHECK(self.take() == 0);
   is_blocked = false;
 }
 

@@ -143,6 +143,24 @@ TEST_CASE_METHOD(probed_producer,
   CHECK(brokers_up() >= 1);
 }
 
+TEST_CASE_METHOD(probed_producer, "an idle producer connects again after a failed spare attempt that was its last") {
+  rd_kafka_mock_cluster_t* const mock = brokers.brokers.get();
+  for (const int node : {2, 3}) REQUIRE(rd_kafka_mock_broker_set_rtt(mock, node, 8000) == 0);
+  for (int round = 0; round < 2; ++round) {
+    rd_kafka_mock_push_request_errors(mock, 0, 1, RD_KAFKA_RESP_ERR_NOT_ENOUGH_REPLICAS);
+    REQUIRE(cluster::send(client.get(), "x") == 0);
+    poll_for(std::chrono::seconds(1));
+  }
+  for (const int node : {1, 2, 3}) {
+    REQUIRE(rd_kafka_mock_broker_set_down(mock, node) == 0);
+    REQUIRE(rd_kafka_mock_broker_set_rtt(mock, node, 0) == 0);
+    poll_for(std::chrono::seconds(1));
+    REQUIRE(rd_kafka_mock_broker_set_up(mock, node) == 0);
+  }
+  poll_for(std::chrono::seconds(12));
+  CHECK(brokers_up() >= 1);
+}
+
 TEST_CASE("a producer replaces its last idle connection, but at most once a second") {
   const cluster brokers;
   const auto start = std::chrono::steady_clock::now();

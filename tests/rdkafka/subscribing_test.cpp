@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Members that subscribe to the same topics again, lose a topic, or join again in another cluster.
+#include <atomic>
+#include <chrono>
 #include <string>
+#include <string_view>
 #include <utility>
 
 #include "administering.hpp"
@@ -111,6 +114,38 @@ TEST_CASE("a member that moves to a cluster without its offset skips no record, 
   REQUIRE(wait_until(has_message_or_end));
   CHECK(next->err == no_error);
   CHECK(next->offset == 0);
+}
+
+TEST_CASE("a poll with a timeout of 0 gets no backlog of the former cluster while its consumer moves to another") {
+  fake_cluster primary;
+  fake_cluster standby({.seed = 2});
+  for (fake_cluster* one : {&primary, &standby}) one->create_topic("t");
+  for (int batch = 0; batch < 40; ++batch) primary.append("t", 0, {{.value = std::string(100'000, 'x')}});
+  standby.stop_node(1);
+  const std::string both = primary.bootstrap_servers() + "," + standby.bootstrap_servers();
+  rd_kafka_conf_t* const conf = conf_for(primary, {{"bootstrap.servers", both}, {"group.id", "g"}, {"log_level", "4"}});
+  struct move {
+    rd_kafka_queue_t* polled = nullptr;
+    std::atomic<ssize_t> taken = -1;
+  } during;
+  rd_kafka_conf_set_opaque(conf, &during);
+  // This line is logged after the queues were cleared, and before the engine drops what it has fetched.
+  rd_kafka_conf_set_log_cb(conf, [](const rd_kafka_t* client, int, const char*, const char* line) {
+    if (std::string_view(line).find("has replaced cluster") == std::string_view::npos) return;
+    auto& self = *static_cast<move*>(rd_kafka_opaque(client));
+    rd_kafka_message_t* message = nullptr;
+    self.taken = rd_kafka_consume_batch_queue(self.polled, 0, &message, 1);
+    if (message) rd_kafka_message_destroy(message);
+  });
+  const auto client = make_client(RD_KAFKA_CONSUMER, conf);
+  const owned<rd_kafka_queue_t> queue(during.polled = rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}, "t").get()) == no_error);
+  REQUIRE_FALSE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == 40; }, std::chrono::seconds(2)));
+  REQUIRE(rd_kafka_queue_length(queue.get()) > 0);
+  primary.stop_node(1);
+  standby.start_node(1);
+  REQUIRE(wait_until([&] { return during.taken >= 0; }));
+  CHECK(during.taken == 0);
 }
 
 }  // namespace

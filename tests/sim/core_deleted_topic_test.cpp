@@ -2,6 +2,7 @@
 // When a producer makes the broker create a deleted topic again, and when it does not. In virtual time.
 #include <chrono>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "fake/control.hpp"
@@ -96,6 +97,46 @@ TEST_CASE("a waiting record of an old benchmark producer fails, and does not cre
   self.delete_topic("t");
   CHECK(self.write("t", "after") == client_errc::timed_out);
   CHECK_FALSE(self.exists("t"));
+}
+
+TEST_CASE("without allow_auto_create_topics, a record that waits for a deleted topic causes no further requests") {
+  producer_config config;
+  config.allow_auto_create_topics = false;
+  config.transactional_id = GENERATE("", "writer");
+  const auto requests_with = [&](const produce_rules& rules) {
+    old_producer self(config, test::nodes(1), rules);
+    self.delete_topic("t");
+    self.cluster.clear_requests();
+    CHECK(self.write("t", "after"));
+    CHECK_FALSE(self.exists("t"));
+    return self.requests(api_key::metadata);
+  };
+  const std::size_t needed = config.transactional_id.empty() ? requests_with({.recreates_topics = false}) : 1;
+  CHECK(requests_with({}) <= needed);
+}
+
+TEST_CASE("transactions on an existing topic cause no Metadata request") {
+  producer_config config;
+  config.transactional_id = "writer";
+  old_producer self(config, test::nodes(1, "3.9"));
+  self.cluster.clear_requests();
+  for (int round = 0; round < 5; ++round) {
+    REQUIRE_FALSE(self.write("t", "more"));
+    self.client.run_for(1s);
+  }
+  CHECK(self.requests(api_key::metadata) == 0);
+}
+
+TEST_CASE("a waiting record asks for its deleted topic again if the first request did not create it") {
+  bool has_asked = false;
+  old_producer self;
+  self.cluster.control(api_key::metadata, [&](fake::call& one) -> fake::verdict {
+    if (!one.as<protocol::metadata_request>()->allow_auto_topic_creation || std::exchange(has_asked, true)) return {};
+    return fake_verdict{fake_verdict::kind::fail, broker_errc::unknown_topic_or_partition, {}};
+  });
+  self.delete_topic("t");
+  CHECK_FALSE(self.write("t", "after"));
+  CHECK(has_asked);
 }
 
 TEST_CASE("a producer stops requesting a deleted topic when its records are purged") {

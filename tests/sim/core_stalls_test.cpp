@@ -308,6 +308,24 @@ TEST_CASE("a producer's stall lasts while its records expire, and ends with an a
   CHECK(count_lines("making progress again") == 1);
 }
 
+TEST_CASE("a producer's stall lasts while its records run out of retries") {
+  producer_config config;
+  config.idempotence = idempotence::off;
+  config.retries = 2;
+  test::producer_fixture self(config);
+  self.create_topic("t");
+  self.cluster.control(api_key::produce, failing(broker_errc::not_enough_replicas));
+  for (int sent = 0; sent < 2000; ++sent) {
+    self.send("t", "a");
+    self.client.run_for(10ms);
+  }
+  REQUIRE_FALSE(self.completed().empty());
+  const auto reported = self.client.take(&actions::stalls);
+  REQUIRE_FALSE(reported.empty());
+  REQUIRE(reported.back().size() == 1);
+  CHECK(reported.back()[0].lasts >= 15s);
+}
+
 TEST_CASE("a producer's stall does not continue with a record that follows a pause or a purge") {
   test::producer_fixture self;
   self.create_topic("t");

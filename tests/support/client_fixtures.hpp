@@ -130,7 +130,7 @@ class producer_fixture : public cluster_fixture {
       : cluster_fixture(options),
         config(std::move(settings)),
         records(config, pool, {[] {}, [this] { return client.now().steady; }}, rules),
-        core(core_settings()),
+        core(core_settings(config.allow_auto_create_topics)),
         client(cluster, core) {
     core.add_producer(config, records, pool);
     client.silence().watch_records([this] {

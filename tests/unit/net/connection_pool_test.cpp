@@ -278,6 +278,16 @@ TEST_CASE("a failed handshake counts as a passing failure until every address of
   CHECK(with.refusals.at(2) == refusal::none);
 }
 
+TEST_CASE("a rejection stays one although the name has an untried address") {
+  loopback with(resolving_to({"127.0.0.1", test::other_loopback_address}));
+  with.on_request = [](peer& to, const heard&) {
+    to.write(std::string("\x15\x03\x03\x00\x02\x02\x50", 7));
+  };  // a TLS alert
+  with.open(1, "broker.test");
+  with.run_until_reported(1);
+  CHECK(with.refusals.at(1) == refusal::protection);
+}
+
 TEST_CASE("without the observer's consent, the second address waits for the timeout of the first") {
   auto options = resolving_to({"127.0.0.2", "127.0.0.1"});
   options.connect_timeout = 1s;
