@@ -34,25 +34,24 @@ std::string inherited_limits(settings::cluster_reader& cluster, const std::strin
 
 void save(const backup_options& options, backup_writer& writer, context& work) {
   admin_session admin(options.cluster, work.interrupted);
-  const std::vector<std::string> names =
+  std::vector<std::string> names =
       options.selects_topics() ? named_or_matching(admin, options.topics, options.pattern) : admin->list_topics();
   std::vector<std::string> with_records = names;
   if (std::erase(with_records, copy_progress) > 0)
     notice(copy_progress + std::string(": its records are left out, because they apply only to this cluster"));
-  backup_reading reading(options, admin, with_records);
+  backup_reading reading(options, admin, with_records, work.interrupted);
+  std::erase_if(names,
+                [&](const std::string& name) { return name != copy_progress && !reading.topics.contains(name); });
 
   settings::cluster_reader cluster(admin, options.cluster.timeout, work.interrupted);
   if (!options.selects_topics()) read_access(cluster);
-  cluster.read_topics(names, [&reading](const std::string& name, const error& why) {
-    if (why != broker_errc::unknown_topic_or_partition) throw error(why);
-    reading.drop(name);
-  });
+  reading.for_live_topics(names, std::bind_front(&settings::cluster_reader::read_topics, &cluster));
   for (auto& [name, topic] : reading.topics) {
     const auto& own = cluster.state.topics.at(name).configs;
     topic.is_compacted = (own.contains("cleanup.policy") ? own.at("cleanup.policy").value
                                                          : cluster.default_of("cleanup.policy")) != "delete";
   }
-  reading.run(writer, work.interrupted);
+  reading.run(writer);
 
   std::erase_if(cluster.state.topics,
                 [&](const auto& each) { return each.first != copy_progress && !reading.topics.contains(each.first); });

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/backup_reading.hpp"
 
+#include "cli/commands/backup/deleted_topics.hpp"
 #include "cli/commands/copy/copy_cluster.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/notice.hpp"
@@ -29,16 +30,22 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
 }  // namespace
 
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
-                               const std::vector<std::string>& names)
-    : cluster_(with_reading_timeout(options.cluster)), admin_(admin), reader_(reader_config(cluster_, warnings_)) {
-  for (const topic_description& each : admin->describe_topics(names)) {
-    if (each.failure && (each.failure != broker_errc::unknown_topic_or_partition || !options.topics.empty()))
-      throw error(each.failure);
-    topics.try_emplace(each.name, source_topic{each.id, open_.size(), each.partitions.size()});
-    for (const partition_description& one : each.partitions) open_[{each.name, one.partition}] = {};
-    if (each.failure) drop(each.name);
-  }
-  find_ends();
+                               const std::vector<std::string>& names, const interrupts& interrupted)
+    : cluster_(with_reading_timeout(options.cluster)),
+      admin_(admin),
+      interrupted_(interrupted),
+      reader_(reader_config(cluster_, warnings_)) {
+  for (const std::string& name : names) topics.try_emplace(name);
+  std::size_t parts = 0;
+  for_live_topics(names, [&](const std::vector<std::string>& asked, const topic_failure& failed) {
+    for (const topic_description& each : admin->describe_topics(asked)) {
+      if (each.failure && !options.topics.empty()) throw error(each.failure);
+      if (each.failure) failed(each.name, each.failure);
+      topics[each.name] = {each.id, std::exchange(parts, parts + each.partitions.size()), each.partitions.size()};
+      for (const partition_description& one : each.partitions) open_[{each.name, one.partition}] = {};
+    }
+  });
+  for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
   std::erase_if(open_, [](const auto& each) { return each.second.next >= each.second.end; });
   std::vector<assignment> starts;
   for (const auto& [where, rest] : open_) {
@@ -49,19 +56,40 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
 }
 
 // The ends are high watermarks. A last stable offset would omit the committed records after an open transaction.
-void backup_reading::find_ends() try {
+void backup_reading::find_ends(const std::vector<std::string>& names, const topic_failure& failed) {
   std::set<topic_partition> partitions;
-  for (const auto& [where, rest] : open_) partitions.insert(where);
+  for (const std::string& name : names) {
+    for (auto each = open_.lower_bound({name, 0}); each != open_.end() && each->first.topic == name; ++each)
+      partitions.insert(each->first);
+  }
   for (const auto& [where, log] : look_up_bounds(admin_, partitions)) {
-    if (log.failure) throw error(log.failure);
+    if (log.failure) failed(where.topic, log.failure);
     open_[where] = {log.oldest, log.newest};
   }
-} catch (const error&) {
-  if (!drop_deleted_topics()) throw;
-  find_ends();
 }
 
-void backup_reading::run(backup_writer& writer, const interrupts& interrupted) {
+void backup_reading::for_live_topics(std::vector<std::string> names, const topic_step& step) {
+  using clock = std::chrono::steady_clock;
+  const clock::time_point deadline = clock::now() + cluster_.timeout;
+  for (bool is_first = true;; is_first = false) {
+    std::map<std::string, error> failures;
+    std::set<std::string> suspects;
+    step(names, [&](const std::string& name, const error& why) {
+      if (why != broker_errc::unknown_topic_or_partition && why != client_errc::topic_recreated) throw error(why);
+      failures[name] = why;
+      suspects.insert(name);
+    });
+    names = drop_if_deleted(suspects);
+    if (names.empty()) return;
+    if (interrupted_) throw error(client_errc::closed);
+    const error why = failures.at(names.front()).with_context("not all brokers confirm that the topic was deleted");
+    if (clock::now() >= deadline) throw error(why);
+    if (is_first) notice("kafka-cli: backup: waiting: " + why.message());
+    interrupted_.wait_until(clock::now() + 500ms);
+  }
+}
+
+void backup_reading::run(backup_writer& writer) {
   using clock = std::chrono::steady_clock;
   std::atomic<bool> is_waiting = true;
   std::atomic<clock::time_point> last_read = clock::now();
@@ -74,7 +102,7 @@ void backup_reading::run(backup_writer& writer, const interrupts& interrupted) {
                             .stalled = [&] { return longest_stall(reader_.metrics().stalls, last_read); }});
   progress_meter meter(!open_.empty());
   for (clock::time_point checked; !open_.empty();) {
-    if (interrupted) throw error(client_errc::closed);
+    if (interrupted_) throw error(client_errc::closed);
     if (const error verdict = watch.verdict()) throw error(verdict);
     error failure;
     const records batch = reader_.poll(20ms, failure);
@@ -87,7 +115,7 @@ void backup_reading::run(backup_writer& writer, const interrupts& interrupted) {
     // The errors of several partitions arrive in a row, and share one lookup.
     if (failure || clock::now() < (doubtful_.empty() ? std::max(checked, last_read.load()) : checked) + 500ms) continue;
     try {
-      drop_deleted_topics();
+      drop_if_deleted(suspected_topics());
       skip_deleted_records();
     } catch (const error& why) {
       if (!copying::is_transient(why)) throw;
@@ -136,33 +164,46 @@ bool backup_reading::advance(const topic_partition& where, unread& rest, std::in
 void backup_reading::handle(const error& failure) {
   const auto& where = failure.partition();
   if (where && !open_.contains(*where)) return;
-  if (where && failure == client_errc::topic_recreated) return drop(where->topic);
-  if (where && failure == client_errc::no_such_offset) {
+  if (where && failure == client_errc::topic_recreated) {
+    // The consumer has lost its position, so this topic cannot be saved, even if the other id was a stale one.
+    for_live_topics({}, [&](const std::vector<std::string>&, const topic_failure& failed) {
+      if (!topics.contains(where->topic)) return;
+      for (const std::string& name : suspected_topics()) failed(name, failure);
+      failed(where->topic, failure);
+    });
+  } else if (where && failure == client_errc::no_such_offset) {
     doubtful_.insert(*where);
   } else if (!copying::is_transient(failure)) {
     throw error(failure);
   } else if (failure == broker_errc::unknown_topic_or_partition) {
-    // drop_deleted_topics() reports this, and the backup does not wait for that topic.
+    // run() finds out whether the topic was deleted.
   } else if (!breaks_connections(failure) && failure != client_errc::request_timed_out) {
     notice("kafka-cli: backup: waiting: " + failure.message());
   }
 }
 
-void backup_reading::drop(const std::string& topic) {
-  if (topics.erase(topic) > 0) print_warning("backup", "topic " + topic + " was deleted meanwhile, and is not saved");
-  for (auto each = open_.lower_bound({topic, 0}); each != open_.end() && each->first.topic == topic;)
-    reader_.pause({open_.extract(each++).key()});
+std::vector<std::string> backup_reading::drop_if_deleted(const std::set<std::string>& suspects) {
+  topic_ids ids;
+  for (const std::string& name : suspects) ids[name] = topics.contains(name) ? topics.at(name).id : uuid();
+  const topic_ids deleted = confirm_deleted(admin_, std::move(ids), interrupted_);
+  for (const auto& [name, id] : deleted) {
+    if (topics.erase(name) > 0) print_warning("backup", "topic " + name + " was deleted meanwhile, and is not saved");
+    for (auto each = open_.lower_bound({name, 0}); each != open_.end() && each->first.topic == name;)
+      reader_.pause({open_.extract(each++).key()});
+  }
+  std::vector<std::string> others(suspects.begin(), suspects.end());
+  std::erase_if(others, [&](const std::string& name) { return deleted.contains(name); });
+  return others;
 }
 
-bool backup_reading::drop_deleted_topics() {
+std::set<std::string> backup_reading::suspected_topics() {
   std::set<std::string> names;
   for (const auto& [where, rest] : open_) names.insert(where.topic);
-  const std::size_t before = topics.size();
   for (const topic_description& now : admin_->describe_topics(std::vector(names.begin(), names.end()))) {
-    if (now.failure == broker_errc::unknown_topic_or_partition || copying::ids_differ(now.id, topics.at(now.name).id))
-      drop(now.name);
+    if (now.failure != broker_errc::unknown_topic_or_partition && !copying::ids_differ(now.id, topics.at(now.name).id))
+      names.erase(now.name);
   }
-  return topics.size() < before;
+  return names;
 }
 
 void backup_reading::skip_deleted_records() {

@@ -3,6 +3,7 @@
 
 #include "cli/commands/backup/backup_options.hpp"
 #include "cli/commands/backup/backup_writer.hpp"
+#include "cli/commands/settings/cluster_reader.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/progress.hpp"
 
@@ -22,11 +23,17 @@ struct source_topic {
 /// Reads the committed records of topics up to their present ends, while records and topics may be deleted.
 class backup_reading {
  public:
+  using topic_failure = settings::cluster_reader::topic_failure;
+  /// Does something for these topics, and reports each one for which that fails.
+  using topic_step = std::function<void(const std::vector<std::string>&, const topic_failure&)>;
+
   /// Looks up the ends, and starts fetching. Like run(), throws kafka::error.
-  backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names);
-  void run(backup_writer& writer, const interrupts& interrupted);
-  /// Omits a deleted topic, with a warning.
-  void drop(const std::string& topic);
+  backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names,
+                 const interrupts& interrupted);
+  void run(backup_writer& writer);
+  /// Repeats `step` for the topics that seem to be deleted, until it succeeds or their deletion is confirmed. Throws
+  /// any other failure at once, and that one after the timeout.
+  void for_live_topics(std::vector<std::string> names, const topic_step& step);
 
   std::map<std::string, source_topic> topics;
 
@@ -36,17 +43,21 @@ class backup_reading {
     std::int64_t end = 0;
     bool was_extended = false;
   };
-  void find_ends();
+  void find_ends(const std::vector<std::string>& names, const topic_failure& failed);
   void take(const records& batch, backup_writer& writer);
   /// Notes a position, and returns whether it is before the partition's end. Otherwise, the partition is finished.
   bool advance(const topic_partition& where, unread& rest, std::int64_t position);
   void handle(const error& failure);
-  /// Returns whether any topic with unread partitions was deleted.
-  bool drop_deleted_topics();
+  /// The only way to omit topics: it does so, with a warning, for those whose deletion is confirmed. Returns the
+  /// others.
+  std::vector<std::string> drop_if_deleted(const std::set<std::string>& suspects);
+  /// The topics with unread partitions that one broker reports as unknown, or with another id.
+  std::set<std::string> suspected_topics();
   void skip_deleted_records();
 
   cluster_options cluster_;
   admin_session& admin_;
+  const interrupts& interrupted_;
   warning_log warnings_;
   consumer reader_;
   std::map<topic_partition, unread> open_;
