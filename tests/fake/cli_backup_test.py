@@ -148,7 +148,7 @@ class Backups(BackupTest):
     def test_a_restore_changes_nothing_if_a_file_is_damaged(self):
         self.save(b"a\nb\n")
         file = self.backup / "t.gz"
-        for damaged in (file.read_bytes()[:-4], gzip.compress(b'{"value":"a"}\n')):
+        for damaged in (file.read_bytes()[:-4], gzip.compress(b'{"value":"a"}\n'), gzip.compress(b'{"value":"a"}\n{"value":"b')):
             file.write_bytes(damaged)
             self.assertIn("t.gz", self.script("restore", code=1))
             self.assertEqual(self.out("topics", "list"), b"")
@@ -174,6 +174,24 @@ class Backups(BackupTest):
         (self.backup / "t.cfg").write_text("# edited\nretention.ms=-1\n")
         self.script("restore")
         self.assertEqual(self.out("consume", "t", "-e"), b"a\n")
+
+    def test_a_topic_that_is_removed_from_the_counts_gets_its_settings_and_a_warning_but_no_records(self):
+        self.out("produce", "u", "-v", "kept")
+        self.save(b"a\n", "retention.ms: 3600000")
+        (self.backup / "counts").write_text("u 1\n")
+        self.assertIn("counts lacks the topic t", self.script("restore", "t", code=1))
+        self.assertRegex(self.script("restore"), "warning: .*counts lacks the topic t, so its records are not restored")
+        self.assertEqual([self.out("consume", name, "-e") for name in "tu"], [b"", b"kept\n"])
+        self.assertIn("3600000", self.export("t"))
+
+    def test_edited_records_without_a_partition_are_placed_by_their_keys_and_never_repeated(self):
+        self.save(b"".join(b"%d:v\n" % key for key in range(30)), options=["-K", ":"], partitions=3)
+        saved = [json.loads(line) for line in self.saved_lines()]
+        edited = [dict(each, partition=None) if each["partition"] else each for each in saved]
+        (self.backup / "t.gz").write_bytes(gzip.compress("".join(json.dumps(each) + "\n" for each in edited).encode()))
+        self.assertIn("has all 30", self.script("restore"))
+        self.assertIn("topic t is not empty", self.script("restore", code=1))
+        self.assertCountEqual(self.records("t"), saved)
 
     def test_the_scripts_call_a_shell_function_that_is_named_like_the_program(self):
         for name in ("backup", "restore"):
@@ -366,14 +384,16 @@ class Restores(BackupTest):
         self.assertEqual(self.out("topics", "list"), b"")
         self.assertIn("has all 1", self.script("restore", "--keep-records"))
 
-    def test_counts_may_lack_its_last_line_feed_but_no_topic_or_number(self):
-        self.save(b"a\n")
-        for text in ("", "t", "t 1\nt 1\n", "t 1\n../t 1\n"):
+    def test_counts_may_lack_its_last_line_feed_but_no_number_or_digit(self):
+        self.save(b"a\n" * 12)
+        for text in ("t", "t 1\nt 1\n", "t 1\n../t 1\n"):
             (self.backup / "counts").write_text(text)
             self.assertIn("counts", self.script("restore", code=1))
-        self.assertEqual(self.out("topics", "list"), b"")
         (self.backup / "counts").write_text("t 1")
-        self.assertIn("has all 1", self.script("restore"))
+        self.assertIn("has 12 of 1 records", self.script("restore", code=1))
+        self.assertEqual(self.out("topics", "list"), b"")
+        (self.backup / "counts").write_text("t 12")
+        self.assertIn("has all 12", self.script("restore"))
 
     def test_an_interrupted_or_killed_restore_continues_without_loss_or_repeats(self):
         self.save(b"".join(b"%d:%s\n" % (key, b"v" * 99) for key in range(2000)), options=["-K", ":"], partitions=3)

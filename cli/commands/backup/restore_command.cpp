@@ -81,7 +81,7 @@ class restoration {
         options_.directory + "/TOPIC.gz");
     for (const auto& [name, topic] : topics_) {
       const std::int32_t declared = wanted_.topics.contains(name) ? wanted_.topics.at(name).partitions : 0;
-      const std::int32_t last = topic.partitions.empty() ? 0 : topic.partitions.rbegin()->first;
+      const std::int32_t last = topic.partitions.empty() ? 0 : std::max(0, topic.partitions.rbegin()->first);
       if (declared >= 0 && last >= std::max(declared, topic.existing_partitions))
         problems_.add("topic " + name + " needs partition " + std::to_string(last) + "; add it to " + files_[0] +
                       " or the cluster");
@@ -163,7 +163,7 @@ class restoration {
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
     sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
     sending.omits = [&topic](const message& record) {
-      return topic.partitions[record.partition.value_or(0)].restored-- > 0;
+      return topic.partitions[record.partition.value_or(any_partition)].restored-- > 0;
     };
     try {
       produce(sending, work_);

@@ -8,6 +8,7 @@
 #include "cli/text/integer.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/line_reader.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/records/json_record.hpp"
 
 namespace kafka::cli::backups {
@@ -16,7 +17,6 @@ namespace {
 /// What to do about damage to a file that all topics need, and to one of a single topic.
 constexpr const char* correct_file = "; correct that file, or use an intact backup";
 constexpr const char* omit_topic = "; use an intact backup, or name the topics that are intact";
-constexpr const char* omit_records = "; use an intact backup, or remove the topic's .gz file to omit its records";
 
 [[noreturn]] void refuse(const std::string& damage, const char* remedy = omit_topic) {
   throw std::runtime_error(damage + "; nothing was changed" + remedy);
@@ -55,12 +55,11 @@ std::size_t hash_of(bytes_view key, bytes_view value, const Headers& headers) {
 }
 
 void add_record(saved_topic& topic, const json_record& record, std::int64_t line_bytes) {
-  if (!record.partition) throw std::runtime_error("the record has no partition");
   if (record.timestamp >= 0) topic.earliest = std::min(topic.earliest, record.timestamp);
   topic.latest = std::max(topic.latest, record.timestamp);
   const bytes_view key = record.key.value_or(bytes_view());
   topic.has_null_key = topic.has_null_key || key.is_null();
-  saved_partition& part = topic.partitions[*record.partition];
+  saved_partition& part = topic.partitions[record.partition.value_or(any_partition)];
   part.line_bytes += line_bytes;
   const std::int64_t number = ++part.records;
   // If the log's start was deleted, the later records show whether a match is ambiguous.
@@ -126,8 +125,10 @@ void select(const backup_options& options, saved_topics& topics, settings::resou
   }
   if (options.pattern && topics.empty()) throw std::runtime_error("no topic of the backup matches " + *options.pattern);
   for (const auto& [name, topic] : topics) {
-    if (topic.path.empty() && std::filesystem::exists(path_of_text(options.directory + '/' + name + ".gz")))
-      refuse(options.directory + "/counts lacks the topic " + name, omit_records);
+    if (!topic.path.empty() || !std::filesystem::exists(path_of_text(options.directory + '/' + name + ".gz"))) continue;
+    const std::string lack = options.directory + "/counts lacks the topic " + name;
+    if (!options.topics.empty()) refuse(lack, correct_file);
+    print_warning("restore", lack + ", so its records are not restored");
   }
   std::erase_if(declared.topics, [&](const auto& each) { return !topics.contains(each.first); });
   if (options.selects_topics()) declared = {std::move(declared.topics), {}, {}, {}};
@@ -178,7 +179,9 @@ void read_last_records(copying::copy_cluster& target, saved_topics& topics) {
 
 bool find_progress(saved_topic& topic) {
   topic.missing = topic.records;
-  return topic.path.empty() || topic.existing_records == 0 || fits_restore(topic, true) || fits_restore(topic, false);
+  if (topic.path.empty() || topic.existing_records == 0) return true;
+  // The offsets do not show which records without a partition were written.
+  return !topic.partitions.contains(any_partition) && (fits_restore(topic, true) || fits_restore(topic, false));
 }
 
 }  // namespace kafka::cli::backups

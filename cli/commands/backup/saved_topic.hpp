@@ -8,6 +8,9 @@
 
 namespace kafka::cli::backups {
 
+/// The key in saved_topic::partitions for edited records without a partition, which the producer chooses.
+inline constexpr std::int32_t any_partition = -1;
+
 struct saved_partition {
   std::int64_t records = 0;
   std::int64_t line_bytes = 0;
