@@ -9,6 +9,7 @@ import json
 import os
 import random
 import resource
+import shlex
 import shutil
 import signal
 import subprocess
@@ -193,11 +194,57 @@ class Backups(BackupTest):
         self.assertIn("topic t is not empty", self.script("restore", code=1))
         self.assertCountEqual(self.records("t"), saved)
 
-    def test_the_scripts_call_a_shell_function_that_is_named_like_the_program(self):
-        for name in ("backup", "restore"):
-            said = subprocess.check_output(["bash", "-c", 'kafka-cli() { echo "$@"; }; export -f kafka-cli; "$0" monday', EXAMPLES / f"kafka-{name}.sh"],
-                                           text=True, timeout=PATIENCE)
-            self.assertEqual(said, f"{name} monday\n")
+
+class WrappedPrograms(BackupTest):
+    """The scripts are installed beside kafka-cli, but a wrapper of that name chooses the cluster."""
+
+    def setUp(self):
+        super().setUp()
+        self.here = self.backup.parent
+        for name in ("installed", "wrappers", "elsewhere"):
+            (self.here / name).mkdir()
+        (self.here / "installed" / "kafka-cli").symlink_to(cli_test.CLI)
+        self.apply(topic("t", partitions=2))
+        for partition in "01":
+            self.out("produce", "t", "-p", partition, "-v", partition)
+
+    def wrapped(self, name, first, *options, is_function=False, code=0):
+        """Runs a script with a wrapper that begins with the command `first`."""
+        body = f"{first}; KAFKA_BROKERS={self.fake.brokers} {shlex.quote(os.path.abspath(cli_test.CLI))} \"$@\""
+        environment = dict(self.environment(f"127.0.0.1:{unused_port()}"), PATH=f"{self.here / 'wrappers'}:{os.defpath}")
+        wrapper = self.here / "wrappers" / "kafka-cli"
+        wrapper.write_text("#!/bin/sh\n" + ("exit 9" if is_function else body))
+        wrapper.chmod(0o755)
+        function = f"kafka-cli() ( {body} ); export -f kafka-cli; " if is_function else ""
+        script = shutil.copy(EXAMPLES / f"kafka-{name}.sh", self.here / "installed")
+        done = subprocess.run(["bash", "-c", function + '"$0" "$@"', script, self.backup.name, *options], cwd=self.here, env=environment,
+                              stdin=subprocess.DEVNULL, capture_output=True, text=True, timeout=PATIENCE, check=False)
+        self.assertEqual(done.returncode, code, done.stderr)
+        return done.stderr
+
+    def test_a_wrapper_that_sees_the_directory_runs_the_commands(self):
+        for is_function in (False, True):
+            self.wrapped("backup", "true", "t", is_function=is_function)
+            self.new_cluster(*SUPER_USER)
+            self.assertIn("has all 2", self.wrapped("restore", "true", is_function=is_function))
+            shutil.rmtree(self.backup)
+
+    def test_a_backup_is_written_here_if_the_program_runs_elsewhere_or_lacks_the_command(self):
+        for first in ("cd elsewhere; cat >/dev/null", '[ "$1" != backup ] || exit 2'):
+            for is_function in (False, True):
+                self.wrapped("backup", first, "t", is_function=is_function, code=1)
+                self.wrapped("backup", first, is_function=is_function)
+                self.assertEqual(os.listdir(self.here / "elsewhere"), [])
+                self.assertCountEqual(os.listdir(self.here), ["installed", "wrappers", "elsewhere", self.backup.name])
+                self.new_cluster(*SUPER_USER)
+                self.assertIn("has all 2", self.script("restore"))
+                shutil.rmtree(self.backup)
+
+    def test_a_restore_fails_unless_the_directory_is_here_and_the_program_sees_it(self):
+        self.script("backup")
+        self.assertIn("not a complete backup", self.wrapped("restore", "cd elsewhere", code=1))
+        shutil.move(self.backup, self.here / "elsewhere")
+        self.assertIn("is not a directory", self.wrapped("restore", "cd elsewhere", code=1))
 
 
 class LiveBackups(BackupTest):
