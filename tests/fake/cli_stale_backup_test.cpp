@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// kafka-cli backup while brokers report topics as unknown, rightly or not.
+// kafka-cli backup and restore while brokers report topics as unknown, rightly or not.
 #include <atomic>
 #include <filesystem>
+#include <fstream>
 
 #include "fake/two_clusters.hpp"
 
@@ -34,12 +35,13 @@ struct stale_backup : test::blocked_signals {
   }
 
   /// Returns the file counts, or the error.
-  std::string back_up() {
+  std::string run(const char* command) {
     const std::string servers = cluster.bootstrap_servers();
-    const request wanted = parse_command_line(words{"backup", folder.at("backup"), "--pattern", ".*", "-b",
+    const request wanted = parse_command_line(words{command, folder.at("backup"), "--pattern", ".*", "-b",
                                                     servers.substr(0, servers.find(',')), "--timeout", "20"});
     REQUIRE(wanted.run);
-    output out(1);
+    const std::unique_ptr<std::FILE, int (*)(std::FILE*)> file{std::fopen(folder.at("out").c_str(), "wb"), std::fclose};
+    output out(fileno(file.get()));
     interrupts interrupted;
     context work{out, interrupted};
     std::string result;
@@ -47,12 +49,13 @@ struct stale_backup : test::blocked_signals {
       try {
         wanted.run(work);
         result = folder.read("backup/counts");
-      } catch (const error& thrown) {
+      } catch (const std::exception& thrown) {
         result = thrown.what();
       }
     });
     return result;
   }
+  std::string back_up() { return run("backup"); }
 
   std::atomic<int> requests = 0, denials = 0;
   std::atomic<bool> has_begun = false;
@@ -128,6 +131,25 @@ TEST_CASE("a backup confirms the deletion of 100 topics together") {
   CHECK(test.back_up() == "t 3\n");
   CHECK_THAT(test.said, Contains("topic scratch-99 was deleted"));
   CHECK(std::chrono::steady_clock::now() - start < 5s);  // virtual time
+}
+
+TEST_CASE_METHOD(stale_backup, "a restore without cluster permissions sets inherited limits despite a stale response") {
+  const int wrong = GENERATE(range(0, 12));
+  REQUIRE(back_up() == "t 3\n");
+  std::ofstream(folder.at("backup/t.cfg")) << "retention.ms=-1\n";
+  cluster.delete_topic("t");
+  cluster.control(api_key::describe_configs, [](fake_request& one) {
+    const bool is_for_topic = one.body_json().find(R"("t")") != std::string::npos;
+    return is_for_topic ? one.pass() : one.fail(broker_errc::cluster_authorization_failed);
+  });
+  deny_topic([this, wrong](const fake_request&) { return cluster.topic_id("t") && requests++ == wrong; });
+  const std::string result = run("restore");
+  cluster.remove_all_controls();
+  const auto configs = admin_of(cluster).describe_configs({{config_resource::kind::topic, "t"}}).at(0).entries;
+  const auto retention = std::ranges::find(configs, "retention.ms", &config_entry::name);
+  REQUIRE(retention != configs.end());
+  CAPTURE(wrong, result, said);
+  CHECK((retention->value == "-1" || (result != "t 3\n" && cluster.end_offset("t", 0) == 0)));
 }
 
 }  // namespace

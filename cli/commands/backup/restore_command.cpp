@@ -88,12 +88,24 @@ class restoration {
     }
   }
 
+  /// A broker may not know a new topic yet. Without it, the defaults could stay unknown, and its limits unset.
+  void read_topics(settings::cluster_reader& cluster, bool must_exist) {
+    using clock = std::chrono::steady_clock;
+    const clock::time_point deadline = clock::now() + options_.cluster.timeout;
+    for (std::vector<std::string> unread = names_; !unread.empty();) {
+      cluster.read_topics(std::exchange(unread, {}), [&](const std::string& name, const error& why) {
+        if (why != broker_errc::unknown_topic_or_partition || (must_exist && clock::now() >= deadline))
+          throw error(why);
+        if (must_exist) unread.push_back(name);
+      });
+      if (!unread.empty()) work_.interrupted.wait_until(clock::now() + std::chrono::milliseconds(200));
+    }
+  }
+
   /// Adds the inherited and lifted limits to wanted_, and returns whether there were any.
   bool complete_settings(bool were_created) {
     settings::cluster_reader cluster = reader();
-    cluster.read_topics(names_, [](const std::string&, const error& why) {
-      if (why != broker_errc::unknown_topic_or_partition) throw error(why);
-    });
+    read_topics(cluster, were_created);
     copying::topic_settings defaults;
     for (const char* key : deciding_settings) {
       if (const auto value = cluster.default_of(key)) defaults[key] = *value;
