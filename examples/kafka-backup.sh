@@ -21,13 +21,13 @@ fi
 partial=$(mktemp -d "$backup.partial.XXXXXX")
 trap 'rm -rf "$partial"; echo "kafka-backup.sh: failed; nothing was saved" >&2' EXIT
 
-# This backup fails at once in any case, and its error shows whether the program can enter our temporary directory.
-program_enters() { [[ $("$program" backup "$partial/." 2>&1 </dev/null) == *"${partial##*.}/. already exists"* ]]; }
+# This backup fails at once in any case, and its error shows whether the program can write in our temporary directory.
+program_writes() { [[ $("$program" backup "$partial/." 2>&1 </dev/null) == *"${partial##*.}/. already exists"* ]]; }
 is_local=
-if program_enters; then
+if program_writes; then
   # A program with more privileges, such as root in a container, would create a directory that we cannot open.
   chmod 0 "$partial"
-  if [[ -x $partial ]] || ! program_enters; then is_local=1; fi
+  if [[ -x $partial ]] || ! program_writes; then is_local=1; fi
   chmod 700 "$partial"
 fi
 if [[ $is_local ]]; then

@@ -29,10 +29,14 @@ void append_to(const fs::path& path, std::string_view bytes) {
 backup_writer::backup_writer(const std::string& directory, const interrupts& interrupted)
     : interrupted_(interrupted), final_(path_of_text(directory)) {
   if (!final_.has_filename()) final_ = final_.parent_path();
-  if (fs::exists(fs::symlink_status(final_))) throw std::runtime_error(directory + " already exists");
+  const bool exists = fs::exists(fs::symlink_status(final_));
   partial_ = fs::path(final_) += ".partial." + std::to_string(100'000 + std::random_device()() % 900'000);
   parts_ = partial_ / "parts";
+  // This comes first, because kafka-backup.sh takes the error below as proof that this process can write here.
   create_private_directory(text_of_path(partial_));
+  if (!exists) return;
+  fs::remove(partial_);
+  throw std::runtime_error(directory + " already exists");
 }
 
 backup_writer::~backup_writer() {
