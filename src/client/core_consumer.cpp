@@ -212,10 +212,7 @@ class core::consumer_machines final : public consumer_part {
   void look_for_outages(steady_time now) override {
     const error none;
     const bool is_refused = group_ && group_->last_failure();
-    const bool is_cut_off = core_.outages_.has_reported(outage::subject::brokers);
-    const error& stalled = group_ && !is_cut_off ? group_->stalled() : none;
-    // A stall that an outage has caused usually ends right after it, so it is reported only after the usual delay.
-    follows_outage_ = is_cut_off || (follows_outage_ && stalled);
+    const error& stalled = group_ && !core_.outages_.has_reported(outage::subject::brokers) ? group_->stalled() : none;
     const error& refusal = is_refused ? group_->last_failure() : stalled;
     group_is_stalled_ = refusal && (group_is_stalled_ || !is_refused);
     // A problem that was reported as a stalled group is not reclassified as unreachable brokers.
@@ -226,8 +223,7 @@ class core::consumer_machines final : public consumer_part {
         core_.metadata_.asked() != core_.metadata_.answered() && !core_.router_.directory().awaits_login();
     const error& silence = is_silent ? core_.last_failure() : none;
     core_.outages_.observe(outage::subject::brokers, is_silence ? refusal : silence, now);
-    core_.outages_.observe(outage::subject::group, is_silence ? none : refusal, now,
-                           group_is_stalled_ && !follows_outage_);
+    core_.outages_.observe(outage::subject::group, is_silence ? none : refusal, now, group_is_stalled_);
     if (std::exchange(looked_at_, core_.metadata_.view().version) != core_.metadata_.view().version) {
       const outage_reporter::findings missing = missing_topics();
       core_.metadata_.release_missing([&missing](const std::string& topic) { return missing.contains(topic); }, now);
@@ -358,7 +354,6 @@ class core::consumer_machines final : public consumer_part {
   std::uint64_t cluster_number_ = 0;
   std::uint64_t looked_at_ = 0;  // cluster_view::version at the last check for missing topics; 0 forces a check
   bool group_is_stalled_ = false;
-  bool follows_outage_ = false;
   std::int32_t reported_generation_ = -1;
   rebalance_timer rebalance_timer_;
 };
