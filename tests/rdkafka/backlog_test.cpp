@@ -6,6 +6,9 @@
 #include <array>
 #include <atomic>
 #include <chrono>
+#include <cstdint>
+#include <random>
+#include <string>
 #include <utility>
 #include <vector>
 
@@ -60,6 +63,30 @@ TEST_CASE("a batch call with a timeout of 0 gets all fetched messages of a parti
   self.fetch();
   CHECK(self.take() == prefetched_backlog::total);
   CHECK_FALSE(self.has_waited);
+}
+
+TEST_CASE("calls with a timeout of 0 get all fetched messages that workers are decompressing") {
+  constexpr int total = 12'000;
+  const cluster brokers;
+  const auto writer = brokers.producer({{"batch.size", "50000"}, {"compression.type", "gzip"}, {"linger.ms", "100"}});
+  std::minstd_rand draw(1);
+  std::string value(1000, 'x');
+  for (int number = 0; number < total; ++number) {
+    std::generate_n(value.begin(), 200, [&] { return static_cast<char>(draw()); });
+    REQUIRE(cluster::send(writer.get(), value, 0) == 0);
+  }
+  REQUIRE(rd_kafka_flush(writer.get(), 30'000) == 0);
+  const auto client = quiet_consumer(brokers, {{"compression.threads", GENERATE("1", "4")}});
+  const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+  REQUIRE_FALSE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == total; }, std::chrono::seconds(2)));
+  std::vector<rd_kafka_message_t*> batch(GENERATE(1U, 20'000U));
+  std::int64_t next = 0;
+  while (const ssize_t count = rd_kafka_consume_batch_queue(queue.get(), 0, batch.data(), batch.size())) {
+    if (batch.front()->offset == next) next += count;
+    std::for_each_n(batch.begin(), count, rd_kafka_message_destroy);
+  }
+  CHECK(next == total);
 }
 
 TEST_CASE("the queue of a slow consumer that polls with a timeout of 0 does not grow") {

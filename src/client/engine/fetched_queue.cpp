@@ -289,6 +289,16 @@ std::vector<std::shared_ptr<unpacking>> fetched_queue::begin_ahead() {
   return out;
 }
 
+std::shared_ptr<unpacking> fetched_queue::awaited_task() {
+  for (const fetched_set& one : sets_) {
+    const assigned_partition* const state = partitions_.current(one.what());
+    if (!state || !partitions_.is_wanted(*state)) continue;
+    const bool is_unfinished = !one.ahead_.empty() && one.ahead_.front()->now() != unpacking::state::done;
+    return is_unfinished ? one.ahead_.front() : nullptr;
+  }
+  return nullptr;
+}
+
 void fetched_queue::drop(const topic_partition& where) {
   std::erase_if(sets_, [&](const fetched_set& one) { return one.what().partition == where; });
 }

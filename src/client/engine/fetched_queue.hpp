@@ -134,6 +134,8 @@ class fetched_queue {
   /// Returns new tasks that decompress batches ahead of the polls. The caller posts them to the unpacker after
   /// releasing the lock.
   [[nodiscard]] std::vector<std::shared_ptr<unpacking>> begin_ahead();
+  /// The unfinished task whose batches the next poll needs, or null.
+  [[nodiscard]] std::shared_ptr<unpacking> awaited_task();
 
   void clear() noexcept { sets_.clear(); }
   void drop(const topic_partition& where);

@@ -104,4 +104,12 @@ std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
   return read_chunks(failure, config_.poll_records_max, false, true);
 }
 
+bool offering_engine::help_workers() {
+  const std::shared_ptr<unpacking> work = locked([&] { return fetched_.awaited_task(); });
+  if (!work) return locked([&] { return has_ready(); });  // a worker may have finished since the poll
+  work->run_or_join();
+  wake_waiter();  // as a worker would
+  return true;
+}
+
 }  // namespace kafka::client

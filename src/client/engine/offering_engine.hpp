@@ -77,6 +77,9 @@ class offering_engine final : public consumer_reader {
   /// Polls, and returns whole batches even if the last one exceeds poll_records_max. `failure` is either the error of
   /// one partition, or `closed`.
   std::vector<record_chunk> poll_batches(error& failure);
+  /// For a poll that found nothing: helps the workers to decompress the next batches, on the calling thread. Returns
+  /// whether another poll may now succeed.
+  [[nodiscard]] bool help_workers();
   /// The leader epoch that belongs to a partition's position, and whether the position has skipped offsets without
   /// records, such as transaction markers.
   struct way_to_position {

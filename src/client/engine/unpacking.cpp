@@ -91,7 +91,13 @@ void unpacking::open_all(buffer_pool& pool) noexcept {
   }
 }
 
+void unpacking::run_or_join() noexcept {
+  if (claim()) return run();
+  const std::lock_guard after_worker(running_);
+}
+
 void unpacking::run() noexcept {
+  const std::lock_guard lock(running_);
   open_all(owner_->pool_);
   owner_->expected_.fetch_sub(std::exchange(expected_, 0), std::memory_order_relaxed);
   state_.store(state::done, std::memory_order_release);

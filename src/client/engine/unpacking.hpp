@@ -6,6 +6,7 @@
 #include <cstdint>
 #include <functional>
 #include <memory>
+#include <mutex>
 #include <string>
 #include <vector>
 
@@ -63,6 +64,9 @@ class unpacking {
   [[nodiscard]] bool claim() noexcept;
   /// Opens the batches for as long as there is room.
   void run() noexcept;
+  /// Runs the task unless a worker has claimed it, and otherwise returns when that worker's run() ends. The task is not
+  /// done yet if the worker was only about to call run().
+  void run_or_join() noexcept;
   /// Call it after run(): moves out a batch by its index in the set. Allowed once per batch, up to the first that
   /// failed. A batch that found no room or no memory is opened now. After std::bad_alloc, it may be taken again.
   [[nodiscard]] error take(std::size_t index, record_chunk& out);
@@ -86,6 +90,7 @@ class unpacking {
   std::size_t expected_ = 0;
   std::size_t charged_ = 0;
   std::atomic<state> state_{state::waiting};
+  std::mutex running_;
 };
 
 /// Opens batches ahead of the polls, on the consumer's workers. Counts the opened bytes that

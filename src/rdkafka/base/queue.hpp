@@ -126,7 +126,7 @@ class queue : public std::enable_shared_from_this<queue> {
   /// Called on any thread, under the lock of a queue.
   using room_callback = std::shared_ptr<const std::function<void()>>;
   /// Moves some fetched messages into this queue, on the calling thread and without the queue's lock. Returns false if
-  /// there were none. Must not throw.
+  /// there are no more. Must not throw.
   using refill_callback = std::shared_ptr<const std::function<bool(queue&)>>;
   struct fill {
     bool is_full = false;

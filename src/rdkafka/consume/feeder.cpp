@@ -45,7 +45,8 @@ void feeder::feed() {
 }
 
 bool feeder::refill(queue& polled) {
-  return !is_engine_outdated_ && partitions_.has_backlog_for(polled) && partitions_.update_flows() && feed_once();
+  if (is_engine_outdated_ || !partitions_.has_backlog_for(polled) || !partitions_.update_flows()) return false;
+  return feed_once() || context_.engine().help_workers();
 }
 
 bool feeder::feed_once() {
