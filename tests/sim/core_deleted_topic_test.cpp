@@ -104,7 +104,7 @@ TEST_CASE("without allow_auto_create_topics, a record that waits for a deleted t
   config.allow_auto_create_topics = false;
   config.transactional_id = GENERATE("", "writer");
   const auto requests_with = [&](const produce_rules& rules) {
-    old_producer self(config, test::nodes(1), rules);
+    old_producer self(config, test::nodes(1, "3.9"), rules);
     self.delete_topic("t");
     self.cluster.clear_requests();
     CHECK(self.write("t", "after"));
