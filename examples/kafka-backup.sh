@@ -10,7 +10,7 @@ backup=${1%/}
 shift
 fail() { echo "kafka-backup.sh: $*" >&2; exit 1; }
 
-program=$(dirname "$(readlink -f "$0")")/kafka-cli
+program=$(dirname "$(readlink -f "${BASH_SOURCE[0]:-$0}")")/kafka-cli
 # A function or a script is never replaced, because it may choose the cluster.
 if [[ ! -x $program || $(type -t kafka-cli) == function ]] || grep -qsI '' "$(type -P kafka-cli)" ||
   [[ $(kafka-cli backup --help 2>/dev/null </dev/null) == *"kafka-cli backup"* ]]; then
@@ -33,9 +33,10 @@ fi
 if [[ $is_local ]]; then
   rmdir "$partial"
   trap - EXIT
-  [[ $(type -t "$program") == function ]] || exec "$program" backup "$backup" "$@"
+  [[ $(type -t "$program") == function || ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" backup "$backup" "$@"
   "$program" backup "$backup" "$@"
-  exit
+  [[ ${BASH_SOURCE[0]:-$0} == "$0" ]] || return 0  # another script has sourced this one
+  exit 0
 fi
 
 echo "kafka-backup.sh: kafka-cli runs elsewhere, as another user, or is too old, so each partition is read by its own command" >&2

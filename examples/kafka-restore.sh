@@ -3,7 +3,7 @@
 # Runs kafka-cli restore. Uses the kafka-cli beside this script if the PATH has none, or an older binary.
 [[ $1 && $1 != -* ]] || { echo "usage: kafka-restore.sh DIRECTORY [TOPIC...] [options of kafka-cli, such as -c PROFILE]" >&2; exit 2; }
 
-program=$(dirname "$(readlink -f "$0")")/kafka-cli
+program=$(dirname "$(readlink -f "${BASH_SOURCE[0]:-$0}")")/kafka-cli
 # A function or a script is never replaced, because it may choose the cluster.
 if [[ ! -x $program || $(type -t kafka-cli) == function ]] || grep -qsI '' "$(type -P kafka-cli)" ||
   [[ $(kafka-cli restore --help 2>/dev/null </dev/null) == *"kafka-cli restore"* ]]; then
@@ -12,5 +12,6 @@ fi
 
 # A kafka-cli that runs elsewhere, as with docker or ssh, could find another directory of that name.
 [[ -d $1 ]] || { echo "kafka-restore.sh: $1 is not a directory" >&2; exit 1; }
-[[ $(type -t "$program") == function ]] || exec "$program" restore "$@"
-"$program" restore "$@"
+# A script that has sourced this one continues after a success.
+[[ $(type -t "$program") == function || ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" restore "$@"
+"$program" restore "$@" || exit

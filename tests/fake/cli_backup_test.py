@@ -240,6 +240,13 @@ class WrappedPrograms(BackupTest):
                 self.assertIn("has all 2", self.script("restore"))
                 shutil.rmtree(self.backup)
 
+    def test_a_script_that_sources_them_continues_only_after_a_success(self):
+        for name, said in (("backup", b"next\n"), ("backup", b""), ("restore", b"next\n")):
+            script = shutil.copy(EXAMPLES / f"kafka-{name}.sh", self.here / "installed")
+            done = subprocess.run(["bash", "-c", '. "$1" "$2"; echo next', "caller", script, self.backup], stdout=subprocess.PIPE,
+                                  env=dict(self.environment(self.fake.brokers), PATH=os.defpath), timeout=PATIENCE, check=False)
+            self.assertEqual((done.returncode, done.stdout), (0 if said else 1, said))
+
     def test_a_restore_fails_unless_the_directory_is_here_and_the_program_sees_it(self):
         self.script("backup")
         self.assertIn("not a complete backup", self.wrapped("restore", "cd elsewhere", code=1))
