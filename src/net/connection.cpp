@@ -27,7 +27,7 @@ session_options addressed(const connection_options& options, const std::string& 
 }
 
 dial_options dialling(const connection_options& options, const std::string& peer) {
-  return {peer, options.connect_timeout, options.connect_timeout_max, options.resolve_timeout};
+  return {peer, options.connect_timeout, options.connect_timeout_max, options.resolve_timeout, options.fails_fast};
 }
 
 std::size_t size_of(std::span<const std::span<const std::byte>> pieces) noexcept {
@@ -363,7 +363,10 @@ void connection::deliver() {
       if (end->why && !session_.was_ready()) {
         dialer_.disappointed(error_parts::without_subject(end->why).cause());
         // The next attempt begins with another address, so a client that fails fast must not give up yet.
-        if (end->refused == refusal::none && dialer_.has_other_address()) end->refused = refusal::passing;
+        if (end->refused == refusal::none && dialer_.has_other_address()) {
+          end->refused = refusal::passing;
+          if (!route_.is_proxied) dialer_.leave_to_next(end->why);
+        }
       }
       shut();
       if (owner_->replace(*this)) return detach();

@@ -59,6 +59,8 @@ struct connection_options {
   socks_proxy proxy = {};
   /// Whether a connection without a login may do without a rejected client certificate, and so have no identity.
   bool may_be_anonymous = false;
+  /// See dial_options::fails_fast.
+  bool fails_fast = false;
 };
 
 /// All connections of one client. Every call, including the destructor, must be made on the given executor. The

@@ -2,6 +2,7 @@
 #include "net/dialer.hpp"
 
 #include <algorithm>
+#include <utility>
 
 #include "base/error_parts.hpp"
 #include "net/connection_event.hpp"
@@ -19,6 +20,7 @@ dialer::dialer(dial_options options, dial_memory& memory)
     : options_(std::move(options)), memory_(memory), list_(std::make_shared<address_list>()) {}
 
 void dialer::start(steady_time now) {
+  left_over_ = std::exchange(memory_.left_over, {});
   resolving_ = true;
   deadline_ = now + options_.resolve_timeout;
 }
@@ -47,6 +49,7 @@ dialer::step dialer::next_address(steady_time now) {
     for (const std::string& one : problems) all.append(all.empty() || one.empty() ? "" : "; ").append(one);
     return error_parts::about(options_.peer, {client_errc::connect_failed, std::move(all)});
   }
+  if (left_over_ && !has_other_address()) return left_over_;
   at_ = problems.size();
   problems.emplace_back();
   // An address that accepts quickly and then fails must not keep displacing one that works.
@@ -91,6 +94,10 @@ void dialer::note_problem(std::string_view why) {
 bool dialer::has_other_address() const {
   // The sizes are compared, because a name server may return other addresses of a large pool each time.
   return memory_.tried.size() < list_->addresses.size();
+}
+
+void dialer::leave_to_next(const error& why) {
+  if (options_.fails_fast) memory_.left_over = why;
 }
 
 dialer::step dialer::connect_failed(std::string_view why, steady_time now) {

@@ -30,6 +30,8 @@ struct dial_memory {
   bool was_misled = false;
   /// The addresses to which a connect has ever begun, but no more of them than one lookup has returned.
   std::set<std::string> tried;
+  /// The failure that the last attempt has passed to dialer::leave_to_next().
+  error left_over;
 };
 
 struct dial_options {
@@ -39,6 +41,8 @@ struct dial_options {
   std::chrono::milliseconds connect_timeout{10'000};
   std::chrono::milliseconds connect_timeout_max{30'000};
   std::chrono::milliseconds resolve_timeout{30'000};
+  /// The client gives up when every address has failed once.
+  bool fails_fast = false;
 };
 
 /// One attempt to connect: a lookup, then each address in turn. Starts with the address used last if it worked,
@@ -80,6 +84,9 @@ class dialer {
   [[nodiscard]] bool is_passing() const noexcept { return is_passing_; }
   /// Whether this attempt and the earlier ones have tried fewer addresses than the latest lookup has returned.
   [[nodiscard]] bool has_other_address() const;
+  /// This attempt has failed while has_other_address(). With `fails_fast`, the next one ends with the same failure if
+  /// it cannot connect to the other addresses, instead of waiting for this address again.
+  void leave_to_next(const error& why);
 
   /// The next step, if the current one timed out.
   [[nodiscard]] std::optional<step> tick(steady_time now);
@@ -102,6 +109,7 @@ class dialer {
   dial_memory& memory_;
   std::shared_ptr<address_list> list_;
   std::optional<std::size_t> at_;
+  error left_over_;
   bool overlaps_ = false;
   bool is_accepted_ = false;
   bool resolving_ = false;

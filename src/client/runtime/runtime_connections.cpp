@@ -95,6 +95,7 @@ connection_supply make_connection_supply(const runtime_options& options, const i
   if (const error failure = out.session.version_limits.add(options.connection.api_versions_max)) throw failure;
   out.connect_timeout = options.connection.connect_timeout;
   out.connect_timeout_max = options.connection.connect_timeout_max;
+  out.fails_fast = options.connection.bootstrap_connect_timeout.count() > 0;
   out.stream = {buffer_size(options.connection.send_buffer_bytes),
                 buffer_size(options.connection.receive_buffer_bytes)};
   out.family = system_family(options.connection.address_family);

@@ -278,6 +278,21 @@ TEST_CASE("a failed handshake counts as a passing failure until every address of
   CHECK(with.refusals.at(2) == refusal::none);
 }
 
+TEST_CASE("a client that fails fast does not wait for a silent address again after the other one has refused") {
+  auto options = resolving_to({"127.0.0.1", test::other_loopback_address});
+  options.session.handshake_timeout = 10ms;
+  const bool fails_fast = options.fails_fast = GENERATE(false, true);
+  loopback with(options);
+  with.on_request = [](peer&, const heard&) {};
+  for (std::size_t id = 1; id <= 3; ++id) {
+    with.open(id, "broker.test");
+    with.run_until_reported(id);
+    CHECK(with.ends.at(id) == client_errc::request_timed_out);
+    CHECK(with.accepts.size() == (fails_fast && id > 1 ? id - 1 : id));
+  }
+  CHECK(with.refusals.at(2) == refusal::none);
+}
+
 TEST_CASE("a rejection stays one although the name has an untried address") {
   loopback with(resolving_to({"127.0.0.1", test::other_loopback_address}));
   with.on_request = [](peer& to, const heard&) {
