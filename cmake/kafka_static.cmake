@@ -58,6 +58,8 @@ function(kafka_link_statically target)
     # librdkafka's callbacks may throw through OpenSSL, so its tables for unwinding stay.
     target_link_options(${target} PRIVATE -static-libstdc++ -static-libgcc LINKER:--gc-sections,--as-needed,-z,defs,-z,relro,-z,now
       $<$<NOT:$<BOOL:${KAFKA_HARDENED}>>:-s>)  # a release keeps the symbols until it is installed
+    # Vulnerability scanners find OpenSSL in a binary by this function's text, "OpenSSL X.Y.Z DATE", which the linker would drop.
+    target_link_options(${target} PRIVATE LINKER:--undefined=OpenSSL_version)
     return()
   endif()
   if(APPLE)

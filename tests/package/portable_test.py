@@ -101,10 +101,10 @@ class Files(Case):
         for folder in (FOLDER, ROOT):
             self.assertEqual(list(binaries.defects(self.package, folder)), [])
 
-    def test_the_files_contain_the_pinned_openssl(self):
+    def test_the_files_name_the_pinned_openssl_as_scanners_expect(self):
         (pinned,) = re.findall(rb"(?m)^version=(.*)", (ROOT / "scripts/openssl").read_bytes())
         for file in (self.cli, self.bench, self.library):
-            self.assertTrue(pinned + b"\0" in file.read_bytes(), file.name)
+            self.assertTrue(b"OpenSSL " + pinned + b" " in file.read_bytes(), file.name)
 
     def test_the_authorities_of_the_system_are_trusted_and_no_others(self):
         output(sys.executable, ROOT / "tests/package/system_trust_test.py", self.cli, "1")
