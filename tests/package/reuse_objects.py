@@ -17,8 +17,8 @@ def without_root(text):
 
 def essence(words):
     """What decides what an object means, beside its source: where headers are found, too, or the test could not notice that
-    a project which includes this one does not find them."""
-    return sorted(without_root(word) for word in words if re.match(r"-D|-I|-std=|-fPIC|-fno-|-fsanitize", word))
+    a project which includes this one does not find them. Hardening does not, so the build of a release serves too."""
+    return sorted(without_root(word) for word in words if re.match(r"-D(?!_FORTIFY_SOURCE=)|-I|-std=|-fPIC|-fno-|-fsanitize", word))
 
 
 def made_before(build, words):
