@@ -11,36 +11,40 @@ shift
 fail() { echo "kafka-backup.sh: $*" >&2; exit 1; }
 
 program=$(dirname "$(readlink -f "${BASH_SOURCE[0]:-$0}")")/kafka-cli
-# A function or a script is never replaced, because it may choose the cluster.
-if [[ ! -x $program || $(type -t kafka-cli) == function ]] || grep -qsI '' "$(type -P kafka-cli)" ||
-  [[ $(kafka-cli backup --help 2>/dev/null </dev/null) == *"kafka-cli backup"* ]]; then
+is_defined() { [[ $(type -t kafka-cli) =~ alias|function ]]; }
+is_wrapper() { is_defined || grep -qsI '' "$(type -P kafka-cli)"; }
+# A wrapper is never replaced, because it may choose the cluster.
+if [[ ! -x $program ]] || is_wrapper || [[ $(kafka-cli backup --help 2>/dev/null </dev/null) == *"kafka-cli backup"* ]]; then
   program=kafka-cli
 fi
+# The shell expands an alias only where its name is written out.
+run_program() { if is_defined; then kafka-cli "$@"; else "$program" "$@"; fi; }
 
 [[ ! -e $backup ]] || fail "$backup already exists"
 partial=$(mktemp -d "$backup.partial.XXXXXX")
 trap 'rm -rf "$partial"; echo "kafka-backup.sh: failed; nothing was saved" >&2' EXIT
 
 # This backup fails at once in any case, and its error shows whether the program can write in our temporary directory.
-program_writes() { [[ $("$program" backup "$partial/." 2>&1 </dev/null) == *"${partial##*.}/. already exists"* ]]; }
+program_writes() { [[ $(run_program backup "$partial/." 2>&1 </dev/null) == *"${partial##*.}/. already exists"* ]]; }
 is_local=
-if program_writes; then
+# ssh passes its arguments to a shell, which would make another command of some names.
+if { ! is_wrapper || [[ $partial =~ ^[[:alnum:]\ /._:+=,@%-]*$ ]]; } && program_writes; then
   # A program with more privileges, such as root in a container, would create a directory that we cannot open.
-  chmod 0 "$partial"
+  chmod 0 "$partial" 2>/dev/null || true  # some file systems have no modes
   if [[ -x $partial ]] || ! program_writes; then is_local=1; fi
-  chmod 700 "$partial"
+  chmod 700 "$partial" 2>/dev/null || true
 fi
 if [[ $is_local ]]; then
   rmdir "$partial"
   trap - EXIT
-  [[ $(type -t "$program") == function || ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" backup "$backup" "$@"
-  "$program" backup "$backup" "$@"
+  is_defined || [[ ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" backup "$backup" "$@"
+  run_program backup "$backup" "$@" || exit
   [[ ${BASH_SOURCE[0]:-$0} == "$0" ]] || return 0  # another script has sourced this one
   exit 0
 fi
 
 echo "kafka-backup.sh: kafka-cli runs elsewhere, as another user, or is too old, so each partition is read by its own command" >&2
-kafka() { "$program" "$@" </dev/null; }  # docker and ssh would consume the input of a loop
+kafka() { run_program "$@" </dev/null; }  # docker and ssh would consume the input of a loop
 # By default, brokers abort an abandoned transaction within 70 seconds.
 [[ " $*" == *" --timeout"* ]] || timeout=(--timeout 90)
 [[ $# == 0 || $1 == -* ]] || fail "topics cannot be selected in this way"

@@ -4,14 +4,17 @@
 [[ $1 && $1 != -* ]] || { echo "usage: kafka-restore.sh DIRECTORY [TOPIC...] [options of kafka-cli, such as -c PROFILE]" >&2; exit 2; }
 
 program=$(dirname "$(readlink -f "${BASH_SOURCE[0]:-$0}")")/kafka-cli
-# A function or a script is never replaced, because it may choose the cluster.
-if [[ ! -x $program || $(type -t kafka-cli) == function ]] || grep -qsI '' "$(type -P kafka-cli)" ||
-  [[ $(kafka-cli restore --help 2>/dev/null </dev/null) == *"kafka-cli restore"* ]]; then
+is_defined() { [[ $(type -t kafka-cli) =~ alias|function ]]; }
+is_wrapper() { is_defined || grep -qsI '' "$(type -P kafka-cli)"; }
+# A wrapper is never replaced, because it may choose the cluster.
+if [[ ! -x $program ]] || is_wrapper || [[ $(kafka-cli restore --help 2>/dev/null </dev/null) == *"kafka-cli restore"* ]]; then
   program=kafka-cli
 fi
+# The shell expands an alias only where its name is written out.
+run_program() { if is_defined; then kafka-cli "$@"; else "$program" "$@"; fi; }
 
 # A kafka-cli that runs elsewhere, as with docker or ssh, could find another directory of that name.
 [[ -d $1 ]] || { echo "kafka-restore.sh: $1 is not a directory" >&2; exit 1; }
 # A script that has sourced this one continues after a success.
-[[ $(type -t "$program") == function || ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" restore "$@"
-"$program" restore "$@" || exit
+is_defined || [[ ${BASH_SOURCE[0]:-$0} != "$0" ]] || exec "$program" restore "$@"
+run_program restore "$@" || exit

@@ -247,6 +247,36 @@ class WrappedPrograms(BackupTest):
                                   env=dict(self.environment(self.fake.brokers), PATH=os.defpath), timeout=PATIENCE, check=False)
             self.assertEqual((done.returncode, done.stdout), (0 if said else 1, said))
 
+    def sourced(self, name, commands):
+        """Returns the output of shell commands that get the installed script as $1 and the directory as $2."""
+        script = shutil.copy(EXAMPLES / f"kafka-{name}.sh", self.here / "installed")
+        environment = dict(self.environment(f"127.0.0.1:{unused_port()}"), PATH=os.defpath)
+        return subprocess.run(["bash", "-c", commands, "caller", script, self.backup], env=environment, stdout=subprocess.PIPE,
+                              text=True, timeout=PATIENCE, check=False).stdout
+
+    def test_a_sourced_backup_that_fails_in_a_condition_is_no_success(self):
+        self.assertEqual(self.sourced("backup", f'. "$1" "$2" missing -b {self.fake.brokers} && echo saved'), "")
+
+    def test_sourced_scripts_use_an_alias_that_chooses_the_cluster(self):
+        for name in ("backup", "restore"):
+            alias = shlex.quote(shlex.join([os.path.abspath(cli_test.CLI), "-b", self.fake.brokers]))
+            self.assertEqual(self.sourced(name, f'shopt -s expand_aliases; alias kafka-cli={alias}; . "$1" "$2" >&2; echo next'), "next\n")
+            if name == "backup":
+                self.new_cluster(*SUPER_USER)
+        self.assertCountEqual(self.out("consume", "t", "-e").split(), [b"0", b"1"])
+
+    def test_a_backup_succeeds_if_the_file_system_refuses_chmod(self):
+        refusing = self.here / "wrappers" / "chmod"
+        refusing.write_text("#!/bin/sh\nexit 1")
+        refusing.chmod(0o755)
+        self.wrapped("backup", "true")
+        self.assertEqual(len(self.saved_lines()), 2)
+
+    def test_a_remote_shell_gets_no_directory_name_that_it_would_interpret(self):
+        self.backup = self.here / "nightly #3"
+        self.wrapped("backup", 'cd elsewhere; [ "$1" != backup ] || eval "set -- $*"')
+        self.assertEqual((len(self.saved_lines()), os.listdir(self.here / "elsewhere")), (2, []))
+
     def test_a_restore_fails_unless_the_directory_is_here_and_the_program_sees_it(self):
         self.script("backup")
         self.assertIn("not a complete backup", self.wrapped("restore", "cd elsewhere", code=1))
