@@ -104,12 +104,16 @@ std::vector<record_chunk> offering_engine::poll_batches(error& failure) {
   return read_chunks(failure, config_.poll_records_max, false, true);
 }
 
-bool offering_engine::help_workers() {
-  const std::shared_ptr<unpacking> work = locked([&] { return fetched_.awaited_task(); });
-  if (!work) return locked([&] { return has_ready(); });  // a worker may have finished since the poll
-  work->run_or_join();
+offering_engine::poll_outlook offering_engine::next_poll() {
+  const auto guard = lock();
+  std::shared_ptr<unpacking> work = fetched_.awaited_task();
+  const bool may_succeed = work || has_ready();  // a worker may have finished since the poll
+  return {may_succeed, std::move(work)};
+}
+
+void offering_engine::help_workers(unpacking& work) {
+  work.run_or_join();
   wake_waiter();  // as a worker would
-  return true;
 }
 
 }  // namespace kafka::client

@@ -77,9 +77,16 @@ class offering_engine final : public consumer_reader {
   /// Polls, and returns whole batches even if the last one exceeds poll_records_max. `failure` is either the error of
   /// one partition, or `closed`.
   std::vector<record_chunk> poll_batches(error& failure);
-  /// For a poll that found nothing: helps the workers to decompress the next batches, on the calling thread. Returns
-  /// whether another poll may now succeed.
-  [[nodiscard]] bool help_workers();
+
+  struct poll_outlook {
+    bool may_succeed = false;
+    /// The batches that must be decompressed first, or null.
+    std::shared_ptr<unpacking> awaits{};
+  };
+  /// For a poll that found nothing: whether another one may succeed without a further fetch.
+  [[nodiscard]] poll_outlook next_poll();
+  /// Decompresses the batches on the calling thread, or waits for the thread that already does. Any thread.
+  void help_workers(unpacking& work);
   /// The leader epoch that belongs to a partition's position, and whether the position has skipped offsets without
   /// records, such as transaction markers.
   struct way_to_position {

@@ -43,7 +43,7 @@ consumer_context::turn::~turn() {
 
 void consumer_context::start(consumer_config config, const kafka::client::consumer_rules& rules,
                              const std::shared_ptr<kafka::client::runtime>& running, std::function<void()> on_offer,
-                             std::function<void()> feed, std::function<bool(queue&)> refill) {
+                             std::function<void()> feed, std::function<poll_outlook(queue&)> refill) {
   link_->running = running;
   const auto in_turn = [this](std::function<void()> what) {
     return [this, what = std::move(what)] {
@@ -63,10 +63,15 @@ void consumer_context::start(consumer_config config, const kafka::client::consum
       [this, link = link_, refill = std::move(refill)](queue& polled) noexcept {
         const deferred_cancellation whole;
         deferred_calls after_lock;
-        const std::lock_guard alive(link->refilling);
+        const std::shared_lock alive(link->refilling);
         if (link->is_over || client.origin.is_inherited()) return false;
-        const turn mine(*this);
-        return refill(polled);
+        const poll_outlook next = [&] {
+          const turn mine(*this);
+          return refill(polled);
+        }();
+        // During a turn, nobody else could move batches or start tasks, so the workers would run out of work.
+        if (next.awaits) engine_->help_workers(*next.awaits);
+        return next.may_succeed;
       });
   const auto after_fetch = [link = link_, on_wake] {
     if (std::exchange(link->is_due_in_step, false)) on_wake();

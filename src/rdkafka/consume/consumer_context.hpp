@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <shared_mutex>
 #include <string>
 
 #include "client/engine/offering_engine.hpp"
@@ -17,6 +18,8 @@ namespace kafka::rdkafka {
 /// The parts of a consumer run only during a `turn`, and never wait in it. Polls need one only to refill their queue.
 class consumer_context {
  public:
+  using poll_outlook = kafka::client::offering_engine::poll_outlook;
+
   explicit consumer_context(rd_kafka_t& of)
       : client(of), has_group(of.conf->texts.is_set("group.id")), messages(std::make_shared<queue>(&of)) {}
 
@@ -39,7 +42,7 @@ class consumer_context {
   /// (invalid_config).
   void start(consumer_config config, const kafka::client::consumer_rules& rules,
              const std::shared_ptr<kafka::client::runtime>& running, std::function<void()> on_offer,
-             std::function<void()> feed, std::function<bool(queue&)> refill);
+             std::function<void()> feed, std::function<poll_outlook(queue&)> refill);
   /// Stops the engine, and waits for that. Nothing is called afterwards.
   void end();
   [[nodiscard]] bool has_started() const noexcept { return engine_ != nullptr; }
@@ -75,7 +78,7 @@ class consumer_context {
     std::atomic<bool> is_over{false};  // set on the engine's thread
     std::atomic<bool> is_woken{false};
     bool is_due_in_step = false;  // only for the engine's thread
-    std::mutex refilling;         // keeps end() from returning during a refill
+    std::shared_mutex refilling;  // keeps end() from returning during a refill
   };
 
   const std::shared_ptr<link> link_ = std::make_shared<link>();

@@ -44,9 +44,10 @@ void feeder::feed() {
   }
 }
 
-bool feeder::refill(queue& polled) {
-  if (is_engine_outdated_ || !partitions_.has_backlog_for(polled) || !partitions_.update_flows()) return false;
-  return feed_once() || context_.engine().help_workers();
+consumer_context::poll_outlook feeder::refill(queue& polled) {
+  if (is_engine_outdated_ || !partitions_.has_backlog_for(polled) || !partitions_.update_flows()) return {};
+  if (feed_once()) return {.may_succeed = true};
+  return context_.engine().next_poll();
 }
 
 bool feeder::feed_once() {

@@ -21,8 +21,8 @@ class feeder {
 
   /// Moves batches as far as the queues have room; on the engine's thread.
   void feed();
-  /// A queue::refill_callback, for the thread that polls.
-  [[nodiscard]] bool refill(queue& polled);
+  /// Moves some batches on the thread that polls, if there is a backlog for its queue.
+  [[nodiscard]] consumer_context::poll_outlook refill(queue& polled);
   /// All records before `end` are in the buffer. Called by the engine, inside feed() or refill().
   void on_end(const topic_partition& where, std::int64_t end);
   /// As after a seek, the application hears again of those that are at their end.
