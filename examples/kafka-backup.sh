@@ -27,7 +27,7 @@ trap 'rm -rf "$partial"; echo "kafka-backup.sh: failed; nothing was saved" >&2' 
 # This backup fails at once in any case, and its error shows whether the program can write in our temporary directory.
 program_writes() { [[ $(run_program backup "$partial/." 2>&1 </dev/null) == *"${partial##*.}/. already exists"* ]]; }
 is_local=
-# ssh passes its arguments to a shell, which would make another command of some names.
+# ssh passes its arguments to a remote shell, which would interpret special characters in the name.
 if { ! is_wrapper || [[ $partial =~ ^[[:alnum:]\ /._:+=,@%-]*$ ]]; } && program_writes; then
   # A program with more privileges, such as root in a container, would create a directory that we cannot open.
   chmod 0 "$partial" 2>/dev/null || true  # some file systems have no modes

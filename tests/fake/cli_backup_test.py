@@ -255,7 +255,9 @@ class WrappedPrograms(BackupTest):
                               text=True, timeout=PATIENCE, check=False).stdout
 
     def test_a_sourced_backup_that_fails_in_a_condition_is_no_success(self):
-        self.assertEqual(self.sourced("backup", f'. "$1" "$2" missing -b {self.fake.brokers} && echo saved'), "")
+        said = self.sourced("backup", f'. "$1" "$2" missing -b {self.fake.brokers} 2>&1 && echo "the caller continues"')
+        self.assertIn("missing", said)
+        self.assertNotIn("the caller continues", said)
 
     def test_sourced_scripts_use_an_alias_that_chooses_the_cluster(self):
         for name in ("backup", "restore"):

@@ -7,6 +7,7 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <future>
 #include <random>
 #include <string>
 #include <utility>
@@ -65,28 +66,61 @@ TEST_CASE("a batch call with a timeout of 0 gets all fetched messages of a parti
   CHECK_FALSE(self.has_waited);
 }
 
-TEST_CASE("calls with a timeout of 0 get all fetched messages that workers are decompressing") {
-  constexpr int total = 12'000;
-  const cluster brokers;
+/// Writes messages of 1 kB in gzip batches that are large enough for the workers to decompress.
+void fill_compressed(const cluster& brokers, int count, std::int32_t partition) {
   const auto writer = brokers.producer({{"batch.size", "50000"}, {"compression.type", "gzip"}, {"linger.ms", "100"}});
   std::minstd_rand draw(1);
   std::string value(1000, 'x');
-  for (int number = 0; number < total; ++number) {
+  for (int number = 0; number < count; ++number) {
     std::generate_n(value.begin(), 200, [&] { return static_cast<char>(draw()); });
-    REQUIRE(cluster::send(writer.get(), value, 0) == 0);
+    REQUIRE(cluster::send(writer.get(), value, partition) == 0);
   }
   REQUIRE(rd_kafka_flush(writer.get(), 30'000) == 0);
+}
+
+/// Polls with a timeout of 0 until a call gets nothing. Returns the offset after the messages that came in order from
+/// `next`, or -1 if one did not.
+std::int64_t drain(rd_kafka_queue_t* queue, std::size_t batch_max, std::int64_t next = 0) {
+  std::vector<rd_kafka_message_t*> batch(batch_max);
+  while (const ssize_t count = rd_kafka_consume_batch_queue(queue, 0, batch.data(), batch.size())) {
+    next = batch.front()->offset == next ? next + count : -1;
+    std::for_each_n(batch.begin(), count, rd_kafka_message_destroy);
+  }
+  return next;
+}
+
+TEST_CASE("calls with a timeout of 0 get all fetched messages that workers are decompressing") {
+  constexpr int total = 12'000;
+  const cluster brokers;
+  fill_compressed(brokers, total, 0);
   const auto client = quiet_consumer(brokers, {{"compression.threads", GENERATE("1", "4")}});
   const owned<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()));
   REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
   REQUIRE_FALSE(wait_until([&] { return rd_kafka_queue_length(queue.get()) == total; }, std::chrono::seconds(2)));
-  std::vector<rd_kafka_message_t*> batch(GENERATE(1U, 20'000U));
-  std::int64_t next = 0;
-  while (const ssize_t count = rd_kafka_consume_batch_queue(queue.get(), 0, batch.data(), batch.size())) {
-    if (batch.front()->offset == next) next += count;
-    std::for_each_n(batch.begin(), count, rd_kafka_message_destroy);
+  CHECK(drain(queue.get(), GENERATE(1U, 20'000U)) == total);
+}
+
+TEST_CASE("threads that poll their partitions' queues with a timeout of 0 get all compressed messages in order") {
+  constexpr int partitions = 3, total = 8000;
+  const cluster brokers(partitions);
+  const auto client = quiet_consumer(brokers, {{"compression.threads", "1"}});
+  std::vector<owned<rd_kafka_queue_t>> queues;
+  for (std::int32_t partition = 0; partition < partitions; ++partition) {
+    fill_compressed(brokers, total, partition);
+    rd_kafka_queue_forward(queues.emplace_back(rd_kafka_queue_get_partition(client.get(), "t", partition)).get(),
+                           nullptr);
   }
-  CHECK(next == total);
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}, {1, 0}, {2, 0}}).get()) == 0);
+  std::vector<std::future<std::int64_t>> readers;
+  readers.reserve(queues.size());
+  for (const auto& queue : queues) {
+    readers.push_back(std::async(std::launch::async, [&queue] {
+      std::int64_t next = 0;
+      (void)wait_until([&] { return (next = drain(queue.get(), 1, next)) == total; });
+      return next;
+    }));
+  }
+  for (auto& reader : readers) CHECK(reader.get() == total);
 }
 
 TEST_CASE("the queue of a slow consumer that polls with a timeout of 0 does not grow") {

@@ -69,7 +69,7 @@ void consumer_context::start(consumer_config config, const kafka::client::consum
           const turn mine(*this);
           return refill(polled);
         }();
-        // During a turn, nobody else could move batches or start tasks, so the workers would run out of work.
+        // Decompress after the turn, so that other threads can move batches and keep the workers busy meanwhile.
         if (next.awaits) engine_->help_workers(*next.awaits);
         return next.may_succeed;
       });
