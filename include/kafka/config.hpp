@@ -220,6 +220,10 @@ enum class offset_reset : std::uint8_t { earliest, latest, none, by_duration };
 /// reading the others. `automatic`: the coordinator if the brokers support that, otherwise a member.
 enum class group_protocol : std::uint8_t { classic, consumer, automatic };
 
+/// Which records a parallel loop processes one after the other, in the order of their offsets. `key`: those of a
+/// partition that have the same key, or no key. `partition`: all records of a partition. `none`: no records.
+enum class processing_order : std::uint8_t { key, partition, none };
+
 /// Callbacks for changes of a group member's partitions. They only observe: the library does the assignment. The
 /// polling thread calls them, inside poll, keep_alive or run; the asynchronous client calls them on its strand. If one
 /// throws, the exception is logged and the rebalance continues.
@@ -360,6 +364,11 @@ struct consumer_config {
   /// poll_wait_max after the first of them has arrived. At most poll_records_max. Not for share consumers.
   std::size_t poll_records_min = 1;
   std::chrono::milliseconds poll_wait_max = std::chrono::milliseconds(500);
+  /// The loops, such as run(), commit at most this often. They also commit before partitions are revoked and when they
+  /// end. A longer interval spares the brokers, but a crash repeats more records. 0: commit after each poll.
+  std::chrono::milliseconds loop_commit_interval = std::chrono::milliseconds(100);
+  /// What stays in order in run_parallel(), and in async_run() with a concurrency.
+  kafka::processing_order processing_order = kafka::processing_order::key;
 };
 
 /// Configuration of kafka::admin.

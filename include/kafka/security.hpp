@@ -200,6 +200,13 @@ struct security_config {
   /// time, waiting records and calls fail with authentication_failed; with 0, they fail at once. Polls then throw that
   /// error, and loops without `on_error` end with it. Unset: each record or call waits until its own timeout.
   std::optional<std::chrono::milliseconds> rejected_login_timeout = {};
+
+  // --- further settings of TLS and of the OpenID provider
+
+  /// OpenSSL's providers to load, such as `fips,base`, separated by commas. Empty: those of openssl.cnf.
+  std::string providers = {};
+  /// The parameter `audience` of token requests, which some OpenID providers demand. Empty: none is sent.
+  std::string audience = {};
 };
 
 }  // namespace kafka

@@ -43,6 +43,9 @@ constexpr std::array<config_word, 2> acquire_words{{{"batch_optimized", 0}, {"re
 constexpr std::array<config_word, 3> protocol_words{{{"classic", static_cast<int>(group_protocol::classic)},
                                                      {"consumer", static_cast<int>(group_protocol::consumer)},
                                                      {"automatic", static_cast<int>(group_protocol::automatic)}}};
+constexpr std::array<config_word, 3> order_words{{{"key", static_cast<int>(processing_order::key)},
+                                                  {"partition", static_cast<int>(processing_order::partition)},
+                                                  {"none", static_cast<int>(processing_order::none)}}};
 constexpr std::array<config_word, 1> unset_default{{{"default", config_unset}}};
 constexpr std::array<config_word, 2> recovery_words{{{"rebootstrap", static_cast<int>(metadata_recovery::rebootstrap)},
                                                      {"none", static_cast<int>(metadata_recovery::none)}}};
@@ -443,6 +446,19 @@ constexpr std::array consumer_rows{
                  .doc = "The longest time that a record waits for `min.poll.records`.",
                  .min = 0,
                  .max = longest,
+                 .origin = own},
+    consumer_row{.key = "loop.commit.interval.ms",
+                 .name = "loop_commit_interval",
+                 .member = &consumer_config::loop_commit_interval,
+                 .doc = "The loops, such as `run`, commit at most this often. 0: after each poll.",
+                 .min = 0,
+                 .max = longest,
+                 .origin = own},
+    consumer_row{.key = "processing.order",
+                 .name = "processing_order",
+                 .member = &consumer_config::processing_order,
+                 .doc = "What the parallel loops keep in order: each key, each partition, or nothing.",
+                 .words = order_words,
                  .origin = own},
     consumer_row{"decompressed.batch.max.bytes",
                  "decompressed_batch_bytes_max",

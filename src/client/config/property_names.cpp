@@ -118,7 +118,6 @@ constexpr std::array without_effect{
     memberless_property{"ssl.keystore.type"},
     memberless_property{"ssl.protocol"},
     memberless_property{"ssl.provider"},
-    memberless_property{"ssl.providers"},
     memberless_property{"ssl.secure.random.implementation"},
     memberless_property{"ssl.trustmanager.algorithm"},
     memberless_property{"ssl.truststore.type"},
