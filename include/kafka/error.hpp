@@ -90,6 +90,9 @@ class error : public std::exception {
 
   [[nodiscard]] explicit operator bool() const noexcept { return static_cast<bool>(code_); }
   [[nodiscard]] const std::error_code& code() const noexcept { return code_; }
+  /// The code of the last error that led to this one, or code() if there was none. For timed_out it tells a missing
+  /// topic (UNKNOWN_TOPIC_OR_PARTITION) from brokers that cannot be reached (such as connect_failed).
+  [[nodiscard]] const std::error_code& underlying_code() const noexcept;
   [[nodiscard]] error_class severity() const noexcept { return severity_; }
   [[nodiscard]] bool retriable() const noexcept { return severity_ == error_class::retriable; }
   [[nodiscard]] write_outcome outcome() const noexcept { return outcome_; }

@@ -157,6 +157,11 @@ std::string error::name() const {
   return out;
 }
 
+const std::error_code& error::underlying_code() const noexcept {
+  const std::error_code& underlying = detail::of(*this).fields.underlying;
+  return underlying ? underlying : code_;
+}
+
 const std::optional<topic_partition>& error::partition() const noexcept {
   return detail::of(*this).fields.partition;
 }
@@ -248,6 +253,13 @@ error error_parts::without_partition(const error& why) {
   error_fields fields = fields_of(why);
   fields.partition.reset();
   fields.next_offset.reset();
+  return with_fields(why, std::move(fields));
+}
+
+error error_parts::caused_by(const error& last, const error& why) {
+  if (!last || !why) return why;
+  error_fields fields = fields_of(why);
+  fields.underlying = last.underlying_code();
   return with_fields(why, std::move(fields));
 }
 

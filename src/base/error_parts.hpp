@@ -49,6 +49,7 @@ struct error_fields {
   bool lacks_token = false;
   std::optional<topic_partition> partition = {};
   std::optional<std::int64_t> next_offset = {};
+  std::error_code underlying = {};
 };
 
 /// Reads and replaces the fields of errors.
@@ -64,6 +65,9 @@ struct error_parts {
   [[nodiscard]] static error without_subject(const error& why);
   /// For an error that stands for several partitions.
   [[nodiscard]] static error without_partition(const error& why);
+
+  /// `why` with the underlying code of `last`, if that is set. The text does not change.
+  [[nodiscard]] static error caused_by(const error& last, const error& why);
 
   /// `why` with `advice` after its cause.
   [[nodiscard]] static error mended_by(remedy what, const error& why, std::string_view advice = {});
