@@ -95,6 +95,15 @@ class header_range {
   /// memory.
   [[nodiscard]] std::optional<bytes_view> find(std::string_view key) const;
 
+  /// All headers in a vector, for example to add one before forwarding them. Keys and values still borrow from the
+  /// records; record_view::retain copies them.
+  [[nodiscard]] std::vector<header> to_vector() const {
+    std::vector<header> all;
+    all.reserve(size());
+    for (const header& one : *this) all.push_back(one);
+    return all;
+  }
+
   /// All headers as an array, as message::headers takes them. The array belongs to the records and is valid as long as
   /// they are. The first conversion decodes the headers of the record's whole batch; the others allocate no memory.
   /// Thread-safe. Throws kafka::error (invalid_state) for a range that was constructed from bytes.
@@ -131,6 +140,8 @@ struct record {
   /// The leader epoch of `source`; -1 if it is not known. Not compared.
   std::int32_t leader_epoch = -1;
 
+  /// Where it was read, as seek and pause take it: topic_to_commit() and `partition`.
+  [[nodiscard]] kafka::topic_partition topic_partition() const { return {topic_to_commit(), partition}; }
   /// The leader epoch that a commit of this record has: none if `offset` was changed.
   [[nodiscard]] std::int32_t epoch_to_commit() const noexcept { return source.second == offset ? leader_epoch : -1; }
   /// The topic that a commit of this record goes to: that of its source, even if `topic` was changed to forward it.
@@ -199,6 +210,8 @@ class record_view {
 
   [[nodiscard]] std::string_view topic() const noexcept { return topic_; }
   [[nodiscard]] std::int32_t partition() const noexcept { return partition_; }
+  /// Both together, as seek and pause take them. Copies the topic's name.
+  [[nodiscard]] kafka::topic_partition topic_partition() const { return {std::string(topic_), partition_}; }
   [[nodiscard]] std::int64_t offset() const noexcept { return offset_; }
   [[nodiscard]] timestamp_ms timestamp() const noexcept { return timestamp_; }
   [[nodiscard]] kafka::timestamp_type timestamp_type() const noexcept { return timestamp_type_; }

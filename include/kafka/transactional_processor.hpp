@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <concepts>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -9,6 +10,7 @@
 #include <optional>
 #include <stop_token>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include <kafka/config.hpp>
@@ -48,6 +50,11 @@ class transactional_output {
   /// handler should let that exception pass. The transaction is aborted in either case.
   void send(const message& record);
   void send(const message& record, error& failure);
+  /// The same for a record that owns its data, as in producer::send.
+  template <std::same_as<kafka::record> Record, class... Rest>
+  void send(const Record& kept, Rest&&... rest) {
+    send(client::retained_message(kept).get(), std::forward<Rest>(rest)...);
+  }
 
  private:
   friend class client::transactional_loop;
