@@ -97,6 +97,26 @@ TEST_CASE("requests that any broker can serve do not wait for a throttled broker
   REQUIRE(self.client.now().steady - before < 1s);
 }
 
+TEST_CASE("an admin call that times out during throttling names the quota, and afterwards a silent broker") {
+  using Catch::Matchers::Contains;
+  test::admin_fixture self;
+  const auto create = [&] {
+    const completed_call done = self.call(admin_calls::create_topics({{.name = "t"}}, false), 5s);
+    return admin_call<std::vector<topic_result>>::take(done.result).at(0).failure;
+  };
+  self.cluster.state().throttle(api_key::create_topics, 30s);
+  self.cluster.control(
+      api_key::create_topics,
+      [](auto&) { return fake_verdict{fake_verdict::kind::fail, broker_errc::throttling_quota_exceeded, {}}; }, 1);
+  for (const error& why : {create(), self.call(admin_calls::list_topics(false), 5s).failure}) {
+    CHECK(why == client_errc::timed_out);
+    CHECK_THAT(why.message(), Contains("THROTTLING_QUOTA_EXCEEDED") && !Contains("did not respond"));
+  }
+  self.client.run_for(30s);
+  self.cluster.control(api_key::create_topics, [](auto&) { return fake_verdict{fake_verdict::kind::swallow, {}, {}}; });
+  CHECK_THAT(create().message(), Contains("did not respond") && !Contains("QUOTA"));
+}
+
 TEST_CASE("an admin call that has already ended is not sent when throttling ends") {
   test::admin_fixture self;
   (void)self.get<strings>(admin_calls::list_topics(false));

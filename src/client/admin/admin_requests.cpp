@@ -9,6 +9,18 @@
 
 namespace kafka::client {
 
+namespace {
+
+/// Why a reachable broker has not responded by `end`. A request for any broker waits only if all of them throttle.
+error why_unanswered(std::int32_t node, const broker_directory& brokers, steady_time end) {
+  const auto throttles = [&](std::int32_t id) { return brokers.throttles(id, end); };
+  if (node == any_node ? std::ranges::all_of(brokers.known(), throttles) : throttles(node))
+    return {broker_errc::throttling_quota_exceeded, "the broker is throttling this client"};
+  return {client_errc::request_timed_out, "no response before the timeout"};
+}
+
+}  // namespace
+
 void admin_requests::start(operation_id id, std::shared_ptr<admin_operation> call, steady_time deadline) {
   running& made = running_[id];
   made.operation = std::move(call);
@@ -42,8 +54,7 @@ void admin_requests::expire(operation_id id, running& call, const broker_directo
     const error& own = is_known ? brokers.why_unreachable(sent.node) : connection_failure;
     // What keeps all connections from logging in is the cause for each broker.
     const error& unreachable = !own && brokers.awaits_login() ? connection_failure : own;
-    const error why =
-        unreachable ? unreachable : error(client_errc::request_timed_out, "no response before the timeout");
+    const error why = unreachable ? unreachable : why_unanswered(sent.node, brokers, call.deadline);
     call.operation->on_timeout(sent.about, why.with_context(std::string(to_string(sent.key)) + " to " +
                                                             (is_known ? brokers.describe(sent.node) : "any broker")));
   }
