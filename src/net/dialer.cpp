@@ -33,7 +33,12 @@ dialer::step dialer::resolved(const resolution& found, steady_time now) {
     return error_parts::about(options_.peer, {client_errc::resolve_failed,
                                               found.problem.empty() ? "the host name has no address" : found.problem});
   }
-  std::vector<std::string>& addresses = list_->addresses = found.addresses;
+  // A lookup may list an address twice, as glibc does for a name on two lines of /etc/hosts.
+  std::vector<std::string>& addresses = list_->addresses;
+  addresses.clear();
+  for (const std::string& one : found.addresses) {
+    if (std::ranges::find(addresses, one) == addresses.end()) addresses.push_back(one);
+  }
   const auto last = std::find(addresses.begin(), addresses.end(), memory_.address);
   if (last != addresses.end()) std::rotate(addresses.begin(), memory_.worked ? last : last + 1, addresses.end());
   return next_address(now);

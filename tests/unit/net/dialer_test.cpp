@@ -130,6 +130,15 @@ TEST_CASE("a name has another address until each was tried, in any attempt and i
   CHECK_FALSE(fails_handshake({{"moved"}, {}}).has_other_address());
 }
 
+TEST_CASE("an address that a lookup lists twice is tried once, and is no other address") {
+  net::dial_memory memory;
+  dialer dial(options, memory);
+  CHECK(address(dial.resolved({{"b", "b", "a", "b"}, {}}, start)) == "b");
+  CHECK(address(dial.connect_failed("refused", start)) == "a");
+  CHECK(failure(dial.connect_failed("refused", start)).cause() == "b1:9092: b: refused; a: refused");
+  CHECK_FALSE(dial.has_other_address());
+}
+
 TEST_CASE("a name runs out of other addresses even if its lookups keep returning new ones") {
   net::dial_memory memory;
   for (int attempt = 1; attempt <= 3; ++attempt) {
