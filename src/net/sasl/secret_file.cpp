@@ -2,8 +2,10 @@
 #include "net/sasl/secret_file.hpp"
 
 #include <cstddef>
+#include <filesystem>
 #include <fstream>
 #include <string_view>
+#include <system_error>
 
 #include "base/secret_text.hpp"
 #include "base/text.hpp"
@@ -18,7 +20,9 @@ std::optional<secret> read_secret_file(const std::string& path) {
   constexpr std::size_t most = 1U << 20U;
   constexpr std::string_view space = " \t\r\n";
   std::ifstream file(system::to_path(path), std::ios::binary);
-  if (!file) return std::nullopt;
+  // A directory can be opened, and would seem empty.
+  if (std::error_code ignored; !file || std::filesystem::is_directory(system::to_path(path), ignored))
+    return std::nullopt;
   secret_text text;
   for (char one = 0; text.size() < most && file.get(one);) text.push_back(one);
   return secret(trimmed(text, space));

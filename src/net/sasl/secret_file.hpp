@@ -12,7 +12,8 @@
 
 namespace kafka::net {
 
-/// The text of a file without the white space at both ends, at most 1 MiB. Nothing if the file cannot be opened.
+/// The text of a file without the white space at both ends, at most 1 MiB. Nothing if the file cannot be opened,
+/// or is a directory.
 [[nodiscard]] std::optional<secret> read_secret_file(const std::string& path);
 
 /// Reads a token for OAUTHBEARER. The token is returned without its expiry time, so it is not cached: the next login

@@ -111,7 +111,8 @@ error trust_system_store(X509_STORE& store) {
 /// empty.
 error trust_system(SSL_CTX& context) {
   X509_STORE& store = *SSL_CTX_get_cert_store(&context);
-  const char* const named_file = std::getenv(X509_get_default_cert_file_env());
+  const char* named_file = std::getenv(X509_get_default_cert_file_env());
+  if (named_file && *named_file == '\0') named_file = nullptr;
   const char* const named_folder = std::getenv(X509_get_default_cert_dir_env());
   if (system::has_trust_store && !named_file && !named_folder) return trust_system_store(store);
   const auto built_in = [](const char* path) { return system::has_trust_store ? "" : path; };

@@ -68,3 +68,10 @@ TEST_CASE("the error for an unusable token file names the file, and is retriable
   CHECK_THAT(text.cause(), !Catch::Matchers::Contains("hunter2"));
   CHECK(token.value.empty());
 }
+
+TEST_CASE("a directory in place of a token file is a final error") {
+  bearer_token token;
+  const error why = net::read_token_file(".", reading_time, token);
+  CHECK(why.cause() == "the token file . cannot be read");
+  CHECK_FALSE(why.retriable());
+}

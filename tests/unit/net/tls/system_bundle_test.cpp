@@ -83,6 +83,11 @@ TEST_CASE_METHOD(bundle_fixture, "a new client follows a change of SSL_CERT_FILE
   CHECK_FALSE(trusts(client_with({}), first));
 }
 
+TEST_CASE_METHOD(bundle_fixture, "an empty SSL_CERT_FILE counts as not set") {
+  const test::scoped_variable empty("SSL_CERT_FILE", "");
+  CHECK_FALSE(trusts(client_with({}), first));
+}
+
 TEST_CASE_METHOD(bundle_fixture, "a system bundle that was usable is an error once it is damaged or empty or gone") {
   CHECK(trusts(client_with({}), first));
   SECTION("damaged") {
