@@ -20,6 +20,32 @@ std::string registry_setting(std::string_view of_brokers) {
   return "schema.registry." + std::string(of_brokers == "security.protocol" ? "url" : of_brokers);
 }
 
+std::string provider_setting(std::string_view of_brokers) {
+  return of_brokers == "ssl.truststore.location" ? registry_setting(of_brokers)
+                                                 : net::token_endpoint_setting(of_brokers);
+}
+
+bool has_ca(const security_config& tls) noexcept {
+  return !tls.ca_location.empty() || !tls.ca_pem.empty();
+}
+
+bool has_certificate(const security_config& tls) noexcept {
+  return !tls.keystore_location.empty() || !tls.certificate_location.empty() || !tls.certificate_pem.empty();
+}
+
+/// The registry's TLS settings as they apply to its OpenID provider, whose own are `own`. The provider receives the
+/// client's secret, so no check is turned off for it. Its CA need not have a revocation list among the registry's.
+security_config with_registry_tls(const security_config& own, security_config tls, bool adds_ca) {
+  tls.check_certificate = own.check_certificate;
+  tls.check_host_name = own.check_host_name;
+  tls.crl_location = own.crl_location;
+  if (adds_ca) return tls;
+  tls.ca_location = own.ca_location;
+  tls.ca_password = own.ca_password;
+  tls.ca_pem = own.ca_pem;
+  return tls;
+}
+
 std::shared_ptr<const net::http_fetch_options> fetch_options(const security_config* tls, const net::tls_peer& peer,
                                                              milliseconds timeout) {
   auto out = std::make_shared<net::http_fetch_options>();
@@ -42,11 +68,36 @@ transport::transport(io::executor_ptr strand, const config& settings)
   const bool is_secure = std::ranges::any_of(endpoints_.all, [](const endpoint& one) { return one.url.is_secure; });
   options_ = fetch_options(is_secure ? &settings.tls : nullptr, {"the schema registry", registry_setting},
                            settings.request_timeout);
-  if (const auto& provider = endpoints_.oauth.endpoint) {
-    token_options_ = fetch_options(provider->client.url.is_secure ? &provider->tls : nullptr,
-                                   net::tls_peer::token_endpoint, settings.request_timeout);
-  }
+  if (const auto& provider = endpoints_.oauth.endpoint) prepare_token_requests(*provider, settings);
   for (const std::string& each : endpoints_.warnings) warn(each);
+}
+
+// The provider's own settings come first: a provider that accepts a client without a certificate may reject the
+// registry's certificate, or take it for another user's.
+void transport::prepare_token_requests(const kafka::client::token_endpoint& provider, const config& settings) {
+  const security_config& own = provider.tls;
+  const bool is_secure = provider.client.url.is_secure;
+  const bool has_other_ca =
+      has_ca(own) && (own.ca_location != settings.tls.ca_location || own.ca_pem != settings.tls.ca_pem);
+  net::tls_peer peer = net::tls_peer::token_endpoint;
+  if (!has_other_ca) peer.own_setting = provider_setting;
+  error failure;
+  const auto add = [&](const security_config* tls) {
+    try {
+      token_options_.push_back(fetch_options(tls, peer, settings.request_timeout));
+    } catch (const error& why) {
+      failure = why;
+    }
+  };
+  add(is_secure ? &own : nullptr);
+  const bool adds_ca = !has_ca(own) && has_ca(settings.tls);
+  if (is_secure && !has_certificate(own) && (adds_ca || has_certificate(settings.tls))) {
+    const security_config shared = with_registry_tls(own, settings.tls, adds_ca);
+    peer.keeps_system_trust = adds_ca;
+    add(&shared);
+  }
+  if (token_options_.empty()) throw failure;
+  if (failure) warn(failure.cause());
 }
 
 void transport::send(waiter_id who, const rest_request& request, responded done) {
@@ -119,7 +170,7 @@ void transport::request_token() {
   }
   // `who` lives as long as this object.
   token_fetch_ =
-      net::http_fetch(strand_, token_options_, net::oidc_http_request(who, assertion),
+      net::http_fetch(strand_, token_options_.front(), net::oidc_http_request(who, assertion),
                       [weak = weak_from_this(), &who, assertion](const error& why, const net::http_answer& answer) {
                         const auto self = weak.lock();
                         if (!self) return;
@@ -132,6 +183,12 @@ void transport::request_token() {
 
 void transport::on_token(const error& why, const net::oidc_token& token, milliseconds retry_after) {
   token_fetch_.reset();
+  const bool was_repeated = std::exchange(is_repeating_token_request_, false);
+  if (why == client_errc::authentication_failed && token_options_.size() == 2) {
+    std::swap(token_options_.front(), token_options_.back());
+    is_repeating_token_request_ = !was_repeated;
+  }
+  if (is_repeating_token_request_) return advance();
   if (why) {
     for (const exchange_ptr& one : std::vector(exchanges_.begin(), exchanges_.end())) {
       if (!one->fetch && !one->is_pausing)

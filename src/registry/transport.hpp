@@ -10,6 +10,7 @@
 #include <memory>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/backoff.hpp"
 #include "io/executor.hpp"
@@ -57,6 +58,7 @@ class transport : public std::enable_shared_from_this<transport> {
   };
   using exchange_ptr = std::shared_ptr<exchange>;
 
+  void prepare_token_requests(const kafka::client::token_endpoint& provider, const config& settings);
   /// Starts the exchanges that are ready, after getting a token if one is needed.
   void advance();
   [[nodiscard]] bool has_token() const;
@@ -79,7 +81,10 @@ class transport : public std::enable_shared_from_this<transport> {
   std::size_t current_ = 0;
   bool has_warned_ = false;
 
-  std::shared_ptr<const net::http_fetch_options> token_options_;
+  /// With the provider's own TLS settings, and with those of the registry if they add anything. Token requests use the
+  /// first. After a rejection the two change places, and the request is repeated once.
+  std::vector<std::shared_ptr<const net::http_fetch_options>> token_options_;
+  bool is_repeating_token_request_ = false;
   std::shared_ptr<void> token_fetch_;
   secret token_;
   std::chrono::system_clock::time_point token_until_;

@@ -7,6 +7,7 @@ Usage: cli_registry_test.py KAFKA_CLI [unittest's own arguments]
 import base64
 import resource
 import signal
+import ssl
 import subprocess
 import threading
 
@@ -65,12 +66,70 @@ class RegistryLogins(SchemaTest):
 
 
 class RegistryTls(SchemaTest):
+    def environment(self, brokers=None):
+        return super().environment(brokers) | self.system_trust
+
+    def setUp(self):
+        self.system_trust = {}
+        super().setUp()
+        self.system_trust = {"SSL_CERT_FILE": str(self.folder / "public.pem"), "SSL_CERT_DIR": str(self.folder / "none")}
+        for name in ("public", "company", "client"):
+            for command in (f"req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN={name} -keyout {name}.key -out {name}.pem "
+                            "-addext subjectAltName=IP:127.0.0.1",
+                            f"pkcs12 -export -nokeys -in {name}.pem -out {name}.p12 -passout pass:changeit"):
+                subprocess.run(["openssl", *command.split()], cwd=self.folder, capture_output=True, check=True)
+            self.file(f"{name}.both", (self.folder / f"{name}.key").read_text() + (self.folder / f"{name}.pem").read_text())
+        self.truststore = (f"schema.registry.ssl.truststore.location={self.folder}/company.p12",
+                           "schema.registry.ssl.truststore.password=changeit")
+        self.keystore = f"schema.registry.ssl.keystore.location={self.folder}/client.both"
+
+    def new_provider(self, certificate, client_auth=ssl.CERT_NONE, client_ca="client"):
+        provider = self.new_registry(self.folder / f"{certificate}.both")
+        provider.tls.load_verify_locations(self.folder / f"{client_ca}.pem")
+        provider.tls.verify_mode = client_auth
+        provider.intercept = lambda request: (200, {"access_token": "bound" if request.connection.getpeercert() else "plain"})
+        return provider
+
+    def log_in(self, provider, *lines, code=0):
+        """The token that the registry receives, or else the error."""
+        told = self.run_cli("schemas", "list", *self.url, *self.properties(
+            "bearer.auth.credentials.source=OAUTHBEARER", f"bearer.auth.issuer.endpoint.url={provider.url}/token",
+            "bearer.auth.client.id=key", "bearer.auth.client.secret=secret", *lines), code=code)[1]
+        return told if code else self.registry.headers[-1]["Authorization"].removeprefix("Bearer ")
+
+    def test_the_provider_is_trusted_by_the_truststore_of_the_registry_and_by_the_system(self):
+        for certificate in ("company", "public"):
+            self.assertEqual(self.log_in(self.new_provider(certificate), *self.truststore), "plain")
+        self.log_in(self.new_provider("company"), "bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT", *self.truststore)
+        self.assertIn("to schema.registry.ssl.truststore.location", self.log_in(self.new_provider("client"), *self.truststore, code=1))
+
+    def test_the_settings_of_the_registry_do_not_weaken_the_check_of_the_provider(self):
+        for certificate, lines in (("public", [f"schema.registry.ssl.ca.location={self.folder}/company.pem"]),
+                                   ("client", ["schema.registry.enable.ssl.certificate.verification=false"]),
+                                   ("company", ["bearer.auth.credentials.source=SASL_OAUTHBEARER_INHERIT", *self.truststore,
+                                                f"https.ca.location={self.folder}/public.pem"])):
+            provider = self.new_provider(certificate)
+            self.assertIn("not trusted", self.log_in(provider, self.keystore, *lines, code=1))
+            self.assertEqual(provider.requests, [])
+
+    def test_the_certificate_for_the_registry_is_presented_to_a_provider_that_requires_one(self):
+        for certificate in ("company", "public"):
+            self.assertEqual(self.log_in(self.new_provider(certificate, ssl.CERT_REQUIRED), self.keystore, *self.truststore), "bound")
+        provider = self.new_provider("public", ssl.CERT_OPTIONAL)
+        provider.intercept = lambda request: (200, {"access_token": "bound"}) if request.connection.getpeercert() else (401, {})
+        self.assertEqual(self.log_in(provider, self.keystore), "bound")
+        provider.intercept = lambda _: (401, {})
+        self.assertIn("HTTP 401", self.log_in(provider, self.keystore, code=1))
+        self.assertEqual(len(provider.requests), 4)
+
+    def test_a_provider_that_needs_no_certificate_gets_none(self):
+        for client_ca in ("client", "company"):
+            self.assertEqual(self.log_in(self.new_provider("public", ssl.CERT_OPTIONAL, client_ca), self.keystore), "plain")
+        self.assertEqual(self.log_in(self.new_provider("public"), "schema.registry.ssl.keystore.location=absent"), "plain")
+
     def test_the_registry_has_its_own_truststore(self):
-        pem = str(self.folder / "registry.pem")
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes", "-subj", "/CN=registry",
-                        "-addext", "subjectAltName=IP:127.0.0.1", "-keyout", pem + ".key", "-out", pem], capture_output=True, check=True)
-        both = self.file("both.pem", (self.folder / "registry.pem.key").read_text() + (self.folder / "registry.pem").read_text())
-        url = ("--registry", self.new_registry(both).url)
+        pem = self.folder / "company.pem"
+        url = ("--registry", self.new_registry(self.folder / "company.both").url)
         told = self.run_cli("schemas", "list", *url, *self.properties(f"ssl.ca.location={pem}"), code=1)[1]
         self.assertIn("schema.registry.ssl.truststore.location", told)
         for lines in ([f"schema.registry.ssl.ca.location={pem}"],

@@ -80,7 +80,9 @@ class Context:
 
 
 class MockRegistry(Context):
-    """The default context. `intercept(request)` may return a status and a body in place of the registry's."""
+    """The default context. `intercept(request)` may return a status and a body in place of the registry's.
+
+    With a `certificate`, `tls` is the server's SSLContext."""
 
     def __init__(self, certificate=None):
         super().__init__()
@@ -90,9 +92,9 @@ class MockRegistry(Context):
         self.server.registry, self.server.daemon_threads = self, True
         self.server.handle_error = lambda *_: None
         if certificate:
-            context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
-            context.load_cert_chain(certificate)
-            self.server.socket = context.wrap_socket(self.server.socket, server_side=True)
+            self.tls = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
+            self.tls.load_cert_chain(certificate)
+            self.server.socket = self.tls.wrap_socket(self.server.socket, server_side=True)
         self.url = f"{'https' if certificate else 'http'}://127.0.0.1:{self.server.server_address[1]}"
         threading.Thread(target=self.server.serve_forever, args=(0.01,), daemon=True).start()
 

@@ -166,6 +166,7 @@ std::shared_ptr<const tls_context> tls_context::make(const security_config& conf
   }
   if (!failure && !config.curves.empty()) failure = allow_curves(*context, config.curves);
   if (!failure && config.check_certificate) failure = trust(*context, config, allows_empty_folder);
+  if (!failure && peer.keeps_system_trust) static_cast<void>(trust(*context, {}, false));
   if (!failure && config.check_certificate && !config.crl_location.empty())
     failure = use_revocation_lists(*context, config.crl_location);
   if (!failure) failure = present_client(*context, config);

@@ -11,6 +11,8 @@ struct tls_peer {
   std::string_view name;
   /// Maps the name of a setting for brokers to the corresponding setting for this peer. Null if the names are the same.
   std::string (*own_setting)(std::string_view of_brokers) = nullptr;
+  /// Whether the system's CAs, if there are any, are trusted beside the configured ones.
+  bool keeps_system_trust = false;
 
   static const tls_peer broker;
   static const tls_peer token_endpoint;
