@@ -6,6 +6,7 @@
 #include <windows.h>
 #else
 #include <fcntl.h>
+#include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
 #endif
@@ -15,6 +16,10 @@
 namespace kafka::system {
 
 #ifdef _WIN32
+
+std::string home_of_account() {
+  return {};
+}
 
 bool starts_with_drive(std::string_view path) noexcept {
   if (path.starts_with(R"(\\?\)")) path.remove_prefix(4);
@@ -67,6 +72,14 @@ file_version version_of_file(const std::string& path) {
 }
 
 #else
+
+std::string home_of_account() {
+  std::string texts(16U << 10U, '\0');
+  passwd entry = {};
+  passwd* found = nullptr;
+  ::getpwuid_r(::getuid(), &entry, texts.data(), texts.size(), &found);
+  return found && found->pw_dir ? found->pw_dir : "";
+}
 
 bool starts_with_drive(std::string_view /*path*/) noexcept {
   return false;

@@ -18,6 +18,9 @@ inline constexpr const char* home_variable = "USERPROFILE";
 inline constexpr const char* home_variable = "HOME";
 #endif
 
+/// The home directory that the user database has for this process's user. Empty if it has none, and on Windows.
+[[nodiscard]] std::string home_of_account();
+
 /// Whether the path begins with a drive, as `C:/secrets` and `\\?\C:\secrets` do. Only on Windows.
 [[nodiscard]] bool starts_with_drive(std::string_view path) noexcept;
 

@@ -120,7 +120,9 @@ if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   if(KAFKA_HAVE_TLS)
     add_test(NAME rdkafka/assertions_managed_identities_and_revocation_lists
       COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/cli_logins_test.py" $<TARGET_FILE:kafka-cli> Librdkafka)
-    set_tests_properties(rdkafka/assertions_managed_identities_and_revocation_lists PROPERTIES
-      LABELS rdkafka TIMEOUT 300 ENVIRONMENT "KAFKA_RDKAFKA=$<TARGET_FILE:asio_kafka_rdkafka>")
+    add_test(NAME rdkafka/amazon_msk_with_iam
+      COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/cli_aws_test.py" $<TARGET_FILE:kafka-cli> Librdkafka)
+    set_tests_properties(rdkafka/assertions_managed_identities_and_revocation_lists rdkafka/amazon_msk_with_iam PROPERTIES
+      LABELS rdkafka TIMEOUT 300 SKIP_RETURN_CODE 77 ENVIRONMENT "KAFKA_RDKAFKA=$<TARGET_FILE:asio_kafka_rdkafka>")
   endif()
 endif()

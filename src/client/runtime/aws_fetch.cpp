@@ -4,6 +4,8 @@
 #include <chrono>
 #include <utility>
 
+#include "system/file.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -20,7 +22,7 @@ class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
         login_(std::move(settings), options_->variables, broker_host),
         done_(std::move(done)) {}
 
-  void start() { take(login_.start(system_clock::now())); }
+  void start() { take(login_.start(system_clock::now(), system::home_of_account)); }
 
   void cancel() {
     done_ = nullptr;
@@ -35,7 +37,7 @@ class aws_attempt : public std::enable_shared_from_this<aws_attempt> {
                                    const auto self = weak.lock();
                                    if (!self || !self->done_) return;
                                    self->pause_ = answer.retry_after(system_clock::now());
-                                   if (why) return self->finish(why, {});
+                                   if (why) return self->take(self->login_.unanswered(why));
                                    self->take(self->login_.answered(answer, system_clock::now()));
                                  });
       return;

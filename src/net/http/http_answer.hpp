@@ -29,6 +29,8 @@ struct http_request {
   const char* role = "the token endpoint";
   /// The limit for the whole response, in MiB.
   unsigned response_mib_max = 1;
+  /// Lowers the read timeout for this request.
+  std::chrono::milliseconds read_timeout_max = std::chrono::milliseconds::max();
 };
 
 /// Parses an HTTP response of limited size. Redirects are not followed.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/http/http_fetch.hpp"
 
+#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <cstdlib>
@@ -76,6 +77,9 @@ class attempt : public std::enable_shared_from_this<attempt> {
   static steady_time now() { return std::chrono::steady_clock::now(); }
   static std::string peer_of(const http_url& url) { return url.host + ":" + std::to_string(url.port); }
   [[nodiscard]] const http_url& next_hop() const noexcept { return proxy_ ? proxy_->url : request_.url; }
+  [[nodiscard]] std::chrono::milliseconds read_timeout() const noexcept {
+    return std::min(options_->read_timeout, request_.read_timeout_max);
+  }
   /// The bytes to send now: the CONNECT request until the tunnel through the proxy is open, otherwise the actual
   /// request.
   [[nodiscard]] std::string_view outgoing() const noexcept { return (begin_ ? *begin_ : request_.text).reveal(); }
@@ -107,7 +111,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
     if (failure) return take(dialer_.connect_failed(failure.code.message(), now()));
     dialer_.connected();
     is_connected_ = true;
-    arm(now() + options_->read_timeout);
+    arm(now() + read_timeout());
     write();
     read();
   }
@@ -179,7 +183,7 @@ class attempt : public std::enable_shared_from_this<attempt> {
       const std::string_view who = begin_ ? "the proxy" : request_.role;
       return finish({client_errc::request_timed_out, (begin_ ? proxy_->name : peer_of(request_.url)) + ": " +
                                                          std::string(who) + " did not respond within " +
-                                                         std::to_string(options_->read_timeout.count()) + " ms"});
+                                                         std::to_string(read_timeout().count()) + " ms"});
     }
     ++attempts_;
     stream_.close();

@@ -59,12 +59,13 @@ std::string read_role_name(std::string_view text) {
 }
 
 error refusal_of(const http_answer& answer, std::chrono::system_clock::time_point now) {
-  constexpr std::array<std::pair<std::string_view, std::string_view>, 10> codes{
+  constexpr std::array<std::pair<std::string_view, std::string_view>, 11> codes{
       {{"AccessDenied", "the role does not trust these keys, or they lack permission to assume it"},
        {"ExpiredToken", "the keys have expired"},
        {"ExpiredTokenException", "the web identity token has expired"},
        {"InvalidClientTokenId", "the access key does not exist"},
        {"InvalidIdentityToken", "the role's account does not recognize the issuer of the web identity token"},
+       {"IDPCommunicationError", "AWS cannot reach the identity provider"},
        {"IDPRejectedClaim", "the identity provider rejected the web identity token"},
        {"RegionDisabledException", "this region is not enabled for the account"},
        {"SignatureDoesNotMatch", "the secret access key or the system clock is wrong"},
@@ -74,8 +75,9 @@ error refusal_of(const http_answer& answer, std::chrono::system_clock::time_poin
   for (const auto& [code, meaning] : codes) {
     if (reported != code) continue;
     const error why = answer.refusal(": " + std::string(code) + " (" + std::string(meaning) + ")", now);
-    // STS reports throttling with the HTTP status of a bad request, which would not be retried. Make it retriable.
-    return code == "Throttling" ? error(client_errc::connect_failed, why.cause()) : why;
+    // STS reports these two with the HTTP status of a bad request, which would not be retried. Make them retriable.
+    return code == "Throttling" || code == "IDPCommunicationError" ? error(client_errc::connect_failed, why.cause())
+                                                                   : why;
   }
   return answer.refusal({}, now);
 }

@@ -87,14 +87,26 @@ std::string aws_region_of(std::string_view host) {
   const std::string_view domain = host.ends_with(".api.aws") ? ".api.aws" : ".amazonaws.com";
   if (!host.ends_with(domain)) return {};
   host.remove_suffix(domain.size());
-  if (host.ends_with(".vpce")) host.remove_suffix(5);
+  for (const std::string_view service : {".vpce", ".compute", ".elb"}) {
+    if (host.ends_with(service)) host.remove_suffix(service.size());
+  }
+  if (host.ends_with(".compute-1")) return {};
   return std::string(host.substr(host.rfind('.') + 1));
 }
 
 aws_login::aws_login(aws_login_settings settings, environment variables, std::string_view broker_host)
     : settings_(std::move(settings)), variables_(std::move(variables)), region_(aws_region_of(broker_host)) {}
 
-aws_login::step aws_login::start(time now) {
+aws_login::step aws_login::start(time now, const std::function<std::string()>& other_home) {
+  const aws_login unstarted = *this;
+  const step next = start_in(variables_(system::home_variable), now);
+  if (next != step::failed || !home_.empty() || !other_home) return next;
+  *this = unstarted;
+  return start_in(other_home(), now);
+}
+
+aws_login::step aws_login::start_in(std::string home, time now) {
+  home_ = std::move(home);
   chosen_ = settings_.profile;
   for (const char* const variable : {"AWS_PROFILE", "AWS_DEFAULT_PROFILE"}) {
     if (chosen_.empty()) chosen_ = variables_(variable);
@@ -149,9 +161,8 @@ aws_login::step aws_login::use_variables(time now) {
 
 std::string aws_login::home_file(const char* variable, std::string_view usual) const {
   const std::string named = variables_(variable);
-  const std::string home = variables_(system::home_variable);
-  if (named.empty()) return home + std::string(usual);
-  return named.starts_with("~/") ? home + named.substr(1) : named;
+  if (named.empty()) return home_ + std::string(usual);
+  return named.starts_with("~/") ? home_ + named.substr(1) : named;
 }
 
 aws_profile aws_login::profile_of(const std::string& name) const {
@@ -295,8 +306,24 @@ aws_login::step aws_login::use_instance() {
   if (instance_.empty()) instance_ = value_of(profile_, "ec2_metadata_service_endpoint");
   if (instance_.empty()) instance_ = "http://169.254.169.254";
   if (instance_.ends_with('/')) instance_.pop_back();
-  return ask(awaited::instance_session, "PUT", {instance_ + "/latest/api/token", instance_setting}, {},
-             header_line("X-aws-ec2-metadata-token-ttl-seconds", "60"));
+  std::string is_v1_disabled = variables_("AWS_EC2_METADATA_V1_DISABLED");
+  if (is_v1_disabled.empty()) is_v1_disabled = value_of(profile_, "ec2_metadata_v1_disabled");
+  return ask_for_session(!is_same_word(is_v1_disabled, "true"));
+}
+
+aws_login::step aws_login::ask_for_session(bool allows_v1) {
+  allows_v1_ = allows_v1;
+  const step next = ask(awaited::instance_session, "PUT", {instance_ + "/latest/api/token", instance_setting}, {},
+                        header_line("X-aws-ec2-metadata-token-ttl-seconds", "60"));
+  // With a hop limit of 1, the response never reaches a container. Amazon's libraries also wait for a second.
+  if (allows_v1) question_.read_timeout_max = seconds(1);
+  return next;
+}
+
+aws_login::step aws_login::ask_for_role(secret pass) {
+  instance_pass_ = std::move(pass);
+  return ask(awaited::instance_role, "GET", {instance_ + std::string(instance_keys), instance_setting}, {},
+             instance_pass_);
 }
 
 aws_login::step aws_login::use_keys(time now) {
@@ -356,14 +383,23 @@ aws_login::step aws_login::ask(awaited what, std::string_view method, const serv
   return step::ask;
 }
 
+aws_login::step aws_login::unanswered(const error& why) {
+  const bool is_silent = why == client_errc::request_timed_out || why == client_errc::connection_lost;
+  return is_silent && allows_v1_ && awaited_ == awaited::instance_session ? ask_for_role({}) : fail(why);
+}
+
 aws_login::step aws_login::answered(const http_answer& answer, time now) {
-  if (answer.failure()) return fail(answer.failure());
+  if (answer.failure()) return unanswered(answer.failure());
+  if (const int status = answer.status(); allows_v1_) {
+    if (awaited_ == awaited::instance_session && status >= 403 && status <= 405) return ask_for_role({});
+    // The instance requires IMDSv2, whose response may only have been late.
+    if (awaited_ == awaited::instance_role && status == 401 && instance_pass_.empty()) return ask_for_session(false);
+  }
   if (!answer.is_good()) return fail(refusal_of(answer, now));
   const std::string list = instance_ + std::string(instance_keys);
   switch (awaited_) {
     case awaited::instance_session:
-      instance_pass_ = header_line("X-aws-ec2-metadata-token", answer.body());
-      return ask(awaited::instance_role, "GET", {list, instance_setting}, {}, instance_pass_);
+      return ask_for_role(header_line("X-aws-ec2-metadata-token", answer.body()));
     case awaited::instance_role: {
       const std::string name = read_role_name(answer.body());
       if (name.empty())

@@ -5,6 +5,7 @@
 
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <map>
 #include <string>
 #include <string_view>
@@ -48,7 +49,13 @@ class aws_login {
   enum class step : std::uint8_t { ask, done, failed };
   /// Starts the search. After `step::ask`, send the request in question() and pass the response to answered(). After
   /// `step::done`, token() is available. After `step::failed`, see failure().
-  [[nodiscard]] step start(std::chrono::system_clock::time_point now);
+  ///
+  /// If HOME is not set and the search fails at once, it is repeated with the directory that `other_home` returns. That
+  /// comes last, so that a forgotten ~/.aws does not replace the role of a container or an instance.
+  [[nodiscard]] step start(std::chrono::system_clock::time_point now,
+                           const std::function<std::string()>& other_home = {});
+  /// Takes the place of answered() if the request has no response.
+  [[nodiscard]] step unanswered(const error& why);
   [[nodiscard]] step answered(const http_answer& answer, std::chrono::system_clock::time_point now);
 
   [[nodiscard]] const http_request& question() const noexcept { return question_; }
@@ -72,6 +79,7 @@ class aws_login {
     std::string_view setting;
   };
 
+  [[nodiscard]] step start_in(std::string home, time now);
   [[nodiscard]] step search(time now);
   [[nodiscard]] step use_variables(time now);
   [[nodiscard]] step use_profile(const std::string& name, time now);
@@ -80,6 +88,10 @@ class aws_login {
   [[nodiscard]] step use_web_identity(const std::string& file, const role& wanted);
   [[nodiscard]] step use_container();
   [[nodiscard]] step use_instance();
+  /// Requests a session token for IMDSv2. With `allows_v1`, the search goes on without one if there is none.
+  [[nodiscard]] step ask_for_session(bool allows_v1);
+  /// `pass` is the header with the session token, or empty for IMDSv1.
+  [[nodiscard]] step ask_for_role(secret pass);
   /// Assumes the next role with `keys_` or, if no role is left, creates the token.
   [[nodiscard]] step use_keys(time now);
   [[nodiscard]] step ask(awaited what, std::string_view method, const service_address& service, const secret& query,
@@ -93,6 +105,7 @@ class aws_login {
   aws_login_settings settings_;
   environment variables_;
   std::string region_;
+  std::string home_;
   /// The profile that was named, or "default", and its settings.
   std::string chosen_;
   aws_profile profile_;
@@ -105,6 +118,7 @@ class aws_login {
   /// The URL of the instance metadata service, and the header with the session token that it requires.
   std::string instance_;
   secret instance_pass_;
+  bool allows_v1_ = false;
   http_request question_;
   bearer_token token_;
   error failure_;
@@ -113,8 +127,8 @@ class aws_login {
 /// Whether this build supports AWS_MSK_IAM. If not, the error is unsupported_feature with the name of the build option.
 [[nodiscard]] error check_aws_login();
 
-/// The region in the name of a broker of Amazon MSK; empty for a name outside the domains of AWS. For a name of another
-/// AWS service, the result may not be a region.
+/// The region in the name of a broker of Amazon MSK, an EC2 instance or a load balancer; empty if the name has none, or
+/// is outside the domains of AWS.
 [[nodiscard]] std::string aws_region_of(std::string_view host);
 
 }  // namespace kafka::net

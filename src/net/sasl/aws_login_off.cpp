@@ -13,7 +13,11 @@ error check_aws_login() {
 aws_login::aws_login(aws_login_settings settings, environment variables, std::string_view)
     : settings_(std::move(settings)), variables_(std::move(variables)), failure_(check_aws_login()) {}
 
-aws_login::step aws_login::start(time) {
+aws_login::step aws_login::start(time, const std::function<std::string()>&) {
+  return step::failed;
+}
+
+aws_login::step aws_login::unanswered(const error&) {
   return step::failed;
 }
 

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <filesystem>
 #include <map>
 #include <string>
 #include <string_view>
@@ -10,6 +11,7 @@
 #include "base/base64.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"
+#include "system/file.hpp"
 
 using namespace kafka;
 using namespace std::chrono_literals;
@@ -93,6 +95,11 @@ TEST_CASE("the region of a token is that in the broker's name") {
       {"b-1.orders.abc.c3.kafka.cn-north-1.amazonaws.com.cn", "cn-north-1"},
       {"vpce-0a.kafka.us-west-2.vpce.amazonaws.com", "us-west-2"},
       {"b-1.orders.abc.c3.kafka.eu-north-1.api.aws", "eu-north-1"},
+      {"ec2-192-0-2-1.eu-west-1.compute.amazonaws.com", "eu-west-1"},
+      {"ec2-192-0-2-1.cn-north-1.compute.amazonaws.com.cn", "cn-north-1"},
+      {"ec2-192-0-2-1.compute-1.amazonaws.com", ""},
+      {"classic-123.us-west-2.elb.amazonaws.com", "us-west-2"},
+      {"network-123.elb.us-west-2.amazonaws.com", "us-west-2"},
       {"kafka.example.com", ""},
   }));
   CHECK(net::aws_region_of(host) == region);
@@ -360,6 +367,69 @@ TEST_CASE("a configured instance metadata service is queried for a session, the 
   CHECK(key_in(made.token()) == "ASIAEC2");
 }
 
+TEST_CASE("an instance that gives no session token is queried without one, unless IMDSv1 is disabled") {
+  const std::string outcome = GENERATE("403 Forbidden", "404 Not Found", "405 Not Allowed", "timeout", "reset");
+  const auto refuse = [&](aws_login& made) {
+    REQUIRE(made.start(signing_time) == step::ask);
+    if (outcome == "timeout") return made.unanswered({client_errc::request_timed_out, "late"});
+    if (outcome == "reset") return made.unanswered({client_errc::connection_lost, "reset"});
+    return made.answered(aws_answer("", outcome), signing_time);
+  };
+  variables known{{"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338"}};
+  aws_login made = login(known);
+  REQUIRE(refuse(made) == step::ask);
+  CHECK(made.question().text.reveal().starts_with("GET /latest/meta-data/iam/security-credentials/ HTTP/1.1\r\n"));
+  CHECK(made.question().text.reveal().ends_with("Connection: close\r\n\r\n"));
+  REQUIRE(made.answered(aws_answer("worker"), signing_time) == step::ask);
+  REQUIRE(made.answered(aws_answer(R"({"AccessKeyId":"ASIAV1","SecretAccessKey":"s"})"), signing_time) == step::done);
+  CHECK(key_in(made.token()) == "ASIAV1");
+
+  const scratch_file config("[default]\nec2_metadata_v1_disabled = true\n");
+  known.insert(GENERATE(true, false) ? variables::value_type{"AWS_EC2_METADATA_V1_DISABLED", "True"}
+                                     : variables::value_type{"AWS_CONFIG_FILE", config.path()});
+  aws_login strict = login(known);
+  CHECK(refuse(strict) == step::failed);
+}
+
+TEST_CASE("an instance that requires IMDSv2 gets the full timeout once its first response was late") {
+  const error late(client_errc::request_timed_out, "late");
+  aws_login made = login({{"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338"}});
+  REQUIRE(made.start(signing_time) == step::ask);
+  CHECK(made.question().read_timeout_max == 1s);
+  REQUIRE(made.unanswered(late) == step::ask);
+  REQUIRE(made.answered(aws_answer("", "401 Unauthorized"), signing_time) == step::ask);
+  CHECK(made.question().text.reveal().starts_with("PUT /latest/api/token "));
+  CHECK(made.question().read_timeout_max == std::chrono::milliseconds::max());
+  CHECK(made.unanswered(late) == step::failed);
+  CHECK(made.failure() == client_errc::request_timed_out);
+}
+
+TEST_CASE("a busy or unreachable instance is no reason for IMDSv1") {
+  aws_login made = login({{"AWS_EC2_METADATA_SERVICE_ENDPOINT", "http://127.0.0.1:1338"}});
+  REQUIRE(made.start(signing_time) == step::ask);
+  CHECK((GENERATE(true, false) ? made.answered(aws_answer("", "503 Busy"), signing_time)
+                               : made.unanswered({client_errc::connect_failed, "refused"})) == step::failed);
+  CHECK(made.failure().retriable());
+}
+
+TEST_CASE("without HOME, the account's home directory is searched after all other places") {
+  const scratch_file credentials("[default]\naws_access_key_id = AKHOME\naws_secret_access_key = s\n");
+  const std::filesystem::path file = credentials.path();
+  const auto home = [&] { return file.parent_path().string(); };
+  variables known{{"AWS_SHARED_CREDENTIALS_FILE", "~/" + file.filename().string()}};
+  aws_login homeless = login(known);
+  REQUIRE(homeless.start(signing_time, home) == step::done);
+  CHECK(key_in(homeless.token()) == "AKHOME");
+  SECTION("a container keeps its role") {
+    known["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://127.0.0.1:1338/keys";
+    CHECK(login(known).start(signing_time, home) == step::ask);
+  }
+  SECTION("HOME is not second-guessed") {
+    known[system::home_variable] = "/nowhere";
+    CHECK(login(known).start(signing_time, home) == step::failed);
+  }
+}
+
 TEST_CASE("no error echoes the response of an AWS service") {
   constexpr std::string_view keys = R"({ "AccessKeyId" : "KEY", "SecretAccessKey" : "OPENSESAME", "Token" : "t" )";
   for (const std::string& body :
@@ -399,6 +469,11 @@ TEST_CASE("a rejection by an AWS service is reported without any key") {
   SECTION("a busy service is asked again") {
     CHECK(made.answered(aws_answer("", "503 Slow Down"), signing_time) == step::failed);
     CHECK(made.failure().retriable());
+  }
+  SECTION("STS is asked again if it could not reach the identity provider") {
+    CHECK(made.answered(aws_answer("<Code>IDPCommunicationError</Code>", "400 Bad"), signing_time) == step::failed);
+    CHECK(made.failure().retriable());
+    CHECK_THAT(made.failure().cause(), Catch::Matchers::Contains("IDPCommunicationError"));
   }
   SECTION("an answer without keys") {
     CHECK(made.answered(aws_answer("<x/>"), signing_time) == step::failed);
