@@ -167,6 +167,12 @@ class Cases:
         self.assertEqual(header, {"alg": "ES256", "typ": "JWT"})
         self.assertEqual(claims, {"iat": claims["iat"], "nbf": claims["iat"] - 60, "exp": claims["iat"] + 300})
 
+    def test_the_provider_receives_the_audience_and_decodes_a_scope_once(self):
+        self.succeeds(self.login({"client.id": "me", "client.secret": "secret", "scope": "read%20write&resource=r",
+                                  "audience": "https://kafka/?a&b"}))
+        self.assertEqual(self.request().form, {"grant_type": "client_credentials", "scope": "read write", "resource": "r",
+                                               "audience": "https://kafka/?a&b"})
+
     def test_each_token_request_reads_the_assertion_file_again(self):
         path = self.write("assertion", "first.assertion.1\n")
         # A librdkafka handle has a second client for metadata calls, so the first two requests may be concurrent.

@@ -184,6 +184,7 @@ constexpr std::array shared_settings{
     shared_setting{"sasl.oauthbearer.client.credentials.client.secret", "clientSecret",
                    &security_config::client_secret},
     shared_setting{"sasl.oauthbearer.scope", "scope", &security_config::scope},
+    shared_setting{"sasl.oauthbearer.audience", "oauth.audience", &security_config::audience},
     shared_setting{"https.ca.location", "ssl.truststore.location", &security_config::token_ca_location},
     shared_setting{"https.ca.pem", "ssl.truststore.certificates", &security_config::token_ca_pem},
     shared_setting{"sasl.kerberos.service.name", "serviceName", &security_config::kerberos_service},

@@ -219,22 +219,38 @@ class login_reader {
     return {};
   }
 
+  /// Names the option, if there is one, with which Strimzi's OAuth library would get its tokens in a way that this
+  /// client lacks. Strimzi prefers each of them to the client credentials grant.
+  std::string unsupported_grant() const {
+    constexpr std::array<std::pair<std::string_view, std::string_view>, 3> grants{
+        {{"oauth.access.token", "Strimzi's fixed access tokens"},
+         {"oauth.refresh.token", "refresh tokens"},
+         {"oauth.password.grant.username", "the password grant"}}};
+    for (const auto& [option, grant] : grants) {
+      for (const std::string& name : {std::string(option), std::string(option) + ".location"}) {
+        if (const auto found = options_.find(name); found != options_.end() && !found->second.empty())
+          return name + " in sasl.jaas.config: this client does not support " + std::string(grant);
+      }
+    }
+    return {};
+  }
+
   error read_oauthbearer(login_settings& out) const {
     if (config_.token_provider) return {};
+    const std::string unsupported = unsupported_grant();
     constexpr std::string_view property = "sasl.oauthbearer.token.endpoint.url";
     std::string address;
     if (error why = merge(property, config_.token_endpoint_url, "oauth.token.endpoint.uri", address)) return why;
     if (error why = net::complete_metadata_url(config_, address)) return why;
     if (address.empty()) {
+      if (!unsupported.empty()) return wrong_setting(unsupported);
       return wrong_setting(
           "OAUTHBEARER needs tokens: set sasl.oauthbearer.token.endpoint.url for an OpenID provider, or "
           "security_config::token_provider");
     }
-    if (options_.contains("oauth.audience")) {
-      return wrong_setting(
-          "oauth.audience in sasl.jaas.config: this client requests tokens for a scope, not for an "
-          "audience");
-    }
+    // Earlier releases ignored these options, so they are no error while there is another way to log in.
+    if (!unsupported.empty())
+      out.warning = unsupported + ", so it logs in with its other credentials, possibly as another user";
     if (const auto path = parse_file_url(address)) {
       token_file file{.path = *path};
       if (error why = read_extensions(file.extensions)) return why;
@@ -257,10 +273,12 @@ class login_reader {
     if (error why = net::choose_oidc_method(config_, client, out.warning)) return why;
     const bool sends_secret = client.method == net::oidc_method::client_secret;
     if (sends_secret) {
+      if (client.client_secret.empty() && !unsupported.empty()) return wrong_setting(unsupported);
       if (error why = require(id, config_.client_id, "clientId", client.client_id)) return why;
       if (error why = require(password, config_.client_secret, "clientSecret", client.client_secret)) return why;
     }
     if (error why = merge("sasl.oauthbearer.scope", config_.scope, "scope", endpoint.client.scope)) return why;
+    if (error why = merge("sasl.oauthbearer.audience", config_.audience, "oauth.audience", client.audience)) return why;
     endpoint.client.urlencode_header = config_.urlencode_header;
     if (sends_secret && !client.urlencode_header && client.client_id.find(':') != std::string::npos) {
       return wrong_setting(

@@ -27,12 +27,16 @@ constexpr std::chrono::seconds usual_lifetime{300};
 // overflow.
 constexpr double lifetime_max = 1e9;
 constexpr std::size_t words_bytes_max = 500;
+/// The characters, besides letters and digits, that a form does not encode.
+constexpr std::string_view form_unreserved = ".-*_";
+/// Those, and the characters that have a meaning in an encoded form.
+constexpr std::string_view form_syntax = ".-*_%+&=";
 
 /// Encodes as HTML forms and Java's URLEncoder do.
-void append_encoded(secret_text& out, std::string_view text) {
+void append_encoded(secret_text& out, std::string_view text, std::string_view kept = form_unreserved) {
   while (!text.empty()) {
     const std::size_t space = std::min(text.find(' '), text.size());
-    append_percent_encoded(out, text.substr(0, space), ".-*_");
+    append_percent_encoded(out, text.substr(0, space), kept);
     text.remove_prefix(space);
     if (text.empty()) return;
     out.push_back('+');
@@ -112,12 +116,19 @@ error rejection_in(const oidc_client& who, const secret& assertion, const http_a
   return mend == remedy::none ? why : error_parts::mended_by(mend, why);
 }
 
-void append_parameter(secret_text& form, std::string_view name, std::string_view value) {
+void append_parameter(secret_text& form, std::string_view name, std::string_view value,
+                      std::string_view kept = form_unreserved) {
   if (value.empty()) return;
   if (form.size() != 0) form.push_back('&');
   form += name;
   form.push_back('=');
-  append_encoded(form, value);
+  append_encoded(form, value, kept);
+}
+
+/// Whether the scope has a percent-encoded byte or further parameters, as in `read%20write` and `kafka&audience=x`.
+/// Users write it so because Java's clients and librdkafka put it into the form as it is.
+bool is_form_text(std::string_view scope) {
+  return percent_decoded(scope).size() != scope.size() || scope.find('=', scope.find('&')) != std::string_view::npos;
 }
 
 secret_text form_of(const oidc_client& who, const secret& assertion) {
@@ -133,7 +144,9 @@ secret_text form_of(const oidc_client& who, const secret& assertion) {
     append_parameter(form, "client_assertion", assertion.reveal());
     append_parameter(form, "client_id", who.client_id);
   }
-  append_parameter(form, "scope", who.scope);
+  append_parameter(form, "scope", who.scope,
+                   !who.urlencode_header && is_form_text(who.scope) ? form_syntax : form_unreserved);
+  append_parameter(form, "audience", who.audience);
   return form;
 }
 

@@ -29,10 +29,12 @@ struct oidc_client {
   std::string client_id = {};
   secret client_secret = {};
   std::string scope = {};
-  /// Whether id and secret are percent-encoded before they become the Authorization header.
+  /// Whether id and secret are percent-encoded before they become the Authorization header. The scope then never
+  /// counts as encoded already.
   bool urlencode_header = false;
   oidc_method method = oidc_method::client_secret;
   assertion_settings assertion = {};
+  std::string audience = {};
 
   [[nodiscard]] bool uses_assertion() const noexcept {
     return method == oidc_method::client_assertion || method == oidc_method::jwt_bearer;

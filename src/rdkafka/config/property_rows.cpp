@@ -135,6 +135,7 @@ constexpr property_row rows[] = {
      "sasl.oauthbearer.client.secret"},
     {"sasl.oauthbearer.client.secret", scope::client, kind::text, "", 0, 0, "", ""},
     {"sasl.oauthbearer.scope", scope::client, kind::text, "", 0, 0, "", ""},
+    {"sasl.oauthbearer.audience", scope::client, kind::text, "", 0, 0, "", ""},
     {"sasl.oauthbearer.extensions", scope::client, kind::text, "", 0, 0, "", ""},
     {"sasl.oauthbearer.token.endpoint.url", scope::client, kind::text, "", 0, 0, "", ""},
     {"sasl.oauthbearer.sub.claim.name", scope::client, kind::text, "sub", 0, 0, "", ""},

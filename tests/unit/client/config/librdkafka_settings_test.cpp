@@ -103,7 +103,7 @@ constexpr librdkafka_setting librdkafka_settings[] = {
     {"ssl.crl.location", "pca", "x", outcome::effect},
     {"ssl.keystore.location", "pca", "x", outcome::effect},
     {"ssl.keystore.password", "pca", "x", outcome::effect},
-    {"ssl.providers", "pca", "x", outcome::nothing},
+    {"ssl.providers", "pca", "x", outcome::effect},
     {"ssl.engine.location", "pca", "x", outcome::refused},
     {"ssl.engine.id", "pca", "x", outcome::refused},
     {"ssl_engine_callback_data", "pca", "x", outcome::refused},

@@ -194,8 +194,33 @@ TEST_CASE("the options of the OAuth library for Strimzi describe the same provid
   refusal_of(config, "oauth.token.endpoint.uri");
   client::yield_login(config, "sasl.oauthbearer.token.endpoint.url", config.token_endpoint_url);
   CHECK(settings_of(config).endpoint->client.url.host == "other");
-  refusal_of(sasl("OAUTHBEARER", with(oauth_module, "oauth.token.endpoint.uri='https://sso/token' oauth.audience='k'")),
-             "oauth.audience");
+}
+
+TEST_CASE("the audience comes from its property or from Strimzi's option") {
+  security_config config = oidc();
+  config.jaas_config = with(oauth_module, "oauth.audience='strimzi'");
+  CHECK(settings_of(config).endpoint->client.audience == "strimzi");
+  config.audience = "own";
+  refusal_of(config, "oauth.audience");
+  client::yield_login(config, "sasl.oauthbearer.audience", config.audience);
+  CHECK(settings_of(config).endpoint->client.audience == "own");
+}
+
+TEST_CASE("a grant of Strimzi's that is not supported is a warning beside a client secret, and otherwise an error") {
+  const std::string option = GENERATE("oauth.password.grant.username", "oauth.refresh.token",
+                                      "oauth.refresh.token.location", "oauth.access.token");
+  security_config config = oidc();
+  config.jaas_config = with(oauth_module, option + "=''");
+  CHECK(settings_of(config).warning.empty());
+  config.jaas_config = with(oauth_module, option + "='hunter2'");
+  const login_settings found = settings_of(config);
+  CHECK(found.endpoint->client.client_secret == config.client_secret);
+  CHECK_THAT(found.warning, Catch::Matchers::StartsWith(option + " in sasl.jaas.config") &&
+                                Catch::Matchers::Contains("another user") && !Catch::Matchers::Contains("hunter2"));
+  config.client_secret = {};
+  refusal_of(config, option);
+  config.token_endpoint_url.clear();
+  refusal_of(config, option);
 }
 
 TEST_CASE("a token endpoint uses https, and http causes a warning unless the host is local") {

@@ -45,6 +45,29 @@ outcome outcome_of(std::string_view bytes, std::size_t step = 7) {
 
 }  // namespace
 
+TEST_CASE("a scope is encoded unless it is already, and is followed by the audience") {
+  const auto [scope, sent] = GENERATE(table<std::string, std::string>({
+      {"read%20write+more", "read%20write+more"},
+      {"api%3A%2F%2Fk/.default all", "api%3A%2F%2Fk%2F.default+all"},
+      {"kafka&resource=x", "kafka&resource=x"},
+      {"a&b=c\r\n", "a&b=c%0D%0A"},
+      {"r&d 100% c++", "r%26d+100%25+c%2B%2B"},
+      {"topic=orders", "topic%3Dorders"},
+  }));
+  oidc_client who = app;
+  who.scope = scope;
+  who.audience = "https://k/?a=%20";
+  CHECK_THAT(std::string(net::oidc_request(who).reveal()),
+             Catch::Matchers::EndsWith("&scope=" + sent + "&audience=https%3A%2F%2Fk%2F%3Fa%3D%2520"));
+}
+
+TEST_CASE("a scope is always encoded if the header is, as in Java") {
+  oidc_client who = app;
+  who.scope = "a%20b";
+  who.urlencode_header = true;
+  CHECK(net::oidc_request(who).reveal().ends_with("&scope=a%2520b"));
+}
+
 TEST_CASE("a token request has the id and secret in the header and the scope in a form") {
   CHECK(net::oidc_request(app).reveal() ==
         "POST /oauth2/token?x=1 HTTP/1.1\r\nHost: idp.example\r\n"
