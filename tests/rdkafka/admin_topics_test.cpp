@@ -151,6 +151,41 @@ TEST_CASE("DeleteRecords and ListOffsets fail as a whole if no partition has a l
   in.result(RD_KAFKA_RESP_ERR__NOENT, rd_kafka_ListOffsets, unknown.get(), nullptr);
 }
 
+TEST_CASE("DeleteRecords and ListOffsets report a slow leader for its partition, and no leaders as a whole") {
+  administered in({.nodes = 2});
+  in.brokers.set_replicas("t", 0, {1});
+  in.brokers.set_replicas("t", 1, {2});
+  for (const api_key key : {api_key::delete_records, api_key::list_offsets})
+    in.brokers.set_service_time(key, std::chrono::minutes(1), 2);
+  const auto options = in.options(RD_KAFKA_ADMIN_OP_ANY);
+  REQUIRE(rd_kafka_AdminOptions_set_request_timeout(options.get(), 5000, nullptr, 0) == no_error);
+  const auto ends = list_of({{0, RD_KAFKA_OFFSET_END}, {1, RD_KAFKA_OFFSET_END}});
+  const auto deletion = keep(rd_kafka_DeleteRecords_new(ends.get()), rd_kafka_DeleteRecords_destroy);
+  rd_kafka_DeleteRecords_t* order = deletion.get();
+  const auto check = [](const rd_kafka_topic_partition_t& fast, const rd_kafka_topic_partition_t& slow) {
+    CHECK(fast.err == no_error);
+    CHECK(fast.offset == 3);
+    CHECK(slow.err == RD_KAFKA_RESP_ERR__TIMED_OUT);
+  };
+  SECTION("DeleteRecords") {
+    const auto event = in.result(no_error, rd_kafka_DeleteRecords, &order, 1U, options.get());
+    const auto* const after = rd_kafka_DeleteRecords_result_offsets(rd_kafka_event_DeleteRecords_result(event.get()));
+    REQUIRE(after->cnt == 2);
+    check(after->elems[0], after->elems[1]);
+  }
+  SECTION("ListOffsets") {
+    const auto event = in.result(no_error, rd_kafka_ListOffsets, ends.get(), options.get());
+    const auto all = items_of(rd_kafka_ListOffsets_result_infos, rd_kafka_event_ListOffsets_result(event.get()));
+    check(*rd_kafka_ListOffsetsResultInfo_topic_partition(all.at(0)),
+          *rd_kafka_ListOffsetsResultInfo_topic_partition(all.at(1)));
+  }
+  SECTION("the lookup of the leaders times out") {
+    in.brokers.set_service_time(api_key::metadata, std::chrono::minutes(1));
+    in.result(RD_KAFKA_RESP_ERR__TIMED_OUT, rd_kafka_DeleteRecords, &order, 1U, options.get());
+    in.result(RD_KAFKA_RESP_ERR__TIMED_OUT, rd_kafka_ListOffsets, ends.get(), options.get());
+  }
+}
+
 TEST_CASE("ListOffsets finds an offset by time, though another partition has no leader and a third does not exist") {
   administered in({.nodes = 2});
   in.brokers.set_replicas("t", 0, {1});

@@ -24,6 +24,7 @@ class leader_lookup {
   [[nodiscard]] bool is_complete() const noexcept { return open_.empty(); }
   /// Whether there are partitions, and metadata say that none has a leader.
   [[nodiscard]] bool found_none() const noexcept { return is_complete() && !found_some_ && !failures_.empty(); }
+  [[nodiscard]] bool found_some() const noexcept { return found_some_; }
   /// Why the partition has no leader; no error if it has one.
   [[nodiscard]] rd_kafka_resp_err_t failure_of(const topic_partition& where) const;
 

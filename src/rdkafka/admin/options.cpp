@@ -49,10 +49,11 @@ void admin_order::run(std::shared_ptr<client::admin_operation> operation,
 
 void admin_order::send(std::shared_ptr<client::admin_operation> operation, int timeout_ms,
                        const std::function<void(const std::shared_ptr<void>&)>& then) const {
-  // These tell of each group or broker whether it answered in time.
+  // These tell of each group, broker or partition whether it answered in time.
   const bool is_itemized = type_ == RD_KAFKA_EVENT_DELETEGROUPS_RESULT ||
                            type_ == RD_KAFKA_EVENT_DESCRIBECONSUMERGROUPS_RESULT ||
-                           type_ == RD_KAFKA_EVENT_LISTCONSUMERGROUPS_RESULT;
+                           type_ == RD_KAFKA_EVENT_LISTCONSUMERGROUPS_RESULT ||
+                           type_ == RD_KAFKA_EVENT_DELETERECORDS_RESULT || type_ == RD_KAFKA_EVENT_LISTOFFSETS_RESULT;
   begin_call(*client_, std::move(operation), timeout_ms,
              [order = *this, then, is_itemized](const client::completed_call& over, bool is_late) {
                if (over.failure && !(is_late && is_itemized))

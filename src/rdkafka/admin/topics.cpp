@@ -66,6 +66,10 @@ void ask_leaders(const admin_order& order, kafka::client::admin_call<Result> cal
                  std::vector<kafka::topic_partition> partitions, const Convert& convert) {
   const auto leaders = leader_lookup::of(*call.operation, std::move(partitions));
   order.run(std::move(call), [order, leaders, convert](const Result& result) {
+    // As in librdkafka, a lookup of the leaders that times out fails the whole call.
+    const auto is_late = [](const auto& one) { return one.failure == kafka::client_errc::timed_out; };
+    if (!leaders->found_some() && std::ranges::any_of(result, is_late))
+      return order.refuse("Timed out waiting for the cluster", RD_KAFKA_RESP_ERR__TIMED_OUT);
     if (!leaders->found_none()) return order.finish(convert(result, *leaders));
     order.refuse("No leaders found: " + result.front().failure.message(), RD_KAFKA_RESP_ERR__NOENT);
   });
