@@ -7,7 +7,9 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <functional>
 #include <future>
+#include <optional>
 #include <random>
 #include <string>
 #include <utility>
@@ -123,6 +125,103 @@ TEST_CASE("threads that poll their partitions' queues with a timeout of 0 get al
   for (auto& reader : readers) CHECK(reader.get() == total);
 }
 
+void pass(std::chrono::milliseconds time) {
+  (void)wait_until([] { return false; }, time);
+}
+
+/// Keeps a consumer's IO thread in a callback while it exists.
+class blocked_io_thread {
+ public:
+  explicit blocked_io_thread(rd_kafka_t* client) : results_(rd_kafka_queue_new(client)) {
+    const auto block = [](rd_kafka_t*, void* opaque) {
+      auto& flag = *static_cast<std::atomic<bool>*>(opaque);
+      flag = true;
+      (void)wait_until([&] { return !flag; });
+    };
+    rd_kafka_queue_cb_event_enable(results_.get(), block, &is_blocked_);
+    REQUIRE(rd_kafka_commit_queue(client, list_of({{0, 0}}).get(), results_.get(), nullptr, nullptr) == 0);
+    REQUIRE(wait_until([&] { return is_blocked_.load(); }));
+  }
+  blocked_io_thread(const blocked_io_thread&) = delete;
+  blocked_io_thread& operator=(const blocked_io_thread&) = delete;
+  ~blocked_io_thread() { is_blocked_ = false; }
+
+ private:
+  std::atomic<bool> is_blocked_{false};
+  owned<rd_kafka_queue_t> results_;
+};
+
+/// A consumer that has fetched over twice its limit of about 6,000 messages, because they are compressed.
+struct compressed_backlog {
+  static constexpr std::int64_t total = 24'000, limit = 6000;
+
+  explicit compressed_backlog(bool has_own_queue) {
+    fill_compressed(brokers, total, 0);
+    if (has_own_queue) {
+      queue.reset(rd_kafka_queue_get_partition(client.get(), "t", 0));
+      rd_kafka_queue_forward(queue.get(), nullptr);
+    }
+    REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == 0);
+    pass(std::chrono::seconds(2));
+  }
+  /// One batch call with a timeout of 0.
+  [[nodiscard]] std::int64_t take(std::size_t max) const {
+    std::vector<rd_kafka_message_t*> batch(max);
+    const ssize_t count = rd_kafka_consume_batch_queue(queue.get(), 0, batch.data(), max);
+    std::for_each_n(batch.begin(), count, rd_kafka_message_destroy);
+    return count;
+  }
+
+  cluster brokers;
+  owned<rd_kafka_t> client = quiet_consumer(brokers, {{"queued.max.messages.kbytes", "6000"}});
+  owned<rd_kafka_queue_t> queue{rd_kafka_queue_get_consumer(client.get())};
+};
+
+TEST_CASE("each tick of a timer gets about queued.max.messages.kbytes of a compressed backlog, however it polls") {
+  const compressed_backlog self(GENERATE(false, true));
+  rd_kafka_queue_t* const queue = self.queue.get();
+  // A loop also gets what the IO thread adds meanwhile, which depends on the order of the threads.
+  std::optional<blocked_io_thread> blocked(std::in_place, self.client.get());
+  std::function<void()> tick;
+  SECTION("one batch") {
+    blocked.reset();
+    tick = [&] { (void)self.take(compressed_backlog::total); };
+  }
+  SECTION("batches until one is empty") {
+    tick = [&] { (void)drain(queue, compressed_backlog::total); };
+  }
+  SECTION("single messages") {
+    tick = [&] {
+      while (owned<rd_kafka_message_t>(rd_kafka_consume_queue(queue, 0))) continue;
+    };
+  }
+  SECTION("events") {
+    tick = [&] {
+      while (owned<rd_kafka_event_t>(rd_kafka_queue_poll(queue, 0))) continue;
+    };
+  }
+  SECTION("a callback") {
+    tick = [&] {
+      while (rd_kafka_consume_callback_queue(queue, 0, [](rd_kafka_message_t*, void*) {}, nullptr) > 0) continue;
+    };
+  }
+  for (std::int64_t ticks = 0, position = 0; ticks < 2; ++ticks) {
+    tick();
+    const std::int64_t before = std::exchange(position, position_in(self.client.get()));
+    CHECK(position - before > compressed_backlog::limit * 9 / 10);
+    CHECK(position - before < compressed_backlog::limit * 5 / 4);
+    pass(std::chrono::milliseconds(20));
+  }
+}
+
+TEST_CASE("a timer that takes less than queued.max.messages.kbytes in each tick always gets a full batch") {
+  const compressed_backlog self(false);
+  for (int tick = 0; tick < 5; ++tick) {
+    CHECK(self.take(4500) == 4500);
+    pass(std::chrono::milliseconds(200));
+  }
+}
+
 TEST_CASE("the queue of a slow consumer that polls with a timeout of 0 does not grow") {
   prefetched_backlog self;
   self.fetch();
@@ -183,22 +282,12 @@ TEST_CASE("a batch call with a timeout of 0 takes only the queued messages if a 
 TEST_CASE("a call with a timeout of 0 gets all fetched messages while a callback blocks the IO thread") {
   prefetched_backlog self;
   self.fetch();
-  std::atomic<bool> is_blocked{false};
-  const auto block = [](rd_kafka_t*, void* opaque) {
-    auto& flag = *static_cast<std::atomic<bool>*>(opaque);
-    flag = true;
-    (void)wait_until([&] { return !flag; });
-  };
-  const owned<rd_kafka_queue_t> results(rd_kafka_queue_new(self.client.get()));
-  rd_kafka_queue_cb_event_enable(results.get(), block, &is_blocked);
-  REQUIRE(rd_kafka_commit_queue(self.client.get(), list_of({{0, 0}}).get(), results.get(), nullptr, nullptr) == 0);
-  REQUIRE(wait_until([&] { return is_blocked.load(); }));
+  const blocked_io_thread blocked(self.client.get());
   const std::size_t max = GENERATE(1U, 700U, 10'000U);
   ssize_t taken = 0;
   while (const ssize_t count = self.take(max)) taken += count;
   CHECK(taken == prefetched_backlog::total);
   CHECK_FALSE(self.has_waited);
-  is_blocked = false;
 }
 
 }  // namespace

@@ -14,6 +14,15 @@
 
 namespace kafka::rdkafka {
 
+namespace {
+
+/// A pause of the application that ends a drain. It outlasts a thread's preemption. Once a call has been refused a
+/// refill, the short pause only has to tell the next tick of a timer from the next call of a loop.
+constexpr std::chrono::milliseconds drain_pause{100};
+constexpr std::chrono::milliseconds refused_drain_pause{10};
+
+}  // namespace
+
 steady_time until(int timeout_ms) noexcept {
   if (timeout_ms < 0) return never;
   if (timeout_ms == 0) return {};
@@ -82,6 +91,7 @@ op_ptr queue::remove(const iterator& which) {
   op_ptr out = std::move(*which);
   ops_.erase(which);
   weight_ -= out->weight();
+  if (refill_) drain_.add(out->weight());
   out->has_messages() ? messages_ -= out->message_count() : --others_;
   if (ops_.empty() && !interrupted_ && !refill_) may_have_some_.store(false, std::memory_order_release);
   check_room();
@@ -94,16 +104,30 @@ void queue::report_room() {
   room_.callbacks.clear();
 }
 
-void queue::refill(std::size_t max, std::unique_lock<std::mutex>& lock) {
+void queue::drain::add(std::size_t taken) {
+  const steady_time now = std::chrono::steady_clock::now();
+  if (now - active_at >= (was_refused ? refused_drain_pause : drain_pause)) *this = {};
+  active_at = now;
+  weight += taken;
+}
+
+bool queue::refill(std::size_t max, std::unique_lock<std::mutex>& lock) {
+  drain_.add(0);
+  if (!may_refill()) {
+    drain_.was_refused = true;
+    return false;
+  }
   // Take it out first, because fill_level() may announce a new backlog while the lock is released.
   refill_callback call = std::exchange(refill_, nullptr);
-  wanted_ += max;
+  wanted_by_refills_ += max;
   lock.unlock();
   const bool may_have_more = (*call)(*this);
   lock.lock();
-  wanted_ -= max;
+  wanted_by_refills_ -= max;
+  drain_.active_at = std::chrono::steady_clock::now();  // decompressing is no pause
   if (may_have_more) refill_ = std::move(call);
   may_have_some_.store(refill_ || forward_ || interrupted_ || !ops_.empty(), std::memory_order_release);
+  return true;
 }
 
 void queue::deferred_wakeup::add(queue& filled) {
@@ -189,7 +213,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
     if (other || (count > 0 && !ends_early)) return count;
     if (std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
     if (wait.is_none()) {
-      at->refill(max, at.lock);
+      is_late = !at->refill(max, at.lock);
       continue;
     }
     if (++at->waiting_ == 1) at->waiting_since_ = std::chrono::steady_clock::now();
@@ -259,9 +283,10 @@ void queue::close() {
 }
 
 queue::fill queue::fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room,
-                              const refill_callback& refills) {
+                              const refill_callback& refills, std::size_t drain_max) {
   const target at(*this);
-  if (at->messages_ < at->wanted_) return {};
+  at->drain_max_ = drain_max;
+  if (at->messages_ < at->wanted_ + (at->may_refill() ? at->wanted_by_refills_ : 0)) return {};
   const bool is_full = at->weight_ >= weight_max || at->is_closed_;
   const bool has_enough = at->messages_ >= messages_max;
   // With a signal, an event loop drains the queue and is called again for the rest. Refills would hold up that loop.

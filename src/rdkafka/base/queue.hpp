@@ -135,9 +135,10 @@ class queue : public std::enable_shared_from_this<queue> {
   /// Whether records of `weight_max` bytes wait, and how many messages. While a call waits for more messages than there
   /// are, the queue counts as empty. If a limit is reached, `on_room` is called once when that may have changed.
   /// A full queue may leave a backlog of fetched messages in the consumer. Calls with a timeout of 0 then use `refills`
-  /// when they need more messages, until it returns false.
+  /// when they need more messages, until it returns false, or until the queued bytes and those that were taken since
+  /// the application last paused reach `drain_max`.
   [[nodiscard]] fill fill_level(std::size_t weight_max, std::size_t messages_max, const room_callback& on_room,
-                                const refill_callback& refills);
+                                const refill_callback& refills, std::size_t drain_max);
 
   /// When a poll of the application was last noticed. It is noticed by the first of these calls after it, at `now`.
   [[nodiscard]] steady_time last_polled(steady_time now);
@@ -172,6 +173,15 @@ class queue : public std::enable_shared_from_this<queue> {
     queue* at;
     std::unique_lock<std::mutex> lock;
   };
+  /// What the application has taken from a backlog without a pause. It may keep all of that until a call gets nothing.
+  struct drain {
+    /// Begins a new drain after a pause.
+    void add(std::size_t taken);
+
+    std::size_t weight = 0;
+    steady_time active_at{};
+    bool was_refused = false;
+  };
   class listener;
   using iterator = std::deque<op_ptr>::iterator;
 
@@ -187,8 +197,9 @@ class queue : public std::enable_shared_from_this<queue> {
     if (weight_ < room_.weight || messages_ < room_.messages) report_room();
   }
   void report_room();
-  /// For a call that wants `max` messages. Releases the lock meanwhile.
-  void refill(std::size_t max, std::unique_lock<std::mutex>& lock);
+  [[nodiscard]] bool may_refill() const noexcept { return drain_.weight + weight_ < drain_max_; }
+  /// For a call that wants `max` messages. Releases the lock meanwhile. False: the drain has reached its limit.
+  [[nodiscard]] bool refill(std::size_t max, std::unique_lock<std::mutex>& lock);
 
   rd_kafka_t* const client_;
   /// False if a poll that does not wait needs no lock.
@@ -209,6 +220,8 @@ class queue : public std::enable_shared_from_this<queue> {
     std::size_t weight = 0, messages = 0;
   } room_;
   refill_callback refill_;  // set while there may be a backlog
+  drain drain_;
+  std::size_t drain_max_ = 0, wanted_by_refills_ = 0;
   /// The calls that wait, and how many messages they want together.
   std::size_t waiting_ = 0, wanted_ = 0;
   steady_time polled_at_{};

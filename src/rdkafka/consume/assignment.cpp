@@ -328,7 +328,8 @@ bool assignment::has_backlog_for(queue& polled) {
 
 bool assignment::update_flows() {
   const auto level_of = [this](queue& of) {
-    return of.fill_level(queued_bytes_max_, queued_messages_max_, context_.waker(), context_.refiller());
+    return of.fill_level(queued_bytes_max_, queued_messages_max_, context_.waker(), context_.refiller(),
+                         context_.engine().config().prefetch_bytes_max);
   };
   if (!std::exchange(are_flows_outdated_, false) && own_queues_.empty() && !limits_messages())
     return !level_of(*context_.messages).is_full;
