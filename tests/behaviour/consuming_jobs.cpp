@@ -206,6 +206,31 @@ step rdkafka_timer(std::size_t most, bool takes_batches) {
   };
 }
 
+/// Collects messages of a backlog of 18 MB until a call without a wait gets none, and then writes them to a database.
+step rdkafka_drain(std::size_t batch_max) {
+  return [=](scene& at) {
+    constexpr std::size_t record_bytes = 5000, backlog = 3600, queue_kbytes = 4000;
+    for (std::size_t written = 0; written < backlog; written += std::size_t{40} * nodes)
+      at.write(40, 0ms, record_bytes);
+    at.uses_offsets = true;
+    rdkafka_handle client(at, RD_KAFKA_CONSUMER,
+                          {{"auto.offset.reset", "earliest"}, {"queued.max.messages.kbytes", text(queue_kbytes)}});
+    client.check(rd_kafka_assign(client.get(), rdkafka_handle::partitions(nodes).get()));
+    const std::shared_ptr<rd_kafka_queue_t> queue(rd_kafka_queue_get_consumer(client.get()), rd_kafka_queue_destroy);
+    pass(3s);  // opens the database
+    std::vector<rd_kafka_message_t*> batch(batch_max);
+    for (std::size_t taken = 0; taken < backlog; pass(100ms)) {
+      std::vector<rd_kafka_message_t*> held;
+      while (const ssize_t count = rd_kafka_consume_batch_queue(queue.get(), 0, batch.data(), batch.size()))
+        held.insert(held.end(), batch.begin(), batch.begin() + count);
+      if (held.size() * record_bytes > 2 * queue_kbytes * 1024) at.events.insert("exceeds_queue_limit");
+      for (rd_kafka_message_t* next : held) consume(at, client, next);
+      taken += held.size();
+    }
+    client.check(rd_kafka_consumer_close(client.get()));
+  };
+}
+
 // --- the life of a job
 
 /// Runs the program while `meanwhile` does, which can see whether the program has ended.
@@ -224,21 +249,44 @@ void run_beside(scene& at, const reading& how, const program& body, const std::f
   meanwhile(has_ended);
 }
 
-void live_as_service(scene& at, const reading& how, const program& body) {
-  const auto serve = [&](const std::function<void()>& meanwhile) {
-    run_beside(at, how, body, [&](const bool&) {
-      at.await_records();
-      meanwhile();
-      at.write(1);
-      at.await_records();
-    });
-  };
+/// One run of a service: it reads its backlog, runs during `meanwhile`, and reads one more record of each partition.
+void serve(scene& at, const reading& how, const program& body, const std::function<void()>& meanwhile) {
   at.run_second_member = [&](millis time) { run_beside(at, how, body, [time](const bool&) { pass(time); }); };
-  serve([] { pass(3s); });
-  if (at.setting.trouble) serve([&] { at.live_through([&] { at.write(1); }); });
+  run_beside(at, how, body, [&](const bool&) {
+    at.await_records();
+    meanwhile();
+    at.write(1);
+    at.await_records();
+  });
+}
+
+void serve_last(scene& at, const reading& how, const program& body) {
   at.setting.while_stopped(at);
   at.write(3);
-  serve([] {});
+  serve(at, how, body, [] {});
+}
+
+void live_as_service(scene& at, const reading& how, const program& body) {
+  serve(at, how, body, [] { pass(3s); });
+  if (at.setting.trouble) serve(at, how, body, [&] { at.live_through([&] { at.write(1); }); });
+  serve_last(at, how, body);
+}
+
+void live_idly(scene& at, const reading& how, const program& body) {
+  serve(at, how, body, [] {});
+  run_beside(at, how, body, [&](const bool&) { pass(3s), at.live_through([] {}); });
+  serve_last(at, how, body);
+}
+
+void live_busily(scene& at, const reading& how, const program& body) {
+  serve(at, how, body, [&] {
+    const std::jthread writer([&](const std::stop_token& stop) {
+      for (; !stop.stop_requested(); pass(20ms)) at.write(1);
+    });
+    pass(3s);
+    at.live_through([] {});
+  });
+  serve_last(at, how, body);
 }
 
 void live_periodically(scene& at, const reading& how, const program& body) {
@@ -303,6 +351,14 @@ std::vector<job> consuming_jobs() {
       consuming("saved_seek", seek_to_saved, {classic, latest}, usual | offsets),
       consuming("saved_seek", seek_to_saved, {assign, earliest}, clusters | offsets),
 
+      consuming("idle_run", loop(read_by_run), {assign, earliest}, idles | assigns, live_idly),
+      consuming("idle_no_auto_commit", loop(read_by_run, false), {assign, earliest}, idles | assigns, live_idly),
+      consuming("idle_no_auto_commit", loop(read_by_run, false), {kip848, earliest}, idles, live_idly),
+      consuming("busy_run", loop(read_by_run), {classic, earliest}, restarts | members, live_busily),
+      consuming("busy_run_batches", loop(read_by_run_batches), {kip848, earliest}, members, live_busily),
+      consuming("busy_run_parallel", loop(read_by_run_parallel), {classic, earliest}, 0, live_busily),
+      consuming("busy_async_run", loop(read_by_async_run), {assign, earliest}, 0, live_busily),
+
       periodic("until_is_at_end", ends::by_is_at_end, {assign, earliest}, clusters | restarts | topics | offsets),
       periodic("until_is_at_end", ends::by_is_at_end, {assign, latest}, clusters | offsets),
       periodic("until_is_at_end", ends::by_is_at_end, {classic, latest}, clusters),
@@ -324,6 +380,8 @@ std::vector<job> consuming_jobs() {
       {"rd_timer_batch", 0, rdkafka_timer(1000, true)},
       {"rd_timer_poll", 0, rdkafka_timer(1000, false)},
       {"rd_timer_slow", 0, rdkafka_timer(20, false)},
+      {"rd_drain_batches", backlogs, rdkafka_drain(10'000)},
+      {"rd_drain_messages", backlogs, rdkafka_drain(1)},
   };
 }
 

@@ -56,7 +56,9 @@ void administer(scene& at) {
   };
   int created = 0;
   observe(at, [&] {
-    ask(at, [&] { return checked(client.describe_topics({topic})).partitions.size() == nodes; });
+    ask(at, [&] {
+      return std::ssize(checked(client.describe_topics({topic})).partitions) == std::max(nodes, at.partitions);
+    });
     const std::int64_t end = at.partitions == 0 ? -1 : at.cluster.end_offset(topic, 0);
     ask(at, [&] { return checked(client.list_offsets({{topic, 0, position::newest()}})).offset == end; });
     ask(at, [&] { return checked(client.list_group_offsets({{group}})).offsets.empty(); });

@@ -30,9 +30,12 @@ scene::scene(const situation& chosen) : setting(chosen), cluster(completed(chose
   setting.before_start(*this);
 }
 
-void scene::create_topic() {
-  if (!cluster.topic_id(topic)) cluster.create_topic(topic, nodes);
-  partitions = nodes;
+void scene::create_topic(int partition_count) {
+  const bool exists = cluster.topic_id(topic).has_value();
+  fake_topic_options options;
+  if (setting.options.compress_appended) options.configs["compression.type"] = "gzip";
+  if (!exists) cluster.create_topic(topic, partition_count, options);
+  partitions = exists ? nodes : partition_count;
 }
 
 void scene::delete_topic() {

@@ -29,6 +29,9 @@ enum kind : unsigned {
   expiry = 1U << 10U,
   creation = 1U << 11U,  ///< Whether a producer creates a deleted topic again.
   endless = 1U << 12U,
+  backlogs = 1U << 13U,
+  idles = 1U << 14U,    ///< The consumer processes nothing during the trouble, and stops before `while_stopped`.
+  assigns = 1U << 15U,  ///< The group has no members, so anybody can commit for it.
 };
 
 class scene;
@@ -73,7 +76,8 @@ class scene {
   }
   void log(bool is_warning, std::string_view line) { note(std::string(line)), warnings_ += is_warning; }
 
-  void create_topic();
+  /// Does nothing to a topic that a client has created meanwhile.
+  void create_topic(int partition_count = nodes);
   void delete_topic();
   /// Appends records with this age to each partition, except a quiet one.
   void write(int count, millis age = {}, std::size_t bytes = 0);

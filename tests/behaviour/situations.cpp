@@ -2,6 +2,8 @@
 #include <algorithm>
 #include <thread>
 
+#include <kafka/admin.hpp>
+
 #include "behaviour/scene.hpp"
 
 namespace kafka::test::behaviour {
@@ -94,6 +96,40 @@ void apply_retention(scene& at) {
     at.cluster.delete_records_before(topic, partition, at.cluster.end_offset(topic, partition) - 2);
 }
 
+/// An operator deletes the topic, and wants it back with more partitions than the brokers' default.
+void recreate_larger(scene& at) {
+  at.delete_topic();
+  pass(4s);
+  at.create_topic(2 * nodes);
+  if (at.partitions == nodes) at.events.insert("blocks_creation");
+}
+
+/// As with a coordinator whose followers do not respond.
+void fail_commits_slowly(scene& at) {
+  at.cluster.control(api_key::offset_commit,
+                     [](fake_request& one) { return one.fail(broker_errc::coordinator_not_available); });
+  at.cluster.set_latency(api_key::offset_commit, 5s, 5s);
+}
+
+void accept_commits(scene& at) {
+  at.cluster.remove_all_controls();
+  at.cluster.set_latency(api_key::offset_commit, 0s, 0s);
+}
+
+/// Another client commits while a commit of the job is failing. In the end, it restores the offset.
+void commit_meanwhile(scene& at) {
+  const auto commit = [&](std::int64_t offset) {
+    note_error(admin(at.config<admin_config>()).alter_group_offsets(group, {{{topic, 0}, offset}}).at(0).failure);
+  };
+  fail_commits_slowly(at);
+  pass(13s);
+  accept_commits(at);
+  commit(1);
+  pass(15s);
+  if (at.cluster.committed_offset(group, topic, 0) != 1) at.events.insert("undoes_commit");
+  commit(at.cluster.end_offset(topic, 0));
+}
+
 situation rejection(const char* name, unsigned kinds, api_key key, broker_errc code, millis time) {
   const auto reject = [=](scene& at) {
     at.cluster.control(key, [code](fake_request& request) { return request.fail(code); });
@@ -142,6 +178,7 @@ std::vector<situation> situations() {
       {.name = "healthy"},
       {.name = "distant", .kinds = clusters, .options = {.delay = 150ms}},
       {.name = "kafka_2.8", .kinds = clusters, .options = {.broker_version = "2.8"}},
+      {.name = "compressed_backlog", .kinds = backlogs, .options = {.compress_appended = true}},
 
       start("late_brokers", start_late(0s)),
       start("late_behind_proxy", start_late(5s)),
@@ -157,6 +194,7 @@ std::vector<situation> situations() {
       bootstrap("1_of_3_addresses_silent", "kafka.test", 1, 1, is_silent),
       bootstrap("all_addresses_silent", "kafka.test", 1, 3, is_silent),
       bootstrap("only_server_refuses", "127.0.0.1", 1, 1, refuses),
+      bootstrap("repeated_address_refuses", "repeated.test", 1, 1, refuses),
 
       outage("rolling_restart", restarts, restart_in_turn),
       outage("dropped_connections", outages, [](scene& at) { drop_last_used(at), pass(4s), drop_last_used(at); }),
@@ -170,6 +208,7 @@ std::vector<situation> situations() {
       {.name = "missing_topic", .kinds = topics, .before_start = delete_topic, .trouble = create_later},
       {.name = "deleted_topic", .kinds = topics, .trouble = [](scene& at) { at.delete_topic(), pass(5s); }},
       {.name = "recreated_topic", .kinds = topics, .trouble = recreate_topic},
+      {.name = "recreated_larger", .kinds = topics, .trouble = recreate_larger},
       {.name = "deleted_for_good",
        .kinds = creation,
        .options = {.auto_create_topics = false},
@@ -184,6 +223,14 @@ std::vector<situation> situations() {
        .trouble = [=](scene& at) { be_quiet(at), pass(75s); },
        .while_stopped = end_quiet},
       {.name = "second_member", .kinds = members, .trouble = [](scene& at) { at.run_second_member(13s); }},
+      {.name = "second_committer", .kinds = idles | assigns, .trouble = commit_meanwhile},
+      {.name = "commits_fail_slowly",
+       .kinds = reads,
+       .trouble = [](scene& at) { fail_commits_slowly(at), pass(13s), accept_commits(at); }},
+      {.name = "commits_fail_at_close",
+       .kinds = idles,
+       .trouble = [](scene& at) { fail_commits_slowly(at), pass(13s); },
+       .while_stopped = accept_commits},
 
       rejection("commits_denied", reads, api_key::offset_commit, group_authorization_failed, 13s),
       rejection("fetches_denied", reads, api_key::fetch, topic_authorization_failed, 13s),

@@ -13,6 +13,7 @@
 #include <array>
 #include <cerrno>
 #include <span>
+#include <string_view>
 #include <system_error>
 #include <utility>
 
@@ -164,14 +165,17 @@ void listeners::run_for(std::chrono::milliseconds time) {
 
 }  // namespace kafka::test::fleet
 
-/// Every name has three addresses. In virtual time, only the port decides where a connection leads.
-extern "C" int getaddrinfo(const char*, const char* port, const addrinfo*, addrinfo** out) {
+/// Every name has three addresses, except that `repeated.test` has one three times. In virtual time, only the port
+/// decides where a connection leads.
+extern "C" int getaddrinfo(const char* host, const char* port, const addrinfo*, addrinfo** out) {
   addrinfo hints{};
   hints.ai_flags = AI_NUMERICHOST;
   hints.ai_family = AF_INET;
   hints.ai_socktype = SOCK_STREAM;
+  const bool repeats = host && std::string_view(host) == "repeated.test";
   for (const char* address : {"127.0.0.1", "127.0.0.2", "127.0.0.3"}) {
-    if (const int failure = KAFKA_REPLACED(getaddrinfo)(address, port, &hints, out)) return failure;
+    if (const int failure = KAFKA_REPLACED(getaddrinfo)(repeats ? "127.0.0.1" : address, port, &hints, out))
+      return failure;
     out = &(*out)->ai_next;
   }
   return 0;
