@@ -156,7 +156,8 @@ kafka_sources(asio_kafka_more_cold GROUP admin
   admin/transaction_operations.cpp
   engine/admin_engine.cpp
   facade/admin.cpp
-  facade/password_salting.cpp)
+  facade/password_salting.cpp
+  facade/tool_admin.cpp)
 kafka_sources(asio_kafka_small GROUP settings
   config/bootstrap_servers.cpp
   config/config_table.cpp
