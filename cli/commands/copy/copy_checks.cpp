@@ -52,7 +52,7 @@ std::int64_t limit_of(const topic_settings& settings, const std::string& key) {
   return parse_count(setting_of(settings, key)).value_or(std::numeric_limits<std::int64_t>::max());
 }
 
-bool has_policy(const topic_settings& settings, const char* policy) {
+bool has_policy(const topic_settings& settings, std::string_view policy) {
   return setting_of(settings, "cleanup.policy").find(policy) != std::string::npos;
 }
 
@@ -60,6 +60,25 @@ std::int64_t timestamp_limit(const topic_settings& settings, const std::string& 
   if (setting_of(settings, "message.timestamp.type") == "LogAppendTime") return INT64_MAX;
   const std::int64_t limit = limit_of(settings, key);
   return limit < INT64_MAX ? limit : limit_of(settings, "message.timestamp.difference.max.ms");
+}
+
+topic_settings settings_to_inherit(const topic_settings& source) {
+  topic_settings out;
+  for (const auto& [key, policy] : keeping_settings) {
+    if (source.contains(key) && source.at(key) != "LogAppendTime" &&
+        (policy != "compact" || has_policy(source, policy)))
+      out[key] = source.at(key);
+  }
+  return out;
+}
+
+bool keeps_less(const keeping_setting& setting, const topic_settings& source, const topic_settings& target) {
+  const std::string key = setting.key;
+  if (!source.contains(key) || !target.contains(key) || !has_policy(target, setting.policy)) return false;
+  const auto adds = [&](const char* policy) { return has_policy(target, policy) && !has_policy(source, policy); };
+  if (key == "cleanup.policy") return adds("compact") || adds("delete");
+  if (key == "message.timestamp.type") return target.at(key) == "LogAppendTime" && source.at(key) != target.at(key);
+  return limit_of(target, key) < limit_of(source, key);
 }
 
 void check_settings(const std::string& target_name, const topic_settings& source, const topic_settings& target,
@@ -76,8 +95,8 @@ void check_settings(const std::string& target_name, const topic_settings& source
   if (is_smaller("max.message.bytes")) add("has a smaller size limit", "max.message.bytes");
   if (!source.empty() && has_policy(target, "compact") && !has_policy(source, "compact"))
     add("keeps only the last record of each key", "cleanup.policy");
-  for (const char* key : compaction_delays) {
-    if (has_policy(target, "compact") && is_smaller(key)) add("compacts records sooner", key);
+  for (const keeping_setting& each : keeping_settings) {
+    if (each.policy == "compact" && keeps_less(each, source, target)) add("compacts records sooner", each.key);
   }
   if (has_policy(target, "delete") && is_smaller("retention.bytes")) add("keeps less data", "retention.bytes");
   if (setting_of(target, "message.timestamp.type") == "LogAppendTime")

@@ -7,6 +7,7 @@
 #include <map>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "cli/commands/copy/progress_page.hpp"
@@ -27,14 +28,36 @@ using topic_settings = std::map<std::string, std::string>;
 [[nodiscard]] std::string setting_of(const topic_settings& settings, const std::string& key);
 /// The numeric value of a setting. INT64_MAX, which means no limit, if the setting is missing or negative.
 [[nodiscard]] std::int64_t limit_of(const topic_settings& settings, const std::string& key);
-[[nodiscard]] bool has_policy(const topic_settings& settings, const char* policy);
+[[nodiscard]] bool has_policy(const topic_settings& settings, std::string_view policy);
 inline constexpr const char* future_limit_key = "message.timestamp.after.max.ms";
 /// The limit that `key` sets, which is message.timestamp.after.max.ms or message.timestamp.before.max.ms. Falls back to
 /// message.timestamp.difference.max.ms, which sets both limits before Kafka 3.6. INT64_MAX: no limit, which is always
 /// the case for a topic with LogAppendTime.
 [[nodiscard]] std::int64_t timestamp_limit(const topic_settings& settings, const std::string& key);
-/// The settings that determine how long compaction keeps overwritten records and tombstones.
-inline constexpr std::array compaction_delays{"min.compaction.lag.ms", "delete.retention.ms"};
+
+/// A setting that decides whether a topic accepts records as they are, and how long it keeps them.
+struct keeping_setting {
+  const char* key;
+  /// The cleanup.policy without which it has no effect. Empty: it always applies.
+  std::string_view policy = {};
+};
+/// A target of `copy` or `restore` gets its source's values of these, because another cluster may have other defaults.
+/// The policy comes first, because others depend on it.
+inline constexpr std::array<keeping_setting, 8> keeping_settings{{{"cleanup.policy"},
+                                                                  {"delete.retention.ms", "compact"},
+                                                                  {"max.message.bytes"},
+                                                                  {future_limit_key},
+                                                                  {"message.timestamp.type"},
+                                                                  {"min.compaction.lag.ms", "compact"},
+                                                                  {"retention.bytes", "delete"},
+                                                                  {"retention.ms", "delete"}}};
+/// Those of `keeping_settings` that a target takes from `source`. It omits LogAppendTime, which would replace the
+/// timestamps, and the settings for compaction unless the source is compacted.
+[[nodiscard]] topic_settings settings_to_inherit(const topic_settings& source);
+/// Whether this setting makes the target reject, change or delete records that the source keeps. False if either value
+/// is unknown.
+[[nodiscard]] bool keeps_less(const keeping_setting& setting, const topic_settings& source,
+                              const topic_settings& target);
 
 /// Adds a finding for each setting with which the target may reject, change or delete copied records. `age` is that of
 /// the oldest record that is known to need copying, in milliseconds; 0 if there is no such record.

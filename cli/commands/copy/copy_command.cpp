@@ -75,7 +75,28 @@ class copy_run {
     observed_ = observe_source(job_, out_);
   }
 
+  /// Compaction may have replaced an unread record by one after the end of the copy. Only a reader that reaches the
+  /// head of the log is sure to see each key.
+  void warn_of_missing_keys() {
+    if (options_.follows || options_.range.until.what > range_end::kind::newest) return;
+    std::vector<assignment> compacted;
+    for (const topic_copy* topic : job_.active()) {
+      for (const auto& [number, part] : topic->partitions) {
+        if (topic->is_source_compacted && part.read < part.end - part.first)
+          compacted.push_back({topic->source.name, number, position::newest()});
+      }
+    }
+    error ignored;  // the records are copied, so a failed lookup must not fail the command
+    for (const offset_result& head : job_.source.admin->list_offsets(compacted, true, ignored)) {
+      if (head.offset <= job_.topics.at(head.topic).partitions.at(head.partition).end) continue;
+      job_.warn("keys of " + head.topic +
+                " may be missing, because it is compacted and was written to during the copy; run the command again, "
+                "or use --follow");
+    }
+  }
+
   void finish() {
+    warn_of_missing_keys();
     if (options_.cuts_over) await_transactions(job_, job_.target, found_);
     for (finding& each : groups_.move()) found_.push_back(std::move(each));
     if (!options_.cuts_over) return;

@@ -20,17 +20,16 @@ topic_settings settings_for(copy_job& job, const topic_copy& topic, const new_to
   if (has_append_time) job.warn_about_target(topic, "gets message.timestamp.type=CreateTime, to keep the timestamps");
   if (has_append_time || job.options.has_own_target) settings["message.timestamp.type"] = "CreateTime";
   // Another cluster may have other defaults, so a target there gets the source's effective values of these settings.
-  std::vector<const char*> inherited{"cleanup.policy", "retention.ms", "retention.bytes", "max.message.bytes",
-                                     "message.timestamp.after.max.ms"};
-  for (const char* key : compaction_delays) {
-    if (has_policy(source, "compact")) inherited.push_back(key);
-  }
+  topic_settings inherited = settings_to_inherit(source);
   // Do not inherit Kafka's defaults for min.insync.replicas and compression.type. They are the weakest values, and must
   // not override the target cluster's defaults.
-  if (setting_of(source, "min.insync.replicas") != "1") inherited.push_back("min.insync.replicas");
-  if (setting_of(source, "compression.type") != "producer" && !job.fixed_codec) inherited.push_back("compression.type");
-  for (const char* key : inherited) {
-    if (job.options.has_own_target && source.contains(key)) settings[key] = source.at(key);
+  const auto inherit_unless = [&](const char* key, const char* weakest) {
+    if (source.contains(key) && source.at(key) != weakest) inherited[key] = source.at(key);
+  };
+  inherit_unless("min.insync.replicas", "1");
+  if (!job.fixed_codec) inherit_unless("compression.type", "producer");
+  for (const auto& [key, value] : inherited) {
+    if (job.options.has_own_target) settings[key] = value;
   }
   const auto omit = [&](const std::string& key, const char* cause) {
     if (settings.erase(key) > 0) job.warn_about_target(topic, "does not get " + key + ", " + cause);
