@@ -36,7 +36,8 @@ struct json_record_reader::state {
   /// Forgets the last record and puts what `text` holds into `object`.
   void parse(std::string_view text) {
     record.partition.reset();
-    record.timestamp = -1;
+    record.offset = record.timestamp = -1;
+    record.is_before_1970 = false;
     record.key.reset();
     record.value = {};
     record.headers.clear();
@@ -77,9 +78,9 @@ struct json_record_reader::state {
   /// A number always means milliseconds, whatever its length, because `consume` writes every timestamp like that.
   static timestamp_ms time_of(const json::value& of) {
     const json::string* text = of.if_string();
-    if (text == nullptr) return number_of(of, "timestamp", -1, std::numeric_limits<std::int64_t>::max());
+    if (text == nullptr) return number_of(of, "timestamp", INT64_MIN, INT64_MAX);
     const std::optional<timestamp_ms> moment = parse_iso_time(*text);
-    if (!moment || *moment < 0) refuse("timestamp", "is neither a number nor a time such as 2026-11-24T08:15:00Z");
+    if (!moment) refuse("timestamp", "is neither a number nor a time such as 2026-11-24T08:15:00Z");
     return *moment;
   }
 
@@ -113,6 +114,10 @@ struct json_record_reader::state {
     // For a record without a timestamp, `consume` writes -1.
     if (const json::value* timestamp = members.if_contains("timestamp"); timestamp != nullptr && !timestamp->is_null())
       record.timestamp = time_of(*timestamp);
+    record.is_before_1970 = record.timestamp < -1;
+    if (record.is_before_1970) record.timestamp = -1;
+    if (const json::value* offset = members.if_contains("offset"); offset != nullptr && offset->is_int64())
+      record.offset = offset->get_int64();
     if (const json::value* partition = members.if_contains("partition"); partition != nullptr && !partition->is_null())
       record.partition =
           static_cast<std::int32_t>(number_of(*partition, "partition", 0, std::numeric_limits<std::int32_t>::max()));

@@ -15,7 +15,11 @@ namespace kafka::cli {
 /// A record as `consume --json` writes it. Does not own its bytes.
 struct json_record {
   std::optional<std::int32_t> partition;
+  /// -1 unless the object has a valid one.
+  std::int64_t offset = -1;
+  /// -1 also for a time before 1970, which a producer cannot send.
   timestamp_ms timestamp = -1;
+  bool is_before_1970 = false;
   /// Unset: the object has no such member, which is different from null.
   std::optional<bytes_view> key;
   bytes_view value;
@@ -25,9 +29,9 @@ struct json_record {
   std::string value_schema;
 };
 
-/// Reads one JSON object per line: {"partition", "timestamp", "key", "value", "headers": [[name, value], ...]}. Only
-/// the value is required. Other members are ignored. Bytes are a string, null, or {"base64": "..."}. A timestamp is a
-/// number of milliseconds, or a date and time as in parse_iso_time. Not thread-safe.
+/// Reads one JSON object per line: {"partition", "offset", "timestamp", "key", "value", "headers": [[name, value],
+/// ...]}. Only the value is required. Other members are ignored. Bytes are a string, null, or {"base64": "..."}. A
+/// timestamp is a number of milliseconds, or a date and time as in parse_iso_time. Not thread-safe.
 class json_record_reader {
  public:
   json_record_reader();

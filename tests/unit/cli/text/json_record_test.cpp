@@ -91,7 +91,15 @@ TEST_CASE("a timestamp is milliseconds whatever its length, or a date and a time
   json_record_reader reader;
   CHECK(reader.read(R"({"value":"v","timestamp":1797408000})").timestamp == 1'797'408'000);
   CHECK(reader.read(R"({"value":"v","timestamp":"2026-11-24T08:15:00Z"})").timestamp == 1'795'508'100'000);
-  CHECK_THAT(complaint_of(R"({"value":"v","timestamp":"1969-12-31"})"), Contains("\"timestamp\""));
+}
+
+TEST_CASE("a time before 1970 is read as no timestamp, and is marked") {
+  json_record_reader reader;
+  for (const std::string time : {"-1", "-2", "-62135596800000", R"("1969-12-31")"}) {
+    const json_record& read = reader.read(R"({"value":"v","timestamp":)" + time + '}');
+    CHECK(read.timestamp == -1);
+    CHECK(read.is_before_1970 == (time != "-1"));
+  }
 }
 
 TEST_CASE("base64 may do without its padding and use either alphabet") {
@@ -127,7 +135,7 @@ TEST_CASE("what cannot be a record is refused, and the member named") {
                Contains("\"value\" is not valid base64"));
   CHECK_THAT(complaint_of(R"({"value":"v","key":true})"), Contains("\"key\""));
   CHECK_THAT(complaint_of(R"({"value":"v","timestamp":"5"})"), Contains("\"timestamp\""));
-  CHECK_THAT(complaint_of(R"({"value":"v","timestamp":-2})"), Contains("\"timestamp\""));
+  CHECK_THAT(complaint_of(R"({"value":"v","timestamp":1.5})"), Contains("\"timestamp\""));
   CHECK_THAT(complaint_of(R"({"value":"v","partition":1.5})"), Contains("\"partition\""));
   CHECK_THAT(complaint_of(R"({"value":"v","partition":2147483648})"), Contains("\"partition\""));
   CHECK_THAT(complaint_of(R"({"value":"v","partition":-1})"), Contains("\"partition\""));
