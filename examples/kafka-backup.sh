@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
+# Frozen: this script stays for the users of 0.9.0. Use kafka-cli backup, and make changes there.
 # Runs kafka-cli backup. Uses the kafka-cli beside this script if the PATH has none, or an older binary. If kafka-cli is a
 # wrapper that runs elsewhere, as with docker or ssh, this script writes the directory from the output of other commands.
 set -eo pipefail

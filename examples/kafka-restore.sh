@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
 # SPDX-License-Identifier: Apache-2.0
+# Frozen: this script stays for the users of 0.9.0. Use kafka-cli restore, and make changes there.
 # Runs kafka-cli restore. Uses the kafka-cli beside this script if the PATH has none, or an older binary.
 [[ $1 && $1 != -* ]] || { echo "usage: kafka-restore.sh DIRECTORY [TOPIC...] [options of kafka-cli, such as -c PROFILE]" >&2; exit 2; }
 

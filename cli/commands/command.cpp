@@ -24,6 +24,15 @@ CLI::Option* add_to(CLI::App& app, const char* names, std::optional<Value>& to, 
   return app.add_option_function<Value>(names, [&to](const Value& given) { to = given; }, doc);
 }
 
+/// An option whose value may be omitted, which gives an empty list. It may be repeated.
+CLI::Option* add_to(CLI::App& app, const char* names, std::optional<std::vector<std::string>>& to, const char* doc) {
+  const CLI::callback_t take = [&to](const CLI::results_t& given) {
+    std::erase(to.emplace(given), "");
+    return true;
+  };
+  return app.add_option(names, take, doc)->type_name("[TEXT]")->expected(0, 1)->take_all();
+}
+
 /// What the value of an option, or a word in its place, names.
 completion::live names_of(std::string_view name) {
   for (const std::string_view topic : {"--topic", "--like", "TOPIC", "NAME", "RESOURCE", "LEFT", "RIGHT"}) {
@@ -151,6 +160,7 @@ template option command::add(const char*, std::optional<std::int32_t>&, const ch
 template option command::add(const char*, std::optional<std::int64_t>&, const char*) const;
 template option command::add(const char*, std::optional<std::uint64_t>&, const char*) const;
 template option command::add(const char*, std::optional<double>&, const char*) const;
+template option command::add(const char*, std::optional<std::vector<std::string>>&, const char*) const;
 
 option command::flag(const char* names, bool& to, const char* doc) const {
   return option(*of_->app->add_flag(names, to, doc));

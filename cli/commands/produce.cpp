@@ -199,7 +199,7 @@ class production {
       if (transactional()) end(good);
       if (const error closed = to_.close(closing_time()); closed && !failure_) failure_ = closed;
       if (const auto number = count_.first_failed(); number != delivery_count::first_failed_none)
-        failed_at_ = input.place_of(number);
+        note_failure(input, number);
       if (is_refused()) {
         erase_progress();
       } else if (!transactional() || committed_) {
@@ -269,15 +269,22 @@ class production {
     const bool is_connected =
         std::any_of(now.brokers.begin(), now.brokers.end(), [](const auto& one) { return one.second.connected; });
     if (!is_connected && warnings_.count() > 0) return {};
-    const error why = why_not_stored(options_.cluster, options_.topic, options_.partition);
-    return why ? with_remedy(why, remedy_for(why, options_.topic)) : longest_stall(now.stalls, {}).last_error;
+    const stall longest = longest_stall(now.stalls, {});
+    const std::string& topic = longest.partition.topic.empty() ? options_.topic : longest.partition.topic;
+    const error why = why_not_stored(options_.cluster, topic, options_.partition);
+    return why ? with_remedy(why, remedy_for(why, topic)) : longest.last_error;
+  }
+
+  void note_failure(const record_input& input, std::uint64_t number) {
+    failed_at_ = input.place_of(number);
+    failed_topic_ = input.topic_of(number);
   }
 
   /// An error of a record, with what to change. If the record waited in vain, asks the cluster what for.
   [[nodiscard]] error explained(const error& failure) const {
-    std::string remedy = remedy_for(failure, options_.topic);
+    std::string remedy = remedy_for(failure, failed_topic_);
     if (failure == client_errc::timed_out && !work_.interrupted && !lacks_brokers())
-      remedy = remedy_for(why_not_stored(options_.cluster, options_.topic, options_.partition), options_.topic);
+      remedy = remedy_for(why_not_stored(options_.cluster, failed_topic_, options_.partition), failed_topic_);
     if (is_overdue_ && follows_abort(failure)) {
       remedy = "the load took longer than the transaction timeout of " + seconds_text(config_.transaction_timeout) +
                "; raise it with -X transaction.timeout.ms=..., up to the brokers' transaction.max.timeout.ms";
@@ -364,7 +371,7 @@ class production {
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
       if (!send(*record)) {
-        failed_at_ = input.place_of(record->opaque);
+        note_failure(input, record->opaque);
         return;
       }
       window_.add(batch_bytes_of(*record));
@@ -449,7 +456,7 @@ class production {
 
   /// Waits for buffer space as long as the command continues. Returns false if the record was not sent; see failure_.
   bool send(const message& record) {
-    if (options_.keep_partition && !has_partition(record)) return false;
+    if (options_.keep_partition && !options_.is_restore && !has_partition(record)) return false;
     sending_.store(true, std::memory_order_relaxed);
     for (;;) {
       try {
@@ -604,6 +611,7 @@ class production {
   error failure_;
   /// The line of the first record that could not be delivered.
   std::string failed_at_;
+  std::string failed_topic_ = options_.topic;
   /// What is wrong with the input.
   std::string complaint_;
   std::chrono::steady_clock::time_point began_at_;

@@ -48,10 +48,12 @@ struct produce_options {
   /// Each file is one record.
   bool whole_files = false;
   schema_options schemas;
+  /// For `restore`: the topic of each file, so that one producer serves them all. Empty: `topic`.
+  std::vector<std::string> topics_of_files;
   /// For `restore`: is called for each record of the input, in order, and returns whether to omit it. May be null.
   std::function<bool(const message&)> omits;
-  /// A partition gets no record after one that has failed, so that another run can continue there. Retention is not
-  /// checked, because `restore` has done that.
+  /// A partition gets no record after one that has failed, so that another run can continue there. Retention,
+  /// timestamps and partitions are not checked, because `restore` has done that.
   bool is_restore = false;
 };
 

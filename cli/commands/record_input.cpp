@@ -11,6 +11,7 @@
 #include "cli/text/escapes.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/line_reader.hpp"
+#include "cli/text/notice.hpp"
 #include "cli/text/records/csv_record_reader.hpp"
 #include "cli/text/utf8.hpp"
 
@@ -92,6 +93,8 @@ const message& line_records::take(const json_record& read) {
   headers_.insert(headers_.end(), common_headers_.begin(), common_headers_.end());
   record_.headers = headers_;
   record_.timestamp = read.timestamp;
+  if (read.is_before_1970 && !options_.is_restore && !std::exchange(warned_of_time_, true))
+    print_warning("produce", "records with a timestamp before 1970 get the current time");
   highest_partition_ = std::max(highest_partition_, read.partition.value_or(-1));
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
   if (options_.csv) {
@@ -166,6 +169,7 @@ const message* record_input::next() {
       // Counts lines, not records, because blank lines in JSON are no records.
       record_.opaque = opened_.back().begin + line_number_ - 1;
       next_number_ = record_.opaque + 1;
+      if (!options_.topics_of_files.empty()) record_.topic = options_.topics_of_files[opened_.size() - 1];
       return &record_;
     }
     earlier_bytes_ += current_->taken();
@@ -181,6 +185,12 @@ std::string record_input::place_of(std::uint64_t number) const {
     if (number >= each->begin) return place_in(each->name, number - each->begin + 1);
   }
   return "an unknown line";
+}
+
+const std::string& record_input::topic_of(std::uint64_t number) const {
+  if (options_.topics_of_files.empty()) return options_.topic;
+  const auto later = std::ranges::upper_bound(opened_, number, {}, &opened_file::begin);
+  return options_.topics_of_files.at(static_cast<std::size_t>(later - opened_.begin() - 1));
 }
 
 std::string record_input::place_in(const std::string& name, std::uint64_t line) const {

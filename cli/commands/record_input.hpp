@@ -49,6 +49,7 @@ class line_records {
   json_record_reader json_;
   record_encoder schemas_;
   std::int32_t highest_partition_ = -1;
+  bool warned_of_time_ = false;
   message record_;
 };
 
@@ -75,6 +76,7 @@ class record_input {
 
   /// Where a record that next() returned came from: `orders.txt: line 7`.
   [[nodiscard]] std::string place_of(std::uint64_t number) const;
+  [[nodiscard]] const std::string& topic_of(std::uint64_t number) const;
   /// How many lines were read, including those that next() has not returned. Lines from a pipe cannot be read again.
   [[nodiscard]] std::uint64_t lines_read() const noexcept;
   /// The size of all lines so far, with their line feeds.

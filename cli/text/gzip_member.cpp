@@ -9,6 +9,9 @@
 #if KAFKA_CLI_GZIP
 #include <zlib.h>
 #endif
+#if KAFKA_CLI_ZSTD
+#include <zstd.h>
+#endif
 
 namespace kafka::cli {
 
@@ -54,5 +57,14 @@ std::string gzip_member(std::string_view text) {
   return out;
 }
 #endif
+
+std::size_t zstd_size([[maybe_unused]] std::string_view text) {
+#if KAFKA_CLI_ZSTD
+  std::string out(::ZSTD_compressBound(text.size()), '\0');
+  const std::size_t size = ::ZSTD_compress(out.data(), out.size(), text.data(), text.size(), ZSTD_CLEVEL_DEFAULT);
+  if (::ZSTD_isError(size) == 0) return size;
+#endif
+  return 0;
+}
 
 }  // namespace kafka::cli

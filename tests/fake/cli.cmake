@@ -93,7 +93,7 @@ endif()
 kafka_add_test(fake_cli_commands VIRTUAL_TIME
   SOURCES cli_brokers_test.cpp cli_copy_guards_test.cpp cli_copy_test.cpp cli_cut_over_test.cpp LIBS kafka_cli_parts)
 if(KAFKA_HAVE_YAML)
-  target_sources(fake_cli_commands PRIVATE cli_stale_backup_test.cpp)
+  target_sources(fake_cli_commands PRIVATE cli_restore_test.cpp cli_stale_backup_test.cpp)
 endif()
 if(KAFKA_HAVE_TLS)
   add_cli_test(FakeSecurity cli_security_test FakeSecurity)

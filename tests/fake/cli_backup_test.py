@@ -532,11 +532,13 @@ class Restores(BackupTest):
         self.script("restore", code=1)
         self.assertEqual(len(self.records("t")), 2)
 
-    def test_a_restored_topic_whose_overdue_records_were_deleted_blocks_no_second_run(self):
+    def test_a_second_run_fails_for_overdue_records_that_were_deleted_but_restores_the_other_topics(self):
+        self.out("produce", "u", "-v", "kept")
         self.save(OLD_RECORD + b'{"value":"new"}\n', options=["--json"])
-        self.script("restore")
+        self.script("restore", "t")
         self.out("records", "delete", "t", "--before", "1", "--yes")
-        self.assertIn("warning: topic t has 1 of 2 records", self.script("restore"))
+        self.assertIn("topic t has lost 1 of its 2 restored records", self.script("restore", code=1))
+        self.assertEqual(self.out("consume", "u", "-e"), b"kept\n")
 
 
 if __name__ == "__main__":

@@ -30,7 +30,8 @@ struct two_clusters : test::blocked_signals {
 
   /// Sets `printed`, `said` and `failure`.
   void run(const fake_cluster& cluster, words line) {
-    line.insert(line.end(), {"-b", cluster.bootstrap_servers(), "--timeout", "60"});
+    line.insert(line.end(), {"-b", cluster.bootstrap_servers()});
+    if (has_timeout) line.insert(line.end(), {"--timeout", "60"});
     const request wanted = parse_command_line(line);
     REQUIRE(wanted.run);
     const scratch_folder folder;
@@ -94,6 +95,7 @@ struct two_clusters : test::blocked_signals {
 
   fake_cluster source;
   fake_cluster target;
+  bool has_timeout = true;
   std::string printed;
   std::string said;
   std::string failure;

@@ -23,11 +23,14 @@ void read_access(settings::cluster_reader& cluster) {
 
 /// cluster.yaml has only a topic's own settings, and another cluster may have other defaults.
 std::string inherited_limits(settings::cluster_reader& cluster, const std::string& topic) {
+  const auto& own = cluster.state.topics.at(topic).configs;
+  copying::topic_settings effective;
+  for (const auto& [key, policy] : copying::keeping_settings) {
+    if (const auto value = own.contains(key) ? own.at(key).value : cluster.default_of(key)) effective[key] = *value;
+  }
   std::string lines;
-  for (const char* key :
-       {"cleanup.policy", "max.message.bytes", "message.timestamp.after.max.ms", "retention.bytes", "retention.ms"}) {
-    if (cluster.state.topics.at(topic).configs.contains(key)) continue;
-    if (const auto value = cluster.default_of(key)) lines.append(key).append("=").append(*value) += '\n';
+  for (const auto& [key, value] : copying::settings_to_inherit(effective)) {
+    if (!own.contains(key)) lines.append(key).append("=").append(value) += '\n';
   }
   return lines;
 }
@@ -67,12 +70,18 @@ void save(const backup_options& options, backup_writer& writer, context& work) {
     print_warning("backup", "cluster.yaml exceeds the 32 MiB that restore reads; save fewer topics in each backup");
   writer.write("cluster.yaml", yaml);
   writer.write("counts", counts);
+  if (const std::string groups = to_lines(reading.groups); !groups.empty()) writer.write(groups_file, groups);
   writer.commit();
   for (const auto& [name, topic] : reading.topics) {
     notice(name + ": saved " + std::to_string(topic.records) + " records");
     if (topic.missed > 0)
       print_warning("backup", "up to " + std::to_string(topic.missed) + " records of " + name +
                                   " were deleted before they could be saved");
+    if (topic.may_lack_keys)
+      print_warning("backup", "keys of " + name +
+                                  " may be missing, because it was written and compacted faster than it was read");
+    if (topic.may_cut_transactions)
+      print_warning("backup", "transactions in " + name + " may be saved in part, because its producers never paused");
   }
 }
 
@@ -92,11 +101,12 @@ void back_up(const backup_options& options, context& work) {
 
 void declare_backup(command_set& program) {
   const shared_options<backups::backup_options> options;
-  const command backup = program.add("backup", "Save topics with their records, ACLs and quotas in a new directory",
-                                     "Examples:\n"
-                                     "  kafka-cli backup monday\n"
-                                     "  kafka-cli backup shop orders returns\n"
-                                     "The command waits 90 seconds, or --timeout, for an open transaction.\n");
+  const command backup =
+      program.add("backup", "Save topics with their records, groups, ACLs and quotas in a new directory",
+                  "Examples:\n"
+                  "  kafka-cli backup monday\n"
+                  "  kafka-cli backup shop orders returns\n"
+                  "The command waits 90 seconds, or --timeout, for an open transaction.\n");
   backups::declare_selection(backup, *options);
   backup.runs(backups::back_up, options, client_kind::consumer, backups::check_options);
 }

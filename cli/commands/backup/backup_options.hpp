@@ -12,9 +12,12 @@ struct backup_options {
   std::string directory = {};
   std::vector<std::string> topics = {};
   std::optional<std::string> pattern = {};
-  /// These two are only for `restore`.
+  /// These are only for `restore`.
   bool dry_run = false;
   bool keep_records = false;
+  std::vector<std::string> excluded = {};
+  /// An empty list selects all groups.
+  std::optional<std::vector<std::string>> groups = {};
 
   [[nodiscard]] bool selects_topics() const { return !topics.empty() || pattern; }
 };
@@ -28,6 +31,14 @@ inline void declare_selection(const command& of, backup_options& to) {
 inline void check_options(backup_options& options) {
   if (options.directory.empty()) throw usage_error("the name of the directory is empty");
   if (options.selects_topics()) check_names_or_pattern(options.topics, options.pattern);
+}
+
+/// For waits that brokers end by themselves: by default, they abort an abandoned transaction within 70 seconds, and
+/// give up on a lagging replica within 45.
+inline cluster_options with_long_timeout(cluster_options options,
+                                         std::chrono::seconds timeout = std::chrono::seconds(90)) {
+  if (!std::exchange(options.timeout_given, true)) options.timeout = timeout;
+  return options;
 }
 
 }  // namespace kafka::cli::backups

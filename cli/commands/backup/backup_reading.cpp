@@ -11,12 +11,6 @@ namespace {
 
 using namespace std::chrono_literals;
 
-/// By default, brokers abort an abandoned transaction within 70 seconds.
-cluster_options with_reading_timeout(cluster_options options) {
-  if (!std::exchange(options.timeout_given, true)) options.timeout = 90s;
-  return options;
-}
-
 consumer_config reader_config(const cluster_options& options, warning_log& warnings) {
   auto config = make_config(options, consumer_config{.client_id = options.program, .prefetch_bytes_max = 32U << 20U});
   config.group_id = config.group_instance_id = "";
@@ -31,7 +25,7 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
 
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
                                const std::vector<std::string>& names, const interrupts& interrupted)
-    : cluster_(with_reading_timeout(options.cluster)),
+    : cluster_(with_long_timeout(options.cluster)),
       admin_(admin),
       interrupted_(interrupted),
       reader_(reader_config(cluster_, warnings_)) {
@@ -45,14 +39,26 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
       for (const partition_description& one : each.partitions) open_[{each.name, one.partition}] = {};
     }
   });
+  // In this order, the backup has whatever an application had written when it committed these offsets.
+  groups = fetch_groups(admin);
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
-  std::erase_if(open_, [](const auto& each) { return each.second.next >= each.second.end; });
+  start();
+}
+
+void backup_reading::start() {
+  for (auto each = open_.begin(); each != open_.end();) {
+    if (const auto current = each++; current->second.next >= current->second.end)
+      finished_.insert(open_.extract(current));
+  }
+  std::vector<topic_partition> partitions;
   std::vector<assignment> starts;
   for (const auto& [where, rest] : open_) {
+    partitions.push_back(where);
     starts.push_back({where.topic, where.partition, position::at(rest.next)});
     offsets_total_ += static_cast<double>(rest.end - rest.next);
   }
   reader_.assign(std::move(starts));
+  reader_.resume(partitions);
 }
 
 // The ends are high watermarks. A last stable offset would omit the committed records after an open transaction.
@@ -69,7 +75,6 @@ void backup_reading::find_ends(const std::vector<std::string>& names, const topi
 }
 
 void backup_reading::for_live_topics(std::vector<std::string> names, const topic_step& step) {
-  using clock = std::chrono::steady_clock;
   const clock::time_point deadline = clock::now() + cluster_.timeout;
   for (bool is_first = true;; is_first = false) {
     std::map<std::string, error> failures;
@@ -90,7 +95,82 @@ void backup_reading::for_live_topics(std::vector<std::string> names, const topic
 }
 
 void backup_reading::run(backup_writer& writer) {
-  using clock = std::chrono::steady_clock;
+  constexpr int rounds_max = 4;
+  progress_meter meter(!open_.empty());
+  for (int round = 1; !open_.empty(); ++round) {
+    read(writer, meter);
+    std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
+    if (std::exchange(needs_pause_, false)) find_pause(clock::now() + 2s, round < rounds_max);
+  }
+  for (auto& [name, offsets] : groups) {
+    std::erase_if(offsets, [this](const group_offset& each) {
+      return !finished_.contains(each.partition) || !topics.contains(each.partition.topic);
+    });
+    // An offset beyond the end is from before a truncation, and does not show what the group has processed.
+    for (group_offset& each : offsets) {
+      if (each.offset > finished_.at(each.partition).next) each.offset = 0;
+    }
+  }
+}
+
+// If a partition's last stable offset equals its later high watermark, it had no open transaction in between. If that
+// holds for all partitions at once, no transaction spans those offsets. At first, the positions serve as the former.
+void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
+  partition_offsets stable, grown;
+  for (const auto& [where, rest] : finished_) stable[where] = rest.next;
+  const auto is_busy = [&](const auto& each) {
+    return finished_.at(each.first).is_transactional && stable[each.first] != each.second;
+  };
+  for (;; stable = ends_now(true)) {
+    grown = ends_now(false);
+    std::erase_if(grown, [this](const auto& each) { return each.second <= finished_.at(each.first).next; });
+    keep_transactional(grown);
+    if (may_reopen && std::ranges::none_of(grown, is_busy)) break;
+    if (!may_reopen || clock::now() >= deadline) {
+      for (const auto& [where, end] : grown)
+        topics.at(where.topic).may_cut_transactions |= finished_.at(where).is_transactional;
+      return;
+    }
+    interrupted_.wait_until(clock::now() + 10ms);
+  }
+  if (grown.empty()) return;
+  for (const auto& [where, end] : grown) open_.insert(finished_.extract(where)).position->second.end = end;
+  start();
+}
+
+backup_reading::partition_offsets backup_reading::ends_now(bool read_committed) {
+  std::vector<assignment> queries;
+  for (const auto& [where, rest] : finished_) queries.push_back({where.topic, where.partition, position::newest()});
+  partition_offsets ends;
+  for (const offset_result& each : admin_->list_offsets(queries, read_committed)) {
+    if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
+    // All records are read, so this is no reason to fail.
+    if (each.failure && finished_.at({each.topic, each.partition}).has_gap)
+      topics.at(each.topic).may_cut_transactions = true;
+  }
+  return ends;
+}
+
+void backup_reading::keep_transactional(partition_offsets& partitions) {
+  std::vector<topic_partition> unknown;
+  for (const auto& [where, end] : partitions) {
+    if (!finished_.at(where).is_transactional) unknown.push_back(where);
+  }
+  const auto has_transactions = [](const active_producer& each) {
+    return each.transaction_start >= 0 || each.coordinator_epoch >= 0;
+  };
+  // Before Kafka 2.8, only the gaps that markers leave show transactions, and those may be in the unread offsets.
+  for (const topic_partition& where : unknown) finished_.at(where).is_transactional = finished_.at(where).has_gap;
+  error unsupported;
+  for (const partition_producers& each : admin_->describe_producers(unknown, unsupported)) {
+    if (each.failure) continue;
+    const bool has_any = std::ranges::any_of(each.producers, has_transactions);
+    finished_.at(each.partition).is_transactional = has_any;
+    if (!has_any) partitions.erase(each.partition);
+  }
+}
+
+void backup_reading::read(backup_writer& writer, progress_meter& meter) {
   std::atomic<bool> is_waiting = true;
   std::atomic<clock::time_point> last_read = clock::now();
   const broker_watch watch(cluster_, warnings_,
@@ -100,7 +180,6 @@ void backup_reading::run(backup_writer& writer) {
                             .look = [&] { return signs_of(reader_.metrics(), is_waiting); },
                             .give_up = [this] { reader_.wakeup(); },
                             .stalled = [&] { return longest_stall(reader_.metrics().stalls, last_read); }});
-  progress_meter meter(!open_.empty());
   for (clock::time_point checked; !open_.empty();) {
     if (interrupted_) throw error(client_errc::closed);
     if (const error verdict = watch.verdict()) throw error(verdict);
@@ -131,10 +210,13 @@ void backup_reading::take(const records& batch, backup_writer& writer) {
   for (const record_view& record : batch) {
     if (record.partition() != where.partition || record.topic() != where.topic) {
       where = {std::string(record.topic()), record.partition()};
+      // The consumer notices only a topic that is recreated after its first fetch.
+      if (open_.contains(where) && copying::ids_differ(reader_.topic_id_of(where), topics.at(where.topic).id))
+        handle(error(client_errc::topic_recreated, to_string(where)).with_partition(where));
       rest = open_.find(where);
       topic = rest == open_.end() ? nullptr : &topics.at(where.topic);
     }
-    if (topic && !advance(where, rest->second, record.offset())) topic = nullptr;
+    if (topic && !skip_to(where, rest->second, record.offset())) topic = nullptr;
     if (!topic) continue;
     writer.add(topic->first_part + static_cast<std::size_t>(where.partition), record);
     ++topic->records;
@@ -146,18 +228,35 @@ void backup_reading::take(const records& batch, backup_writer& writer) {
   for (auto next = open_.begin(); batch.empty() && next != open_.end();) {
     auto& [partition, left] = *next++;
     if (reader_.end_offset_of(partition).value_or(left.end) < left.end) doubtful_.insert(partition);
-    advance(partition, left, reader_.position_of(partition).value_or(left.next));
+    skip_to(partition, left, reader_.position_of(partition).value_or(left.next));
   }
+}
+
+bool backup_reading::skip_to(const topic_partition& where, unread& rest, std::int64_t position) {
+  if (position > rest.next) {
+    if (!rest.has_gap && !rest.is_transactional) needs_pause_ = true;
+    rest.has_gap = rest.may_be_compacted = true;
+  }
+  return advance(where, rest, position);
 }
 
 bool backup_reading::advance(const topic_partition& where, unread& rest, std::int64_t position) {
   offsets_read_ += static_cast<double>(position - std::exchange(rest.next, position));
-  // Compaction may have replaced an unread record by one after the end, and the backup would lack that key.
-  if (position >= rest.end && topics.at(where.topic).is_compacted && !std::exchange(rest.was_extended, true))
-    rest.end = reader_.position_of(where).value_or(0) + reader_.lag_of(where).value_or(0);
   if (position < rest.end) return true;
+  // Compaction may have replaced an unread record by one after the end, and the backup would lack that key.
+  if (source_topic& topic = topics.at(where.topic); topic.is_compacted && std::exchange(rest.may_be_compacted, false)) {
+    const std::int64_t head = reader_.position_of(where).value_or(0) + reader_.lag_of(where).value_or(0);
+    const clock::time_point now = clock::now();
+    if (!rest.extends_until) rest.extends_until = now + (now - began_) + 10s;
+    if (head > position && now < rest.extends_until) {
+      offsets_total_ += static_cast<double>(head - std::exchange(rest.end, head));
+      needs_pause_ = true;
+      return true;
+    }
+    topic.may_lack_keys = topic.may_lack_keys || head > position;
+  }
   reader_.pause({where});
-  open_.erase(open_.find(where));
+  finished_.insert(open_.extract(where));
   return false;
 }
 
@@ -214,7 +313,7 @@ void backup_reading::skip_deleted_records() {
     if (log.newest < rest.end) throw std::runtime_error(to_string(where) + " was truncated while it was read");
     const std::int64_t next = std::max(rest.next, log.oldest);
     topics.at(where.topic).missed += std::min(next, rest.end) - rest.next;
-    if (advance(where, rest, next)) reader_.seek(where, position::at(next));
+    if (skip_to(where, rest, next)) reader_.seek(where, position::at(next));
     doubtful_.erase(where);
   }
 }

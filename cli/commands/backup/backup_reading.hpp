@@ -3,6 +3,7 @@
 
 #include "cli/commands/backup/backup_options.hpp"
 #include "cli/commands/backup/backup_writer.hpp"
+#include "cli/commands/backup/saved_groups.hpp"
 #include "cli/commands/settings/cluster_reader.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/progress.hpp"
@@ -18,16 +19,19 @@ struct source_topic {
   std::uint64_t records = 0;
   /// The offsets that were deleted before they could be read.
   std::int64_t missed = 0;
+  bool may_lack_keys = false;
+  bool may_cut_transactions = false;
 };
 
 /// Reads the committed records of topics up to their present ends, while records and topics may be deleted.
+/// It reads further where that is needed for all keys and whole transactions; see README.md.
 class backup_reading {
  public:
   using topic_failure = settings::cluster_reader::topic_failure;
   /// Does something for these topics, and reports each one for which that fails.
   using topic_step = std::function<void(const std::vector<std::string>&, const topic_failure&)>;
 
-  /// Looks up the ends, and starts fetching. Like run(), throws kafka::error.
+  /// Looks up the groups' offsets and then the ends, and starts fetching. Like run(), throws kafka::error.
   backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names,
                  const interrupts& interrupted);
   void run(backup_writer& writer);
@@ -36,17 +40,38 @@ class backup_reading {
   void for_live_topics(std::vector<std::string> names, const topic_step& step);
 
   std::map<std::string, source_topic> topics;
+  /// After run(), only their offsets in `topics`.
+  saved_groups groups;
 
  private:
+  using clock = std::chrono::steady_clock;
+  using partition_offsets = std::map<topic_partition, std::int64_t>;
   struct unread {
     std::int64_t next = 0;
     std::int64_t end = 0;
-    bool was_extended = false;
+    /// Whether an offset had no record, and whether compaction could have removed one since `end` was last moved.
+    bool has_gap = false;
+    bool may_be_compacted = true;
+    /// Until when `end` is moved for that reason.
+    std::optional<clock::time_point> extends_until = {};
+    bool is_transactional = false;
   };
   void find_ends(const std::vector<std::string>& names, const topic_failure& failed);
+  /// Assigns the partitions in open_, except those that are finished.
+  void start();
+  void read(backup_writer& writer, progress_meter& meter);
+  /// Reopens the transactional partitions that have grown, up to a moment in which none had an open transaction. If
+  /// there is no such moment by `deadline`, or `may_reopen` is false, marks their topics instead.
+  void find_pause(clock::time_point deadline, bool may_reopen);
+  /// The present ends of the finished partitions. Omits those that cannot be looked up.
+  partition_offsets ends_now(bool read_committed);
+  /// Sets `is_transactional` in these partitions, and removes those that surely are not.
+  void keep_transactional(partition_offsets& partitions);
   void take(const records& batch, backup_writer& writer);
   /// Notes a position, and returns whether it is before the partition's end. Otherwise, the partition is finished.
   bool advance(const topic_partition& where, unread& rest, std::int64_t position);
+  /// The same if the offsets before `position` have no records.
+  bool skip_to(const topic_partition& where, unread& rest, std::int64_t position);
   void handle(const error& failure);
   /// The only way to omit topics: it does so, with a warning, for those whose deletion is confirmed. Returns the
   /// others.
@@ -60,7 +85,10 @@ class backup_reading {
   const interrupts& interrupted_;
   warning_log warnings_;
   consumer reader_;
-  std::map<topic_partition, unread> open_;
+  std::map<topic_partition, unread> open_, finished_;
+  /// Whether a transaction may have been read in part since the last call of find_pause().
+  bool needs_pause_ = true;
+  const clock::time_point began_ = clock::now();
   /// The partitions whose position or end seems to be outside their log.
   std::set<topic_partition> doubtful_;
   work_done done_;

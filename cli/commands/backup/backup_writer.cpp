@@ -10,6 +10,7 @@
 #include "cli/text/gzip_member.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/json_text.hpp"
+#include "cli/text/notice.hpp"
 
 namespace kafka::cli::backups {
 namespace {
@@ -109,6 +110,12 @@ void backup_writer::commit() {
   if (interrupted_) throw std::runtime_error("interrupted");
   sync_to_disk(text_of_path(partial_));
   fs::rename(partial_, final_);
+  try {
+    sync_to_disk(text_of_path(final_ / ".."));
+  } catch (const std::system_error& failure) {
+    // The backup exists now. A user may be allowed to write a directory, but not to open it.
+    print_warning("backup", std::string("the directory's new name may not be on the disk yet: ") + failure.what());
+  }
 }
 
 }  // namespace kafka::cli::backups

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/restore_settings.hpp"
+#include "cli/commands/backup/saved_groups.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/commands/settings/change_requests.hpp"
@@ -7,10 +8,18 @@
 #include "cli/commands/target_cluster.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
+#include "client/facade/tool_admin.hpp"
 
 namespace kafka::cli {
 namespace backups {
 namespace {
+
+copying::topic_settings settings_of(const settings::resources& in, const std::string& topic) {
+  copying::topic_settings own;
+  if (!in.topics.contains(topic)) return own;
+  for (const auto& [key, each] : in.topics.at(topic).configs) own[key] = each.value;
+  return own;
+}
 
 class restoration {
  public:
@@ -23,41 +32,77 @@ class restoration {
         target_("cluster", options.cluster, work.interrupted) {
     select(options, topics_, wanted_);
     for (const auto& [name, topic] : topics_) names_.push_back(name);
+    groups_ = read_groups(options, topics_, work.interrupted);
   }
 
   void run() {
     notice("checking the backup and " + describe_target(target_.admin));
     check_records();
+    for (const auto& [name, why] : obstacles_of(groups_, target_.admin))
+      print_warning("restore", ("group " + name + " cannot be positioned now: ").append(why));
     complete_settings(false);
     apply_settings();
-    if (options_.dry_run) {
-      for (const auto& [name, topic] : topics_) work_.out.text += plan_of(name, topic) + '\n';
-      return notice("dry run: nothing was changed");
-    }
+    if (options_.dry_run) return show_plan();
     apply_late_limits();
-    for (auto& [name, topic] : topics_) send(name, topic);
-    compare_counts();
+    send();
+    const copying::partition_spans restored = logs(target_.describe(names_));
+    compare_counts(restored);
+    position_groups(groups_, topics_, restored, target_.admin, problems_);
+    stop_at_problems("everything else is restored");
   }
 
  private:
+  using clock = std::chrono::steady_clock;
+
   settings::cluster_reader reader() { return {target_.admin, options_.cluster.timeout, work_.interrupted}; }
 
-  copying::partition_spans logs() {
+  copying::partition_spans logs(const std::vector<topic_description>& topics) {
     std::vector<topic_partition> partitions;
-    for (const topic_description& topic : target_.describe(names_)) {
+    for (const topic_description& topic : topics) {
       for (const partition_description& each : topic.partitions) partitions.push_back({topic.name, each.partition});
     }
     return target_.logs_of(partitions, copying::copy_cluster::up_to::high_watermark);
   }
 
+  /// Waits until the high watermarks have passed what the leaders have now. Otherwise, the last records of an earlier
+  /// restore could be invisible, and would be written again.
+  copying::partition_spans replicated_logs() {
+    const clock::time_point began = clock::now(), deadline = began + with_long_timeout(options_.cluster).timeout;
+    std::map<topic_partition, std::int64_t> awaited;
+    for (;;) {
+      const std::vector<topic_description> topics = target_.describe(names_);
+      const std::vector<offset_result> ends = client::tool_admin::log_ends(*target_.admin, topics);
+      copying::partition_spans now = logs(topics);
+      std::string lack;
+      for (const offset_result& each : ends) {
+        const topic_partition where{each.topic, each.partition};
+        if (!now.contains(where) || topics_.at(each.topic).records == 0) continue;
+        // A service that does not support the lookup has only its high watermarks.
+        if (each.failure && !copying::is_transient(each.failure)) continue;
+        std::int64_t& end = awaited.try_emplace(where, INT64_MAX).first->second;
+        if (!each.failure) end = std::min(end, each.offset);
+        if (now.at(where).to >= end) continue;
+        lack = to_string(where) +
+               (each.failure ? ": " + each.failure.message() : " has records that are not replicated yet");
+      }
+      if (lack.empty()) return now;
+      if (clock::now() >= deadline)
+        throw std::runtime_error(lack +
+                                 "; nothing was changed; run the command again when its replicas have caught up");
+      if (clock::now() - began > std::chrono::seconds(1) && warned_.insert(lack).second)
+        notice("kafka-cli: restore: waiting: " + lack);
+      target_.pause();
+    }
+  }
+
   void check_records() {
-    for (const auto& [where, log] : logs()) {
+    for (const auto& [where, log] : replicated_logs()) {
       saved_topic& topic = topics_.at(where.topic);
       topic.partitions[where.partition].log = log;
       ++topic.existing_partitions;
       topic.existing_records += log.to - log.from;
     }
-    const auto looked_at = std::chrono::steady_clock::now();
+    const auto looked_at = clock::now();
     read_last_records(target_, topics_);
     check_files(topics_, work_.interrupted);
     std::set<std::string> in_use;
@@ -69,16 +114,16 @@ class restoration {
         work_.interrupted.wait_until(looked_at + std::chrono::seconds(2));  // the earlier restore may still be writing
       }
     }
-    for (const auto& [where, log] : logs()) {
+    for (const auto& [where, log] : replicated_logs()) {
       saved_topic& topic = topics_.at(where.topic);
       if (!topic.path.empty() && log.to != topic.partitions[where.partition].log.to) in_use.insert(where.topic);
     }
-    for (const std::string& name : in_use)
+    std::string others;
+    for (const std::string& name : in_use) {
       problems_.add("topic " + name + " is not empty, and does not match the backup or is being written to");
-    stop_at_problems(
-        "nothing was changed; name the topics to restore, or append saved records to a topic with "
-        "kafka-cli produce TOPIC --json --keep-partition --no-registry " +
-        options_.directory + "/TOPIC.gz");
+      others.append(others.empty() ? "" : ",").append(name);
+    }
+    stop_at_problems("nothing was changed; name the topics to restore, or leave these out with --exclude " + others);
     for (const auto& [name, topic] : topics_) {
       const std::int32_t declared = wanted_.topics.contains(name) ? wanted_.topics.at(name).partitions : 0;
       const std::int32_t last = topic.partitions.empty() ? 0 : std::max(0, topic.partitions.rbegin()->first);
@@ -90,7 +135,6 @@ class restoration {
 
   /// A broker may not know a new topic yet. Without it, the defaults could stay unknown, and its limits unset.
   void read_topics(settings::cluster_reader& cluster, bool must_exist) {
-    using clock = std::chrono::steady_clock;
     const clock::time_point deadline = clock::now() + options_.cluster.timeout;
     for (std::vector<std::string> unread = names_; !unread.empty();) {
       cluster.read_topics(std::exchange(unread, {}), [&](const std::string& name, const error& why) {
@@ -107,21 +151,18 @@ class restoration {
     settings::cluster_reader cluster = reader();
     read_topics(cluster, were_created);
     copying::topic_settings defaults;
-    for (const char* key : deciding_settings) {
+    const auto read_default = [&](const char* key) {
       if (const auto value = cluster.default_of(key)) defaults[key] = *value;
-    }
+    };
+    for (const auto& [key, policy] : copying::keeping_settings) read_default(key);
+    std::ranges::for_each(other_deciding_settings, read_default);
     if (options_.dry_run && !defaults.contains("message.timestamp.type"))
       print_warning("restore",
                     "this user cannot see the brokers' limits until the topics exist, so the plan omits them");
     bool has_added = false;
     for (auto& [name, topic] : topics_) {
-      copying::topic_settings own;
-      for (const settings::resources* source : {&cluster.state, &wanted_}) {
-        if (!source->topics.contains(name)) continue;
-        for (const auto& [key, each] : source->topics.at(name).configs) own[key] = each.value;
-      }
-      const settings_choice choice =
-          choose_settings(name, topic, own, defaults, options_.keep_records, wall_clock_now());
+      const target_settings target{settings_of(cluster.state, name), settings_of(wanted_, name), defaults};
+      const settings_choice choice = choose_settings(name, topic, target, options_.keep_records, wall_clock_now());
       for (const auto& [key, value] : choice.added) wanted_.topics[name].configs[key] = {value};
       for (const std::string& each : choice.warnings) warn_once(each);
       for (const std::string& each : choice.rejections) problems_.add(each);
@@ -135,7 +176,18 @@ class restoration {
   void apply_settings() {
     const auto compare = [this] { return settings::plan_changes(wanted_, reader(), false); };
     const settings::change_plan plan = compare();
-    settings::validate_changes(*target_.admin, plan, options_.dry_run);
+    // Under a controller_mutation_rate, creating topics can take minutes, and validating them takes as long. So only
+    // this request, which the controller answers too, has the usual timeout.
+    std::optional<admin_session> patient;
+    const auto& creations = plan.stages.at(static_cast<std::size_t>(settings::stage::create_topics));
+    if (!creations.empty() && !options_.cluster.timeout_given) {
+      error failure;
+      (void)target_.admin->list_reassignments({}, failure);
+      if (failure == client_errc::timed_out) throw failure.with_context("nothing was changed");
+      patient.emplace(with_long_timeout(options_.cluster, std::chrono::minutes(10)), work_.interrupted);
+    }
+    admin& client = patient ? **patient : *target_.admin;
+    settings::validate_changes(client, plan, options_.dry_run);
     for (const std::string& each : plan.warnings) warn_once(each);
     for (const std::string& each : plan.conflicts) problems_.add(each);
     stop_at_problems("nothing was changed");
@@ -146,7 +198,7 @@ class restoration {
       // Ending here, as other commands do after `| head`, would report success without a restore.
     }
     if (options_.dry_run || plan.changes == 0) return;
-    settings::execute_changes(*target_.admin, plan, work_.interrupted);
+    settings::execute_changes(client, plan, work_.interrupted);
     settings::await_changes(compare, options_.cluster.timeout, work_.interrupted);
   }
 
@@ -164,37 +216,68 @@ class restoration {
     return name + ": " + std::to_string(topic.missing) + " of " + std::to_string(topic.records) + " records to write";
   }
 
-  void send(const std::string& name, saved_topic& topic) {
-    if (topic.missing == 0) return;
-    notice(plan_of(name, topic));
+  void show_plan() {
+    for (const auto& [name, topic] : topics_) work_.out.text += plan_of(name, topic) + '\n';
+    for (const auto& [name, offsets] : groups_) work_.out.text += "group " + name + ": to be positioned\n";
+    for (const auto& [name, topic] : topics_) report_losses(name, topic);
+    if (!problems_) notice("dry run: nothing was changed");
+    stop_at_problems("nothing was changed");
+  }
+
+  void send() {
     produce_options sending;
+    for (const auto& [name, topic] : topics_) {
+      if (topic.missing == 0) continue;
+      sending.topics_of_files.push_back(name);
+      sending.files.push_back(topic.path + ".gz");
+    }
+    if (sending.files.empty()) return;
+    sending.topic = sending.topics_of_files.front();
     sending.cluster = options_.cluster;
-    sending.cluster.properties.emplace_back("transactional.id=");  // markers would count as records
-    sending.topic = name;
-    sending.files = {topic.path + ".gz"};
+    // Markers would count as records, and so would a batch that is written twice for lack of idempotence. A topic that
+    // is deleted meanwhile must not come back with the default settings.
+    for (const char* property : {"transactional.id=", "acks=all", "allow.auto.create.topics=false"})
+      sending.cluster.properties.emplace_back(property);
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
     sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
-    sending.omits = [&topic](const message& record) {
-      return topic.partitions[record.partition.value_or(any_partition)].restored-- > 0;
+    auto current = topics_.end();
+    std::map<std::int32_t, std::int64_t> passed;
+    sending.omits = [&](const message& record) {
+      if (current == topics_.end() || current->first != record.topic) {
+        current = topics_.find(std::string(record.topic));
+        notice(plan_of(current->first, current->second));
+        passed.clear();
+      }
+      const std::int32_t id = record.partition.value_or(any_partition);
+      return passed[id]++ < current->second.partitions[id].restored;
     };
     try {
       produce(sending, work_);
     } catch (...) {
-      print_warning("kafka-cli: restore: " + name + " is incomplete; resolve this error, and run the command again:");
+      print_warning("kafka-cli: restore: the restore is incomplete; resolve this error, and run the command again:");
       throw;
     }
     if (work_.interrupted) throw error(client_errc::closed);
   }
 
+  /// Returns whether the target has deleted records of an earlier restore. They cannot be put before the others again.
+  bool report_losses(const std::string& name, const saved_topic& topic) {
+    const std::int64_t lost = topic.records - topic.missing - topic.existing_records;
+    if (topic.records == 0 || lost <= 0) return false;
+    problems_.add("topic " + name + " has lost " + std::to_string(lost) + " of its " + std::to_string(topic.records) +
+                  " restored records; to get them back, delete the topic and restore it with --keep-records");
+    return true;
+  }
+
   /// Each restored record has one offset. Retention lowers that count, but compaction does not.
-  void compare_counts() {
+  void compare_counts(const copying::partition_spans& logs) {
     std::map<std::string, std::int64_t> present, written;
-    for (const auto& [where, log] : logs()) {
+    for (const auto& [where, log] : logs) {
       present[where.topic] += log.to - log.from;
       written[where.topic] += log.to - topics_.at(where.topic).partitions[where.partition].log.to;
     }
     for (const auto& [name, topic] : topics_) {
-      if (topic.records == 0) continue;
+      if (topic.records == 0 || report_losses(name, topic)) continue;
       const std::string all = std::to_string(topic.records) + " records";
       const std::string state = ("topic " + name + " has " + std::to_string(present[name]) + " of ").append(all);
       const bool is_overdue = wall_clock_now() - topic.earliest > topic.retention_ms;
@@ -206,7 +289,6 @@ class restoration {
         notice((name + ": has all ").append(all));
       }
     }
-    stop_at_problems("everything else is restored");
   }
 
   void warn_once(const std::string& text) {
@@ -221,6 +303,7 @@ class restoration {
   context& work_;
   saved_topics topics_;
   std::vector<std::string> names_;
+  saved_groups groups_;
   /// wanted_ refers to this name.
   const std::vector<std::string> files_;
   settings::resources wanted_;
@@ -243,12 +326,18 @@ void declare_restore(command_set& program) {
       program.add("restore", "Restore a backup, or some of its topics",
                   "Examples:\n"
                   "  kafka-cli restore monday --dry-run\n"
+                  "  kafka-cli restore monday --groups\n"
                   "  kafka-cli restore monday returns --keep-records\n"
                   "The command fills missing and empty topics, and continues an interrupted restore.\n");
   backups::declare_selection(restore, *options);
   restore.flag("--dry-run", options->dry_run, "Only check the backup and the cluster, and show the plan");
   restore.flag("--keep-records", options->keep_records,
-               "Lift the retention and timestamp limits under which a topic would delete or reject saved records");
+               "Lift the limits under which a topic would delete or reject saved records");
+  restore
+      .add("-g,--group,--groups", options->groups,
+           "Position these groups, such as billing,audit, at their next unprocessed records. Without names: all groups")
+      .split_at(',');
+  restore.repeatable("--exclude", options->excluded, "Leave out these topics, such as canary,audit").split_at(',');
   restore.runs(backups::restore, options, client_kind::both, backups::check_options);
 }
 

@@ -5,16 +5,18 @@
 
 namespace kafka::cli::backups {
 
-/// The settings that decide whether a topic accepts and keeps the saved records.
-inline constexpr std::array deciding_settings{"cleanup.policy",
-                                              "compression.type",
-                                              "max.message.bytes",
-                                              "message.timestamp.after.max.ms",
-                                              "message.timestamp.before.max.ms",
-                                              "message.timestamp.difference.max.ms",
-                                              "message.timestamp.type",
-                                              "retention.bytes",
-                                              "retention.ms"};
+/// The settings of the target that matter besides copying::keeping_settings. The source's values of these do not.
+inline constexpr std::array other_deciding_settings{"compression.type", "max.compaction.lag.ms",
+                                                    "message.timestamp.before.max.ms",
+                                                    "message.timestamp.difference.max.ms"};
+
+/// What is known about a topic's settings in the target.
+struct target_settings {
+  /// The topic's own settings now, and those that the restore is about to set.
+  copying::topic_settings present;
+  copying::topic_settings wanted;
+  copying::topic_settings defaults;
+};
 
 struct settings_choice {
   /// What the topic gets in addition to its own settings, or instead of them.
@@ -26,10 +28,8 @@ struct settings_choice {
   std::int64_t retention_ms = INT64_MAX;
 };
 
-/// `own`: what cluster.yaml or the target sets for the topic. `defaults`: what it inherits in the target, as far as
-/// that is known. A topic with records gets no settings. Pure.
+/// A topic with records gets settings only with `keep_records`, and only those that make it keep more. Pure.
 [[nodiscard]] settings_choice choose_settings(const std::string& name, const saved_topic& topic,
-                                              const copying::topic_settings& own, copying::topic_settings defaults,
-                                              bool keep_records, timestamp_ms now);
+                                              const target_settings& target, bool keep_records, timestamp_ms now);
 
 }  // namespace kafka::cli::backups

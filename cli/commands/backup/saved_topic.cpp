@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/saved_topic.hpp"
 
+#include <fstream>
+
 #include "base/text.hpp"
 #include "cli/commands/settings/file_reader.hpp"
 #include "cli/system/user_files.hpp"
+#include "cli/text/gzip_member.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/json_text.hpp"
@@ -22,28 +25,6 @@ constexpr const char* omit_topic = "; use an intact backup, or name the topics t
   throw std::runtime_error(damage + "; nothing was changed" + remedy);
 }
 
-/// `take` throws std::runtime_error for a wrong line. Returns the size of the file.
-std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
-                         const std::function<void(std::string_view)>& take) try {
-  input_file file(path, interrupted.stop());
-  line_reader lines(file);
-  lines.set_limit(1U << 30U);
-  for (std::uint64_t number = 1; const auto line = lines.next(); ++number) {
-    try {
-      take(*line);
-    } catch (const std::runtime_error& wrong) {
-      throw std::runtime_error(path + ": line " + std::to_string(number) + ": " + wrong.what());
-    }
-  }
-  if (interrupted) throw error(client_errc::closed);
-  return file.taken();
-} catch (const line_too_long&) {
-  refuse(path + " has a line of more than 1 GiB", remedy);
-} catch (const std::runtime_error& wrong) {
-  if (interrupted) throw error(client_errc::closed);
-  refuse(wrong.what(), remedy);
-}
-
 template <class Headers>
 std::size_t hash_of(bytes_view key, bytes_view value, const Headers& headers) {
   std::string text;
@@ -54,14 +35,50 @@ std::size_t hash_of(bytes_view key, bytes_view value, const Headers& headers) {
   return std::hash<std::string>()(text);
 }
 
+/// The source may have accepted a record above its limit because it was compressed.
+void measure(saved_topic& topic, const json_record& record) {
+  constexpr std::int64_t batch_header = 61, framing_max = 1024;
+  std::string bytes(record.key.value_or(bytes_view()).view());
+  bytes += record.value.view();
+  for (const header& each : record.headers) bytes.append(each.key).append(each.value.view());
+  topic.largest_bytes =
+      std::max(topic.largest_bytes, std::ssize(bytes) + framing_max + std::ssize(record.headers) * 10);
+  topic.largest_compressed =
+      std::max(topic.largest_compressed, batch_header + static_cast<std::int64_t>(zstd_size(bytes)));
+}
+
+/// Reads TOPIC.cfg. Every release saves these four settings either there or in cluster.yaml.
+void read_inherited(const std::string& name, saved_topic& topic, const interrupts& interrupted) {
+  read_lines(topic.path + ".cfg", omit_topic, interrupted, [&](std::string_view line) {
+    if (line.empty() || line.starts_with('#')) return;
+    const std::size_t equals = line.find('=');
+    if (equals == std::string_view::npos) throw std::runtime_error("expected key=value");
+    topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
+  });
+  topic.in_source.insert(topic.inherited.begin(), topic.inherited.end());
+  std::string lacking;
+  for (const char* key : {"cleanup.policy", "max.message.bytes", "retention.bytes", "retention.ms"}) {
+    if (!topic.in_source.contains(key)) lacking.append(lacking.empty() ? "" : ", ").append(key);
+  }
+  if (lacking.empty()) return;
+  print_warning("restore", name + ".cfg and cluster.yaml lack " + lacking + " of topic " + name +
+                               ", so this cluster's defaults apply");
+}
+
 void add_record(saved_topic& topic, const json_record& record, std::int64_t line_bytes) {
   if (record.timestamp >= 0) topic.earliest = std::min(topic.earliest, record.timestamp);
+  topic.lacks_timestamps = topic.lacks_timestamps || record.timestamp < 0;
   topic.latest = std::max(topic.latest, record.timestamp);
   const bytes_view key = record.key.value_or(bytes_view());
   topic.has_null_key = topic.has_null_key || key.is_null();
   saved_partition& part = topic.partitions[record.partition.value_or(any_partition)];
   part.line_bytes += line_bytes;
   const std::int64_t number = ++part.records;
+  part.last_offset = record.offset > part.last_offset ? record.offset : INT64_MAX;
+  if (const auto groups = topic.committed.find(record.partition.value_or(any_partition));
+      groups != topic.committed.end()) {
+    if (const auto next = groups->second.upper_bound(record.offset); next != groups->second.end()) ++next->second;
+  }
   // If the log's start was deleted, the later records show whether a match is ambiguous.
   const std::int64_t size = part.log.to - part.log.from;
   if (!part.last_hash || number < size || (number > size && part.log.from == 0)) return;
@@ -71,7 +88,18 @@ void add_record(saved_topic& topic, const json_record& record, std::int64_t line
   if (number > size && has_time) part.matches_later = true;
 }
 
-/// Whether a restore explains the target, if it began at offset 0, or else at the present start of each log.
+/// Whether a restore explains the target, if it began at offset 0, or else at the present start of each log. The
+/// offsets since then are the number `n` of records that it has written to a partition.
+///
+/// | partition                                 | result                                                          |
+/// |-------------------------------------------|-----------------------------------------------------------------|
+/// | `n` exceeds its saved records             | no                                                              |
+/// | empty                                     | complete if `n` is the number of saved records, else not begun  |
+/// | its last record is not saved record `n`   | no                                                              |
+/// | otherwise                                 | continues after saved record `n`                                |
+///
+/// To append to the topic, those last records must also have their saved timestamps. If the restore began after offset
+/// 0, one of them must also differ from all later saved records of its partition.
 bool fits_restore(saved_topic& topic, bool from_zero) {
   topic.missing = topic.records;
   bool has_timestamps = true, ends_within_partition = false;
@@ -92,6 +120,27 @@ bool fits_restore(saved_topic& topic, bool from_zero) {
 }
 
 }  // namespace
+
+std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
+                         const std::function<void(std::string_view)>& take) try {
+  input_file file(path, interrupted.stop());
+  line_reader lines(file);
+  lines.set_limit(1U << 30U);
+  for (std::uint64_t number = 1; const auto line = lines.next(); ++number) {
+    try {
+      take(trimmed_back(*line, "\r"));
+    } catch (const std::runtime_error& wrong) {
+      throw std::runtime_error(path + ": line " + std::to_string(number) + ": " + wrong.what());
+    }
+  }
+  if (interrupted) throw error(client_errc::closed);
+  return file.taken();
+} catch (const line_too_long&) {
+  refuse(path + " has a line of more than 1 GiB", remedy);
+} catch (const std::runtime_error& wrong) {
+  if (interrupted) throw error(client_errc::closed);
+  refuse(wrong.what(), remedy);
+}
 
 saved_topics read_counts(const std::string& directory, const interrupts& interrupted) {
   saved_topics topics;
@@ -115,7 +164,15 @@ settings::resources read_settings(const std::vector<std::string>& files, const i
 }
 
 void select(const backup_options& options, saved_topics& topics, settings::resources& declared) {
-  for (const auto& [name, topic] : declared.topics) topics.try_emplace(name);
+  const std::string yaml = options.directory + "/cluster.yaml";
+  std::ifstream file(path_of_text(yaml), std::ios::binary);
+  const auto is_declared = [&](const auto& each) { return declared.topics.contains(each.first); };
+  if (!std::ranges::all_of(topics, is_declared) || (file.seekg(-1, std::ios::end) && file.get() != '\n'))
+    print_warning("restore", yaml + " lacks a topic or its last line feed; if it was cut off, settings are missing");
+  for (const auto& [name, topic] : declared.topics) {
+    saved_topic& saved = topics[name];
+    for (const auto& [key, each] : topic.configs) saved.in_source[key] = each.value;
+  }
   const name_filter filter("--pattern", options.pattern);
   std::erase_if(topics, [&](const auto& each) {
     return options.topics.empty() ? !filter.passes(each.first) : std::ranges::count(options.topics, each.first) == 0;
@@ -124,6 +181,11 @@ void select(const backup_options& options, saved_topics& topics, settings::resou
     if (!topics.contains(name)) throw std::runtime_error("the backup has no topic " + name);
   }
   if (options.pattern && topics.empty()) throw std::runtime_error("no topic of the backup matches " + *options.pattern);
+  for (const std::string& name : options.excluded) topics.erase(name);
+  for (const std::string name : {"__consumer_offsets", "__share_group_state", "__transaction_state"}) {
+    if (std::ranges::count(options.topics, name) == 0 && topics.erase(name) > 0)
+      print_warning("restore", "topic " + name + " is not restored, because only brokers can write it");
+  }
   for (const auto& [name, topic] : topics) {
     if (!topic.path.empty() || !std::filesystem::exists(path_of_text(options.directory + '/' + name + ".gz"))) continue;
     const std::string lack = options.directory + "/counts lacks the topic " + name;
@@ -142,15 +204,13 @@ void check_files(saved_topics& topics, const interrupts& interrupted) {
   for (auto& each : topics) {
     saved_topic& topic = each.second;
     if (topic.path.empty()) continue;
-    read_lines(topic.path + ".cfg", omit_topic, interrupted, [&](std::string_view line) {
-      if (line.empty() || line.starts_with('#')) return;
-      const std::size_t equals = line.find('=');
-      if (equals == std::string_view::npos) throw std::runtime_error("expected key=value");
-      topic.inherited[std::string(line.substr(0, equals))] = line.substr(equals + 1);
-    });
+    read_inherited(each.first, topic, interrupted);
+    const std::int64_t size_limit = copying::limit_of(topic.in_source, "max.message.bytes");
     const work_done before = done;
     const std::uint64_t size = read_lines(topic.path + ".gz", omit_topic, interrupted, [&](std::string_view line) {
-      add_record(topic, json.read(line), std::ssize(line));
+      const json_record& record = json.read(line);
+      add_record(topic, record, std::ssize(line));
+      if (std::ssize(line) > size_limit) measure(topic, record);
       done.bytes += line.size();
       if (++done.records % 1024 == 0 || done.records == done.records_total) meter.update(done);
     });
@@ -158,6 +218,14 @@ void check_files(saved_topics& topics, const interrupts& interrupted) {
       refuse(topic.path + ".gz has " + std::to_string(found) + " of " + std::to_string(topic.records) + " records");
     topic.compression_ratio = static_cast<double>(size) / static_cast<double>(done.bytes - before.bytes + 1);
   }
+}
+
+std::int64_t records_before(const saved_topic& topic, const group_offset& committed) {
+  const std::int32_t id = committed.partition.partition;
+  if (topic.partitions.contains(any_partition) || topic.partitions.at(id).last_offset == INT64_MAX) return 0;
+  std::int64_t count = 0;
+  for (const auto& [offset, records] : topic.committed.at(id)) count += offset <= committed.offset ? records : 0;
+  return count;
 }
 
 // Compaction keeps the last record of a partition, and its offsets.

@@ -26,6 +26,8 @@ struct saved_partition {
   bool matches_later = false;
   /// How many records an earlier restore has written.
   std::int64_t restored = 0;
+  /// The source offset of the last record. INT64_MAX once an edited record has none, or breaks their order.
+  std::int64_t last_offset = -1;
 };
 
 /// A topic of a backup, and what the target has of it.
@@ -33,11 +35,20 @@ struct saved_topic {
   /// Of its files, without their extensions. Empty if only cluster.yaml has the topic.
   std::string path = {};
   std::int64_t records = 0;
+  /// Its settings in the source, as far as the backup has them, and those of them that it inherited.
+  copying::topic_settings in_source = {};
   copying::topic_settings inherited = {};
   std::map<std::int32_t, saved_partition> partitions = {};
   timestamp_ms earliest = INT64_MAX;
   timestamp_ms latest = 0;
   bool has_null_key = false;
+  bool lacks_timestamps = false;
+  /// The sizes of its largest batch of one record, without and with compression. 0 if the source's limit suffices.
+  std::int64_t largest_bytes = 0;
+  std::int64_t largest_compressed = 0;
+  /// For each partition and each offset that a group has committed there: the number of records that are before this
+  /// offset, but not before a lower one.
+  std::map<std::int32_t, std::map<std::int64_t, std::int64_t>> committed = {};
   /// The size of the file, relative to that of its lines.
   double compression_ratio = 1;
   /// In the target before the restore: its partitions, its offsets, and how many saved records are still to be written.
@@ -49,7 +60,10 @@ struct saved_topic {
 };
 using saved_topics = std::map<std::string, saved_topic>;
 
-/// These four throw std::runtime_error for a damaged backup.
+/// These five throw std::runtime_error for a damaged backup. `take` throws one for a wrong line, and the error ends
+/// with `remedy`. Returns the size of the file.
+std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
+                         const std::function<void(std::string_view)>& take);
 [[nodiscard]] saved_topics read_counts(const std::string& directory, const interrupts& interrupted);
 /// The result refers to the names in `files`.
 [[nodiscard]] settings::resources read_settings(const std::vector<std::string>& files, const interrupts& interrupted);
@@ -57,6 +71,8 @@ using saved_topics = std::map<std::string, saved_topic>;
 void select(const backup_options& options, saved_topics& topics, settings::resources& declared);
 /// Reads the files of the topics, and compares their records with the last ones of the target.
 void check_files(saved_topics& topics, const interrupts& interrupted);
+/// How many saved records of its partition precede an offset in `committed`. 0 if edits have made that uncertain.
+[[nodiscard]] std::int64_t records_before(const saved_topic& topic, const group_offset& committed);
 
 void read_last_records(copying::copy_cluster& target, saved_topics& topics);
 /// Sets `restored` and `missing`. Returns false if the target has records that no restore of this backup has written.

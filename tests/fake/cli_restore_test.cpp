@@ -1,0 +1,401 @@
+// SPDX-License-Identifier: Apache-2.0
+// kafka-cli backup of topics that are in use, and restore into clusters that are not fresh.
+#include <atomic>
+#include <filesystem>
+#include <fstream>
+#include <random>
+#include <thread>
+
+#include <kafka/consumer.hpp>
+
+#include "fake/two_clusters.hpp"
+#include "support/wait_until.hpp"
+
+namespace kafka::cli {
+namespace {
+
+using Catch::Matchers::Contains;
+using Catch::Matchers::Equals;
+using namespace std::chrono_literals;
+
+struct saved_cluster : two_clusters {
+  using two_clusters::two_clusters;
+
+  void back_up(words line = {}) {
+    line.insert(line.begin(), {"backup", folder.at("backup")});
+    run(source, line);
+    REQUIRE_THAT(failure, Equals(""));
+  }
+  /// Returns the error.
+  std::string try_restore(words line = {}) {
+    line.insert(line.begin(), {"restore", folder.at("backup")});
+    run(target, line);
+    return failure;
+  }
+  void restore(const words& line = {}) {
+    (void)try_restore(line);
+    CAPTURE(said);
+    REQUIRE_THAT(failure, Equals(""));
+  }
+  void set(const fake_cluster& cluster, const std::string& setting) {
+    run(cluster, {"configs", "set", "t", setting});
+    REQUIRE(failure.empty());
+  }
+  std::string setting(const std::string& key) {
+    const auto entries = admin_of(target).describe_configs({{config_resource::kind::topic, "t"}}).at(0).entries;
+    const auto found = std::ranges::find(entries, key, &config_entry::name);
+    REQUIRE(found != entries.end());
+    return found->value.value();
+  }
+  void rewrite(const std::string& file, const std::string& text) {
+    std::ofstream(folder.at("backup/" + file), std::ios::binary) << text;
+  }
+  /// Before each of the source's first `fetches` Fetch requests, adds a key, updates the key z, and compacts.
+  void keep_compacting(int fetches) {
+    set(source, "cleanup.policy=compact");
+    const auto write = [this](const std::string& key) {
+      source.append("t", 0, {{.key = key, .value = key == "z" ? key : std::string(1000, '.')}});
+    };
+    for (const char* key : {"a", "b", "c", "d", "z"}) write(key);
+    source.set_service_time(api_key::fetch, 200ms);
+    source.control(api_key::fetch, [this, write, fetches](fake_request& one) {
+      if (const int number = ++requests; number <= fetches) {
+        for (const std::string& key : {std::to_string(number), std::to_string(-number), std::string("z")}) write(key);
+        source.compact("t", 0);
+      }
+      return one.pass();
+    });
+  }
+
+  std::atomic<int> requests = 0;
+  scratch_folder folder;
+};
+
+TEST_CASE_METHOD(saved_cluster, "a backup of a busy compacted topic reads on until it has each key") {
+  keep_compacting(20);
+  back_up({"-X", "max.partition.fetch.bytes=1200"});
+  CHECK_THAT(said, !Contains("warning"));
+  restore();
+  CHECK_THAT(read(target), Contains("z"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup that cannot catch up with compaction ends with a warning") {
+  keep_compacting(INT32_MAX);
+  back_up({"-X", "max.partition.fetch.bytes=1200"});
+  CHECK_THAT(said, Contains("keys of t may be missing"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a single copy warns only if compaction may have taken keys from it") {
+  const bool is_busy = GENERATE(true, false);
+  keep_compacting(is_busy ? INT32_MAX : 0);
+  copy({"-X", "max.partition.fetch.bytes=1200"});
+  CHECK((said.find("keys of t may be missing") != std::string::npos) == is_busy);
+}
+
+TEST_CASE("a backup has the rest of a transaction that was open at its start, also in another topic") {
+  saved_cluster test(GENERATE("2.1", "4.4"));
+  test.source.create_topic("u", 1);
+  producer writer = test.transaction("a");
+  test.source.control(api_key::fetch, [&test](fake_request& one) { return ++test.requests, one.pass(); });
+  const std::jthread application([&] {
+    test::wait_until([&] { return test.requests > 0; });
+    writer.send("t", "b", "b");
+    writer.send("u", "c", "c");
+    writer.commit();
+  });
+  test.back_up({"t", "u"});
+  CHECK(test.folder.read("backup/counts") == "t 2\nu 1\n");
+  CHECK_THAT(test.said, !Contains("warning"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup names a topic that always has an open transaction, but no other busy one") {
+  source.create_topic("u", 1);
+  producer writer = transaction("a");
+  source.control(api_key::fetch, [this](fake_request& one) {
+    if (++requests == 1) source.append("u", 0, {{.value = "after the start"}});
+    return one.pass();
+  });
+  producer other({.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "other"});
+  other.init_transactions();
+  const std::jthread application([&] {
+    test::wait_until([&] { return requests > 0; });
+    other.begin();
+    other.send("t", "b", "b");
+    writer.commit();
+  });
+  back_up();
+  CHECK_THAT(said, Contains("transactions in t may be saved in part") && !Contains("transactions in u"));
+  CHECK(folder.read("backup/counts") == "t 1\nu 0\n");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore waits for the records of an earlier one that are not replicated yet") {
+  append("abcd", 1000);
+  back_up();
+  fake_cluster spare({.nodes = 3});
+  spare.create_topic("t", 1);
+  spare.set_replicas("t", 0, {1, 2, 3});
+  spare.hold_replication("t", 0);
+  std::string yaml = folder.read("backup/cluster.yaml");
+  rewrite("cluster.yaml", yaml.replace(yaml.find("replicas: 1"), 11, "replicas: 3"));
+  producer({.bootstrap_servers = spare.bootstrap_servers(), .acks = acks::leader})
+      .send({.topic = "t", .key = "a", .value = "a", .timestamp = 1000});
+  run(spare, {"restore", folder.at("backup")});
+  CHECK_THAT(failure, Contains("t-0 has records that are not replicated yet"));
+  spare.control(api_key::offset_for_leader_epoch, [&](fake_request& one) {
+    if (++requests == 20) spare.hold_replication("t", 0, false);
+    return one.pass();
+  });
+  run(spare, {"restore", folder.at("backup")});
+  CHECK_THAT(failure, Equals(""));
+  CHECK(read(spare) == "abcd");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore asks for all replicas, whatever the properties say") {
+  append("ab");
+  back_up();
+  target.control(api_key::produce, [this](fake_request& one) {
+    requests += one.body_json().find(R"("acks":-1)") == std::string::npos ? 100 : 1;
+    return one.pass();
+  });
+  restore({"-X", "acks=0"});
+  CHECK(requests == 1);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records lifts the limit that the first one warned of") {
+  set(source, "retention.ms=5000");
+  append("ab", 1000);
+  back_up();
+  restore();
+  CHECK_THAT(said, Contains("--keep-records lifts"));
+  restore({"--keep-records"});
+  CHECK(setting("retention.ms") == "-1");
+  target.delete_records_before("t", 0, 1);
+  for (const char* option : {"--dry-run", "--keep-records"}) {
+    CHECK_THAT(try_restore({option}), Contains("1 problem"));
+    CHECK_THAT(said, Contains("t has lost 1 of its 2 restored records"));
+  }
+}
+
+TEST_CASE("a restored topic keeps its timestamps and its compaction lag under other defaults") {
+  saved_cluster test;
+  const fake_cluster old({.broker_configs = {{"log.cleaner.min.compaction.lag.ms", "900000"}}}),
+      spare({.broker_configs = {{"log.message.timestamp.type", "LogAppendTime"},
+                                {"log.cleaner.max.compaction.lag.ms", "60000"}}});
+  REQUIRE_FALSE(admin_of(old).create_topics({{"t", 1, 1, {{"cleanup.policy", "compact"}}}}).at(0).failure);
+  producer({.bootstrap_servers = old.bootstrap_servers()}).send({.topic = "t", .key = "a", .timestamp = 1000});
+  test.run(old, {"backup", test.folder.at("backup")});
+  test.run(spare, {"restore", test.folder.at("backup")});
+  CHECK_THAT(test.failure + test.said, !Contains("warning") && Contains("has all 1"));
+  CHECK_THAT(test.printed, Contains("min.compaction.lag.ms: 900000"));
+  CHECK(spare.records("t", 0).at(0).timestamp == 1000);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore says so if a topic replaces timestamps, as its source did") {
+  set(source, "message.timestamp.type=LogAppendTime");
+  append("a");
+  back_up();
+  restore();
+  CHECK_THAT(said, Contains("records of t get the time of the restore"));
+  CHECK(setting("message.timestamp.type") == "LogAppendTime");
+}
+
+TEST_CASE_METHOD(saved_cluster, "an empty topic that keeps less than its source is changed only with keep-records") {
+  append("ab");
+  back_up();
+  target.create_topic("t", 1, {.configs = {{"cleanup.policy", "compact"}}});
+  restore({"--dry-run"});
+  CHECK_THAT(said, Contains("keeps less than its source: cleanup.policy is compact, and delete in the backup"));
+  const bool keeps = GENERATE(true, false);
+  restore(keeps ? words{"--keep-records"} : words{});
+  CHECK(setting("cleanup.policy") == (keeps ? "delete" : "compact"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a record above the size limit stops a restore early, and a higher limit stays") {
+  std::string noise(20'000, ' ');
+  std::ranges::generate(noise, [draw = std::mt19937(1)]() mutable { return static_cast<char>(draw()); });
+  source.append("t", 0, {{.value = noise}});
+  set(source, "max.message.bytes=5000");
+  back_up();
+  CHECK_THAT(try_restore({"--dry-run"}), Contains("nothing was changed"));
+  CHECK_THAT(said, Contains("would reject a record because of its max.message.bytes of 5000; --keep-records"));
+  const bool was_raised = GENERATE(true, false);
+  if (was_raised) target.create_topic("t", 1, {.configs = {{"max.message.bytes", "30000"}}});
+  restore(was_raised ? words{} : words{"--keep-records"});
+  CHECK(read(target) == noise);
+}
+
+TEST_CASE_METHOD(saved_cluster,
+                 "a record that fits the size limit only with compression is restored under that limit") {
+  source.append("t", 0, {{.value = std::string(20'000, 'x')}});
+  set(source, "max.message.bytes=5000");
+  back_up();
+  restore({"--keep-records"});
+  CHECK(setting("max.message.bytes") == "5000");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore leaves out excluded and internal topics, but not the quotas") {
+  append("a");
+  for (fake_cluster* cluster : {&source, &target}) {
+    cluster->create_topic("canary", 1);
+    cluster->append("canary", 0, {{.value = cluster->bootstrap_servers()}});
+  }
+  run(source, {"quotas", "set", "user:bob", "producer_byte_rate=5"});
+  REQUIRE(failure.empty());
+  back_up();
+  rewrite("counts", folder.read("backup/counts") + "__consumer_offsets 1\n");
+  CHECK_THAT(try_restore(), Contains("--exclude canary") && !Contains("produce"));
+  restore({"--exclude", "canary"});
+  CHECK_THAT(said, Contains("topic __consumer_offsets is not restored"));
+  CHECK(read(target) == "a");
+  CHECK(admin_of(target).describe_quotas().size() == 1);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore accepts CRLF, and warns of settings that damaged files have lost") {
+  append("a");
+  back_up();
+  const std::string yaml = folder.read("backup/cluster.yaml");
+  rewrite("counts", "t 1\r\n");
+  restore({"--dry-run"});
+  CHECK_THAT(said, !Contains("warning"));
+  rewrite("cluster.yaml", yaml.substr(0, yaml.find("\n  configs")));
+  rewrite("t.cfg", "");
+  restore();
+  CHECK_THAT(said,
+             Contains("if it was cut off") && Contains("lack cleanup.policy, max.message.bytes, retention.bytes"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a timestamp before 1970 becomes the present time in a restore and in produce") {
+  append("a");
+  back_up();
+  rewrite("t.gz", R"({"partition":0,"timestamp":-62135596800000,"value":"a"})");
+  restore();
+  CHECK_THAT(said, Contains("records of t without a timestamp get the time of the restore"));
+  run(target, {"produce", "t", "--json", folder.at("backup/t.gz")});
+  CHECK_THAT(said, Contains("before 1970 get the current time"));
+  REQUIRE(read(target) == "aa");
+  for (const fake_record& each : target.records("t", 0)) CHECK(each.timestamp > 0);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore outlasts a quota on creating topics, unless it has a timeout") {
+  back_up();
+  const auto end = std::chrono::steady_clock::now() + 100s;
+  target.control(api_key::create_topics, [end](fake_request& one) {
+    return std::chrono::steady_clock::now() < end ? one.fail(broker_errc::throttling_quota_exceeded) : one.pass();
+  });
+  CHECK_THAT(try_restore(), Contains("nothing was changed"));
+  has_timeout = false;
+  restore();
+  CHECK(target.topic_id("t"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore of several topics has one producer, and names the topic that fails") {
+  append("a");
+  source.create_topic("u", 1);
+  source.append("u", 0, {{.value = std::string(1000, 'x')}});
+  back_up();
+  target.create_topic("u", 1, {.configs = {{"max.message.bytes", "70"}}});
+  CHECK_THAT(try_restore(), Contains("kafka-cli configs set u max.message.bytes"));
+  CHECK(std::ranges::count(target.requests(), api_key::init_producer_id, &recorded_request::key) == 1);
+}
+
+TEST_CASE_METHOD(saved_cluster, "restored groups continue at their next record, despite gaps and earlier records") {
+  append("abcb");
+  source.delete_records_before("t", 0, 1);
+  producer writer = transaction("X");
+  writer.abort();
+  writer.begin();
+  writer.send("t", "d", "d");
+  writer.commit();
+  append("e");
+  source.compact("t", 0);
+  const std::vector<std::string> rests{"cbde", "cbde", "cbde", "bde", "de", "de", "de", "e", "e", "", "cbde"};
+  for (std::size_t at = 0; at < rests.size(); ++at) commit(source, std::to_string(at), static_cast<std::int64_t>(at));
+  back_up();
+  target.create_topic("t", 1);
+  target.append("t", 0, {{.value = "of an earlier use"}});
+  target.delete_records_before("t", 0, 1);
+  restore();
+  CHECK_THAT(said, Contains("--groups restores them"));
+  restore({"--groups", "--dry-run"});
+  CHECK_FALSE(target.committed_offset("0", "t", 0));
+  restore({"--groups"});
+  for (std::size_t at = 0; at < rests.size(); ++at) CHECK(unread(std::to_string(at)) == rests[at]);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a group gets the start of a partition in which it has not committed") {
+  source.create_topic("u", 2);
+  for (const int partition : {0, 1}) source.append("u", partition, {{.value = "a"}});
+  REQUIRE_FALSE(admin_of(source).alter_group_offsets("g", {{{"u", 1}, 1}}).at(0).failure);
+  back_up();
+  restore({"--groups"});
+  CHECK(target.committed_offset("g", "u", 0) == 0);
+  CHECK(target.committed_offset("g", "u", 1) == 1);
+  CHECK_FALSE(target.committed_offset("g", "t", 0));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a group skips no record of a file that was edited") {
+  append("abc");
+  commit(source, "g", 2);
+  back_up();
+  const auto [first, rest] = GENERATE(table<std::string, std::string>(
+      {{R"("partition":0,"offset":1)", "c"}, {R"("partition":0)", "bc"}, {R"("offset":1)", "bc"}}));
+  rewrite("t.gz", R"({"value":"b",)" + first + "}\n" + R"({"value":"c","partition":0,"offset":2})");
+  rewrite("counts", "t 2\n");
+  restore({"--groups"});
+  CHECK(unread("g") == rest);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore leaves groups alone that are not named, have members or are further") {
+  append("abc");
+  for (const char* group : {"busy", "further", "other", "plain"}) commit(source, group, 1);
+  back_up();
+  CHECK_THAT(try_restore({"--groups", "typo"}), Contains("no offsets of group typo"));
+  CHECK_FALSE(target.topic_id("t"));
+  restore();
+  commit(target, "further", 2);
+  target.create_topic("u");
+  consumer member(target.bootstrap_servers(), "u", "busy", offset_reset::earliest);
+  while (member.assigned().empty()) member.poll(10ms);
+  CHECK_THAT(try_restore({"--groups", "busy,further", "-g", "plain"}), Contains("1 problem"));
+  CHECK_THAT(said, Contains("group busy was not positioned: it has members") && Contains("further keeps its offset"));
+  CHECK(unread("further") == "c");
+  CHECK(unread("plain") == "bc");
+  for (const char* group : {"busy", "other"}) CHECK_FALSE(target.committed_offset(group, "t", 0));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup warns of a group that it may not read, and saves the others") {
+  append("a");
+  for (const char* group : {"open", "secret"}) commit(source, group, 1);
+  run(source, {"backup", folder.at("all")});
+  CHECK_THAT(folder.read("all/groups"), Contains("open") && Contains("secret"));
+  source.control(api_key::offset_fetch,
+                 [](fake_request& one) { return one.fail(broker_errc::group_authorization_failed); });
+  back_up();
+  CHECK_THAT(said, Contains("warning: group secret is not saved"));
+  restore({"--groups"});
+  CHECK_THAT(said, Contains("warning: the backup has no offsets of groups"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "the file of groups is written and read as in release 0.11.0") {
+  const std::string sample =
+      R"({"group":"a \"b\"","offsets":[{"topic":"t","partition":0,"offset":1,"metadata":"mine"}]}
+{"group":"c","offsets":[{"topic":"t","partition":0,"offset":2,"metadata":"asio-kafka:2:"}]}
+)";
+  append("abc");
+  commit(source, R"(a "b")", 1, "mine");
+  commit(source, "c", 2, "asio-kafka:2:");
+  back_up();
+  CHECK(folder.read("backup/groups") == sample);
+  rewrite("groups", sample.substr(0, 100));
+  restore();
+  CHECK_THAT(try_restore({"--groups"}), Contains("groups: line 2") && Contains("omit --groups"));
+  rewrite("groups", sample);
+  restore({"--groups"});
+  const auto listed = admin_of(target).list_group_offsets({{R"(a "b")"}, {"c"}});
+  CHECK(listed.at(0).offsets.at(0).stored.metadata == "mine");
+  CHECK(listed.at(1).offsets.at(0).stored.metadata.empty());
+  CHECK(unread("c") == "c");
+}
+
+}  // namespace
+}  // namespace kafka::cli
