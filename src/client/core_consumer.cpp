@@ -124,7 +124,7 @@ class core::consumer_machines final : public consumer_part {
   }
 
   bool commit(event::commit_requested& event) override {
-    if (group_) group_->commit(event.operation, std::move(event.what), event.heard, event.deadline);
+    if (group_) group_->commit(event.operation, std::move(event.what), event.heard, event.deadline, event.is_renewal);
     return group_.has_value();
   }
 

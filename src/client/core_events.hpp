@@ -122,6 +122,8 @@ struct commit_requested {
   steady_time deadline = never;
   /// For group members: the ownership id that each partition had when the application read its records.
   ownership_ids heard = {};
+  /// See group::offsets::renew.
+  bool is_renewal = false;
 };
 struct partitions_given_up {
   std::vector<topic_partition> partitions;

@@ -61,6 +61,14 @@ void offsets::commit(std::uint64_t done, const positions& what, steady_time dead
   waiting_.push_back({done, what, deadline, std::move(refused), ++commits_requested_});
 }
 
+void offsets::renew(std::uint64_t done, const positions& what, const topic_ids& ids) {
+  positions quiet = what;
+  std::erase_if(quiet, [this](const auto& one) { return pending_.contains(one.first) || sent_.contains(one.first); });
+  commit(done, quiet, never, ids);
+  for (const auto& [where, offset] : quiet) pending_.at(where).given_up = true;
+  if (!quiet.empty()) waiting_.back().is_renewal = true;
+}
+
 bool offsets::is_sent(std::uint64_t done) const {
   return std::ranges::find(sent_for_, done, &waiting::done) != sent_for_.end();
 }
@@ -81,6 +89,7 @@ void offsets::take_back_commit() {
 }
 
 void offsets::cancel_commit(std::uint64_t done) {
+  std::erase_if(sent_for_, [done](const waiting& one) { return one.is_renewal && one.done == done; });
   const auto found = std::ranges::find(waiting_, done, &waiting::done);
   if (found == waiting_.end()) return;
   const waiting cancelled = std::move(*found);
@@ -96,7 +105,7 @@ void offsets::cancel_commit(std::uint64_t done) {
       continue;
     }
     const uuid topic = next->second.topic;
-    next->second = position{last->what.at(where)};
+    next->second = position{last->what.at(where), 0, last->is_renewal};
     if (next->second.topic.is_zero()) next->second.topic = topic;
   }
   // Callers that were only left waiting for a retry of these partitions.
@@ -126,6 +135,7 @@ std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
   std::map<topic_partition, std::uint64_t> out;
   for (const std::vector<waiting>* who : {&sent_for_, &waiting_}) {  // oldest first
     for (const waiting& one : *who) {
+      if (one.is_renewal) continue;
       for (const auto& [where, offset] : one.what) {
         KAFKA_ASSERT(!out.contains(where) || out.at(where) <= one.number, "a lookup waits for the oldest open commit");
         if (pending_.contains(where) || sent_.contains(where)) out.try_emplace(where, one.number);
@@ -185,6 +195,7 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
   commit_in_flight_ = true;
   sent_ = std::exchange(pending_, {});
   sent_for_ = std::exchange(waiting_, {});
+  only_renews_ = has_forgotten_all_sent();
   versioned<protocol::offset_commit_request> out;
   out.request.group_id = who.group_id;
   out.request.member_id = who.member_id;

@@ -84,13 +84,17 @@ class offsets {
   /// nobody waits. `refused`: why other offsets of the same call will not be stored.
   void commit(std::uint64_t done, const positions& what, steady_time deadline, const topic_ids& ids = {},
               error refused = {});
+  /// The same for offsets that a lookup has just returned, so that they do not expire. They are sent at most once,
+  /// because another client may commit before a retry. await() does not wait for a request that has no other offsets.
+  void renew(std::uint64_t done, const positions& what, const topic_ids& ids = {});
   /// Whether the commit in flight contains the offsets of this caller.
   [[nodiscard]] bool is_sent(std::uint64_t done) const;
   /// Whether a commit is in flight, and forget() has named all its partitions since.
   [[nodiscard]] bool has_forgotten_all_sent() const;
   /// The commit in flight never left the client: its offsets are pending again.
   void take_back_commit();
-  /// Drops a commit that is not in flight, without a result. Earlier ones of its partitions are still sent.
+  /// Drops a commit that is not in flight, without a result. Earlier ones of its partitions are still sent. A renewal
+  /// is dropped even in flight.
   void cancel_commit(std::uint64_t done);
   /// take_committed() reports `done` when all earlier offsets are stored or have failed, at the latest at `deadline`.
   void await(std::uint64_t done, steady_time deadline);
@@ -101,7 +105,8 @@ class offsets {
   /// Calls of commit() and requests for offsets are numbered from 1. These are the last numbers.
   [[nodiscard]] std::uint64_t commits_requested() const noexcept { return commits_requested_; }
   [[nodiscard]] std::uint64_t fetches_sent() const noexcept { return fetches_sent_; }
-  /// For each partition with commits whose result is not reported yet, the number of the oldest one.
+  /// For each partition with commits whose result is not reported yet, the number of the oldest one. Renewals do not
+  /// count.
   [[nodiscard]] std::map<topic_partition, std::uint64_t> oldest_open_commits() const;
   /// The number of partitions that each topic had when the group read it, derived from the stored offsets. Contains
   /// only topics with offsets for all partitions up to the highest one. For other topics the
@@ -175,7 +180,7 @@ class offsets {
   void fail_all(const error& why);
   /// Fails all commits. Requests for stored offsets continue.
   void fail_commits(const error& why);
-  [[nodiscard]] bool is_idle() const noexcept { return pending_.empty() && !commit_in_flight_; }
+  [[nodiscard]] bool is_idle() const noexcept { return pending_.empty() && (!commit_in_flight_ || only_renews_); }
   /// `commit_from`: the caller holds back commits until then.
   [[nodiscard]] steady_time deadline(steady_time commit_from = {}) const;
   /// When expire() has something to do.
@@ -185,7 +190,7 @@ class offsets {
   struct position : stored_offset {
     /// How often the coordinator did not know the topic or did not respond for the partition.
     unsigned unknown = 0;
-    /// The member no longer owns the partition: the offset is not sent again.
+    /// The offset is not sent again, because the member no longer owns the partition, or because it is a renewal.
     bool given_up = false;
   };
   struct waiting {
@@ -196,6 +201,7 @@ class offsets {
     std::uint64_t number = 0;
     /// The partitions of `what` whose offsets are not to be sent again.
     std::set<topic_partition> settled = {};
+    bool is_renewal = false;
   };
   /// Drops pending offsets of topics that were deleted since.
   void drop_replaced(const topic_ids& ids);
@@ -243,6 +249,7 @@ class offsets {
   std::vector<waiting> sent_for_;
   std::uint64_t commits_requested_ = 0;
   bool commit_in_flight_ = false;
+  bool only_renews_ = false;  // the commit in flight
   unsigned commit_failures_ = 0;
   steady_time commit_at_{};
   /// The client's own metadata is left out if it is longer. Falls to half of what a broker has rejected, so that few

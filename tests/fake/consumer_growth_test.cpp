@@ -932,6 +932,70 @@ TEST_CASE_METHOD(quiet_partition_fixture, "close does not wait for the renewal o
   CHECK_FALSE(reader.close());
 }
 
+TEST_CASE_METHOD(quiet_partition_fixture, "close does not wait for the response to the renewal of a quiet partition") {
+  const std::ptrdiff_t before = count(api_key::offset_commit);
+  cluster.control(api_key::offset_commit, [](auto& one) { return one.delay(20s); });
+  reader.assign({{"t", 0}});
+  {
+    const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+    REQUIRE(until([&] { return count(api_key::offset_commit) > before; }));
+  }
+  CHECK(reader.close(10s) == error());
+  CHECK(reader.metrics().commits_failed == 0);
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a renewal that has failed does not undo the commit of another client") {
+  const std::ptrdiff_t before = count(api_key::offset_commit);
+  cluster.control(api_key::offset_commit, [](auto& one) { return one.fail(broker_errc::not_coordinator); }, 1);
+  cluster.set_latency(api_key::offset_commit, 2s, 2s);
+  reader.assign({{"t", 0}});
+  const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+  REQUIRE(until([&] { return count(api_key::offset_commit) > before; }));
+  cluster.set_latency(api_key::offset_commit, 0s, 0s);
+  commit_elsewhere(0, "reset");
+  CHECK_FALSE(until([&] { return stored() != 0; }, 10s));
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a renewal commits nothing after its loop has returned") {
+  reader.assign({{"t", 0}});
+  REQUIRE(until([&] { return reader.position_of(where).has_value(); }));
+  cluster.control(api_key::offset_fetch, [](auto& one) { return one.apply_then_delay(2s); }, 1);
+  {
+    const std::jthread loop([&](const std::stop_token& stop) { reader.run([](const record_view&) {}, stop); });
+    REQUIRE(until([&] { return count(api_key::offset_fetch) == 2; }));
+  }
+  commit_elsewhere(0, "reset");
+  CHECK_FALSE(until([&] { return stored() != 0; }, 5s));
+}
+
+TEST_CASE_METHOD(quiet_partition_fixture, "a renewal that waits to be sent is dropped when its partition goes") {
+  const bool unsubscribes = GENERATE(false, true);
+  cluster.create_topic("busy");
+  // The commit of the first record is rejected, and the renewal then waits for the backoff.
+  consumer_config config = manual();
+  config.connection.retry_backoff = config.connection.retry_backoff_max = 3s;
+  reader = consumer(config);
+  reader.assign({{"t", 0}, {"busy", 0}});
+  REQUIRE(until([&] { return reader.position_of(where).has_value(); }));
+  const std::ptrdiff_t lookups = count(api_key::offset_fetch);
+  cluster.control(
+      api_key::offset_commit, [](auto& one) { return one.fail(broker_errc::coordinator_load_in_progress); }, 1);
+  cluster.append("busy", 0, {{.value = "first"}});
+  std::atomic<bool> has_left = false;
+  const auto leave = [&](const record_view& record) {
+    if (record.offset() == 0) return;
+    unsubscribes ? reader.unsubscribe() : reader.assign({{"busy", 0}});
+    has_left = true;
+  };
+  const std::jthread loop([&](const std::stop_token& stop) { reader.run(leave, stop); });
+  REQUIRE(until([&] { return count(api_key::offset_fetch) > lookups; }));
+  CHECK_FALSE(until([&] { return stored() != 1; }, 500ms));
+  cluster.append("busy", 0, {{.value = "second"}});
+  REQUIRE(until([&] { return has_left.load(); }));
+  commit_elsewhere(0, "reset");
+  CHECK_FALSE(until([&] { return stored() != 0; }, 10s));
+}
+
 /// Collects the warnings of a consumer whose group has no offset.
 struct closing_fixture : growth_fixture {
   closing_fixture() {

@@ -104,7 +104,7 @@ void group_session::use(group_protocol protocol, steady_time now) {
 }
 
 void group_session::commit(operation_id operation, group::offsets::positions what, const ownership_ids& heard,
-                           steady_time deadline) {
+                           steady_time deadline, bool is_renewal) {
   error refused;
   for (auto one = what.begin(); one != what.end();) {
     const auto known = heard.find(one->first);
@@ -121,12 +121,13 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     refused = std::move(why);
     one = what.erase(one);
   }
+  if (is_renewal) return offsets_.renew(operation, what, subscription_.ids());
   offsets_.commit(operation, what, deadline, subscription_.ids(), std::move(refused));
 }
 
 void group_session::cancel(operation_id operation, const std::function<bool(request_id)>& take_back) {
   lookups_.cancel_call(operation);
-  if (offsets_.is_sent(operation) && !take_back_commit(take_back)) return;
+  if (offsets_.is_sent(operation)) (void)take_back_commit(take_back);
   offsets_.cancel_commit(operation);
 }
 

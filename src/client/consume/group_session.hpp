@@ -65,8 +65,9 @@ class group_session {
   /// Stores offsets. Of partitions that the group assigns, it stores only those that this member has held without
   /// interruption since the ownership id in `heard`, which the caller knew when it read the records. Others are refused
   /// with illegal_generation. This does not rely on the coordinator, because that of an empty group accepts any offset
-  /// sent without a generation.
-  void commit(operation_id operation, group::offsets::positions what, const ownership_ids& heard, steady_time deadline);
+  /// sent without a generation. For `is_renewal` see group::offsets::renew.
+  void commit(operation_id operation, group::offsets::positions what, const ownership_ids& heard, steady_time deadline,
+              bool is_renewal = false);
   /// Requests the stored offsets; take_looked_up() returns them, at `deadline` those that are known. Like all look-ups,
   /// it waits for earlier commits of these partitions.
   void look_up(operation_id operation, const std::set<topic_partition>& partitions, steady_time deadline) {

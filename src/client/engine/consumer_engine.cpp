@@ -28,6 +28,7 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 // --- which partitions to read
 
 std::set<topic_partition> consumer_engine::end_manual_assignment() {
+  end_renewal();
   std::set<topic_partition> known;
   const bool commits = !config_.group_id.empty() && (config_.auto_commit || loop_commits());
   if (!commits || !partitions_.is_chosen_by_application()) return known;

@@ -275,6 +275,9 @@ class consumer_engine final : public consumer_reader {
   /// For a poll that makes no automatic commit.
   void schedule_overdue_commit(steady_time now);
   void post_loop_commit(group::offsets::positions what);
+  /// Cancels what renew_group_offsets() has started. Call it when the loop ends or partitions go, because their next
+  /// owner may commit at any time.
+  void end_renewal();
   /// Whether the error only means that the partitions are gone, which is reported in another way.
   [[nodiscard]] bool is_of_rebalance(const error& failure) const;
   void remember_for_close(const error& failure);

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of consumer_engine that commits without explicit offsets, and reports the failures of such commits. The core
-// retries a commit silently until its deadline, so these commits have a deadline, except for those of
-// renew_group_offsets(), whose failures are not reported. After the deadline, the core still sends the latest offsets.
+// retries a commit silently until its deadline, so these commits have a deadline. After the deadline, the core still
+// sends the latest offsets. The commits of renew_group_offsets() are neither retried nor reported.
 #include <utility>
 
 #include "client/engine/consumer_engine.hpp"
@@ -124,27 +124,33 @@ void consumer_engine::commit_unassigned(const topic_partition& partition, progre
 }
 
 void consumer_engine::renew_group_offsets(steady_time now) {
-  auto guard = lock();
+  const auto guard = lock();
   if (config_.auto_commit || now < renew_at_) return;
   renew_at_ = now + renewal_time_max;
-  // Cancel the previous renewal if it has not finished, because the offsets that it has looked up may be outdated by
-  // now.
-  const operation_id unfinished = std::exchange(renewal_, 0);
-  guard.unlock();
-  cancel(unfinished);
-  guard.lock();
+  end_renewal();  // the offsets that it has looked up may be outdated by now
   const std::set<topic_partition> quiet = partitions_.awaiting_renewal();
   if (quiet.empty() || is_closed()) return;
-  renewal_ = look_up(quiet, never, [this, quiet](const error& failure, const group::offsets::positions& found) {
+  const auto commit_found = [this, quiet, round = renew_at_](const error& failure,
+                                                             const group::offsets::positions& found) {
     if (failure) return;
     const auto relocked = lock();
+    if (renewal_ == 0 || renew_at_ != round) return;  // it has ended while the response was on its way
     group::offsets::positions what = partitions_.confirm_renewals(quiet, found);
     if (what.empty()) return;
     ownership_ids heard = partitions_.ownership_ids_of(what);
     event::commit_requested request = commit_of(std::move(what), std::move(heard), never, nullptr);
+    request.is_renewal = true;
     renewal_ = request.operation;
     runtime_->post(std::move(request));
-  });
+  };
+  renewal_ = look_ups_.add(commit_found);
+  runtime_->post(event::stored_offsets_wanted{renewal_, quiet, never});
+}
+
+void consumer_engine::end_renewal() {
+  if (renewal_ == 0) return;
+  runtime_->post(event::operation_cancelled{renewal_});
+  (void)commits_.take(std::exchange(renewal_, 0));  // a cancelled commit gets no result
 }
 
 // --- results, on the strand

@@ -186,6 +186,7 @@ event::commit_requested consumer_engine::remove(const std::vector<topic_partitio
   if (may_store && config_.auto_commit && !loop_) what = partitions_.processed(partitions);
   ownership_ids heard = partitions_.ownership_ids_of(what);
   (void)partitions_.on_commit_requested(what);
+  end_renewal();
   partitions_.remove(partitions);
   fetched_.drop_unassigned();
   if (what.empty()) return {};
@@ -285,7 +286,6 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
   std::set<topic_partition> skipped = skipped_by_restart(changes);
   event::commit_requested last = remove(all, true, stored_by);
   for (const auto& [where, offset] : last.what) skipped.erase(where);
-  if (renewal_ != 0) runtime_->post(event::operation_cancelled{renewal_});  // closing must not wait for it
   runtime_->post(event::group_left{std::move(last), stored_by});
   guard.unlock();
   if (skipped.empty() || !config_.log) return;

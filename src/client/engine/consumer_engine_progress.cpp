@@ -28,6 +28,7 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.update_progress();
   const std::lock_guard detaching(engine_.loop_mutex_);
   const auto guard = engine_.lock();
+  engine_.end_renewal();
   engine_.rewind_all();
   engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
   engine_.loop_ = nullptr;

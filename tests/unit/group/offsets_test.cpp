@@ -635,6 +635,60 @@ TEST_CASE_METHOD(fixture, "cancelling a partly accepted commit drops its retry, 
   }
 }
 
+TEST_CASE_METHOD(fixture, "a renewal that fails is not sent again, and the commit beside it is") {
+  self.renew(1, {{zero, {5}}});
+  self.commit(2, {{one, {7}}}, never);
+  const auto first = sent();
+  CHECK(offsets_in(first) == offsets_by_partition{{0, 5}, {1, 7}});
+  CHECK_FALSE(self.is_idle());
+  SECTION("rejected") {
+    answer(first, broker_errc::coordinator_not_available);
+  }
+  SECTION("without a response") {
+    (void)self.on_commit(nullptr, client_errc::request_timed_out, "b:1", true, now);
+  }
+  SECTION("taken back") {
+    self.take_back_commit();
+  }
+  const auto ended = self.take_committed();
+  REQUIRE(ended.size() == 1);
+  CHECK(ended[0].done == 1);
+  CHECK(ended[0].failure);
+  now += 1s;
+  const auto again = sent();
+  CHECK(offsets_in(again) == offsets_by_partition{{1, 7}});
+  answer(again);
+  CHECK_FALSE(self.take_committed().at(0).failure);
+}
+
+TEST_CASE_METHOD(fixture, "a renewal in flight delays no await(), and no commit overtakes it") {
+  self.renew(1, {{zero, {5}}});
+  const auto renewal = sent();
+  CHECK(self.oldest_open_commits().empty());
+  self.cancel_commit(1);
+  self.await(2, never);
+  CHECK(self.take_committed().at(0).done == 2);
+  CHECK(self.is_idle());
+  self.commit(3, {{zero, {9}}}, never);
+  CHECK_FALSE(self.next_commit(who, ids, now));
+  answer(renewal);
+  CHECK(self.take_committed().empty());
+  CHECK(offsets_in(sent()) == offsets_by_partition{{0, 9}});
+  CHECK_FALSE(self.is_idle());
+}
+
+TEST_CASE_METHOD(fixture, "a renewal replaces no open commit, and is not retried in place of a cancelled one") {
+  self.commit(1, {{zero, {9}}}, never);
+  self.renew(2, {{zero, {5}}, {one, {5}}});
+  self.commit(3, {{one, {9}}}, never);
+  self.cancel_commit(3);
+  const auto first = sent();
+  CHECK(offsets_in(first) == offsets_by_partition{{0, 9}, {1, 5}});
+  answer(first, broker_errc::coordinator_not_available);
+  now += 1s;
+  CHECK(offsets_in(sent()) == offsets_by_partition{{0, 9}});
+}
+
 TEST_CASE_METHOD(fixture, "a commit in flight is cancelled only after it is taken back") {
   self.commit(1, {{zero, {5}}}, never);
   self.await(2, never);
