@@ -57,10 +57,7 @@ TEST_CASE_METHOD(copying_fixture, "an on_error that throws ends the processor's 
       cluster.control(rejected, [](auto& request) { return request.fail(broker_errc::unknown_member_id); }, 1);
     if (rounds > 1 || rejected != api_key::heartbeat) stop.request_stop();
   };
-  const auto on_error = [](const error& failure) {
-    // Calls that take more than a second are reported too.
-    if (failure != client_errc::timed_out) throw std::domain_error("broken");
-  };
+  const auto on_error = [](const error&) { throw std::domain_error("broken"); };
   REQUIRE_THROWS_AS(copy(at_end, on_error), std::domain_error);
   copy(at_end);
   CHECK(outputs() == 10);

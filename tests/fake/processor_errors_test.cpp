@@ -158,6 +158,27 @@ TEST_CASE_METHOD(failing_processor, "a stopped processor throws if its last comm
   CHECK(thrown.code() == (is_retriable(code) ? make_error_code(client_errc::timed_out) : make_error_code(code)));
 }
 
+TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordinator is busy for some seconds") {
+  const api_key slow = GENERATE(api_key::init_producer_id, api_key::end_txn);
+  SECTION("a late response") {
+    cluster.set_latency(slow, 4s, 4s);
+  }
+  SECTION("rejections") {
+    cluster.control(slow, [](fake_request& one) { return one.fail(broker_errc::coordinator_load_in_progress); }, 6);
+  }
+  launch([this](const error&) { ++reports; });
+  REQUIRE(until([&] { return copier->counts().records == 1; }));
+  CHECK(reports == 0);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor reports a silent coordinator after ten seconds") {
+  cluster.set_latency(GENERATE(api_key::init_producer_id, api_key::end_txn), 15s, 15s);
+  launch([this](const error& failure) { reports += failure == client_errc::timed_out ? 1 : 0; });
+  CHECK_FALSE(until([&] { return reports > 0; }, 9s));
+  CHECK(until([&] { return reports > 0; }, 3s));
+  CHECK(until([&] { return copier->counts().records == 1; }));
+}
+
 TEST_CASE_METHOD(failing_processor, "a processor aborts a transaction whose offsets are not accepted for 30 seconds") {
   reject(api_key::txn_offset_commit, broker_errc::coordinator_load_in_progress);
   launch();

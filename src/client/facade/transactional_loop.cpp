@@ -16,6 +16,8 @@ using namespace std::chrono_literals;
 
 /// The time for one attempt of a call that is repeated until its outcome is known.
 constexpr auto attempt = 1000ms;
+/// How long such a call may take before on_error hears of it. A new coordinator needs some seconds to load its log.
+constexpr auto report_after = 10s;
 /// How long to wait for a transaction's outcome after a stop was requested.
 constexpr auto grace = 30s;
 constexpr backoff between_failures{100ms, 1000ms};
@@ -258,7 +260,7 @@ bool transactional_loop::ask_where_to_go_on() {
     }
   } catch (const error& failure) {
     if (!failure.retriable()) throw;
-    report(failure);
+    report_attempt(failure);
     return false;
   }
   go_back();
@@ -552,7 +554,7 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
       if (!stopped_at_) stopped_at_ = clock::now();
       if (clock::now() - *stopped_at_ >= after_stop) return failure;
     }
-    report(failure);
+    report_attempt(failure);
     if (to_throw_) return failure;
   }
 }
@@ -567,6 +569,15 @@ void transactional_loop::report(const error& failure) {
   if (is_abandoned_ || to_throw_ || !on_error_) return;
   note_retry(failure);
   if (*on_error_) call_on_error(failure);
+}
+
+void transactional_loop::report_attempt(const error& failure) {
+  const std::error_code& cause = failure.underlying_code();
+  const bool only_waits =
+      is_open_outcome(failure) && (cause == failure.code() || cause.category() == broker_category());
+  // The series begins when its first attempt has ended.
+  if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
+  if (!is_abandoned_ && !to_throw_ && on_error_) note_retry(failure);
 }
 
 void transactional_loop::call_on_error(const error& failure) {

@@ -23,10 +23,15 @@ class retry_series {
     // attempt takes.
     stalled_by_ = now - first_at_ >= stall_check ? why : error();
     const bool has_logged = logged_at_ != never;
-    const bool lasts = now - (has_logged ? logged_at_ : first_at_) >= stall_threshold;
-    if (!lasts && (has_logged || is_pending)) return std::nullopt;
+    const bool is_long = now - (has_logged ? logged_at_ : first_at_) >= stall_threshold;
+    if (!is_long && (has_logged || is_pending)) return std::nullopt;
     logged_at_ = now;
-    return lasts ? log_level::error : log_level::warning;
+    return is_long ? log_level::error : log_level::warning;
+  }
+  /// Whether the first failure is at least this long ago.
+  [[nodiscard]] bool lasts(steady_time::duration time, steady_time now) const {
+    const std::lock_guard lock(mutex_);
+    return first_at_ != never && now - first_at_ >= time;
   }
   void end() {
     const std::lock_guard lock(mutex_);
