@@ -2,8 +2,10 @@
 #include "group/offsets.hpp"
 
 #include <algorithm>
+#include <iterator>
 
 #include "base/assertion.hpp"
+#include "base/error_parts.hpp"
 #include "group/own_metadata.hpp"
 
 namespace kafka::group {
@@ -32,10 +34,6 @@ bool is_unknown(const error& why) noexcept {
          why == client_errc::malformed_response;
 }
 
-/// Replaces `done` of a commit that has timed out. Its offsets are still sent, so it stays open, with nobody to report
-/// to.
-constexpr std::uint64_t timed_out_caller = UINT64_MAX;
-
 /// Whether a commit with this error was refused because of the membership.
 bool concerns_membership(broker_errc code) noexcept {
   return code == broker_errc::unknown_member_id || code == broker_errc::illegal_generation ||
@@ -45,81 +43,97 @@ bool concerns_membership(broker_errc code) noexcept {
 
 }  // namespace
 
-void offsets::commit(std::uint64_t done, const positions& what, steady_time deadline, const topic_ids& ids,
-                     error refused) {
-  if (what.empty()) {
-    committed_.push_back({done, {}, std::move(refused)});
-    return;
-  }
-  for (const auto& [where, offset] : what) {
-    const uuid now = id_of(ids, where.topic);
-    // A late offset for a deleted topic must not replace one for the new topic.
-    if (differ(offset.topic, now) && pending_.contains(where)) continue;
-    position& next = pending_[where] = position{offset};
-    if (next.topic.is_zero()) next.topic = now;
-  }
-  waiting_.push_back({done, what, deadline, std::move(refused), ++commits_requested_});
+void offsets::commit(std::uint64_t done, positions what, steady_time deadline, const topic_ids& ids, error refused) {
+  add_commit({done, std::move(what), deadline, std::move(refused)}, ids);
 }
 
-void offsets::renew(std::uint64_t done, const positions& what, const topic_ids& ids) {
-  positions quiet = what;
-  std::erase_if(quiet, [this](const auto& one) { return pending_.contains(one.first) || sent_.contains(one.first); });
-  commit(done, quiet, never, ids);
-  for (const auto& [where, offset] : quiet) pending_.at(where).given_up = true;
-  if (!quiet.empty()) waiting_.back().is_renewal = true;
+void offsets::renew(std::uint64_t done, positions what, const topic_ids& ids) {
+  std::erase_if(what, [this](const auto& one) { return pending_.contains(one.first) || sent_.contains(one.first); });
+  add_commit({done, std::move(what), never, {}, true}, ids);
+}
+
+void offsets::add_commit(waiting call, const topic_ids& ids) {
+  if (call.what.empty()) return committed_.push_back({call.done, {}, std::move(call.refused)});
+  const std::uint64_t number = ++commits_requested_;
+  for (const auto& [where, offset] : call.what) {
+    const auto [entry, is_new] = pending_.try_emplace(where);
+    position& next = entry->second;
+    next.callers.insert(next.callers.end(), number);
+    next.is_named = next.is_named || !offset.topic.is_zero();
+    const uuid now = id_of(ids, where.topic);
+    // A late offset for a deleted topic must not replace one for the new topic.
+    if (differ(offset.topic, now) && !is_new) continue;
+    next.replace(offset, call.is_renewal);
+    if (next.topic.is_zero()) next.topic = now;
+  }
+  callers_.add(number, std::move(call));
 }
 
 bool offsets::is_sent(std::uint64_t done) const {
-  return std::ranges::find(sent_for_, done, &waiting::done) != sent_for_.end();
+  const std::uint64_t number = callers_.number_of(done);
+  return number != 0 && number <= sent_through_;
 }
 
 bool offsets::has_forgotten_all_sent() const {
   return !sent_.empty() && std::ranges::all_of(sent_, [](const auto& one) { return one.second.given_up; });
 }
 
+offsets::position& offsets::send_again(const topic_partition& where, position& sent) {
+  std::set<std::uint64_t> earlier = std::exchange(sent.callers, {});
+  position& next = pending_.try_emplace(where, sent).first->second;  // newer offsets win
+  next.is_named = next.is_named || sent.is_named;
+  next.callers.swap(earlier);  // so that only the calls since the request are moved
+  next.callers.merge(earlier);
+  return next;
+}
+
 void offsets::take_back_commit() {
-  commit_in_flight_ = false;
+  sent_through_ = 0;
   for (auto& [where, one] : std::exchange(sent_, {})) {
-    if (!one.given_up) pending_.try_emplace(where, std::move(one));  // newer offsets win
+    if (!one.given_up) send_again(where, one);
   }
-  waiting_.insert(waiting_.begin(), std::make_move_iterator(sent_for_.begin()),
-                  std::make_move_iterator(sent_for_.end()));
-  sent_for_.clear();
   fail_forgotten({broker_errc::illegal_generation, "the partitions were unassigned before the offsets were committed"});
 }
 
 void offsets::cancel_commit(std::uint64_t done) {
-  std::erase_if(sent_for_, [done](const waiting& one) { return one.is_renewal && one.done == done; });
-  const auto found = std::ranges::find(waiting_, done, &waiting::done);
-  if (found == waiting_.end()) return;
-  const waiting cancelled = std::move(*found);
-  waiting_.erase(found);
-  for (const auto& [where, offset] : cancelled.what) {
-    const auto next = pending_.find(where);
-    if (next == pending_.end() || next->second.offset != offset.offset || cancelled.settled.contains(where)) continue;
-    const auto last = std::find_if(waiting_.rbegin(), waiting_.rend(), [&partition = where](const waiting& one) {
-      return one.what.contains(partition) && !one.settled.contains(partition);
-    });
-    if (last == waiting_.rend()) {
-      pending_.erase(next);
-      continue;
-    }
-    const uuid topic = next->second.topic;
-    next->second = position{last->what.at(where), 0, last->is_renewal};
-    if (next->second.topic.is_zero()) next->second.topic = topic;
+  const std::uint64_t number = callers_.number_of(done);
+  if (number == 0 || (number <= sent_through_ && !callers_.at(number).is_renewal)) return;
+  const positions cancelled = std::move(callers_.find(number)->second.what);
+  const auto later = callers_.erase(callers_.find(number));
+  ++commit_ends_;
+  if (number <= sent_through_) {
+    for (auto& [where, one] : sent_) one.callers.erase(number);
+    return;
   }
+  const std::size_t partitions = pending_.size();
+  for (const auto& [where, offset] : cancelled) {
+    const auto entry = pending_.find(where);
+    if (entry == pending_.end() || entry->second.callers.erase(number) == 0) continue;
+    position& next = entry->second;
+    if (next.callers.empty()) {
+      pending_.erase(entry);
+    } else if (next.offset == offset.offset) {
+      const waiting& last = callers_.at(*next.callers.rbegin());
+      const uuid topic = next.topic;
+      next.replace(last.what.at(where), last.is_renewal);
+      if (next.topic.is_zero()) next.topic = topic;
+    }
+  }
+  merge_with_previous(later);
   // Callers that were only left waiting for a retry of these partitions.
-  fail_forgotten({client_errc::cancelled, "a later commit of the same partitions was cancelled"});
+  if (pending_.size() < partitions)
+    fail_forgotten({client_errc::cancelled, "a later commit of the same partitions was cancelled"});
 }
 
 void offsets::await(std::uint64_t done, steady_time deadline) {
-  waiting_.push_back({done, {}, deadline, {}});
+  callers_.add(++commits_requested_, {done, {}, deadline, {}});
   release_idle();
 }
 
 void offsets::release_idle() {
+  if (!is_idle()) return;
   // Commits that waited for pending_ are already completed. Only await() calls are left.
-  if (is_idle()) finish(waiting_, {}, {});
+  for (auto next = callers_.after(sent_through_); next != callers_.end();) next = finish(next, {}, {});
 }
 
 void offsets::fetch(const std::set<topic_partition>& partitions) {
@@ -133,13 +147,11 @@ void offsets::cancel_fetch(const topic_partition& partition) {
 
 std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
   std::map<topic_partition, std::uint64_t> out;
-  for (const std::vector<waiting>* who : {&sent_for_, &waiting_}) {  // oldest first
-    for (const waiting& one : *who) {
-      if (one.is_renewal) continue;
-      for (const auto& [where, offset] : one.what) {
-        KAFKA_ASSERT(!out.contains(where) || out.at(where) <= one.number, "a lookup waits for the oldest open commit");
-        if (pending_.contains(where) || sent_.contains(where)) out.try_emplace(where, one.number);
-      }
+  const auto is_commit = [this](std::uint64_t number) { return !callers_.at(number).is_renewal; };
+  for (const auto* open : {&sent_, &pending_}) {  // oldest first
+    for (const auto& [where, one] : *open) {
+      const auto oldest = std::ranges::find_if(one.callers, is_commit);
+      if (oldest != one.callers.end()) out.try_emplace(where, *oldest);
     }
   }
   return out;
@@ -148,25 +160,18 @@ std::map<topic_partition, std::uint64_t> offsets::oldest_open_commits() const {
 void offsets::forget(const std::set<topic_partition>& partitions, const error& why) {
   for (const topic_partition& one : partitions) {
     pending_.erase(one);
-    for (std::vector<waiting>* who : {&waiting_, &sent_for_}) {
-      for (waiting& caller : *who) {
-        if (caller.what.contains(one)) caller.settled.insert(one);
-      }
-    }
     if (const auto sent = sent_.find(one); sent != sent_.end()) sent->second.given_up = true;
   }
   fail_forgotten(why);
 }
 
 void offsets::fail_forgotten(const error& why) {
-  const auto all_gone = [&](const waiting& one) {
-    return !one.what.empty() && std::none_of(one.what.begin(), one.what.end(),
-                                             [&](const auto& entry) { return pending_.contains(entry.first); });
-  };
-  for (const waiting& one : waiting_) {
-    if (all_gone(one) && one.done != timed_out_caller) committed_.push_back({one.done, one.what, why});
+  ++commit_ends_;
+  const auto is_pending = [this](const auto& entry) { return pending_.contains(entry.first); };
+  for (auto next = callers_.after(sent_through_); next != callers_.end();) {
+    const positions& what = next->second.what;
+    next = what.empty() || std::ranges::any_of(what, is_pending) ? std::next(next) : finish(next, {}, why);
   }
-  std::erase_if(waiting_, all_gone);
   release_idle();
 }
 
@@ -178,23 +183,22 @@ void offsets::drop_replaced(const topic_ids& ids) {
 
 std::set<std::string> offsets::topics_due(steady_time now) const {
   std::set<std::string> out;
-  if (commit_in_flight_ || now < commit_at_) return out;
-  for (const waiting& caller : waiting_) {
-    for (const auto& [where, offset] : caller.what) {
-      if (!offset.topic.is_zero() && pending_.contains(where)) out.insert(where.topic);
-    }
+  if (is_committing() || now < commit_at_) return out;
+  for (auto next = pending_.begin(); next != pending_.end();) {
+    const auto& [where, one] = *next;
+    if (one.is_named) out.insert(where.topic);
+    next = one.is_named ? pending_.upper_bound({where.topic, INT32_MAX}) : std::next(next);
   }
   return out;
 }
 
 std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(const committer& who,
                                                                                const topic_ids& ids, steady_time now) {
-  if (commit_in_flight_ || pending_.empty() || now < commit_at_) return std::nullopt;
+  if (is_committing() || pending_.empty() || now < commit_at_) return std::nullopt;
   drop_replaced(ids);
   if (pending_.empty()) return std::nullopt;
-  commit_in_flight_ = true;
   sent_ = std::exchange(pending_, {});
-  sent_for_ = std::exchange(waiting_, {});
+  sent_through_ = commits_requested_;
   only_renews_ = has_forgotten_all_sent();
   versioned<protocol::offset_commit_request> out;
   out.request.group_id = who.group_id;
@@ -222,19 +226,18 @@ std::string offsets::sent_topic(const uuid& id) const {
   return one == sent_.end() ? std::string() : one->first.topic;
 }
 
-void offsets::finish(std::vector<waiting>& who, const std::map<topic_partition, error>& failures, const error& whole) {
-  for (waiting& one : who) {
-    if (one.done == timed_out_caller) continue;
-    error failure = whole ? whole : std::move(one.refused);
-    for (const auto& [where, offset] : one.what) {
-      const auto refused = failures.find(where);
-      const auto sent = sent_.find(where);
-      if (!failure && refused != failures.end()) failure = refused->second;
-      if (!failure && sent != sent_.end() && differ(sent->second.topic, offset.topic)) failure = replaced();
-    }
-    committed_.push_back({one.done, std::move(one.what), std::move(failure)});
+offsets::caller offsets::finish(caller which, const std::map<topic_partition, error>& failures, const error& whole) {
+  waiting& one = which->second;
+  if (one.done == open_calls<waiting>::detached) return callers_.erase(which);
+  error failure = whole ? whole : std::move(one.refused);
+  for (const auto& [where, offset] : one.what) {
+    const auto refused = failures.find(where);
+    const auto sent = sent_.find(where);
+    if (!failure && refused != failures.end()) failure = refused->second;
+    if (!failure && sent != sent_.end() && differ(sent->second.topic, offset.topic)) failure = replaced();
   }
-  who.clear();
+  committed_.push_back({one.done, std::move(one.what), std::move(failure)});
+  return callers_.erase(which);
 }
 
 offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer, const std::string& broker,
@@ -306,32 +309,28 @@ void offsets::complete_callers(const verdicts& said, const error& whole) {
     return std::any_of(one.what.begin(), one.what.end(),
                        [&](const auto& entry) { return said.again.contains(entry.first); });
   };
-  const auto rest = std::stable_partition(sent_for_.begin(), sent_for_.end(), waits_on);
-  std::vector<waiting> over(std::make_move_iterator(rest), std::make_move_iterator(sent_for_.end()));
-  sent_for_.erase(rest, sent_for_.end());
-  for (waiting& one : over) {
-    const bool all_gone = std::all_of(one.what.begin(), one.what.end(),
-                                      [&](const auto& entry) { return said.gone.contains(entry.first); });
-    if (all_gone && !one.what.empty() && !one.refused) one.refused = said.gone.at(one.what.begin()->first);
-  }
-  finish(over, said.failures, whole);
-  for (waiting& one : sent_for_) {
-    for (const auto& [where, why] : said.failures) {
-      if (!one.refused && one.what.contains(where)) one.refused = why;
+  const auto is_gone = [&](const auto& entry) { return said.gone.contains(entry.first); };
+  const auto end = callers_.after(std::exchange(sent_through_, 0));
+  for (auto next = callers_.begin(); next != end;) {
+    waiting& one = next->second;
+    if (waits_on(one)) {
+      for (const auto& [where, offset] : one.what) {
+        if (!one.refused && said.failures.contains(where)) one.refused = said.failures.at(where);
+      }
+      ++next;
+      continue;
     }
-    for (const auto& [where, offset] : one.what) {
-      if (!said.again.contains(where)) one.settled.insert(where);
-    }
+    if (!one.what.empty() && !one.refused && std::ranges::all_of(one.what, is_gone))
+      one.refused = said.gone.at(one.what.begin()->first);
+    next = finish(next, said.failures, whole);
   }
-  waiting_.insert(waiting_.begin(), std::make_move_iterator(sent_for_.begin()),
-                  std::make_move_iterator(sent_for_.end()));
-  sent_for_.clear();
+  merge_with_previous(end);
 }
 
 offsets::answered offsets::on_commit(const protocol::offset_commit_response* answer, const error& failure,
                                      const std::string& broker, bool still_member, steady_time now) {
   answered out;
-  commit_in_flight_ = false;
+  ++commit_ends_;
   verdicts said;
   error whole;
   if (failure || !answer) {
@@ -346,8 +345,8 @@ offsets::answered offsets::on_commit(const protocol::offset_commit_response* ans
     said = judge(*answer, broker, still_member, out);
   }
   for (const topic_partition& where : said.again) {
-    const position& sent = sent_.at(where);
-    pending_.try_emplace(where, sent).first->second.unknown = sent.unknown;  // newer offsets win
+    position& sent = sent_.at(where);
+    send_again(where, sent).unknown = sent.unknown;
   }
   complete_callers(said, whole);  // reads sent_
   sent_.clear();
@@ -550,35 +549,53 @@ offsets::answered offsets::on_fetch(const protocol::offset_fetch_response* answe
 }
 
 void offsets::expire(steady_time now) {
-  const auto late = [&](const waiting& one) { return now >= one.deadline; };
-  for (std::vector<waiting>* who : {&waiting_, &sent_for_}) {
-    if (std::ranges::none_of(*who, late)) continue;
-    for (waiting& one : std::exchange(*who, {})) {
-      if (late(one)) {
-        std::string cause = "the offsets were not committed in time";
-        if (last_error_) cause += "; last error: " + last_error_.message();
-        committed_.push_back({one.done, one.what, {client_errc::timed_out, std::move(cause)}});
-        if (one.what.empty()) continue;
-        one.done = timed_out_caller;
-        one.deadline = never;
-      }
-      // Periodic commits must not pile up during an outage.
-      if (!who->empty() && one.done == timed_out_caller && who->back().done == timed_out_caller) {
-        for (const topic_partition& where : who->back().settled) who->back().what.erase(where);
-        one.what.merge(who->back().what);  // newer offsets win
-        one.number = who->back().number;
-        who->pop_back();
-      }
-      who->push_back(std::move(one));
+  std::vector<std::uint64_t> late = callers_.late(now);
+  if (late.empty()) return;
+  std::ranges::sort(late, {}, [this](std::uint64_t number) { return std::pair(number <= sent_through_, number); });
+  std::string cause = "the offsets were not committed in time";
+  if (last_error_) cause += "; last error: " + last_error_.message();
+  const error why = error_parts::caused_by(last_error_, {client_errc::timed_out, std::move(cause)});
+  for (const std::uint64_t number : late) {
+    const auto one = callers_.find(number);
+    committed_.push_back({one->second.done, one->second.what, why});
+    // The offsets of a commit that has timed out are still sent, so it stays open, with nobody to report to.
+    callers_.detach(one);
+    const auto next = std::next(one);
+    if (one->second.what.empty()) {
+      callers_.erase(one);
+    } else {
+      merge_with_previous(one);
     }
+    merge_with_previous(next);
   }
 }
 
+void offsets::merge_with_previous(caller later) {
+  // Periodic commits must not pile up during an outage.
+  if (later == callers_.begin() || later == callers_.end()) return;
+  auto& [number, kept] = *std::prev(later);
+  const bool is_sent = later->first <= sent_through_;
+  constexpr std::uint64_t detached = open_calls<waiting>::detached;
+  if (kept.done != detached || later->second.done != detached || (number <= sent_through_) != is_sent) return;
+  auto& open = is_sent ? sent_ : pending_;
+  for (auto& [where, offset] : later->second.what) {
+    const auto entry = open.find(where);
+    if (entry == open.end() || entry->second.callers.erase(later->first) == 0) continue;
+    entry->second.callers.insert(number);
+    kept.what.insert_or_assign(where, std::move(offset));  // newer offsets win
+  }
+  callers_.erase(later);
+}
+
 void offsets::fail_commits(const error& why) {
-  finish(waiting_, {}, why);
-  finish(sent_for_, {}, why);
+  ++commit_ends_;
+  for (auto next = callers_.after(sent_through_); next != callers_.end();) next = finish(next, {}, why);
+  for (auto next = callers_.begin(); next != callers_.end();) next = finish(next, {}, why);
   pending_.clear();
-  for (auto& [where, sent] : sent_) sent.given_up = true;
+  for (auto& [where, sent] : sent_) {
+    sent.given_up = true;
+    sent.callers.clear();
+  }
 }
 
 void offsets::fail_all(const error& why) {
@@ -587,17 +604,9 @@ void offsets::fail_all(const error& why) {
   extent_wanted_ = false;
 }
 
-steady_time offsets::expiry() const {
-  steady_time first = never;
-  for (const std::vector<waiting>* who : {&waiting_, &sent_for_}) {
-    for (const waiting& one : *who) first = std::min(first, one.deadline);
-  }
-  return first;
-}
-
 steady_time offsets::deadline(steady_time commit_from) const {
   steady_time first = expiry();
-  if (!commit_in_flight_ && !pending_.empty()) first = std::min(first, std::max(commit_at_, commit_from));
+  if (!is_committing() && !pending_.empty()) first = std::min(first, std::max(commit_at_, commit_from));
   if (!fetch_in_flight_ && (!wanted_.empty() || extent_wanted_)) first = std::min(first, fetch_at_);
   return first;
 }

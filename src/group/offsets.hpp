@@ -17,6 +17,7 @@
 #include "base/backoff.hpp"
 #include "base/time.hpp"
 #include "group/log_id.hpp"
+#include "group/open_calls.hpp"
 #include "protocol/api.hpp"
 #include "protocol/messages/group_offsets.hpp"
 
@@ -70,6 +71,8 @@ struct commit_retries {
 ///
 /// Only one commit is in flight at a time. The next one contains everything that was requested meanwhile, with the
 /// latest offset of each partition. So offsets are always stored in the order in which they were requested.
+///
+/// Any number of calls may be open. Only a response, or the loss of partitions, looks at all of them.
 class offsets {
  public:
   using positions = std::map<topic_partition, stored_offset>;
@@ -82,11 +85,10 @@ class offsets {
   /// of the same name, with one exception: brokers before 4.1 store offsets by topic name, so a commit that is in
   /// flight while the topic is recreated may apply to the new topic. take_committed() reports `done`; 0 means that
   /// nobody waits. `refused`: why other offsets of the same call will not be stored.
-  void commit(std::uint64_t done, const positions& what, steady_time deadline, const topic_ids& ids = {},
-              error refused = {});
+  void commit(std::uint64_t done, positions what, steady_time deadline, const topic_ids& ids = {}, error refused = {});
   /// The same for offsets that a lookup has just returned, so that they do not expire. They are sent at most once,
   /// because another client may commit before a retry. await() does not wait for a request that has no other offsets.
-  void renew(std::uint64_t done, const positions& what, const topic_ids& ids = {});
+  void renew(std::uint64_t done, positions what, const topic_ids& ids = {});
   /// Whether the commit in flight contains the offsets of this caller.
   [[nodiscard]] bool is_sent(std::uint64_t done) const;
   /// Whether a commit is in flight, and forget() has named all its partitions since.
@@ -102,12 +104,14 @@ class offsets {
   void fetch(const std::set<topic_partition>& partitions);
   /// Nobody needs this offset any more.
   void cancel_fetch(const topic_partition& partition);
-  /// Calls of commit() and requests for offsets are numbered from 1. These are the last numbers.
+  /// Calls of commit() or await(), and requests for offsets, are numbered from 1. These are the last numbers.
   [[nodiscard]] std::uint64_t commits_requested() const noexcept { return commits_requested_; }
   [[nodiscard]] std::uint64_t fetches_sent() const noexcept { return fetches_sent_; }
   /// For each partition with commits whose result is not reported yet, the number of the oldest one. Renewals do not
   /// count.
   [[nodiscard]] std::map<topic_partition, std::uint64_t> oldest_open_commits() const;
+  /// Rises whenever a commit may have ended. Until then, oldest_open_commits() can only gain partitions.
+  [[nodiscard]] std::uint64_t commit_ends() const noexcept { return commit_ends_; }
   /// The number of partitions that each topic had when the group read it, derived from the stored offsets. Contains
   /// only topics with offsets for all partitions up to the highest one. For other topics the
   /// number is unknown: a client may have stored offsets only for partitions in which it found records.
@@ -174,17 +178,17 @@ class offsets {
   /// Why offsets are being sent again; no error if none are.
   [[nodiscard]] const error& last_commit_error() const noexcept { return last_error_; }
   /// How many calls are kept in memory. Successive commits that have timed out count as one.
-  [[nodiscard]] std::size_t calls_kept() const noexcept { return waiting_.size() + sent_for_.size(); }
+  [[nodiscard]] std::size_t calls_kept() const noexcept { return callers_.size(); }
   /// Fails everything whose deadline has passed.
   void expire(steady_time now);
   void fail_all(const error& why);
   /// Fails all commits. Requests for stored offsets continue.
   void fail_commits(const error& why);
-  [[nodiscard]] bool is_idle() const noexcept { return pending_.empty() && (!commit_in_flight_ || only_renews_); }
+  [[nodiscard]] bool is_idle() const noexcept { return pending_.empty() && (!is_committing() || only_renews_); }
   /// `commit_from`: the caller holds back commits until then.
   [[nodiscard]] steady_time deadline(steady_time commit_from = {}) const;
   /// When expire() has something to do.
-  [[nodiscard]] steady_time expiry() const;
+  [[nodiscard]] steady_time expiry() const noexcept { return callers_.deadline(); }
 
  private:
   struct position : stored_offset {
@@ -192,17 +196,32 @@ class offsets {
     unsigned unknown = 0;
     /// The offset is not sent again, because the member no longer owns the partition, or because it is a renewal.
     bool given_up = false;
+    /// A caller has named the id of the topic.
+    bool is_named = false;
+    /// The numbers of the calls that wait for this offset, or for an older one that it has replaced.
+    std::set<std::uint64_t> callers = {};
+
+    void replace(const stored_offset& by, bool is_renewal) {
+      static_cast<stored_offset&>(*this) = by;
+      unknown = 0;
+      given_up = is_renewal;
+    }
   };
   struct waiting {
     std::uint64_t done = 0;
     positions what;
     steady_time deadline = never;
     error refused;
-    std::uint64_t number = 0;
-    /// The partitions of `what` whose offsets are not to be sent again.
-    std::set<topic_partition> settled = {};
     bool is_renewal = false;
   };
+  using caller = open_calls<waiting>::iterator;
+
+  void add_commit(waiting call, const topic_ids& ids);
+  /// Makes an offset of the request in flight pending again, unless a newer one is.
+  position& send_again(const topic_partition& where, position& sent);
+  /// Replaces a call that has timed out, and the call before it, by one, if that has timed out too.
+  void merge_with_previous(caller later);
+  [[nodiscard]] bool is_committing() const noexcept { return sent_through_ != 0; }
   /// Drops pending offsets of topics that were deleted since.
   void drop_replaced(const topic_ids& ids);
   /// The part of a response about one partition, whatever the response's version.
@@ -238,17 +257,19 @@ class offsets {
   void fail_forgotten(const error& why);
   /// Completes the await() calls when no commits are left.
   void release_idle();
-  void finish(std::vector<waiting>& who, const std::map<topic_partition, error>& failures, const error& whole);
+  /// Reports the result of a call, and removes it. Returns the next one.
+  caller finish(caller which, const std::map<topic_partition, error>& failures, const error& whole);
 
   backoff pause_;
   random_source random_;
   commit_retries retries_;
   std::map<topic_partition, position> pending_;
-  std::vector<waiting> waiting_;  // for pending_
   std::map<topic_partition, position> sent_;
-  std::vector<waiting> sent_for_;
+  /// The calls up to this number wait for sent_, and the later ones for pending_. 0 if no commit is in flight.
+  std::uint64_t sent_through_ = 0;
+  open_calls<waiting> callers_;
+  std::uint64_t commit_ends_ = 0;
   std::uint64_t commits_requested_ = 0;
-  bool commit_in_flight_ = false;
   bool only_renews_ = false;  // the commit in flight
   unsigned commit_failures_ = 0;
   steady_time commit_at_{};

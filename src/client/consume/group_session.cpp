@@ -121,8 +121,8 @@ void group_session::commit(operation_id operation, group::offsets::positions wha
     refused = std::move(why);
     one = what.erase(one);
   }
-  if (is_renewal) return offsets_.renew(operation, what, subscription_.ids());
-  offsets_.commit(operation, what, deadline, subscription_.ids(), std::move(refused));
+  if (is_renewal) return offsets_.renew(operation, std::move(what), subscription_.ids());
+  offsets_.commit(operation, std::move(what), deadline, subscription_.ids(), std::move(refused));
 }
 
 void group_session::cancel(operation_id operation, const std::function<bool(request_id)>& take_back) {
@@ -249,8 +249,9 @@ void group_session::send_offsets(metadata& cluster, const topic_id_gate::watched
   const steady_time soon = now + config_.connection.request_timeout;
   const group::committer who{config_.group_id, member_->member_id(), settings_.instance_id, member_->generation(),
                              member_->names_itself_to_fetch()};
-  const bool may_commit = commit_gate_.admits(commits_by_id_ ? std::set<std::string>() : offsets_.topics_due(now),
-                                              is_watched, cluster, now);
+  const bool needs_topics = !commits_by_id_ && commit_gate_.opens_at() != never;  // a gate that waits ignores them
+  const bool may_commit =
+      commit_gate_.admits(needs_topics ? offsets_.topics_due(now) : std::set<std::string>(), is_watched, cluster, now);
   if (auto request = commit_gate_.take_request())
     ask(asked::ids_for_commit, std::move(*request), lane::control, protocol::no_version, soon, next_id, out);
   if (auto sent = may_commit ? offsets_.next_commit(who, subscription_.ids(), now) : std::nullopt) {

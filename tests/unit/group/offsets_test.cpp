@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "group/offsets.hpp"
 
+#include <algorithm>
+#include <ctime>
+
 #include "support/catch.hpp"
 #include "unit/start_time.hpp"
 
@@ -687,6 +690,78 @@ TEST_CASE_METHOD(fixture, "a renewal replaces no open commit, and is not retried
   answer(first, broker_errc::coordinator_not_available);
   now += 1s;
   CHECK(offsets_in(sent()) == offsets_by_partition{{0, 9}});
+}
+
+enum class commit_end : std::uint8_t { response, timeout, cancellation };
+
+/// The processor time for each of `count` commits that are open together, with all that a step of the core asks.
+double cost_of_commit(unsigned count, unsigned partitions, bool has_coordinator, commit_end how) {
+  fixture with;
+  offsets& self = with.self;
+  std::size_t ended = 0;
+  const auto step = [&] {
+    self.expire(with.now += 1us);
+    ended += self.take_committed().size();
+    (void)self.topics_due(with.now);
+    (void)self.deadline();
+    if (partitions == 1) (void)self.oldest_open_commits();
+  };
+  const auto request = [&](unsigned number) {
+    const stored_offset offset{.offset = number, .topic = uuid{{8}}};
+    const topic_partition where{"t", static_cast<std::int32_t>(number % partitions)};
+    self.commit(number, {{where, offset}}, how == commit_end::timeout ? with.now + 1s : never);
+    step();
+  };
+  const std::clock_t begun = std::clock();
+  request(count + 1);
+  const auto first = has_coordinator ? with.sent() : protocol::offset_commit_request();
+  for (unsigned number = 1; number <= count; ++number) request(number);
+  if (how == commit_end::timeout) with.now = start + 1s;
+  for (unsigned number = 1; number <= count; ++number) {
+    if (how == commit_end::cancellation && !self.is_sent(number)) self.cancel_commit(number);
+    step();
+  }
+  if (how == commit_end::timeout) CHECK(self.calls_kept() <= 2);
+  if (has_coordinator) with.answer(first);
+  if (!self.is_idle()) with.answer(with.sent());
+  step();
+  CHECK(ended == (how == commit_end::cancellation ? 1U : count + 1U));
+  return static_cast<double>(std::clock() - begun) / count;
+}
+
+TEST_CASE("a commit costs no more among twenty times as many, while the coordinator is slow or unknown") {
+  const unsigned partitions = GENERATE(1U, 200U);
+  const bool has_coordinator = GENERATE(true, false);
+  const commit_end how = GENERATE(commit_end::response, commit_end::timeout, commit_end::cancellation);
+  CAPTURE(partitions, has_coordinator, static_cast<int>(how));
+  const auto cost_among = [&](unsigned count) {
+    const auto once = [&] { return cost_of_commit(count, partitions, has_coordinator, how); };
+    return std::min({once(), once(), once()});
+  };
+  CHECK(cost_among(20'000) <= 6 * cost_among(1'000));
+}
+
+TEST_CASE_METHOD(fixture, "commits that time out together are reported in the order of their calls") {
+  self.commit(7, {{zero, {1}}}, now + 3s);
+  self.commit(5, {{one, {1}}}, now + 1s);
+  self.commit(6, {{zero, {2}}}, now + 9s);
+  self.commit(4, {{zero, {3}}}, now + 2s);
+  answer(sent(), broker_errc::coordinator_load_in_progress);
+  CHECK(self.expiry() == now + 1s);
+  const std::uint64_t ends = self.commit_ends();
+  self.expire(now + 3s);
+  const auto late = self.take_committed();
+  REQUIRE(late.size() == 3);
+  CHECK(std::vector{late[0].done, late[1].done, late[2].done} == std::vector<std::uint64_t>{7, 5, 4});
+  CHECK(late[0].failure.underlying_code() == make_error_code(broker_errc::coordinator_load_in_progress));
+  CHECK(self.expiry() == now + 9s);
+  CHECK(self.calls_kept() == 3);
+  CHECK(self.commit_ends() == ends);
+  self.cancel_commit(6);
+  CHECK(self.calls_kept() == 1);
+  CHECK(self.commit_ends() > ends);
+  now += 3s;
+  CHECK(offsets_in(sent()) == offsets_by_partition{{0, 3}, {1, 1}});
 }
 
 TEST_CASE_METHOD(fixture, "a commit in flight is cancelled only after it is taken back") {
