@@ -150,6 +150,21 @@ TEST_CASE_METHOD(saved_cluster, "a restore waits for the records of an earlier o
   CHECK(read(spare) == "abcd");
 }
 
+TEST_CASE_METHOD(saved_cluster, "a restore writes nothing if the first request of a killed one arrives a second late") {
+  append("ab", 1000);
+  back_up();
+  target.create_topic("t", 1);
+  target.control(api_key::produce, [](fake_request& one) { return one.drop_then_apply(1s); }, 1);
+  producer killed({.bootstrap_servers = target.bootstrap_servers()});
+  killed.send({.topic = "t", .key = "a", .value = "a", .timestamp = 1000}, detached);
+  test::wait_until([&] { return std::ranges::count(target.requests(), api_key::produce, &recorded_request::key) > 0; });
+  (void)killed.close(0ms);
+  CHECK_THAT(try_restore(), Contains("nothing was changed"));
+  CHECK_THAT(said, Contains("if that is an earlier restore, run the command again"));
+  restore();
+  CHECK(read(target) == "ab");
+}
+
 TEST_CASE_METHOD(saved_cluster, "a restore asks for all replicas, whatever the properties say") {
   append("ab");
   back_up();

@@ -110,8 +110,9 @@ class restoration {
       if (topic.existing_records > 0) wanted_.topics.erase(name);
       if (!find_progress(topic)) {
         in_use.insert(name);
-      } else if (topic.existing_records > 0 && topic.missing > 0) {
-        work_.interrupted.wait_until(looked_at + std::chrono::seconds(2));  // the earlier restore may still be writing
+      } else if (topic.existing_partitions > 0 && topic.missing > 0) {
+        // An earlier restore may still be writing. Even after a kill, its first request can be on its way.
+        work_.interrupted.wait_until(looked_at + std::chrono::seconds(2));
       }
     }
     for (const auto& [where, log] : replicated_logs()) {
@@ -120,7 +121,8 @@ class restoration {
     }
     std::string others;
     for (const std::string& name : in_use) {
-      problems_.add("topic " + name + " is not empty, and does not match the backup or is being written to");
+      problems_.add("topic " + name + " is not empty, and does not match the backup or is being written to" +
+                    (find_progress(topics_.at(name)) ? "; if that is an earlier restore, run the command again" : ""));
       others.append(others.empty() ? "" : ",").append(name);
     }
     stop_at_problems("nothing was changed; name the topics to restore, or leave these out with --exclude " + others);
@@ -220,8 +222,8 @@ class restoration {
     for (const auto& [name, topic] : topics_) work_.out.text += plan_of(name, topic) + '\n';
     for (const auto& [name, offsets] : groups_) work_.out.text += "group " + name + ": to be positioned\n";
     for (const auto& [name, topic] : topics_) report_losses(name, topic);
-    if (!problems_) notice("dry run: nothing was changed");
     stop_at_problems("nothing was changed");
+    notice("dry run: nothing was changed");
   }
 
   void send() {

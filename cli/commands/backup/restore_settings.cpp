@@ -47,113 +47,105 @@ std::string excess_text(const std::string& name, const std::string& key, const s
          " because of its " + limit;
 }
 
-class settings_chooser {
- public:
-  settings_chooser(const std::string& name, const saved_topic& topic, const target_settings& target, bool keep_records)
-      : name_(name), topic_(topic), target_(target), keep_records_(keep_records), effective_(target.wanted) {
-    effective_.insert(target.present.begin(), target.present.end());
-  }
-
+struct settings_chooser {
   settings_choice choose(timestamp_ms now) && {
+    effective.insert(target.present.begin(), target.present.end());
     if (is_empty()) inherit();
-    effective_.insert(target_.defaults.begin(), target_.defaults.end());
-    if (topic_.records == 0) return std::move(out_);
+    effective.insert(target.defaults.begin(), target.defaults.end());
+    if (topic.records == 0) return std::move(out);
     compare_with_source();
-    for (const auto& [key, needed] : needed_limits(topic_, effective_, now)) fit_limit(key, needed);
+    for (const auto& [key, needed] : needed_limits(topic, effective, now)) fit_limit(key, needed);
     check_records();
-    return std::move(out_);
+    return std::move(out);
   }
 
- private:
-  [[nodiscard]] bool is_empty() const { return topic_.existing_records == 0; }
-  void set(const std::string& key, const std::string& value) { effective_[key] = out_.added[key] = value; }
+  [[nodiscard]] bool is_empty() const { return topic.existing_records == 0; }
+  void set(const std::string& key, const std::string& value) { effective[key] = out.added[key] = value; }
 
   void inherit() {
-    for (const auto& [key, value] : topic_.inherited) {
-      if (!effective_.contains(key) && target_.defaults.contains(key) && target_.defaults.at(key) != value)
+    for (const auto& [key, value] : topic.inherited) {
+      if (!effective.contains(key) && target.defaults.contains(key) && target.defaults.at(key) != value)
         set(key, value);
     }
     // If the target's default is still unknown, the topic gets this policy later.
-    if (const auto policy = topic_.inherited.find("cleanup.policy"); policy != topic_.inherited.end())
-      effective_.insert(*policy);
+    if (const auto policy = topic.inherited.find("cleanup.policy"); policy != topic.inherited.end())
+      effective.insert(*policy);
     // Brokers reject a minimum above the maximum.
     const std::string least = "min.compaction.lag.ms", most = "max.compaction.lag.ms";
-    if (effective_.contains(least) && !effective_.contains(most) &&
-        limit_of(effective_, least) > limit_of(target_.defaults, most))
+    if (effective.contains(least) && !effective.contains(most) &&
+        limit_of(effective, least) > limit_of(target.defaults, most))
       set(most, std::to_string(INT64_MAX));
   }
 
   /// Only an existing topic can differ, and somebody may have chosen its settings on purpose.
   void compare_with_source() {
     for (const copying::keeping_setting& each : copying::keeping_settings) {
-      if (!copying::keeps_less(each, topic_.in_source, effective_)) continue;
-      const std::string key = each.key, saved = topic_.in_source.at(key);
+      if (!copying::keeps_less(each, topic.in_source, effective)) continue;
+      const std::string key = each.key, saved = topic.in_source.at(key);
       // Another policy could delete records that the topic has.
       const bool may_change = is_empty() || key != "cleanup.policy";
-      if (may_change && keep_records_) {
+      if (may_change && keep_records) {
         set(key, saved);
         continue;
       }
       const std::string remedy =
-          may_change ? "--keep-records" : "kafka-cli configs set " + name_ + ' ' + key + '=' + saved;
-      out_.warnings.push_back("topic " + name_ + " keeps less than its source: " + key + " is " + effective_[key] +
-                              ", and " + saved + " in the backup; " + remedy + " changes that");
+          may_change ? "--keep-records" : "kafka-cli configs set " + name + ' ' + key + '=' + saved;
+      out.warnings.push_back("topic " + name + " keeps less than its source: " + key + " is " + effective[key] +
+                             ", and " + saved + " in the backup; " + remedy + " changes that");
     }
   }
 
   void fit_limit(const std::string& key, std::int64_t needed) {
-    const std::int64_t limit = limit_of(effective_, key);
+    const std::int64_t limit = limit_of(effective, key);
     // The restore does not lower a limit to one that the records exceed. Whether a batch is too large shows only when
     // it is sent, and the error then advises a higher limit.
-    if (target_.present.contains(key) && limit < limit_of(target_.present, key) &&
-        (limit < needed || key == size_key)) {
-      out_.warnings.push_back("topic " + name_ + " keeps its " + key + " of " + target_.present.at(key) +
-                              ", because its saved records may exceed " + effective_[key]);
-      set(key, target_.present.at(key));
-    } else if (out_.added.contains(key) && !target_.present.contains(key) && is_empty() &&
-               limit < std::min(needed, limit_of(target_.defaults, key))) {
-      out_.warnings.push_back("topic " + name_ + " does not get its inherited " + key + " of " + effective_[key] +
-                              ", which its saved records exceed");
-      out_.added.erase(key);
-      effective_[key] = setting_of(target_.defaults, key);
+    if (target.present.contains(key) && limit < limit_of(target.present, key) && (limit < needed || key == size_key)) {
+      out.warnings.push_back("topic " + name + " keeps its " + key + " of " + target.present.at(key) +
+                             ", because its saved records may exceed " + effective[key]);
+      set(key, target.present.at(key));
+    } else if (out.added.contains(key) && !target.present.contains(key) && is_empty() &&
+               limit < std::min(needed, limit_of(target.defaults, key))) {
+      out.warnings.push_back("topic " + name + " does not get its inherited " + key + " of " + effective[key] +
+                             ", which its saved records exceed");
+      out.added.erase(key);
+      effective[key] = setting_of(target.defaults, key);
     }
     const bool is_retention = key.starts_with("retention.");
-    if (keep_records_ && limit_of(effective_, key) < needed)
-      set(key, is_retention ? "-1" : std::to_string(key == size_key ? topic_.largest_bytes : INT64_MAX));
-    if (key == "retention.ms") out_.retention_ms = limit_of(effective_, key);
-    if (limit_of(effective_, key) >= needed) return;
-    (is_retention ? out_.warnings : out_.rejections)
-        .push_back(excess_text(name_, key, effective_[key]) + "; --keep-records lifts that limit");
+    if (keep_records && limit_of(effective, key) < needed)
+      set(key, is_retention ? "-1" : std::to_string(key == size_key ? topic.largest_bytes : INT64_MAX));
+    if (key == "retention.ms") out.retention_ms = limit_of(effective, key);
+    if (limit_of(effective, key) >= needed) return;
+    (is_retention ? out.warnings : out.rejections)
+        .push_back(excess_text(name, key, effective[key]) + "; --keep-records lifts that limit");
   }
 
   void check_records() {
-    if (setting_of(effective_, "message.timestamp.type") == "LogAppendTime") {
-      out_.warnings.push_back("records of " + name_ +
-                              " get the time of the restore, because its message.timestamp.type is LogAppendTime");
-    } else if (topic_.lacks_timestamps) {
-      out_.warnings.push_back("records of " + name_ + " without a timestamp get the time of the restore");
+    if (setting_of(effective, "message.timestamp.type") == "LogAppendTime") {
+      out.warnings.push_back("records of " + name +
+                             " get the time of the restore, because its message.timestamp.type is LogAppendTime");
+    } else if (topic.lacks_timestamps) {
+      out.warnings.push_back("records of " + name + " without a timestamp get the time of the restore");
     }
     // A topic can have such records from before it was compacted.
-    if (is_empty() && topic_.has_null_key && copying::has_policy(effective_, "compact")) {
-      out_.rejections.push_back("topic " + name_ +
-                                " would reject its records without a key, because it is compacted; " +
-                                "give it the cleanup.policy delete in cluster.yaml until it is restored");
+    if (is_empty() && topic.has_null_key && copying::has_policy(effective, "compact")) {
+      out.rejections.push_back("topic " + name + " would reject its records without a key, because it is compacted; " +
+                               "give it the cleanup.policy delete in cluster.yaml until it is restored");
     }
   }
 
-  const std::string& name_;
-  const saved_topic& topic_;
-  const target_settings& target_;
-  const bool keep_records_;
-  topic_settings effective_;
-  settings_choice out_;
+  const std::string& name;
+  const saved_topic& topic;
+  const target_settings& target;
+  const bool keep_records;
+  topic_settings effective = target.wanted;
+  settings_choice out = {};
 };
 
 }  // namespace
 
 settings_choice choose_settings(const std::string& name, const saved_topic& topic, const target_settings& target,
                                 bool keep_records, timestamp_ms now) {
-  return settings_chooser(name, topic, target, keep_records).choose(now);
+  return settings_chooser{name, topic, target, keep_records}.choose(now);
 }
 
 }  // namespace kafka::cli::backups
