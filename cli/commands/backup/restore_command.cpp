@@ -45,7 +45,13 @@ class restoration {
     if (options_.dry_run) return show_plan();
     apply_late_limits();
     send();
-    const copying::partition_spans restored = logs(target_.describe(names_));
+    const std::vector<topic_description> described = target_.describe(names_);
+    for (const topic_description& each : described) {
+      if (copying::ids_differ(each.id, topics_.at(each.name).id))
+        problems_.add("topic " + each.name + " was recreated meanwhile");
+    }
+    stop_at_problems("run the command again");
+    const copying::partition_spans restored = logs(described);
     compare_counts(restored);
     position_groups(groups_, topics_, restored, target_.admin, problems_);
     stop_at_problems("everything else is restored");
@@ -176,7 +182,10 @@ class restoration {
   }
 
   void apply_settings() {
-    const auto compare = [this] { return settings::plan_changes(wanted_, reader(), false); };
+    const auto compare = [this] {
+      for (const topic_description& each : target_.describe(names_)) topics_.at(each.name).id = each.id;
+      return settings::plan_changes(wanted_, reader(), false);
+    };
     const settings::change_plan plan = compare();
     // Under a controller_mutation_rate, creating topics can take minutes, and validating them takes as long. So only
     // this request, which the controller answers too, has the usual timeout.

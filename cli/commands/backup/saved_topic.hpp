@@ -55,6 +55,8 @@ struct saved_topic {
   std::int32_t existing_partitions = 0;
   std::int64_t existing_records = 0;
   std::int64_t missing = 0;
+  /// Its id in the target when its settings were last compared.
+  uuid id = {};
   /// The age after which the target deletes records.
   std::int64_t retention_ms = INT64_MAX;
 };
