@@ -100,9 +100,10 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   facade/transactional_processor.cpp
   loops/consumer_loop.cpp
   loops/consumer_workers.cpp
-  loops/consumer_workers_reading.cpp
   loops/consumer_workers_threads.cpp
   loops/kept_batch.cpp
+  loops/parallel_loop.cpp
+  loops/parallel_loop_reading.cpp
   loops/poll_in_hand.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_more_async_fast GROUP async

@@ -31,30 +31,12 @@ worker_identity& this_worker() noexcept {
   return identity;
 }
 
-bool is_record_of(const record_view* record, const topic_partition& partition) {
-  return record && record->partition() == partition.partition && record->topic() == partition.topic;
-}
-
 }  // namespace
 
 error consumer_workers::seek(consumer_engine& engine, const topic_partition& partition, position to) {
   const auto [loop, taken] = this_worker();
   if (!loop || &loop->engine_ != &engine) return engine.seek(partition, to);
-  const std::lock_guard lock(loop->seek_mutex_);
-  const record_view* const own = taken->running();
-  const bool is_offset = to.what() == position::kind::absolute;
-  const bool retries = is_offset && is_record_of(own, partition) && to.value() <= own->offset();
-  if (retries || !is_offset) {
-    // Remember the first unfinished record before the seek. While the position of an earlier seek is being looked up,
-    // offsets_of() returns nothing, and the entry that was saved for that seek remains.
-    for (const auto& [where, first] : engine.offsets_of({partition}, progress_stage::processed))
-      loop->unfinished_at_seek_.insert_or_assign(where, position::at(first.offset, first.leader_epoch));
-  }
-  if (is_offset) {
-    const auto unfinished = loop->unfinished_at_seek_.extract(partition);
-    if (retries && unfinished && unfinished.mapped().value() < to.value()) to = unfinished.mapped();
-  }
-  return engine.seek(partition, to);
+  return loop->seek_in_handler(taken->running(), partition, to);
 }
 
 bool consumer_workers::is_handling(const std::vector<topic_partition>& partitions) const {
@@ -147,7 +129,7 @@ bool consumer_workers::fill(worker& self) {
   }
   if (self.taken.size() == 0) return false;
   self.taken.open();
-  wake_threads();
+  wake_handlers();
   // Wake an idle worker, which takes over this worker's unstarted records if this worker's handler is slow; see rest().
   if (self.taken.hides_more() && !is_watched_ && idle_ > called_) call_thread();
   return true;
@@ -173,15 +155,6 @@ void consumer_workers::rest(worker& self, std::unique_lock<std::mutex>& lock) {
   if (called_ > 0) --called_;
 }
 
-void consumer_workers::release(key_schedule::ticket one, batches& spent) {
-  kept_batch* const of = tasks_[one].of;
-  if (--of->left == 0) spent.emplace_back(of);
-}
-
-void consumer_workers::release(const std::vector<key_schedule::ticket>& dropped, batches& spent) {
-  for (const key_schedule::ticket one : dropped) release(one, spent);
-}
-
 void consumer_workers::report(worker& of, batches& spent) {
   of.taken.report([&](key_schedule::ticket one) {
     schedule_.finish(one);
@@ -191,13 +164,9 @@ void consumer_workers::report(worker& of, batches& spent) {
 }
 
 void consumer_workers::notify_of_room() {
-  if (schedule_.all().records < room_below_ && !is_full()) {
-    room_below_ = 0;
-    polling_wakeup_.notify_one();
-  }
-  if (schedule_.all().records >= look_again_below_) return;
-  look_again_below_ = 0;
-  has_room_ = true;
+  if (has_room()) polling_wakeup_.notify_one();
+  if (!needs_look()) return;
+  must_look_ = true;
   engine_.nudge();
 }
 
@@ -214,12 +183,8 @@ void consumer_workers::gather(batches& spent) {
   }
 }
 
-void consumer_workers::report_load() {
-  const std::size_t unfinished = schedule_.all().records;
-  const bool some_wait = unfinished > workers_.size() - idle_ + called_;
-  const std::size_t load = some_wait ? workers_.size() : std::min(unfinished, workers_.size());
-  if (std::exchange(load_, load) != load)
-    engine_.set_load(static_cast<double>(load) / static_cast<double>(workers_.size()));
+void consumer_workers::collect(batches& spent) {
+  for (worker& each : workers_) report(each, spent);
 }
 
 std::vector<stall> consumer_workers::slow_handlers(steady_time now) {
@@ -236,12 +201,8 @@ std::vector<stall> consumer_workers::slow_handlers(steady_time now) {
     }
   }
   std::vector<stall> out;
-  for (const auto& [where, running] : oldest) {
-    const error why(client_errc::timed_out,
-                    "the handler has not returned from offset " + std::to_string(running.second));
-    out.push_back(
-        {where, std::chrono::floor<std::chrono::milliseconds>(now - running.first), why.with_partition(where)});
-  }
+  out.reserve(oldest.size());
+  for (const auto& [where, running] : oldest) out.push_back(stall_of(where, running.second, now - running.first));
   return out;
 }
 
@@ -250,7 +211,7 @@ void consumer_workers::call_thread() {
   ready_.notify_one();
 }
 
-void consumer_workers::wake_threads() {
+void consumer_workers::wake_handlers() {
   const std::size_t worth = awaited_ > 0 ? 1 : std::max<std::size_t>(pace_ / call_part, 1);
   const std::size_t wanted = std::min(idle_, (schedule_.ready() + worth - 1) / worth);
   while (called_ < wanted) call_thread();

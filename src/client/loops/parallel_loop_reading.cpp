@@ -1,24 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
-// The part of run_parallel's polling thread that turns polled batches into records that wait for a worker thread, and
-// that limits their number and memory.
+// The part of a parallel loop that turns polled batches into records that wait for a handler, and that limits their
+// number and memory.
 #include <algorithm>
 #include <functional>
 #include <new>
 #include <utility>
 
-#include "client/loops/consumer_workers.hpp"
+#include "client/loops/parallel_loop.hpp"
 
 namespace kafka::client {
 
 namespace {
 
-/// Limits the unfinished records per worker thread. A partition is suspended at about this many, or earlier if other
-/// partitions have unfinished records too. Polling pauses when all partitions together have twice as many.
-constexpr std::size_t unfinished_max = 1000;
 /// How many records are added to the key_schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;
-constexpr std::chrono::milliseconds look_interval{100};
-constexpr std::chrono::milliseconds idle_interval{1000};
 
 /// Records for which this returns the same value are handled in order: those with equal keys, and those of one
 /// partition that have no key.
@@ -33,44 +28,49 @@ std::uint32_t size_of(const record_view& record) {
 
 }  // namespace
 
-std::size_t consumer_workers::bytes_max() const {
+std::size_t parallel_loop::bytes_max() const {
   const std::size_t limit = engine_.config().prefetch_bytes_max;
   return limit - std::min(limit / 2, engine_.bytes_waiting());
 }
 
-std::size_t consumer_workers::records_max() const noexcept {
-  return 2 * unfinished_max * workers_.size();
+bool parallel_loop::is_full() const {
+  return memory_.bytes() >= bytes_max() || schedule_.all().records >= records_max_;
 }
 
-bool consumer_workers::is_full() const {
-  return memory_.bytes() >= bytes_max() || schedule_.all().records >= records_max();
-}
-
-void consumer_workers::wait_for_room(std::unique_lock<std::mutex>& lock) {
-  // Ask to be woken only when a quarter of the records are finished, so that the workers do not wake this thread for
-  // each record. Records of suspended partitions are not counted, because they may take long.
-  std::size_t moving = 0;
-  for (const auto& [where, one] : readings_) moving += one.is_suspended ? 0 : schedule_.of(one.number).records;
-  room_below_ = std::max<std::size_t>(schedule_.all().records - moving / 4, 1);
-  polling_wakeup_.wait_for(lock, look_interval, [this] { return room_below_ == 0 || !may_begin(); });
+bool parallel_loop::has_room() {
+  if (schedule_.all().records >= room_below_ || is_full()) return false;
   room_below_ = 0;
+  return true;
 }
 
-void consumer_workers::poll() {
+bool parallel_loop::needs_look() noexcept {
+  if (schedule_.all().records >= look_again_below_) return false;
+  look_again_below_ = 0;
+  return true;
+}
+
+parallel_loop::polled parallel_loop::poll() {
   // This comes before the poll, so that no polled records are dropped if on_error throws.
   errors_.check({});
   std::unique_lock waiting(mutex_);
   const auto pause = [&] {
+    // Ask to be woken only when a quarter of the records are finished, so that the handlers do not wake this thread for
+    // each record. Records of suspended partitions are not counted, because they may take long.
+    std::size_t moving = 0;
+    for (const auto& [where, one] : readings_) moving += one.is_suspended ? 0 : schedule_.of(one.number).records;
+    room_below_ = std::max<std::size_t>(schedule_.all().records - moving / 4, 1);
     wait_for_room(waiting);
     waiting.unlock();
     engine_.keep_alive();
+    return polled::full;
   };
   if (is_full()) return pause();
+  room_below_ = 0;
   waiting.unlock();
   error failure;
   const std::size_t limit = bytes_max();
   const std::size_t room = (limit - std::min(limit, memory_.bytes())) / (2 * record_bytes_) + 1;
-  const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max()});
+  const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max_});
   try {
     // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the key_schedule
     // would count as processed.
@@ -81,26 +81,18 @@ void consumer_workers::poll() {
     waiting.lock();
     return pause();
   }
-  std::vector<record_chunk> polled = engine_.poll_unhandled(failure, wanted);
-  if (!polled.empty()) return dispatch(std::move(polled));
+  std::vector<record_chunk> chunks = engine_.poll_unhandled(failure, wanted);
+  if (!chunks.empty()) return dispatch(std::move(chunks)), polled::records;
   if (failure == client_errc::topic_recreated) drop_replaced();
-  if (hold_back(failure)) return;
-  errors_.check(failure);
-  if (failure) return;
-  bool is_busy = parts_ || std::ranges::any_of(readings_, [](const auto& one) { return one.second.is_open; });
-  {
-    const std::lock_guard lock(mutex_);
-    is_busy = is_busy || schedule_.all().records > 0;
-  }
-  (void)engine_.wait(after(is_busy ? look_interval : idle_interval),
-                     [this] { return !goes_on() || has_room_.exchange(false) || engine_.choices() != choices_; });
+  if (!hold_back(failure)) errors_.check(failure);
+  return failure ? polled::again : polled::nothing;
 }
 
-bool consumer_workers::has_unfinished_before(const reading& one, std::int64_t offset) const {
+bool parallel_loop::has_unfinished_before(const reading& one, std::int64_t offset) const {
   return schedule_.of(one.number).records > 0 && schedule_.position_of(one.number).offset < offset;
 }
 
-bool consumer_workers::hold_back(const error& failure) {
+bool parallel_loop::hold_back(const error& failure) {
   const std::optional<std::int64_t> next = failure.next_offset();
   const std::optional<topic_partition>& where = failure.partition();
   const auto found = next && where ? readings_.find(*where) : readings_.end();
@@ -114,7 +106,7 @@ bool consumer_workers::hold_back(const error& failure) {
   return true;
 }
 
-consumer_workers::reading& consumer_workers::reading_of(const topic_partition& where, const record_view& first) {
+parallel_loop::reading& parallel_loop::reading_of(const topic_partition& where, const record_view& first) {
   const std::uint64_t seek_version = engine_.seek_version_of(where);
   auto found = readings_.find(where);
   if (found != readings_.end()) {
@@ -136,7 +128,7 @@ consumer_workers::reading& consumer_workers::reading_of(const topic_partition& w
   return made;
 }
 
-void consumer_workers::rewind(const reading& one, const record_view& first) {
+void parallel_loop::rewind(const reading& one, const record_view& first) {
   batches spent;
   const std::lock_guard lock(mutex_);
   // First take back the records that workers have taken but not started. Otherwise a worker would start records that
@@ -145,10 +137,10 @@ void consumer_workers::rewind(const reading& one, const record_view& first) {
   std::vector<key_schedule::ticket> dropped;
   schedule_.rewind(one.number, first.offset(), first.leader_epoch(), dropped);
   release(dropped, spent);
-  wake_threads();
+  wake_handlers();
 }
 
-void consumer_workers::dispatch(std::vector<record_chunk> polled) {
+void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
   struct fresh {
     const record_view& record;
     std::uint64_t key;
@@ -158,12 +150,12 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
   std::vector<fresh> some;
   std::size_t bytes = 0;
   std::size_t count = 0;
-  for (record_chunk& chunk : polled) {
+  for (record_chunk& chunk : chunks) {
     auto batch = std::make_unique<kept_batch>(std::move(chunk), memory_);
     const record_chunk& content = batch->content;
     protocol::record_cursor walk = content.cursor;
     reading* to = nullptr;
-    // Count down a copy of `content.count`, because the workers may free the batch as soon as they have its last
+    // Count down a copy of `content.count`, because the handlers may free the batch as soon as they have its last
     // record.
     for (std::size_t left = content.count; left > 0; left -= views.size()) {
       views.resize(std::min<std::size_t>(left, records_at_once));
@@ -190,15 +182,15 @@ void consumer_workers::dispatch(std::vector<record_chunk> polled) {
         if (ticket >= tasks_.size()) tasks_.resize(ticket + 1);
         tasks_[ticket] = {one.record, batch.get()};
       }
-      wake_threads();
+      wake_handlers();
       report_load();
     }
-    if (!is_closing_) (void)batch.release();  // consumer_workers::release() frees the batch with its last record
+    if (!is_closing_) (void)batch.release();  // parallel_loop::release() frees the batch with its last record
   }
   record_bytes_ = bytes / count + 64;
 }
 
-void consumer_workers::share_room() {
+void parallel_loop::share_room() {
   squeeze();
   std::vector<topic_partition> suspended;
   std::vector<topic_partition> resumed;
@@ -208,7 +200,7 @@ void consumer_workers::share_room() {
     const std::lock_guard lock(mutex_);
     const key_schedule::load all = schedule_.all();
     const std::size_t limit = bytes_max();
-    const std::size_t records_free = records_max() - std::min(records_max(), all.records);
+    const std::size_t records_free = records_max_ - std::min(records_max_, all.records);
     const std::size_t bytes_free = limit - std::min(limit, all.bytes);
     for (auto& [where, one] : readings_) {
       const key_schedule::load& its = schedule_.of(one.number);
@@ -227,11 +219,11 @@ void consumer_workers::share_room() {
   if (!resumed.empty()) engine_.set_suspended(resumed, false);
 }
 
-void consumer_workers::squeeze() {
+void parallel_loop::squeeze() {
   const std::size_t limit = bytes_max();
   const std::size_t kept = memory_.bytes();
   if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16)) return;
-  // The batches in one buffer, and their records that no worker has started.
+  // The batches in one buffer, and their records that no handler has started.
   struct buffer {
     std::map<kept_batch*, std::vector<key_schedule::ticket>> batches;
     std::size_t bytes = 0;
@@ -256,13 +248,13 @@ void consumer_workers::squeeze() {
       if (is_running || 2 * one.bytes > lease->bytes()) continue;
       for (const auto& [batch, tickets] : one.batches) move_out(batch, tickets, spent);
     }
-    wake_threads();
+    wake_handlers();
   }
   spent.clear();
   squeezed_at_ = memory_.bytes();
 }
 
-void consumer_workers::move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent) {
+void parallel_loop::move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent) {
   std::vector<record_view> which;
   std::unique_ptr<kept_batch> copy;
   try {

@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <atomic>
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <vector>
+
+#include <kafka/record.hpp>
+
+#include "client/consume/key_schedule.hpp"
+#include "client/engine/consumer_engine.hpp"
+#include "client/loops/consumer_loop.hpp"
+#include "client/loops/kept_batch.hpp"
+
+namespace kafka::client {
+
+/// The rules of a loop that runs several handlers at a time. It polls records into a key_schedule, within limits, and
+/// reports for each partition the position before which all records are handled, and with it what is handled beyond.
+/// It neither waits nor calls a handler: the derived class does both, and connects the loop to the engine.
+///
+/// Before partitions go, or when the loop ends, no handler begins a record after those that were begun, and the others
+/// close the gaps before these. That has a time limit; handlers that are running are waited for.
+class parallel_loop : public record_loop {
+ public:
+  void report_progress() final;
+
+ protected:
+  using batches = std::vector<std::unique_ptr<kept_batch>>;
+
+  /// By ticket: the record, and what keeps it alive.
+  struct task {
+    record_view record;
+    kept_batch* of = nullptr;
+  };
+  /// The wait before some partitions go, or before the loop ends: first for the gaps, then for the running handlers.
+  struct wind_down {
+    /// Not set: the loop ends.
+    std::optional<std::vector<topic_partition>> partitions;
+    steady_time gaps_until;
+    steady_time handlers_until = never;
+    /// The first wait is over, and no handler begins a record of these partitions any more.
+    bool is_frozen = false;
+  };
+  enum class polled : std::uint8_t {
+    records,  ///< They are in the schedule.
+    again,    ///< There was an error.
+    nothing,  ///< Wait until the engine has something, or needs_look().
+    full,     ///< Wait until has_room().
+  };
+
+  /// At most `handlers` run at a time. Polling pauses while `records_max` records are unfinished. A partition is
+  /// suspended at about half as many, or earlier if other partitions have unfinished records too.
+  parallel_loop(consumer_engine& engine, const loop_errors::error_handler& on_error, std::size_t handlers,
+                std::size_t records_max)
+      : engine_(engine), errors_(engine, on_error), handlers_max_(handlers), records_max_(records_max) {}
+  ~parallel_loop() = default;
+
+  // --- what the derived class knows and does
+
+  /// Whether handlers may begin records that are not needed to close gaps.
+  [[nodiscard]] virtual bool goes_on() const noexcept = 0;
+  [[nodiscard]] virtual bool is_polling_thread() const = 0;
+
+  // --- the same, with the lock
+
+  /// Whether a handler has a record of these partitions, even one from before a seek, which is in no reading.
+  [[nodiscard]] virtual bool is_handling(const std::vector<topic_partition>& partitions) const = 0;
+  /// How many handlers have a record, or are about to take one.
+  [[nodiscard]] virtual std::size_t busy_handlers() const = 0;
+  // The others are for handlers on other threads than the polling one.
+  /// Finishes the records that were handled and not reported yet.
+  virtual void collect(batches& /*spent*/) {}
+  /// Also takes back the records that were taken but not begun.
+  virtual void gather(batches& /*spent*/) {}
+  /// More records may be ready.
+  virtual void wake_handlers() {}
+  /// may_begin() may have become true.
+  virtual void resume_handlers() {}
+  /// May wait a moment for has_room().
+  virtual void wait_for_room(std::unique_lock<std::mutex>& /*lock*/) {}
+
+  // --- for the polling thread
+
+  /// Throws if the membership has already ended.
+  void begin();
+  /// Applies the user's choices, stores the progress, and polls once if there is room.
+  [[nodiscard]] polled step();
+  /// Whether there will be progress to store or a partition to forget, even if no records arrive.
+  [[nodiscard]] bool is_busy();
+  void store_handled();
+  /// Forgets partitions that the user has moved, paused or deselected. Those of paused partitions are read again after
+  /// they are resumed. `serves`: the group's changes are applied before that.
+  void heed_choices(bool serves);
+  /// Lets handlers begin only what closes gaps, of all partitions.
+  void begin_closing();
+  [[nodiscard]] wind_down begin_handover(const std::vector<topic_partition>& partitions, bool may_store);
+  /// Reports the progress of these partitions for the last time, and forgets them.
+  void end_handover(const std::vector<topic_partition>& partitions);
+  [[nodiscard]] wind_down begin_ending();
+  /// Goes back to what is not handled, and forgets all partitions.
+  void hand_back_all();
+
+  // --- for handlers
+
+  /// Whether handlers may begin records now. Not while the user's latest choices wait to be heeded.
+  [[nodiscard]] bool may_begin() const noexcept {
+    return engine_.choices() == choices_.load(std::memory_order_relaxed) &&
+           (goes_on() || is_closing_.load(std::memory_order_relaxed));
+  }
+  /// The seek of the handler that has the record `own`. One that seeks back to its own record, or further, cannot know
+  /// which earlier records are unfinished. Reading then continues at the first of these.
+  [[nodiscard]] error seek_in_handler(const record_view* own, const topic_partition& partition, position to);
+
+  // --- with the lock
+
+  /// Moves on to the next wait if it is time. Returns whether both are over.
+  [[nodiscard]] bool is_wound_down(wind_down& waits, batches& spent);
+  /// Ends the wait for the gaps.
+  void freeze(wind_down& waits, batches& spent);
+  void release(key_schedule::ticket one, batches& spent) {
+    kept_batch* const of = tasks_[one].of;
+    if (--of->left == 0) spent.emplace_back(of);
+  }
+  /// After records were finished: whether the polling thread, which has found no room, should go on. True only once.
+  [[nodiscard]] bool has_room();
+  /// The same for looking whether suspended partitions can be resumed.
+  [[nodiscard]] bool needs_look() noexcept;
+  /// Tells the metrics how busy the handlers are. While records wait, for a handler or for their key, no capacity
+  /// counts as spare.
+  void report_load();
+
+  [[nodiscard]] static bool is_record_of(const record_view* record, const topic_partition& partition) {
+    return record && record->partition() == partition.partition && record->topic() == partition.topic;
+  }
+  [[nodiscard]] static stall stall_of(const topic_partition& where, std::int64_t offset, steady_time::duration lasts);
+
+  consumer_engine& engine_;
+  loop_errors errors_;
+  const std::size_t handlers_max_;
+  /// Some reading is_parting. Only for the polling thread.
+  bool parts_ = false;
+  /// consumer_engine::choices() when they were last heeded.
+  std::atomic<std::uint64_t> choices_{0};
+
+  std::mutex mutex_;  // "the lock"; guards the next three members
+  key_schedule schedule_;
+  std::vector<task> tasks_;
+  /// The polling thread waits for room, and until fewer records than this are unfinished; 0: it does not wait.
+  std::size_t room_below_ = 0;
+
+ private:
+  /// A partition from its assignment, or the last seek, on. Other threads than the polling one use it only in
+  /// report_progress(), with the lock.
+  struct reading {
+    key_schedule::line number = 0;
+    uuid topic;
+    std::uint64_t seek_version = 0;
+    /// Where its records end that were polled.
+    std::int64_t polled_end = 0;
+    bool is_suspended = false;
+    /// It is held while records before this offset are unfinished; see hold_back().
+    std::int64_t suspended_before = 0;
+    /// The user has paused it: it is forgotten when nothing of it runs any more.
+    bool is_parting = false;
+    /// The engine does not know yet that all polled records are handled.
+    bool is_open = false;
+    /// What was reported last: the position, and how many records were handled then.
+    std::int64_t stored = -1;
+    std::uint64_t stored_count = 0;
+    steady_time store_metadata_at{};
+  };
+  using readings = std::map<topic_partition, reading>;
+
+  [[nodiscard]] polled poll();
+  /// Leaves an error with next_offset() to a later poll if records before that offset are unfinished, because a seek in
+  /// on_error would drop them. False: it is to be reported now.
+  [[nodiscard]] bool hold_back(const error& failure);
+  /// With the lock.
+  [[nodiscard]] bool has_unfinished_before(const reading& one, std::int64_t offset) const;
+  void dispatch(std::vector<record_chunk> chunks);
+  [[nodiscard]] reading& reading_of(const topic_partition& where, const record_view& first);
+  /// The log was truncated: `first` replaces a record that was polled before.
+  void rewind(const reading& one, const record_view& first);
+  /// Stops reading partitions that use up the room for unfinished records, and goes on with them when there is some.
+  void share_room();
+  /// How much the records in hand may keep in memory: what fetched records leave of prefetch_bytes_max, at least half.
+  [[nodiscard]] std::size_t bytes_max() const;
+  [[nodiscard]] bool is_full() const;
+  /// Copies records that keep much other memory alive.
+  void squeeze();
+  /// With the lock.
+  void move_out(kept_batch* from, const std::vector<key_schedule::ticket>& tickets, batches& spent);
+  /// With the lock.
+  [[nodiscard]] bool has_advanced(const reading& one) const;
+  /// With the lock: reports the progress of a partition to the engine.
+  void advance(const topic_partition& where, reading& one);
+  /// With the lock: what is handled beyond the position.
+  [[nodiscard]] processed_ranges beyond(const topic_partition& where, const reading& one) const;
+  /// With the lock.
+  readings::iterator forget(readings::iterator which, batches& spent);
+  /// Goes back to what is not handled, and forgets the partition.
+  readings::iterator hand_back(readings::iterator which);
+  /// Drops the unfinished records of recreated topics: they are neither started nor stored any more.
+  void drop_replaced();
+  /// With the lock.
+  void release(const std::vector<key_schedule::ticket>& dropped, batches& spent);
+
+  const std::size_t records_max_;
+  steady_time store_at_{};
+  readings readings_;
+  /// The mean size of the records that were polled last.
+  std::size_t record_bytes_ = 1U << 20U;
+  std::size_t squeezed_at_ = 0;
+  buffer_pool copies_{0};
+  kept_memory memory_;
+
+  /// Makes each handler that seeks see the seeks of the others. Taken before all other locks.
+  std::mutex seek_mutex_;
+  /// Guarded by it: the first unfinished record when a handler sought to a position that has to be looked up.
+  std::map<topic_partition, position> unfinished_at_seek_;
+
+  /// With the lock. What report_load() reported last, in handlers.
+  std::size_t load_ = 0;
+  /// With the lock. Some partitions are held, and it is time to look again when fewer records than this are unfinished.
+  std::size_t look_again_below_ = 0;
+  std::atomic<bool> is_closing_{false};
+};
+
+}  // namespace kafka::client
