@@ -132,7 +132,8 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
     out.ranges.push_back({from, until});
     out.leader_epoch = epoch;
   };
-  for (ticket one = slots_[of.first].same_line.after; one != none; one = slots_[one].same_line.after) {
+  for (ticket one = slots_[of.first].same_line.after; one != none && from < processed_end;
+       one = slots_[one].same_line.after) {
     add_range(slots_[one].offset, slots_[one].epoch_before);
     from = slots_[one].offset + 1;
   }
@@ -145,9 +146,10 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
 void key_schedule::freeze(line which) {
   lines_[which].is_frozen = true;
   for (ticket one = lines_[which].first; one != none; one = slots_[one].same_line.after) {
-    if (slots_[one].now == state::ready) slots_[one].now = state::frozen;
+    if (slots_[one].now != state::ready) continue;
+    slots_[one].now = state::frozen;
+    ++outdated_;
   }
-  clean_ready();
 }
 
 void key_schedule::append_waiting(line which, std::vector<ticket>& out) const {
@@ -161,6 +163,7 @@ void key_schedule::make_ready(ticket one) {
     slots_[one].now = state::frozen;
     return;
   }
+  if (outdated_ > 0 && ready_.size() == ready_.capacity()) clean_ready();  // reserve() has not counted them
   slots_[one].now = state::ready;
   ready_.emplace_back(slots_[one].turn, one);
   std::push_heap(ready_.begin(), ready_.end(), std::greater<>());
@@ -219,7 +222,8 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
 }
 
 key_schedule::ticket key_schedule::take() {
-  if (ready_.empty()) return none;
+  if (ready() == 0) return none;
+  if (outdated_ > 0) clean_ready();
   std::pop_heap(ready_.begin(), ready_.end(), std::greater<>());
   const ticket out = ready_.back().second;
   ready_.pop_back();
@@ -308,12 +312,13 @@ void key_schedule::remove(ticket one) {
 }
 
 void key_schedule::drop(const std::vector<ticket>& which) {
-  for (const ticket one : which) slots_[one].now = state::free;  // so that none of them becomes ready
+  // First mark them all, so that none of them becomes ready.
+  for (const ticket one : which) outdated_ += std::exchange(slots_[one].now, state::free) == state::ready ? 1U : 0U;
   for (const ticket one : which) remove(one);
-  clean_ready();
 }
 
 void key_schedule::clean_ready() {
+  outdated_ = 0;
   std::erase_if(ready_, [this](const auto& one) {
     const slot& each = slots_[one.second];
     return each.turn != one.first || each.now != state::ready;

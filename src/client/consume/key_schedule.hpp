@@ -73,12 +73,12 @@ class key_schedule {
   [[nodiscard]] const load& all() const noexcept { return all_; }
   [[nodiscard]] const load& of(line which) const noexcept { return lines_[which].unfinished; }
   /// How many records are ready for take() now.
-  [[nodiscard]] std::size_t ready() const noexcept { return ready_.size(); }
+  [[nodiscard]] std::size_t ready() const noexcept { return ready_.size() - outdated_; }
   /// How many records of this partition threads have taken and not yet finished, failed or put back.
   [[nodiscard]] std::size_t in_hand(line which) const noexcept { return lines_[which].in_hand; }
   /// Whether no thread has a record, and no record can be taken. Records may still be waiting, such as after a failed
   /// record.
-  [[nodiscard]] bool is_still() const noexcept { return in_hand_ == 0 && ready_.empty(); }
+  [[nodiscard]] bool is_still() const noexcept { return in_hand_ == 0 && ready() == 0; }
   /// Appends the tickets of the partition's unfinished records, except those that a thread has at present.
   void append_waiting(line which, std::vector<ticket>& out) const;
   /// How many records of the partition were finished since open().
@@ -166,7 +166,8 @@ class key_schedule {
   /// Takes the records from this offset on out of the partition's queue. Records that a thread has taken keep blocking
   /// their keys; the others are dropped.
   void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
-  /// Removes outdated entries from `ready_`. Call it after records have left the state `ready` other than by take().
+  /// Removes the outdated entries from `ready_`. That waits until `ready_` is used, so that stopping many partitions
+  /// searches it only once.
   void clean_ready();
 
   std::vector<slot> slots_;
@@ -176,6 +177,8 @@ class key_schedule {
   key_table last_of_key_;
   /// The records that can be taken, as a heap with the lowest slot::turn in front.
   std::vector<std::pair<std::uint64_t, ticket>> ready_;
+  /// The entries of `ready_` whose records have left the state `ready` other than by take().
+  std::size_t outdated_ = 0;
   std::uint64_t next_turn_ = 0;
   std::size_t in_hand_ = 0;  // the records that threads have taken, including those of closed partitions
   load all_;
