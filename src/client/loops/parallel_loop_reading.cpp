@@ -15,11 +15,15 @@ namespace {
 /// How many records are added to the key_schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;
 
-/// Records for which this returns the same value are handled in order: those with equal keys, and those of one
-/// partition that have no key.
-std::uint64_t order_of(const record_view& record) {
-  if (!record.key().is_null()) return std::hash<std::string_view>()(record.key().view());
-  return std::hash<std::string_view>()(record.topic()) + static_cast<std::uint64_t>(record.partition());
+/// Records for which this returns the same value are handled in order. With `key`, these are records with equal keys,
+/// and those of one partition that have no key. With `none`, only a record that is read again while its handler runs
+/// has to wait.
+std::uint64_t order_of(const record_view& record, processing_order order) {
+  const std::hash<std::string_view> hash;
+  if (order == processing_order::key && !record.key().is_null()) return hash(record.key().view());
+  const std::uint64_t partition = hash(record.topic()) + static_cast<std::uint64_t>(record.partition());
+  if (order != processing_order::none) return partition;
+  return partition * 0x9e3779b97f4a7c15U + static_cast<std::uint64_t>(record.offset());
 }
 
 std::uint32_t size_of(const record_view& record) {
@@ -167,7 +171,7 @@ void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
       }
       some.clear();
       for (const record_view& one : views) {
-        some.push_back({one, order_of(one), size_of(one)});
+        some.push_back({one, order_of(one, engine_.config().processing_order), size_of(one)});
         bytes += some.back().bytes;
       }
       count += some.size();
