@@ -13,6 +13,7 @@
 #include <boost/throw_exception.hpp>
 #include <chrono>
 #include <concepts>
+#include <cstddef>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -62,6 +63,8 @@ class consumer {
   struct run_options {
     /// As in kafka::consumer::run. If it throws, the loop ends with that error, or with handler_failed.
     std::function<void(const error& failure)> on_error = {};
+    /// How many handlers may be in progress at a time; at least 1.
+    std::size_t concurrency = 1;
   };
 
   /// Throws kafka::error (invalid_config).
@@ -153,9 +156,9 @@ class consumer {
   void wakeup();
 
   /// The loop of kafka::consumer::run for a coroutine, with the same rules for commits, rebalances, seeks and errors.
-  /// It awaits `handler` for one record at a time. The handler, `on_error` and the rebalance listener run on one strand
-  /// of the client's executor. It fails with invalid_state while a poll or another loop is pending, and so do they.
-  /// Outside that strand, keep_alive and an async_commit without offsets have no effect meanwhile.
+  /// By default, it awaits `handler` for one record at a time. The handler, `on_error` and the rebalance listener run
+  /// on one strand of the client's executor. It fails with invalid_state while a poll or another loop is pending, and
+  /// so do they. Outside that strand, keep_alive and an async_commit without offsets have no effect meanwhile.
   ///
   /// Completes after the handler has ended and the last commit has started; async_close waits for that commit. It ends
   /// without an error after stop(), with operation_aborted if it was cancelled, and with closed if the consumer was
@@ -163,6 +166,25 @@ class consumer {
   /// is read again. Like stop(), partial and total cancellation let the handler finish its record. Terminal
   /// cancellation, destroying the consumer, and closing it from outside the loop cancel the handler. With the default
   /// token, the exception's text has the cause: the record, and what the handler threw.
+  ///
+  /// With a concurrency above 1, it is the loop of kafka::consumer::run_parallel, without threads. Up to that many
+  /// handlers are in progress on the strand, in the order that consumer_config::processing_order asks for. A commit
+  /// never passes an unfinished record, not even an async_commit without offsets, and lists the finished records after
+  /// it, which the next owner skips. A slow key delays no other until the records that wait fill the room for reading
+  /// ahead: a thousand per handler at most, within prefetch_bytes_max.
+  /// - After stop(), a partial or total cancellation, or an exception, the running handlers finish. The records between
+  ///   theirs are processed as well, for up to 5 s, except for a failed record and those that wait for it. The first
+  ///   exception is the result.
+  /// - A terminal cancellation and the destructor cancel all handlers, and start no more. So does async_close, which
+  ///   does not wait for them, and spares a handler that calls it. The loop completes when all have ended.
+  /// - Revoked partitions are finished as after stop(), and committed before the listener is called. Lost ones start no
+  ///   more records. Either way, the rebalance waits for their handlers, and nothing more is read meanwhile.
+  /// - After seek or pause, no earlier record of the partition starts. Running handlers go on, and still block their
+  ///   keys. If a handler seeks back to its record, earlier unfinished records are read again too. Any other seek drops
+  ///   the unfinished records before its target.
+  /// - A handler that never returns blocks its key and its partition's committed offset, and appears in
+  ///   consumer_metrics::slow_handlers. The consumer stays in its group. A rebalance goes on without the handler after
+  ///   two thirds of max_poll_interval, but stop() waits for it, so follow that with a terminal cancellation.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_run(run_options options, record_handler handler, Token&& token = {}) {
     return run(engine_, std::move(options), std::move(handler), nullptr, std::forward<Token>(token));
@@ -175,7 +197,14 @@ class consumer {
   auto async_run(Handler&& handler, Rest&&... rest) {
     return async_run(run_options(), std::forward<Handler>(handler), std::forward<Rest>(rest)...);
   }
-  /// Stops async_run once the record in progress is finished. Later calls of async_run stop as well. Thread-safe, but
+  // `Count` is deduced, so that `{}` in its place still means run_options.
+  template <std::integral Count, class... Rest>
+  auto async_run(Count concurrency, record_handler handler, Rest&&... rest) {
+    run_options options;
+    options.concurrency = concurrency > 0 ? static_cast<std::size_t>(concurrency) : 0;
+    return async_run(std::move(options), std::move(handler), std::forward<Rest>(rest)...);
+  }
+  /// Stops async_run once the records in progress are finished. Later calls of async_run stop as well. Thread-safe, but
   /// not async-signal-safe.
   void stop();
 

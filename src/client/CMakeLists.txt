@@ -113,6 +113,7 @@ kafka_sources(asio_kafka_more_async_fast GROUP async
   facade/async_poll.cpp
   facade/async_producer.cpp
   facade/async_run.cpp
+  facade/async_run_concurrent.cpp
   facade/async_send_all.cpp)
 # The admin operations that producers and consumers use.
 kafka_sources(asio_kafka_small GROUP queries

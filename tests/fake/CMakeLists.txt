@@ -96,6 +96,7 @@ endif()
 
 # Replaces operator new, which hides some errors from the address sanitizer.
 kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
+    async_concurrency_test.cpp
     async_run_test.cpp
     async_send_all_test.cpp
     batch_callbacks_test.cpp

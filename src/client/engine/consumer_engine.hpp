@@ -28,6 +28,8 @@ class async_loop {
 
   /// Whether the caller is the loop's handler or another callback on its strand.
   [[nodiscard]] virtual bool is_inside() const = 0;
+  /// What consumer::seek does.
+  [[nodiscard]] virtual error seek(const topic_partition& partition, position to) = 0;
   /// The consumer was stopped or destroyed.
   virtual void wake() = 0;
   /// Ends the loop. Calls `then` once it has committed its progress and no longer uses the engine.
@@ -294,9 +296,10 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] bool must_store(steady_time now) const {
     return (config_.auto_commit || loop_commits()) && now >= store_at_;
   }
-  /// What keep_alive() does. `is_poll`: a poll begins. False: a listener is running, so nothing may be read now.
+  /// What keep_alive() does. `is_poll`: a poll begins. False: a rebalance is in progress, so nothing may be read.
   bool serve_group(steady_time now, bool is_poll);
-  void apply_all(std::vector<action::change_group>& changes);
+  /// False: the loop has postponed a change; see record_loop::may_give_up.
+  [[nodiscard]] bool apply_all(std::vector<action::change_group>& changes);
   /// The loop, if there is one, finishes and commits its records of partitions that go.
   void release_from_loop(const std::vector<topic_partition>& partitions, bool may_store);
   void apply(action::change_group& change);

@@ -2,6 +2,7 @@
 // consumer_engine as a group member. The strand puts the group's decisions into the inbox, and the polling thread
 // applies them at the beginning of a poll, when all records that were returned before have been processed.
 #include <algorithm>
+#include <span>
 #include <utility>
 
 #include "base/assertion.hpp"
@@ -76,7 +77,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   is_applying_ = !changes.empty();
   guard.unlock();
   const auto self = shared_from_this();  // a listener may destroy the consumer
-  if (!changes.empty()) apply_all(changes);
+  if (!changes.empty() && !apply_all(changes)) return false;
   if (!stores) return true;
   update_progress();
   // Includes positions that did not move: brokers forget an offset that is not stored again for
@@ -86,13 +87,21 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   return true;
 }
 
-void consumer_engine::apply_all(std::vector<action::change_group>& changes) {
-  for (action::change_group& one : changes) {
-    if (is_closed()) break;  // by a listener
-    apply(one);
+bool consumer_engine::apply_all(std::vector<action::change_group>& changes) {
+  std::span rest(changes);
+  for (; !rest.empty() && !is_closed(); rest = rest.subspan(1)) {  // a listener may close the consumer
+    const assignment_change& news = rest.front().news;
+    const bool is_going = !rest.front().renamed && news.what != kind::assigned && news.what != kind::failed;
+    if (is_going && loop_ && !loop_->may_give_up(news.partitions, news.what == kind::revoking && !news.why)) {
+      locked([&] { inbox_.put_back(rest); });
+      is_applying_ = false;
+      return false;
+    }
+    apply(rest.front());
   }
   is_applying_ = false;
   wake_waiter();
+  return true;
 }
 
 void consumer_engine::notify(const std::function<void(const std::vector<topic_partition>&)>& listener,

@@ -3,6 +3,8 @@
 
 #include <cstdint>
 #include <deque>
+#include <iterator>
+#include <span>
 #include <string>
 #include <utility>
 #include <vector>
@@ -48,6 +50,10 @@ class group_inbox {
       if (one->news.what == group::membership_news::kind::revoking) one->news.why = why;
     }
     return std::exchange(changes_, {});
+  }
+  /// Queues taken changes again, before those that have arrived since.
+  void put_back(std::span<action::change_group> changes) {
+    changes_.insert(changes_.begin(), std::move_iterator(changes.begin()), std::move_iterator(changes.end()));
   }
   /// Adopts the generation and member id of a change. Call it just before the change is applied, and no earlier: a
   /// transaction with records of lost partitions must not use the generation that came after the loss.

@@ -186,7 +186,8 @@ kafka::group_metadata consumer::group_metadata() const {
   return engine_->metadata_of_group();
 }
 void consumer::seek(const topic_partition& partition, position to) {
-  if (error failure = engine_->seek(partition, to)) throw failure;
+  const auto loop = engine_->async_poll().running_loop();
+  if (error failure = loop ? loop->seek(partition, to) : engine_->seek(partition, to)) throw failure;
 }
 std::optional<std::int64_t> consumer::position_of(const topic_partition& partition) const {
   return engine_->next_offset_of(partition);

@@ -1,62 +1,114 @@
 // SPDX-License-Identifier: Apache-2.0
 // async::consumer::async_run: the loop of consumer::run, with a coroutine as its handler.
-#include <atomic>
+#include "client/facade/async_run.hpp"
+
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
-#include <boost/asio/steady_timer.hpp>
-#include <boost/asio/strand.hpp>
 #include <boost/asio/use_awaitable.hpp>
-#include <kafka/async.hpp>
 #include <optional>
 #include <utility>
 
-#include "client/async/async_operation.hpp"
 #include "client/loops/consumer_loop.hpp"
 
 namespace kafka::async {
 
+run_operation::run_operation(arguments&& given)
+    : engine_(std::move(given.engine)),
+      options_(std::move(given.options)),
+      handler_(std::move(given.handler)),
+      strand_(boost::asio::make_strand(executor_of(*engine_))),
+      owner_(strand_, never),
+      pause_(strand_),
+      done_(std::move(given.done)) {}
+
+error run_operation::start() {
+  client::pending_poll& pending = engine_->async_poll();
+  // The lock is held until this function returns, so that another thread that reads `pending.loop` does not find a
+  // loop that is only partly started.
+  const std::lock_guard lock(pending.mutex);
+  if (pending.is_closing) return closed();
+  if (!pending.operation.expired() || !pending.loop.expired()) {
+    return {client_errc::invalid_state, "an async_poll or another async_run is in progress"};
+  }
+  pending.loop = weak_from_this();
+  done_->on_cancel_with_type([weak = weak_from_this()](boost::asio::cancellation_type how) {
+    using type = boost::asio::cancellation_type;
+    if (const auto self = weak.lock())
+      self->interrupt(client::cancelled_by_user(), (how & type::terminal) != type::none, nullptr);
+  });
+  owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
+  wake();
+  return {};
+}
+
+void run_operation::wake() {
+  boost::asio::post(strand_, [self = shared_from_this()] { self->advance(); });
+}
+
+void run_operation::interrupt(error why, bool cancels_handlers, std::function<void()> after_detaching) {
+  if (cancels_handlers) is_cut_short_ = true;
+  is_interrupted_ = true;
+  boost::asio::post(
+      strand_, [self = shared_from_this(), why = std::move(why), cancels_handlers, then = std::move(after_detaching)] {
+        self->end_with(why);
+        if (then) {
+          self->detach();
+          then();
+        }
+        if (cancels_handlers) self->cancel_handlers();
+        self->advance();
+      });
+}
+
+void run_operation::end_with(const std::exception_ptr& thrown, const record_view* record) {
+  error why = client::error_of_handler(thrown);
+  if (record)
+    why =
+        why.with_context("offset " + std::to_string(record->offset()) + " of " + to_string(record->topic_partition()));
+  end_with(engine_->is_abandoned() ? closed() : std::move(why));
+}
+
+void run_operation::advance_by(steady_time when) {
+  pause_.expires_at(when);
+  pause_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
+    if (!stopped) self->advance();
+  });
+}
+
+void run_operation::wait_for_records(std::chrono::milliseconds longest) {
+  advance_by(client::after(std::min(engine_->sign_interval(), longest)));
+  engine_->on_ready([weak = weak_from_this()] {
+    if (const auto self = weak.lock()) self->wake();
+  });
+}
+
+void run_operation::complete() {
+  is_over_ = true;
+  {
+    client::pending_poll& pending = engine_->async_poll();
+    const std::lock_guard lock(pending.mutex);
+    pending.loop.reset();
+  }
+  // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
+  handler_ = nullptr;
+  options_.on_error = nullptr;
+  done_->complete(std::move(outcome_));
+  pause_.cancel();
+  owner_.cancel();
+}
+
 namespace {
 
-/// One async_run. Its strand acts as the consumer's polling thread. Once the loop has started, completion handlers on
-/// the executor own this object, so it is destroyed at the latest with the execution context.
-class run_operation final : public client::async_loop, public std::enable_shared_from_this<run_operation> {
+/// The loop that awaits one record at a time.
+class sequential_run final : public run_operation {
  public:
-  run_operation(std::shared_ptr<client::consumer_engine> engine, std::shared_ptr<client::async_operation<>> done,
-                consumer::run_options options, consumer::record_handler handler)
-      : engine_(std::move(engine)),
-        options_(std::move(options)),
-        handler_(std::move(handler)),
-        strand_(boost::asio::make_strand(executor_of(*engine_))),
-        owner_(strand_, never),
-        pause_(strand_),
-        done_(std::move(done)) {}
-
-  /// Starts the loop, or returns the reason why it cannot start.
-  [[nodiscard]] error start() {
-    client::pending_poll& pending = engine_->async_poll();
-    // The lock is held until this function returns, so that another thread that reads `pending.loop` does not find a
-    // loop that is only partly started.
-    const std::lock_guard lock(pending.mutex);
-    if (pending.is_closing) return closed();
-    if (!pending.operation.expired() || !pending.loop.expired()) {
-      return {client_errc::invalid_state, "an async_poll or another async_run is in progress"};
-    }
-    pending.loop = weak_from_this();
-    done_->on_cancel_with_type([weak = weak_from_this()](boost::asio::cancellation_type how) {
-      using type = boost::asio::cancellation_type;
-      if (const auto self = weak.lock())
-        self->interrupt(client::cancelled_by_user(), (how & type::terminal) != type::none, nullptr);
-    });
-    owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
-    wake();
-    return {};
-  }
+  explicit sequential_run(arguments&& given) : run_operation(std::move(given)) {}
 
   [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && is_attached_; }
-  void wake() override {
-    boost::asio::post(strand_, [self = shared_from_this()] { self->advance(); });
+  [[nodiscard]] error seek(const topic_partition& partition, position to) override {
+    return engine_->seek(partition, to);
   }
   void close(std::function<void()> then) override {
     // Do not cancel the record handler if the close comes from the loop's strand: the handler may have called
@@ -65,39 +117,22 @@ class run_operation final : public client::async_loop, public std::enable_shared
   }
 
  private:
-  [[nodiscard]] static error closed() { return {client_errc::closed, "the consumer was closed"}; }
-
-  /// Ends the loop with the result `why`. May be called on any thread. If `after_detaching` is set, the loop calls
-  /// detach() without waiting for the record handler, and then calls `after_detaching`.
-  void interrupt(error why, bool cancels_handler, std::function<void()> after_detaching) {
-    is_interrupted_ = true;
-    boost::asio::post(
-        strand_, [self = shared_from_this(), why = std::move(why), cancels_handler, then = std::move(after_detaching)] {
-          self->end_with(why);
-          if (then) {
-            self->detach();
-            then();
-          }
-          if (cancels_handler) self->cancel_handler();
-          self->advance();
-        });
-  }
-
-  [[nodiscard]] bool must_stop() const noexcept {
-    return is_interrupted_.load(std::memory_order_relaxed) || engine_->loops_stopped();
-  }
-
-  void advance() {
+  void advance() override {
     if (is_over_) return;
     if (!is_handling_ && !is_ending_) work();
     if (engine_->is_abandoned()) {
       end_with(closed());
-      cancel_handler();
+      cancel_handlers();
     }
     if (is_handling_) return;
     // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
     if (engine_->loops_stopped() && !is_interrupted_) end_with({});
-    if (is_ending_) complete();
+    if (!is_ending_) return;
+    next_ = {};
+    if (is_attached_) steps_->end_poll();
+    detach();
+    steps_.reset();
+    complete();
   }
 
   /// Starts the handler on the remaining records of the last poll, or polls for more. An exception ends the loop.
@@ -123,22 +158,14 @@ class run_operation final : public client::async_loop, public std::enable_shared
       next_ = steps_->in_hand().all().begin();
       return start_handler();
     }
-    // Poll again within a second even without records. That keeps max.poll.interval.ms from expiring, and only a poll
-    // reports a failed commit.
-    pause_.expires_after(std::min<std::chrono::milliseconds>(engine_->sign_interval(), std::chrono::seconds(1)));
-    pause_.async_wait([self = shared_from_this()](const boost::system::error_code& stopped) {
-      if (!stopped) self->advance();
-    });
-    engine_->on_ready([weak = weak_from_this()] {
-      if (const auto self = weak.lock()) self->wake();
-    });
+    wait_for_records();
   }
 
   void start_handler() {
     is_handling_ = true;
-    const auto on_end = [self = shared_from_this()](const std::exception_ptr& thrown) {
+    const auto on_end = [this, self = shared_from_this()](const std::exception_ptr& thrown) {
       // end_handler() is posted, because the coroutine still refers to the cancellation signal at this point.
-      boost::asio::post(self->strand_, [self, thrown] { self->end_handler(thrown); });
+      boost::asio::post(strand_, [this, self, thrown] { end_handler(thrown); });
     };
     boost::asio::co_spawn(strand_, handle_records(), boost::asio::bind_cancellation_slot(cancel_.slot(), on_end));
   }
@@ -164,76 +191,30 @@ class run_operation final : public client::async_loop, public std::enable_shared
   void end_handler(const std::exception_ptr& thrown) {
     is_handling_ = false;
     if (thrown) {
-      error why = client::error_of_handler(thrown);
-      if (next_ != std::default_sentinel) {
-        why = why.with_context("offset " + std::to_string(next_->offset()) + " of " +
-                               to_string(topic_partition{std::string(next_->topic()), next_->partition()}));
-      }
-      end_with(engine_->is_abandoned() ? closed() : std::move(why));
+      end_with(thrown, next_ != std::default_sentinel ? &*next_ : nullptr);
       detach();
     }
     advance();
   }
 
-  /// Makes the loop end with the result `why`, unless an earlier call has already set a result.
-  void end_with(error why) {
-    if (!std::exchange(is_ending_, true)) outcome_ = std::move(why);
-  }
-
-  void cancel_handler() {
+  void cancel_handlers() override {
     if (is_handling_ && !std::exchange(has_cancelled_, true)) cancel_.emit(boost::asio::cancellation_type::terminal);
   }
 
-  /// Ends the loop's use of the consumer_engine. A record counts as processed, and so gets committed, if the handler
-  /// has returned for it, or if the running handler has committed it itself. The other polled records will be read
-  /// again.
-  void detach() {
+  /// A record also counts as processed if the running handler has committed it itself.
+  void detach() override {
     if (!std::exchange(is_attached_, false)) return;
     if (is_handling_) engine_->confirm_commits();
     steps_->in_hand().detach();
   }
 
-  void complete() {
-    is_over_ = true;
-    next_ = {};
-    if (is_attached_) steps_->end_poll();
-    detach();
-    steps_.reset();
-    {
-      client::pending_poll& pending = engine_->async_poll();
-      const std::lock_guard lock(pending.mutex);
-      pending.loop.reset();
-    }
-    // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
-    handler_ = nullptr;
-    options_.on_error = nullptr;
-    done_->complete(std::move(outcome_));
-    pause_.cancel();
-    owner_.cancel();
-  }
-
-  const std::shared_ptr<client::consumer_engine> engine_;
-  consumer::run_options options_;
-  consumer::record_handler handler_;
-  const boost::asio::strand<boost::asio::any_io_executor> strand_;
-  /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
-  boost::asio::steady_timer owner_;
-  boost::asio::steady_timer pause_;
-  const std::shared_ptr<client::async_operation<>> done_;
-  /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the
-  /// handler gets no further record.
-  std::atomic<bool> is_interrupted_{false};
-
   std::optional<client::loop_steps> steps_;
   /// The record that is being handled, or else the next record to handle.
   records::iterator next_;
   boost::asio::cancellation_signal cancel_;
-  error outcome_;
   bool is_attached_ = false;
   bool is_handling_ = false;
   bool has_cancelled_ = false;
-  bool is_ending_ = false;
-  bool is_over_ = false;
 };
 
 }  // namespace
@@ -242,7 +223,11 @@ void consumer::start_run(const engine_ptr& engine, plain_handler done, run_optio
                          error* failure) {
   const auto operation = client::async_operation<>::open(*engine, std::move(done), failure);
   if (!handler) return void(operation->fail({client_errc::invalid_argument, "async_run requires a handler"}));
-  const auto loop = std::make_shared<run_operation>(engine, operation, std::move(options), std::move(handler));
+  if (options.concurrency == 0)
+    return void(operation->fail({client_errc::invalid_argument, "async_run requires a concurrency of at least 1"}));
+  run_operation::arguments given{engine, operation, std::move(options), std::move(handler)};
+  const auto loop = given.options.concurrency > 1 ? make_concurrent_run(std::move(given))
+                                                  : std::make_shared<sequential_run>(std::move(given));
   if (error refusal = loop->start()) operation->fail(std::move(refusal));
 }
 

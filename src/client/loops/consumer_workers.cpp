@@ -11,8 +11,6 @@ namespace kafka::client {
 
 namespace {
 
-/// About how many records of one partition may be unfinished per worker thread.
-constexpr std::size_t unfinished_max = 1000;
 constexpr std::chrono::milliseconds look_interval{100};
 constexpr std::chrono::milliseconds idle_interval{1000};
 

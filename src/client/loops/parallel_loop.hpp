@@ -31,6 +31,9 @@ class parallel_loop : public record_loop {
  protected:
   using batches = std::vector<std::unique_ptr<kept_batch>>;
 
+  /// About how many records of one partition may be unfinished per handler.
+  static constexpr std::size_t unfinished_max = 1000;
+
   /// By ticket: the record, and what keeps it alive.
   struct task {
     record_view record;

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ways of kafka::async::consumer. The application works on a thread of its own, while the coroutine or completion
 // handler that it stands for waits. Its calls are made on that one's executor.
+#include <boost/asio/co_spawn.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
+#include <boost/asio/thread_pool.hpp>
 
 #include <kafka/async_consumer.hpp>
 
@@ -90,10 +92,11 @@ class async_reader : public reader {
     void operator()(error_code, const auto&...) const { finish(); }
   };
 
-  void await(const std::function<void(const io_thread::finisher&)>& start) { io_thread::await(executor_, start); }
+  void await(const std::function<void(const io_thread::finisher&)>& start) { io_thread::await(executor(), start); }
   void call(const std::function<void()>& function) {
-    io_.is_current() ? function() : io_thread::call(executor_, function);
+    io_.is_current() ? function() : io_thread::call(executor(), function);
   }
+  [[nodiscard]] virtual asio::any_io_executor executor() const { return executor_; }
 
   reader_setup setup_;
   io_thread io_;
@@ -174,6 +177,57 @@ class async_run_reader : public async_reader {
   io_thread::finisher resume_application_;
 };
 
+/// Each handler waits while a thread of a pool does the application's work.
+class concurrent_reader : public async_reader {
+ public:
+  using async_reader::async_reader;
+
+  void run() override {
+    const async::consumer::record_handler handler = [this](const record_view& record) { return hand_over(record); };
+    async::consumer::run_options options{note_error};
+    set_concurrency(options);
+    error failure;
+    await([&](const auto& finish) { client_.async_run(options, handler, failure, completion{finish}); });
+    if (thrown_) std::rethrow_exception(std::exchange(thrown_, nullptr));
+    if (failure) throw failure;
+  }
+
+ private:
+  /// The behaviour record also compiles this file with the headers of releases that have no concurrency.
+  static void set_concurrency(auto& options) {
+    if constexpr (requires { options.concurrency; }) options.concurrency = parallel_threads;
+  }
+  [[nodiscard]] asio::any_io_executor executor() const override { return of_handler() ? *of_handler() : executor_; }
+  /// The executor of the handler for which this thread works.
+  static const asio::any_io_executor*& of_handler() {
+    thread_local const asio::any_io_executor* executor = nullptr;
+    return executor;
+  }
+
+  asio::awaitable<void> hand_over(const record_view& record) {
+    const asio::any_io_executor own = co_await asio::this_coro::executor;
+    co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());  // the thread would go on anyway
+    const std::exception_ptr thrown = co_await asio::co_spawn(pool_, work(record, own), asio::use_awaitable);
+    if (!thrown) co_return;
+    if (!thrown_) thrown_ = thrown;
+    std::rethrow_exception(thrown);
+  }
+
+  asio::awaitable<std::exception_ptr> work(const record_view& record, const asio::any_io_executor& handler) {
+    of_handler() = &handler;
+    try {
+      setup_.app.process(record);
+      setup_.app.take_turn();
+    } catch (...) {
+      co_return std::current_exception();
+    }
+    co_return nullptr;
+  }
+
+  asio::thread_pool pool_{parallel_threads};
+  std::exception_ptr thrown_;
+};
+
 }  // namespace
 
 std::unique_ptr<reader> read_by_async_poll(const reader_setup& setup) {
@@ -182,6 +236,10 @@ std::unique_ptr<reader> read_by_async_poll(const reader_setup& setup) {
 
 std::unique_ptr<reader> read_by_async_run(const reader_setup& setup) {
   return std::make_unique<async_run_reader>(setup);
+}
+
+std::unique_ptr<reader> read_by_async_run_concurrent(const reader_setup& setup) {
+  return std::make_unique<concurrent_reader>(setup);
 }
 
 }  // namespace kafka::test

@@ -130,6 +130,7 @@ void close_in_turn(stage& on) {
 }
 
 void commit_and_close_in_turn(stage& on) {
+  if (on.has(interrupts_handlers)) allow_repeats_of_turn(on);
   on.in_turn([&] {
     (void)on.app().client().commit();
     on.app().close();

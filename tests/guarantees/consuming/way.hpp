@@ -44,6 +44,8 @@ enum trait : unsigned {
   keeps_positions = 1U << 11U,
   /// A record counts as processed before the rest of its poll does.
   finishes_each_record = 1U << 12U,
+  /// Closing does not wait for the running handlers, and their commits do not cover their records.
+  interrupts_handlers = 1U << 13U,
 };
 
 constexpr std::size_t parallel_threads = 2;
@@ -105,8 +107,8 @@ class reader {
 using reader_factory = std::unique_ptr<reader>(const reader_setup& setup);
 
 reader_factory read_by_poll, read_by_poll_and_commit, read_by_run, read_by_run_batches, read_by_run_parallel,
-    read_in_own_transactions, read_by_processor, read_by_async_poll, read_by_async_run, read_by_rdkafka,
-    read_by_rdkafka_and_store;
+    read_in_own_transactions, read_by_processor, read_by_async_poll, read_by_async_run, read_by_async_run_concurrent,
+    read_by_rdkafka, read_by_rdkafka_and_store;
 
 struct way {
   std::string_view name;
@@ -126,6 +128,8 @@ constexpr way ways[] = {
     {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | finishes_each_record | is_parallel},
     {"async_poll", read_by_async_poll, consumer_traits},
     {"async_run", read_by_async_run, consumer_traits | has_handler | finishes_each_record},
+    {"async_run_concurrent", read_by_async_run_concurrent,
+     consumer_traits | has_handler | finishes_each_record | is_parallel | interrupts_handlers},
     {"send_offsets", read_in_own_transactions, (manual_traits & ~unsigned{commits}) | transacts},
     {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
 #ifdef KAFKA_TEST_RDKAFKA

@@ -11,6 +11,7 @@
 #include <boost/asio/strand.hpp>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <thread>
 
 #include <kafka/async_consumer.hpp>
@@ -32,7 +33,7 @@ class async_loop_member final : public group_member {
   void seek(const topic_partition& partition, position to) override { client_->seek(partition, to); }
 
   void consume(const std::stop_token& stop) override {
-    note({name_, " uses async_run"});
+    note({name_, " uses async_run with a concurrency of ", concurrency_});
     std::vector<std::jthread> threads;
     const auto work = boost::asio::make_work_guard(context_);
     client_.emplace(context_, config_);
@@ -81,12 +82,32 @@ class async_loop_member final : public group_member {
 
   // --- on the loop's strand
 
+  /// The judge sees only the part of a handler that does not suspend.
+  class busy_key {
+   public:
+    busy_key(async_loop_member& of, const record_view& record) : of_(of), key_(record.partition(), record.key().str()) {
+      if (!of.busy_keys_.insert(key_).second)
+        broken("key-overlap", {of.name_, " handles two records of key ", key_.second, " at a time"});
+      if (of.busy_keys_.size() > of.concurrency_) broken("key-overlap", {of.name_, " exceeds its concurrency"});
+    }
+    busy_key(const busy_key&) = delete;
+    busy_key& operator=(const busy_key&) = delete;
+    ~busy_key() { of_.busy_keys_.erase(key_); }
+
+   private:
+    async_loop_member& of_;
+    const std::pair<std::int32_t, std::string> key_;
+  };
+
   boost::asio::awaitable<void> handle(const record_view& record) {
     const std::string caller = "the handler of " + name_;
-    if (retries(record)) co_return;
-    const bool waits = chance(50);
+    const busy_key busy(*this, record);
+    if (retries(record, concurrency_ > 1)) co_return;
+    const bool waits = chance(concurrency_ > 1 ? 90 : 50);
     if (waits) {
-      boost::asio::steady_timer timer(context_, time_for(record));
+      // While one record stalls, the other handlers get far ahead.
+      const bool stalls = concurrency_ > 1 && !role_.is_reliable && chance(5) && stalls_-- > 0;
+      boost::asio::steady_timer timer(context_, stalls ? up_to(4s) : time_for(record));
       co_await timer.async_wait(boost::asio::use_awaitable);
     }
     process(record, [&] {
@@ -109,7 +130,7 @@ class async_loop_member final : public group_member {
     is_running_ = true;
     ++pending_;
     client_->async_run(
-        {.on_error = [this](const error& problem) { report(problem); }},
+        {.on_error = [this](const error& problem) { report(problem); }, .concurrency = concurrency_},
         [this](const record_view& record) { return handle(record); }, failure_,
         boost::asio::bind_cancellation_slot(cancel_.slot(),
                                             boost::asio::bind_executor(strand_, [this](boost::system::error_code) {
@@ -161,6 +182,9 @@ class async_loop_member final : public group_member {
     chance(50) ? cancel() : client_->stop();
   }
 
+  const std::size_t concurrency_ = one_of<std::size_t>({1, 1, 1, 2, 4, 100});
+  int stalls_ = 2;
+  std::set<std::pair<std::int32_t, std::string>> busy_keys_;
   boost::asio::io_context context_;
   boost::asio::any_io_executor strand_ = boost::asio::make_strand(context_);
   boost::asio::cancellation_signal cancel_;

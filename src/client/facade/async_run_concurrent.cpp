@@ -1,0 +1,331 @@
+// SPDX-License-Identifier: Apache-2.0
+// async::consumer::async_run with a concurrency: the loop of run_parallel, with coroutines in place of threads.
+#include <algorithm>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/co_spawn.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <boost/asio/use_awaitable.hpp>
+#include <list>
+#include <map>
+#include <new>
+#include <optional>
+#include <utility>
+
+#include "client/async/tagged_strand.hpp"
+#include "client/facade/async_run.hpp"
+#include "client/loops/parallel_loop.hpp"
+
+namespace kafka::async {
+
+namespace {
+
+/// Only the strand changes the schedule, so it reads it without the lock. The lock is for other threads that ask for
+/// the progress or the metrics.
+class concurrent_run final : public run_operation, private client::parallel_loop {
+ public:
+  concurrent_run(arguments&& given, std::size_t handlers)
+      : run_operation(std::move(given)),
+        parallel_loop(*run_operation::engine_, options_.on_error, handlers,
+                      records_max_of(handlers, run_operation::engine_->config())),
+        turn_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
+                         std::chrono::milliseconds(100))) {
+    idle_.emplace_back().place = &idle_;
+  }
+  concurrent_run(const concurrent_run&) = delete;
+  concurrent_run& operator=(const concurrent_run&) = delete;
+  /// There is something left to do only if the execution context is destroyed while the loop runs.
+  ~concurrent_run() {
+    detach();
+    for (auto& [where, runners] : running_) {
+      for (runner& one : runners) release(one.ticket, spent_);
+    }
+  }
+
+  [[nodiscard]] bool is_inside() const override { return strand_.running_in_this_thread() && scope_; }
+  [[nodiscard]] error seek(const topic_partition& partition, position to) override {
+    const runner* const own = caller();
+    return own ? seek_in_handler(&own->record, partition, to) : engine_.seek(partition, to);
+  }
+  void close(std::function<void()> then) override {
+    if (runner* const own = caller()) own->is_closing = true;
+    is_cut_short_ = true;
+    interrupt(closed(), false, [this, then = std::move(then)] {
+      then();
+      cancel(true);
+    });
+  }
+
+ private:
+  using parallel_loop::engine_;
+  using ticket_type = client::key_schedule::ticket;
+  static constexpr ticket_type none = client::key_schedule::none;
+
+  /// A coroutine that calls the handler for one record after the other, as long as records are ready.
+  struct runner {
+    /// The list that it is in.
+    std::list<runner>* place = nullptr;
+    ticket_type ticket = none;
+    record_view record;
+    steady_time begun_at;
+    boost::asio::cancellation_signal cancel;
+    bool is_cancelled = false;
+    /// Its handler has called async_close, which a cancellation would abort.
+    bool is_closing = false;
+  };
+  using runner_ref = std::list<runner>::iterator;
+
+  /// A waiting record takes about 256 bytes besides its batch, and these get a quarter of prefetch_bytes_max. Eight per
+  /// handler keep all handlers busy while a single partition is suspended and resumed.
+  [[nodiscard]] static std::size_t records_max_of(std::size_t handlers, const consumer_config& config) {
+    return std::clamp(config.prefetch_bytes_max / 4 / 256, 8 * handlers, 2 * unfinished_max * handlers);
+  }
+
+  // --- what parallel_loop and the engine ask
+
+  [[nodiscard]] bool goes_on() const noexcept override { return !must_stop() && !has_failed_; }
+  [[nodiscard]] bool is_polling_thread() const override { return strand_.running_in_this_thread(); }
+  [[nodiscard]] std::size_t busy_handlers() const override {
+    return std::min(handlers_max_, active_ + schedule_.ready());
+  }
+  [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override {
+    return std::ranges::any_of(partitions, [this](const topic_partition& where) {
+      const auto found = running_.find(where);
+      return found != running_.end() && !found->second.empty();
+    });
+  }
+  [[nodiscard]] std::vector<stall> slow_handlers(steady_time now) override {
+    std::vector<stall> out;
+    const std::lock_guard lock(mutex_);
+    for (const auto& [where, runners] : running_) {
+      if (runners.empty() || now - runners.front().begun_at < slow_handler) continue;
+      out.push_back(stall_of(where, runners.front().record.offset(), now - runners.front().begun_at));
+    }
+    return out;
+  }
+
+  [[nodiscard]] bool may_give_up(const std::vector<topic_partition>& partitions, bool may_store) override {
+    if (!handover_) handover_ = begin_handover(partitions, may_store);
+    has_lost_ = !may_store;  // also if a loss has overtaken the revocation
+    const bool is_ready = is_over(*handover_, has_lost_);
+    if (!is_ready) advance_by(client::after(turn_ / 2));  // a handler's keep_alive() may have got here
+    return is_ready;
+  }
+  void give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) override {
+    end_handover(partitions);
+    handover_.reset();
+    has_lost_ = false;
+    const std::lock_guard lock(mutex_);
+    std::erase_if(running_, [](const auto& one) { return one.second.empty(); });
+  }
+  [[nodiscard]] bool is_over(wind_down& waits, bool leaves_gaps) {
+    const std::lock_guard lock(mutex_);
+    if (leaves_gaps) freeze(waits, spent_);
+    return is_wound_down(waits, spent_);
+  }
+
+  // --- the loop
+
+  void advance() override {
+    if (is_over_) return;
+    turn_ends_at_ = client::after(turn_);
+    const polled result = work();
+    if (engine_.is_abandoned()) {
+      end_with(closed());
+      cancel_handlers();
+    }
+    start_runners();
+    if (!scope_ && active_ == 0) {
+      // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
+      if (!is_interrupted_) end_with({});
+      if (is_ending_) return complete();
+    }
+    if (!scope_) return;
+    if (!goes_on() ? !ending_ : !handover_ && (result == polled::records || result == polled::again))
+      return wake_once();
+    if (!goes_on() || handover_ || result == polled::full) return advance_by(client::after(turn_ / 2));
+    active_ > 0 || is_busy() ? wait_for_records(turn_ / 2) : wait_for_records();
+  }
+
+  /// Polls, or else serves the group while partitions go or the loop ends. An exception ends the loop.
+  [[nodiscard]] polled work() try {
+    if (!std::exchange(has_begun_, true) && !is_ending_) {
+      scope_.emplace(engine_, static_cast<record_loop&>(*this), style::parallel);
+      engine_.set_load(0);
+      begin();
+    }
+    if (!scope_) return polled::nothing;
+    if (goes_on() && !handover_) {
+      (void)engine_.take_wakeup();  // discard a wakeup(), which ends polls but not loops
+      // All handlers may finish their records before the next call, so read enough for them.
+      polled result = step();
+      while (result == polled::records && schedule_.ready() < handlers_max_ && client::after({}) < turn_ends_at_)
+        result = step();
+      return result;
+    }
+    if (!goes_on() && !ending_) ending_ = begin_ending();
+    engine_.keep_alive();
+    heed_choices(true);
+    if (!has_lost_) store_handled();
+    if (ending_ && is_over(*ending_, is_cut_short())) detach();
+    return polled::again;
+  } catch (...) {
+    has_failed_ = true;
+    end_with(client::error_of_handler(std::current_exception()));
+    return polled::again;
+  }
+
+  void wake_once() {
+    if (std::exchange(is_woken_, true)) return;
+    boost::asio::post(strand_, [this, self = shared_from_this()] {
+      is_woken_ = false;
+      advance();
+    });
+  }
+
+  [[nodiscard]] bool is_cut_short() const noexcept {
+    return is_cut_short_.load(std::memory_order_relaxed) || engine_.is_abandoned();
+  }
+
+  void cancel_handlers() override { cancel(false); }
+  void cancel(bool spares_closing) {
+    // A cancelled handler may end at once, which changes the lists.
+    std::vector<runner*> all;
+    for (auto& [where, runners] : running_) {
+      for (runner& one : runners) {
+        if (!(spares_closing && one.is_closing) && !std::exchange(one.is_cancelled, true)) all.push_back(&one);
+      }
+    }
+    for (runner* const one : all) one->cancel.emit(boost::asio::cancellation_type::terminal);
+  }
+
+  void detach() override {
+    if (!scope_) return;
+    hand_back_all();
+    scope_.reset();
+  }
+
+  // --- the handlers
+
+  /// The runner whose handler is calling, if any.
+  [[nodiscard]] runner* caller() const {
+    const auto [owner, subject] = client::tagged_strand::current();
+    auto* const own = owner == id_ ? static_cast<runner*>(subject) : nullptr;
+    return own && own->ticket != none ? own : nullptr;
+  }
+
+  void move(runner_ref one, std::list<runner>& to) noexcept {
+    to.splice(to.end(), *std::exchange(one->place, &to), one);
+  }
+
+  /// A new runner works until its handler suspends, so handlers that never do that need only one.
+  void start_runners() {
+    while (active_ < handlers_max_ && schedule_.ready() > 0) {
+      const auto one = idle_.begin();
+      ++active_;
+      try {
+        if (idle_.size() == 1) idle_.emplace_back().place = &idle_;
+        if (!next_record(one)) return void(--active_);
+        const auto on_end = [this, self = shared_from_this(), one](const std::exception_ptr& thrown) {
+          end_runner(one, thrown);
+        };
+        boost::asio::co_spawn(boost::asio::any_io_executor(client::tagged_strand(strand_, {id_, &*one})),
+                              handle_records(one), boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
+      } catch (const std::bad_alloc&) {
+        return end_runner(one, std::current_exception());
+      }
+    }
+  }
+
+  boost::asio::awaitable<void> handle_records(runner_ref self) {
+    do {
+      try {
+        co_await handler_(self->record);
+      } catch (...) {
+        has_failed_ = true;  // at once, because end_runner() may be posted
+        throw;
+      }
+      // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
+      if (!strand_.running_in_this_thread()) co_await boost::asio::post(boost::asio::use_awaitable);
+      // A handler that has disabled cancellation must not do so for later ones.
+      co_await boost::asio::this_coro::reset_cancellation_state();
+    } while (next_record(self));
+  }
+
+  /// Finishes the runner's record, if it has one, and gives it the next. False: it gets none.
+  [[nodiscard]] bool next_record(runner_ref self) {
+    spent_.clear();
+    const std::lock_guard lock(mutex_);
+    if (self->ticket != none) {
+      schedule_.finish(self->ticket);
+      release(std::exchange(self->ticket, none), spent_);
+      move(self, leaving_);
+      if (has_room() || needs_look() || handover_ || ending_ || parts_) wake_once();
+    }
+    if (schedule_.ready() == 0 || !may_begin() || is_cut_short()) return false;
+    // If advance() is overdue, handlers that never suspend are keeping the executor from its other work.
+    self->begun_at = std::chrono::steady_clock::now();
+    if (self->begun_at >= turn_ends_at_) return wake_once(), false;
+    self->ticket = schedule_.take();
+    self->record = tasks_[self->ticket].record;
+    where_.topic = self->record.topic();
+    where_.partition = self->record.partition();
+    move(self, running_[where_]);
+    return true;
+  }
+
+  /// The coroutine still refers to the runner's cancellation signal here, so advance() is not called directly.
+  void end_runner(runner_ref self, const std::exception_ptr& thrown) {
+    if (thrown) {
+      has_failed_ = true;
+      end_with(thrown, self->ticket != none ? &self->record : nullptr);
+    }
+    {
+      const std::lock_guard lock(mutex_);
+      if (const ticket_type failed = std::exchange(self->ticket, none); failed != none && !schedule_.fail(failed))
+        release(failed, spent_);
+      move(self, idle_);
+      --active_;
+      if (scope_) report_load();
+    }
+    spent_.clear();
+    if (!goes_on() || !may_begin() || schedule_.ready() > 0) wake_once();
+  }
+
+  const std::uint64_t id_ = client::next_operation_id();
+  /// How long handlers may follow each other without a call of advance(). While any runs, that is due in half the time.
+  const std::chrono::milliseconds turn_;
+  steady_time turn_ends_at_;
+
+  /// With the lock: the runners that have a record, by its partition, and in the order in which they began it.
+  std::map<topic_partition, std::list<runner>> running_;
+  /// Those whose coroutine is about to end, and those without one, of which there is always at least one.
+  std::list<runner> leaving_;
+  std::list<runner> idle_;
+  /// How many have a coroutine.
+  std::size_t active_ = 0;
+  /// A key of `running_` that keeps its memory.
+  topic_partition where_;
+  /// Batches without records, to be freed without the lock.
+  batches spent_;
+
+  std::optional<wind_down> handover_;
+  std::optional<wind_down> ending_;
+  /// The partitions of `handover_` cannot be committed.
+  bool has_lost_ = false;
+  bool has_begun_ = false;
+  bool is_woken_ = false;
+  std::atomic<bool> has_failed_{false};
+  std::optional<client::consumer_engine::loop_scope> scope_;
+};
+
+}  // namespace
+
+std::shared_ptr<run_operation> make_concurrent_run(run_operation::arguments&& given) {
+  // More would overflow the tickets, long after memory has run out.
+  const std::size_t handlers = std::min<std::size_t>(given.options.concurrency, 1U << 20U);
+  return std::make_shared<concurrent_run>(std::move(given), handlers);
+}
+
+}  // namespace kafka::async
