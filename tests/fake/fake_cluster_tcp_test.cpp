@@ -112,6 +112,14 @@ TEST_CASE("append to a topic with a compression type writes a batch with that co
         (is_asked && protocol::compression_supported(compression::lz4)));
 }
 
+TEST_CASE("append keeps a timestamp before 1970 and replaces only -1") {
+  fake_cluster cluster;
+  cluster.create_topic("t");
+  cluster.append("t", 0, {{.timestamp = -2, .value = "early"}, {.timestamp = -1, .value = "now"}});
+  CHECK(cluster.records("t", 0).at(0).timestamp == -2);
+  CHECK(cluster.records("t", 0).at(1).timestamp > 0);
+}
+
 TEST_CASE("a long poll that waits on one thread is answered by an append on another") {
   fake_cluster cluster;
   const uuid topic = cluster.create_topic("t");

@@ -32,7 +32,7 @@ shared_bytes make_batch(const std::vector<fake_record>& records, wall_time now, 
   for (const auto& record : records) {
     headers.clear();
     for (const auto& [key, value] : record.headers) headers.push_back({key, value});
-    const timestamp_ms timestamp = record.timestamp < 0 ? now.time_since_epoch().count() : record.timestamp;
+    const timestamp_ms timestamp = record.timestamp == -1 ? now.time_since_epoch().count() : record.timestamp;
     if (!writer.append(timestamp, record.key, record.value, headers)) {
       throw std::invalid_argument("fake cluster: these records do not fit into a batch");
     }
