@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# kafka-cli copy in the virtual time of the random programs; tests/README.md describes the suite.
+# kafka-cli copy, backup and restore in the virtual time of the random programs; tests/README.md describes the suite.
 if(NOT (TARGET kafka_cli_parts AND TARGET kafka_test_virtual_time
     AND KAFKA_HAVE_ZLIB AND KAFKA_HAVE_SNAPPY AND KAFKA_HAVE_LZ4 AND KAFKA_HAVE_ZSTD))
   return()
@@ -11,13 +11,18 @@ add_executable(copy_programs
   ../random/frame/seed.cpp
   ../random/main.cpp
   ../random/world/heap.cpp
+  backup_judge.cpp
+  backup_program.cpp
   cli_process.cpp
   copy_program.cpp
   disturbances.cpp
   families.cpp
   guards.cpp
   judge.cpp
-  migration.cpp)
+  migration.cpp
+  restore_judge.cpp
+  restore_program.cpp
+  topic_configs.cpp)
 set_target_properties(copy_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 0
   UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
 set_source_files_properties(../random/world/heap.cpp PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON COMPILE_OPTIONS -fno-sanitize=all)
@@ -29,6 +34,11 @@ kafka_trust_strings(copy_programs)
 
 add_test(NAME copy/random_migrations_are_exact COMMAND copy_programs --jobs 1 copy)
 set_tests_properties(copy/random_migrations_are_exact PROPERTIES LABELS "copy;slow" TIMEOUT 900)
+# The first also runs the seeds that once failed.
+add_test(NAME copy/random_backups_are_restored COMMAND copy_programs --jobs 1 backup)
+add_test(NAME copy/more_random_backups_are_restored COMMAND copy_programs --jobs 1 backup)
+set_tests_properties(copy/random_backups_are_restored copy/more_random_backups_are_restored PROPERTIES LABELS "copy;slow" TIMEOUT 900)
+set_tests_properties(copy/more_random_backups_are_restored PROPERTIES ENVIRONMENT "KAFKA_SIM_FIRST=31;KAFKA_SIM_SEEDS=170")
 
 function(kafka_test_copy name seeds)
   add_test(NAME copy/${name} COMMAND copy_programs --jobs 1 ${ARGN})
@@ -57,3 +67,6 @@ set_tests_properties(copy/a_run_that_is_taken_over_while_it_plans_names_no_other
 kafka_test_copy(checker_reports_a_lost_record 2 --inject lost lost-record copy)
 kafka_test_copy(checker_reports_a_repeated_record 2 --inject repeated repeated-record copy)
 kafka_test_copy(checker_reports_a_group_that_skips_a_record 2 --inject premature group-skips copy)
+kafka_test_copy(backup_checker_reports_a_lost_record 6 --inject lost lost-record backup)
+kafka_test_copy(backup_checker_reports_a_repeated_record 6 --inject repeated repeated-record backup)
+kafka_test_copy(backup_checker_reports_a_group_that_skips_a_record 2 --inject premature group-skips backup)

@@ -5,8 +5,10 @@
 #include <unistd.h>
 
 #include <algorithm>
+#include <csignal>
 #include <cstdio>
 #include <list>
+#include <sstream>
 #include <thread>
 
 #include "cli/options.hpp"
@@ -60,6 +62,11 @@ void cli_process::end(int code) {
   note({name, code == killed ? " is killed" : joined({" exits with ", code})});
 }
 
+void cli_process::interrupt() {
+  note({name, " gets SIGINT"});
+  send_signal(SIGINT);
+}
+
 int cli_process::wait(millis limit) {
   if (!pass_until([this] { return !is_running(); }, limit)) broken("no-progress", {name, " does not end"});
   end();
@@ -75,6 +82,15 @@ void cli_process::write_error(std::string_view text) {
 
 bool cli_process::has(std::string_view option) const {
   return std::ranges::count(arguments_, option) > 0;
+}
+
+bool cli_process::warned(std::string_view subject, std::string_view cause) const {
+  std::istringstream lines(errors_);
+  for (std::string text; std::getline(lines, text);) {
+    const auto has_phrase = [&text](std::string_view phrase) { return text.find(phrase) != std::string::npos; };
+    if (has_phrase("warning: ") && has_phrase(subject) && has_phrase(cause)) return true;
+  }
+  return false;
 }
 
 }  // namespace kafka::test

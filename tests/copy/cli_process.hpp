@@ -23,6 +23,8 @@ class cli_process : public world::process {
 
   /// Ends it at once, unless it has ended.
   void end(int code = killed);
+  /// Sends SIGINT.
+  void interrupt();
   /// Reports a process that runs for longer than `limit`, and kills it.
   int wait(millis limit = 3min);
   /// Takes what it writes to standard error.
@@ -31,6 +33,9 @@ class cli_process : public world::process {
   [[nodiscard]] bool is_running() const { return !exit_code; }
   [[nodiscard]] bool has(std::string_view option) const;
   [[nodiscard]] bool said(std::string_view phrase) const { return errors_.find(phrase) != std::string::npos; }
+  /// Whether one warning has both phrases.
+  [[nodiscard]] bool warned(std::string_view subject, std::string_view cause) const;
+  [[nodiscard]] const std::string& errors() const { return errors_; }
 
   std::string name;
   std::optional<int> exit_code;

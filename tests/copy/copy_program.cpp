@@ -2,21 +2,14 @@
 // A random migration: runs of kafka-cli copy start, meet and die, while the topics and the clusters change. In the end,
 // all causes of failure are removed as docs/copying.md advises, and a last run must succeed.
 #include <algorithm>
-#include <csignal>
 
 #include "copy/disturbances.hpp"
+#include "copy/event_mix.hpp"
 #include "copy/families.hpp"
 #include "copy/judge.hpp"
 
 namespace kafka::test {
 namespace {
-
-fake_cluster_options any_side(const char* role) {
-  const fake_cluster_options options{
-      .nodes = between(1, 3), .broker_version = one_of({"3.9", "4.4"}), .delay = one_of({0ms, 2ms, 20ms, 100ms})};
-  note({"the ", role, " has ", options.nodes, " nodes of ", options.broker_version, " at ", options.delay});
-  return options;
-}
 
 class copy_program {
  public:
@@ -26,7 +19,7 @@ class copy_program {
       if (judge_.running().empty() && chance(60)) start_run();
       // Counting requests finds the short moments between the steps of a run.
       both_.await_requests(between(1, one_of({3, 15, 80})), one_of({300ms, 2500ms, 7000ms}));
-      (this->*any_in(events_))();
+      events_.run_any();
       judge_exits();
     }
     settle();
@@ -34,8 +27,6 @@ class copy_program {
   }
 
  private:
-  using event = void (copy_program::*)();
-
   void set_up() {
     names_.resize(static_cast<std::size_t>(between(1, 3)));
     both_.target.set_marker_delay(one_of({0ms, 0ms, 30ms}));
@@ -46,25 +37,21 @@ class copy_program {
       if (chance(70)) complete_groups(name);
     }
     for (int left = between(0, 4); left > 0; --left) write();
-    // Each migration has only some kinds of events, so that one kind does not hide or excuse the effects of another.
-    const auto allow = [this](event what, int percent, std::size_t weight) {
-      if (chance(percent)) events_.insert(events_.end(), weight, what);
-    };
-    allow(&copy_program::write, 100, 6);
-    allow(&copy_program::consume, 100, 2);
-    allow(&copy_program::start_run, 60, 2);
-    allow(&copy_program::stop_run, 60, 3);
-    allow(&copy_program::kill_after_append, 50, 2);
-    allow(&copy_program::suspend_run, 30, 1);
-    allow(&copy_program::transact, 50, 3);
-    allow(&copy_program::compact, 50, 2);
-    allow(&copy_program::expire, 25, 2);
-    allow(&copy_program::recreate, 15, 1);
-    allow(&copy_program::grow, 20, 1);
-    allow(&copy_program::disturb_requests, 50, 3);
-    allow(&copy_program::disturb_node, 30, 1);
-    allow(&copy_program::slow_down, 30, 1);
-    allow(&copy_program::reject, 35, 2);
+    events_.allow(&copy_program::write, 100, 6);
+    events_.allow(&copy_program::consume, 100, 2);
+    events_.allow(&copy_program::start_run, 60, 2);
+    events_.allow(&copy_program::stop_run, 60, 3);
+    events_.allow(&copy_program::kill_after_append, 50, 2);
+    events_.allow(&copy_program::suspend_run, 30, 1);
+    events_.allow(&copy_program::transact, 50, 3);
+    events_.allow(&copy_program::compact, 50, 2);
+    events_.allow(&copy_program::expire, 25, 2);
+    events_.allow(&copy_program::recreate, 15, 1);
+    events_.allow(&copy_program::grow, 20, 1);
+    events_.allow(&copy_program::disturb_requests, 50, 3);
+    events_.allow(&copy_program::disturb_node, 30, 1);
+    events_.allow(&copy_program::slow_down, 30, 1);
+    events_.allow(&copy_program::reject, 35, 2);
   }
 
   /// The group `all` reads every topic, and each topic has a group of its own name.
@@ -119,7 +106,7 @@ class copy_program {
       write();
       both_.await_requests(between(1, 12), 2s);
     }
-    chance(75) ? process.end() : interrupt(process);
+    chance(75) ? process.end() : process.interrupt();
   }
 
   /// Between records and their progress. The topics change before the next run starts.
@@ -132,12 +119,7 @@ class copy_program {
     const std::int64_t before = end();
     if (judge_.running().empty() || !pass_until([&] { return end() > before; }, 8s, 20ms)) return;
     for (judged_run* run : judge_.running()) run->process.end();
-    for (int left = between(0, 4); left > 0; --left) (this->*any_in(events_))();
-  }
-
-  static void interrupt(cli_process& process) {
-    note({process.name, " gets SIGINT"});
-    process.send_signal(SIGINT);
+    for (int left = between(0, 4); left > 0; --left) events_.run_any();
   }
 
   void suspend_run() {
@@ -179,9 +161,9 @@ class copy_program {
   }
 
   void transact() {
-    if (both_.open_partition) return both_.end_transaction(chance(60));
+    if (both_.has_transaction()) return both_.end_transaction(chance(60));
     const topic_partition where = any_partition();
-    both_.open_transaction(where, between(1, 5));
+    both_.write_in_transaction(where, between(1, 5));
     if (chance(50)) both_.write(where, between(1, 5));
   }
 
@@ -244,7 +226,7 @@ class copy_program {
 
   void stop_followers() {
     for (judged_run* run : judge_.running()) {
-      interrupt(run->process);
+      run->process.interrupt();
       run->process.wait(6s);
     }
     judge_exits();
@@ -362,7 +344,7 @@ class copy_program {
        api_key::list_offsets, api_key::metadata, api_key::offset_commit}};
   words names_{"a", "b", "c"};
   topic_partition busy_{"a", 0};
-  std::vector<event> events_;
+  event_mix<copy_program> events_{*this};
   const int transactions_percent_ = one_of({0, 0, 50, 100, 100});
   const bool changes_codecs_ = chance(50);
   compression codec_ = compression::none;

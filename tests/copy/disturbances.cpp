@@ -40,7 +40,7 @@ void disturbances::disturb_requests() {
                                                           {apply_then_delay, "gets a late response"}});
   const fake_verdict verdict{fault.first, transient_error(key), up_to(1500ms)};
   const auto decide = [this, verdict, text = fault.second](fake_request& request) {
-    if (!is_from_copy(request)) return request.pass();
+    if (!is_from_command(request)) return request.pass();
     note({"fault: ", to_string(request.key()), " at node ", request.node(), " of the ", role_, " ", text});
     feel_for(verdict.duration);
     return verdict;
@@ -57,6 +57,15 @@ void disturbances::slow_down() {
     feel_for(time);
     return request.delay(time);
   }));
+}
+
+void disturbances::delay_append(millis time) {
+  const auto delay = [this, time](fake_request& request) {
+    note({"fault: node ", request.node(), " of the ", role_, " appends after ", time});
+    feel_for(time);
+    return request.delay(time);
+  };
+  controls_.push_back(cluster_.control(api_key::produce, delay, 1));
 }
 
 void disturbances::disturb_node(const topic_partition& where) {
@@ -78,9 +87,9 @@ void disturbances::disturb_node(const topic_partition& where) {
   feel_for(0ms);
 }
 
-void disturbances::heal() {
+void disturbances::heal(millis early) {
   for (const fake_cluster::control_id id : std::exchange(controls_, {})) cluster_.remove_control(id);
-  pass(felt_until_ + 100ms - now());
+  pass(felt_until_ + 100ms - early - now());
 }
 
 }  // namespace kafka::test

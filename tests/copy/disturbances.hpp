@@ -16,10 +16,12 @@ class disturbances {
   void disturb_requests();
   /// For a while, a node takes seconds to append.
   void slow_down();
-  /// Restarts a node, drops its connections, or lets it lead this partition.
+  /// Delays the next Produce request.
+  void delay_append(millis time);
+  /// Restarts a node, drops its connections, or lets it lead this partition, which makes it a replica.
   void disturb_node(const topic_partition& where);
-  /// Returns when no request is delayed any more.
-  void heal();
+  /// Disturbs no further request. Returns when none is delayed any more, or `early` before that.
+  void heal(millis early = 0ms);
 
   /// Until when the faults so far may have held up a request.
   [[nodiscard]] millis felt_until() const { return felt_until_; }

@@ -8,6 +8,7 @@ namespace kafka::test {
 std::span<const family> families() {
   static constexpr family all[] = {
       {"copy", run_copy_program, true},
+      {"backup", run_backup_program, true},
       {"unlisted-records", run_unlisted_records, true},
       {"truncated-target", run_truncated_target, true},
       {"recreated-source", run_recreated_source, true},

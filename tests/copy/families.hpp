@@ -4,6 +4,7 @@
 namespace kafka::test {
 
 void run_copy_program();
+void run_backup_program();
 
 void run_unlisted_records();
 void run_truncated_target();

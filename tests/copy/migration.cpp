@@ -6,12 +6,14 @@
 #include <kafka/admin.hpp>
 #include <kafka/consumer.hpp>
 
+#include "copy/topic_configs.hpp"
+
 namespace kafka::test {
 namespace {
 
 fake_cluster_options completed(fake_cluster_options options, std::uint64_t seed) {
   options.seed = seed;
-  options.broker_configs["log.message.timestamp.after.max.ms"] = "86400000";
+  options.broker_configs.try_emplace("log.message.timestamp.after.max.ms", "86400000");
   options.auto_create_topics = false;
   options.default_replication_factor = static_cast<std::int16_t>(options.nodes);
   options.recorded_requests_max = 1;
@@ -25,30 +27,50 @@ fake_topic_options settings_for(bool is_compacted, bool expires) {
 
 cli_process& start_copy(const fake_cluster& from, const fake_cluster& to, words arguments) {
   arguments.insert(arguments.begin(), "copy");
-  arguments.insert(arguments.end(), {"-b", from.bootstrap_servers(), "--to-brokers", to.bootstrap_servers()});
-  // All runs would share the library's workers, which die with the run that has started them.
-  arguments.insert(arguments.end(), {"-X", "compression.threads=0", "--to-property", "compression.threads=0"});
-  return cli_process::start(std::move(arguments));
+  arguments.insert(arguments.end(), {"--to-brokers", to.bootstrap_servers(), "--to-property", "compression.threads=0"});
+  return start_on(from, std::move(arguments));
 }
 
 }  // namespace
+
+cli_process& start_on(const fake_cluster& cluster, words arguments) {
+  arguments.insert(arguments.end(), {"-b", cluster.bootstrap_servers()});
+  // All runs would share the library's workers, which die with the run that has started them.
+  arguments.insert(arguments.end(), {"-X", "compression.threads=0"});
+  return cli_process::start(std::move(arguments));
+}
 
 int number_of(const std::optional<std::string>& value) {
   return std::stoi(value.value());
 }
 
-bool is_from_copy(const fake_request& request) {
+int number_of(const fake_record& content) {
+  return number_of(content.value ? content.value : content.headers.back().second);
+}
+
+fake_cluster_options any_side(const char* role) {
+  const fake_cluster_options options{
+      .nodes = between(1, 3), .broker_version = one_of({"3.9", "4.4"}), .delay = one_of({0ms, 2ms, 20ms, 100ms})};
+  note({"the ", role, " has ", options.nodes, " nodes of ", options.broker_version, " at ", options.delay});
+  return options;
+}
+
+bool is_from_command(const fake_request& request) {
   return request.client_id() == "kafka-cli";
 }
 
 migration::migration(const fake_cluster_options& from, const fake_cluster_options& to)
     : source(completed(from, 1)), target(completed(to, 2)) {
+  count_requests_of({api_key::produce, api_key::fetch, api_key::list_offsets, api_key::metadata,
+                     api_key::init_producer_id, api_key::end_txn, api_key::offset_commit});
+}
+
+void migration::count_requests_of(std::initializer_list<api_key> keys) {
   const auto count = [this](fake_request& request) {
-    if (is_from_copy(request)) count_request();
+    if (is_from_command(request)) count_request();
     return request.pass();
   };
-  for (const api_key key : {api_key::produce, api_key::fetch, api_key::list_offsets, api_key::metadata,
-                            api_key::init_producer_id, api_key::end_txn, api_key::offset_commit}) {
+  for (const api_key key : keys) {
     source.control(key, count);
     target.control(key, count);
   }
@@ -83,16 +105,24 @@ bool migration::await_requests(int count, millis limit, std::function<void()> at
 }
 
 void migration::create_source(const std::string& topic, int partitions, bool is_compacted) {
-  note({"the source ", topic, " is created with ", partitions, is_compacted ? " compacted" : "", " partitions"});
-  source.create_topic(topic, partitions, settings_for(is_compacted, false));
-  source_topic& created = topics[topic];
-  created.partitions.assign(static_cast<std::size_t>(partitions), {});
-  created.is_compacted = is_compacted;
+  create_source(topic, partitions, settings_for(is_compacted, false));
+  topics.at(topic).is_compacted = is_compacted;
+}
+
+void migration::create_source(const std::string& topic, int partitions, const fake_topic_options& options) {
+  note({"the source ", topic, " is created with ", partitions, " partitions", text_of(options.configs)});
+  source.create_topic(topic, partitions, options);
+  topics[topic].partitions.assign(static_cast<std::size_t>(partitions), {});
+}
+
+void migration::delete_source(const std::string& topic) {
+  while (!transactions_.empty()) end_transaction(false, std::string(transactions_.begin()->first));
+  note({"the source ", topic, " is deleted"});
+  source.delete_topic(topic);
 }
 
 void migration::recreate_source(const std::string& topic) {
-  end_transaction(false);
-  source.delete_topic(topic);
+  delete_source(topic);
   source_topic& known = topics.at(topic);
   create_source(topic, static_cast<int>(known.partitions.size()), known.is_compacted);
   known.recreated = now();
@@ -120,7 +150,7 @@ void migration::add_partition(const std::string& topic) {
 }
 
 void migration::send(producer& writer, const topic_partition& where, int count, std::size_t size,
-                     source_record::status state, timestamp_ms time) {
+                     std::optional<int> transaction, timestamp_ms time) {
   const std::int64_t first = source.end_offset(where.topic, where.partition);
   note({to_string(where), " gets the records ", next_number, " to ", next_number + count - 1, " at offset ", first});
   for (int left = count; left > 0; --left) {
@@ -137,22 +167,33 @@ void migration::send(producer& writer, const topic_partition& where, int count, 
                 detached);
   }
   raise(writer.flush());
+  note_records(where, first, transaction);
+}
+
+void migration::note_records(const topic_partition& where, std::int64_t from, std::optional<int> transaction) {
+  const auto state = transaction ? source_record::status::open : source_record::status::committed;
   for (const fake_record& each : source.records(where.topic, where.partition)) {
-    if (each.offset >= first) at(where).records[number_of(each.value)] = {each, state};
+    if (each.offset >= from) at(where).records[number_of(each)] = {each, state, never, transaction};
   }
+}
+
+void migration::append(const topic_partition& where, const std::vector<fake_record>& records) {
+  const std::int64_t first = source.append(where.topic, where.partition, records);
+  note({to_string(where), " gets the records ", number_of(records.front()), " to ", number_of(records.back()),
+        " at offset ", first});
+  note_records(where, first, {});
 }
 
 void migration::write(const topic_partition& where, int count, compression codec, std::size_t size) {
   if (codec != compression::none) note({"the next records are compressed with ", to_string(codec)});
   producer writer({.bootstrap_servers = source.bootstrap_servers(), .compression = codec});
-  send(writer, where, count, size, source_record::status::committed);
+  send(writer, where, count, size);
 }
 
 void migration::write_ahead(const topic_partition& where) {
   note({"the next record is two hours ahead"});
   producer writer({.bootstrap_servers = source.bootstrap_servers()});
-  send(writer, where, 1, 10, source_record::status::committed,
-       (std::chrono::system_clock::now().time_since_epoch() + 2h) / 1ms);
+  send(writer, where, 1, 10, {}, (std::chrono::system_clock::now().time_since_epoch() + 2h) / 1ms);
 }
 
 void migration::limit_timestamps(const std::string& topic, bool is_strict) {
@@ -163,27 +204,33 @@ void migration::limit_timestamps(const std::string& topic, bool is_strict) {
   topics.at(topic).has_rejected |= is_strict;
 }
 
-void migration::open_transaction(const topic_partition& where, int count) {
-  note({"a transaction begins with the next records"});
-  producer_config config{.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "application"};
-  config.transaction_timeout = 15min;
-  transaction_.emplace(config);
-  transaction_->init_transactions();
-  transaction_->begin();
-  send(*transaction_, where, count, 10, source_record::status::open);
-  open_partition = where;
+void migration::write_in_transaction(const topic_partition& where, int count, const std::string& id) {
+  note({"the next records are in the transaction of ", id});
+  if (!has_transaction(id)) {
+    producer_config config{.bootstrap_servers = source.bootstrap_servers(), .transactional_id = id};
+    config.transaction_timeout = 15min;
+    producer& writer = transactions_.emplace(id, open_transaction{producer(config), next_number}).first->second.writer;
+    writer.init_transactions();
+    writer.begin();
+  }
+  open_transaction& open = transactions_.at(id);
+  send(open.writer, where, count, 10, open.first_number);
 }
 
-void migration::end_transaction(bool commits) {
+void migration::end_transaction(bool commits, const std::string& id) {
   using enum source_record::status;
-  if (!open_partition) return;
-  note({"the transaction ", commits ? "commits" : "aborts"});
-  commits ? transaction_->commit() : transaction_->abort();
-  for (auto& [number, each] : at(*open_partition).records) {
-    if (each.state == open) each.state = commits ? committed : aborted;
+  if (!has_transaction(id)) return;
+  note({"the transaction of ", id, commits ? " commits" : " aborts"});
+  open_transaction& ended = transactions_.at(id);
+  commits ? ended.writer.commit() : ended.writer.abort();
+  for (auto& [name, topic] : topics) {
+    for (source_partition& partition : topic.partitions) {
+      for (auto& [number, each] : partition.records) {
+        if (each.transaction == ended.first_number) each.state = commits ? committed : aborted;
+      }
+    }
   }
-  transaction_.reset();
-  open_partition.reset();
+  transactions_.erase(id);
 }
 
 void migration::commit_offset(const std::string& group, const topic_partition& where, std::int64_t offset) {

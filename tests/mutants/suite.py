@@ -38,7 +38,9 @@ def tests_of(build: Path) -> dict[str, Test]:
         if "command" in one and "PASS_REGULAR_EXPRESSION" not in properties and not LEFT_OUT.search(one["name"]):
             environment = dict(each.split("=", 1) for each in properties.get("ENVIRONMENT", []))
             found[one["name"]] = Test(one["command"], properties["WORKING_DIRECTORY"], environment)
-    for name, seeds, step in (("random/programs", 700, 14), ("copy/random_migrations_are_exact", 30, 1)):
+    del found["copy/more_random_backups_are_restored"]
+    for name, seeds, step in (("random/programs", 700, 14), ("copy/random_migrations_are_exact", 30, 1),
+                              ("copy/random_backups_are_restored", 200, 5)):
         whole = found.pop(name)
         for first in range(1, seeds + 1, step):
             found[f"{name} {first}"] = whole._replace(environment={"KAFKA_SIM_FIRST": str(first), "KAFKA_SIM_SEEDS": str(step)})
