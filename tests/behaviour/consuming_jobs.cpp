@@ -343,6 +343,9 @@ std::vector<job> consuming_jobs() {
       consuming("run_parallel", loop(read_by_run_parallel), {assign, latest}, expiry),
       consuming("async_poll", loop(read_by_async_poll), {kip848, earliest}, restarts | members),
       consuming("async_run", loop(read_by_async_run), {classic, latest}, usual | offsets),
+      consuming("async_concurrent", loop(read_by_async_run_concurrent), {classic, earliest}, usual | topics | reads),
+      consuming("async_concurrent", loop(read_by_async_run_concurrent), {kip848, earliest}, restarts | members),
+      consuming("async_concurrent", loop(read_by_async_run_concurrent), {assign, latest}, offsets | expiry),
       consuming("send_offsets", loop(read_in_own_transactions), {classic, earliest}, usual),
       consuming("processor", loop(read_by_processor), {classic, earliest}, usual | topics | writes),
       consuming("processor", loop(read_by_processor), {kip848, latest}, members | offsets),
@@ -358,6 +361,7 @@ std::vector<job> consuming_jobs() {
       consuming("busy_run_batches", loop(read_by_run_batches), {kip848, earliest}, members, live_busily),
       consuming("busy_run_parallel", loop(read_by_run_parallel), {classic, earliest}, 0, live_busily),
       consuming("busy_async_run", loop(read_by_async_run), {assign, earliest}, 0, live_busily),
+      consuming("busy_async_concurrent", loop(read_by_async_run_concurrent), {classic, earliest}, members, live_busily),
 
       periodic("until_is_at_end", ends::by_is_at_end, {assign, earliest}, clusters | restarts | topics | offsets),
       periodic("until_is_at_end", ends::by_is_at_end, {assign, latest}, clusters | offsets),
