@@ -170,5 +170,24 @@ TEST_CASE_METHOD(async_scene, "a pending async_send of one small record takes le
   CHECK(heap.peak() / count < 350);
 }
 
+TEST_CASE_METHOD(async_scene, "an async_send of one record allocates fewer than five times") {
+  constexpr std::size_t count = 5000;
+  async::producer writer(context, producing());
+  call& ready = new_call();
+  writer.async_wait_ready({"t"}, ready.handler());
+  REQUIRE_FALSE(await(ready).code);
+  std::size_t acknowledged = 0;
+  const support::heap_watch heap;
+  for (std::size_t index = 0; index < count; ++index) {
+    writer.async_send({.topic = "t", .value = "12345678"}, [&](boost::system::error_code code, delivery) {
+      if (code) FAIL(code.message());
+      ++acknowledged;
+    });
+  }
+  context.restart();
+  while (acknowledged < count) context.run_one();
+  CHECK(heap.allocations() < 5 * count);
+}
+
 }  // namespace
 }  // namespace kafka

@@ -3,11 +3,15 @@
 
 #include <boost/asio/execution/context.hpp>
 #include <boost/asio/execution_context.hpp>
+#include <boost/asio/prefer.hpp>
 #include <boost/asio/query.hpp>
+#include <boost/asio/require.hpp>
 #include <map>
 #include <mutex>
+#include <vector>
 
 #include "base/assertion.hpp"
+#include "base/thread_kept.hpp"
 
 namespace kafka::client {
 
@@ -21,38 +25,55 @@ class operation_service final : public boost::asio::execution_context::service {
 
   void add(const std::shared_ptr<open_operation>& operation) {
     const std::lock_guard lock(mutex_);
-    KAFKA_ASSERT(!operation->service_ && !operation->over(), "one execution context owns an operation from its start");
-    operation->service_ = this;
-    operation->place_ = open_.insert(open_.end(), operation);
+    link(operation);
+  }
+
+  std::shared_ptr<const handler_work> add_at(operation_home& home, const std::shared_ptr<open_operation>& operation) {
+    const std::lock_guard lock(mutex_);
+    auto work = home.work.lock();
+    if (!work) home.work = work = std::make_shared<const handler_work>(home.for_handlers);
+    link(operation);
+    return work;
   }
 
   std::shared_ptr<open_operation> remove(open_operation& operation) {
     const std::lock_guard lock(mutex_);
-    std::shared_ptr<open_operation> removed = std::move(*operation.place_);
-    KAFKA_ASSERT(removed.get() == &operation, "the execution context owns an operation until it completes");
-    open_.erase(operation.place_);
-    return removed;
+    KAFKA_ASSERT(operation.owner_.get() == &operation, "the execution context owns an operation until it completes");
+    (operation.previous_ ? operation.previous_->next_ : first_) = operation.next_;
+    (operation.next_ ? operation.next_->previous_ : last_) = operation.previous_;
+    return std::move(operation.owner_);
   }
 
-  std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
-      const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
-      const boost::asio::any_completion_executor& of_handler) {
-    const bool is_at_home = of_handler == boost::asio::any_completion_executor(executor);
+  std::shared_ptr<operation_home> home_of(const boost::asio::any_io_executor& executor,
+                                          const std::shared_ptr<completion_order>& order) {
     const std::lock_guard lock(mutex_);
-    if (!homes_.contains(order.get())) std::erase_if(homes_, [](const auto& one) { return one.second.expired(); });
-    std::weak_ptr<operation_home>& known = homes_[order.get()];
-    auto home = known.lock();
-    if (!home) known = home = std::make_shared<operation_home>(operation_home{executor, order, {}});
-    auto work = is_at_home ? home->work.lock() : nullptr;
-    if (!work) work = std::make_shared<const handler_work>(of_handler);
-    if (is_at_home) home->work = work;
-    return {std::move(home), std::move(work)};
+    const auto known = homes_.find(order.get());
+    if (known == homes_.end()) {
+      std::erase_if(homes_, [](const auto& one) { return one.second.expired(); });
+    } else if (auto home = known->second.lock()) {
+      return home;
+    }
+    auto made = std::make_shared<operation_home>(*this, executor, order);
+    homes_[order.get()] = made;
+    return made;
   }
 
  private:
-  [[nodiscard]] std::list<std::shared_ptr<open_operation>> all() {
+  /// Called under the lock.
+  void link(const std::shared_ptr<open_operation>& operation) {
+    KAFKA_ASSERT(!operation->service_ && !operation->over(), "one execution context owns an operation from its start");
+    operation->service_ = this;
+    operation->owner_ = operation;
+    operation->previous_ = last_;
+    (last_ ? last_->next_ : first_) = operation.get();
+    last_ = operation.get();
+  }
+
+  [[nodiscard]] std::vector<std::shared_ptr<open_operation>> all() {
+    std::vector<std::shared_ptr<open_operation>> out;
     const std::lock_guard lock(mutex_);
-    return open_;
+    for (const open_operation* one = first_; one; one = one->next_) out.push_back(one->owner_);
+    return out;
   }
 
   /// Destroys the handlers of all pending operations. This needs a loop, because destroying a handler may complete
@@ -66,21 +87,53 @@ class operation_service final : public boost::asio::execution_context::service {
   }
 
   std::mutex mutex_;
-  std::list<std::shared_ptr<open_operation>> open_;
+  /// The pending operations, oldest first. The list is intrusive, which saves an allocation for each.
+  open_operation* first_ = nullptr;
+  open_operation* last_ = nullptr;
   std::map<const completion_order*, std::weak_ptr<operation_home>> homes_;
 };
 
-void open_operation::open(const std::shared_ptr<open_operation>& operation,
-                          const boost::asio::any_io_executor& executor) {
-  boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context))
-      .add(operation);
+namespace {
+
+operation_service& service_of(const boost::asio::any_io_executor& executor) {
+  return boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context));
 }
 
-std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> open_operation::share(
-    const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
-    const boost::asio::any_completion_executor& of_handler) {
-  return boost::asio::use_service<operation_service>(boost::asio::query(executor, boost::asio::execution::context))
-      .share(executor, order, of_handler);
+}  // namespace
+
+operation_home::operation_home(operation_service& owner, const boost::asio::any_io_executor& of_client,
+                               std::shared_ptr<completion_order> of_handlers)
+    : service(owner),
+      executor(of_client),
+      posting(boost::asio::prefer(boost::asio::require(executor, boost::asio::execution::blocking_t::never),
+                                  boost::asio::execution::relationship_t::fork)),
+      for_handlers(executor),
+      order(std::move(of_handlers)) {}
+
+void open_operation::open(const std::shared_ptr<open_operation>& operation,
+                          const boost::asio::any_io_executor& executor) {
+  service_of(executor).add(operation);
+}
+
+std::shared_ptr<const handler_work> open_operation::open_at(operation_home& home,
+                                                            const std::shared_ptr<open_operation>& operation) {
+  return home.service.add_at(home, operation);
+}
+
+std::shared_ptr<operation_home> open_operation::home_of(const boost::asio::any_io_executor& executor,
+                                                        const std::shared_ptr<completion_order>& order) {
+  // A thread usually starts many operations of one client in a row, and the lookup takes two locks.
+  struct last_used {
+    const completion_order* order = nullptr;  // a home keeps its order alive, so no other client has this address
+    std::weak_ptr<operation_home> home;
+  };
+  last_used& last = thread_kept<last_used>::get();
+  auto home = last.order == order.get() ? last.home.lock() : nullptr;
+  if (!home) {
+    home = service_of(executor).home_of(executor, order);
+    last = {order.get(), home};
+  }
+  return home;
 }
 
 std::shared_ptr<open_operation> open_operation::claim() {

@@ -14,7 +14,6 @@
 #include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/post.hpp>
 #include <functional>
-#include <list>
 #include <memory>
 #include <optional>
 #include <stop_token>
@@ -37,8 +36,16 @@ using handler_work = boost::asio::executor_work_guard<boost::asio::any_completio
 /// The state that all pending operations of one client share, to save memory: type-erased executors are large, and a
 /// producer whose buffer is full of small records has very many pending sends.
 struct operation_home {
-  boost::asio::any_io_executor executor;
-  std::shared_ptr<completion_order> order;
+  operation_home(operation_service& owner, const boost::asio::any_io_executor& of_client,
+                 std::shared_ptr<completion_order> of_handlers);
+
+  operation_service& service;
+  const boost::asio::any_io_executor executor;
+  /// The same executor in two other forms, which are expensive to derive: the one that asio::post would use, and the
+  /// one that handlers have.
+  const boost::asio::any_io_executor posting;
+  const boost::asio::any_completion_executor for_handlers;
+  const std::shared_ptr<completion_order> order;
   /// The work guard that is shared by all handlers that run on `executor`. The mutex of operation_service guards it.
   std::weak_ptr<const handler_work> work;
 };
@@ -58,10 +65,12 @@ class open_operation {
   ~open_operation() = default;
 
   static void open(const std::shared_ptr<open_operation>& operation, const boost::asio::any_io_executor& executor);
-  /// Returns the client's operation_home, and a work guard for `of_handler`, the executor of a completion handler.
-  [[nodiscard]] static std::pair<std::shared_ptr<const operation_home>, std::shared_ptr<const handler_work>> share(
-      const boost::asio::any_io_executor& executor, const std::shared_ptr<completion_order>& order,
-      const boost::asio::any_completion_executor& of_handler);
+  /// The same for an operation whose handler runs on the client's executor. Returns the shared work guard.
+  [[nodiscard]] static std::shared_ptr<const handler_work> open_at(operation_home& home,
+                                                                   const std::shared_ptr<open_operation>& operation);
+  /// Returns the operation_home of the client that has this `order`.
+  [[nodiscard]] static std::shared_ptr<operation_home> home_of(const boost::asio::any_io_executor& executor,
+                                                               const std::shared_ptr<completion_order>& order);
   /// Marks the operation as ended, and removes it from its execution context. Only the first caller gets the operation
   /// and may take its handler; later callers get null.
   [[nodiscard]] std::shared_ptr<open_operation> claim();
@@ -72,7 +81,10 @@ class open_operation {
   virtual void drop_handler() = 0;
 
   operation_service* service_ = nullptr;
-  std::list<std::shared_ptr<open_operation>>::iterator place_;
+  /// While the operation is in the list of `service_`: its neighbours there, and the service's reference to it.
+  open_operation* previous_ = nullptr;
+  open_operation* next_ = nullptr;
+  std::shared_ptr<open_operation> owner_;
   std::atomic<bool> over_{false};
 };
 
@@ -89,15 +101,21 @@ class async_operation final : public open_operation {
   template <class Engine>
   [[nodiscard]] static std::shared_ptr<async_operation> open(Engine& client, handler done, error* failure) {
     const boost::asio::any_io_executor& executor = executor_of(client.running());
-    auto [home, work] =
-        share(executor, client.running().completions, boost::asio::get_associated_executor(done, executor));
-    auto made = std::make_shared<async_operation>(std::move(done), failure, std::move(home), std::move(work));
-    open_operation::open(made, executor);
+    auto made =
+        std::make_shared<async_operation>(std::move(done), failure, home_of(executor, client.running().completions));
+    const boost::asio::any_completion_executor of_handler =
+        boost::asio::get_associated_executor(made->waiter_->done, made->home_->for_handlers);
+    made->is_at_home_ = of_handler == made->home_->for_handlers;
+    if (made->is_at_home_) {
+      made->waiter_->work = open_at(*made->home_, made);
+    } else {
+      made->waiter_->work = std::make_shared<const handler_work>(of_handler);
+      open_operation::open(made, executor);
+    }
     return made;
   }
-  async_operation(handler done, error* failure, std::shared_ptr<const operation_home> home,
-                  std::shared_ptr<const handler_work> work)
-      : home_(std::move(home)), waiter_(waiter{std::move(work), std::move(done), failure, nullptr}) {}
+  async_operation(handler done, error* failure, std::shared_ptr<operation_home> home)
+      : home_(std::move(home)), waiter_(waiter{nullptr, std::move(done), failure, nullptr}) {}
 
   [[nodiscard]] bool may_be_cancelled() const {
     return boost::asio::get_associated_cancellation_slot(waiter_->done).is_connected();
@@ -132,10 +150,9 @@ class async_operation final : public open_operation {
   bool complete(error why, Result... result) {
     const auto self = std::static_pointer_cast<async_operation>(claim());
     if (!self) return false;
-    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch. If the two
-    // executors are the same, the dispatch runs at once.
+    // Posts to the client's executor first, because the handler's type-erased executor can only dispatch.
     number_ = home_->order->take_number();
-    boost::asio::post(home_->executor, completion(self, std::move(why), std::move(result)...));
+    home_->posting.execute(completion(self, std::move(why), std::move(result)...));
     return true;
   }
   bool fail(error why) { return complete(std::move(why), Result{}...); }
@@ -183,6 +200,12 @@ class async_operation final : public open_operation {
 
     void operator()() {
       if (!of->home_->order->is_next(of->number_)) return early_completion::hold(std::move(*this));
+      if (of->is_at_home_) {
+        const std::shared_ptr<async_operation> ending = std::move(of);
+        waiter to = ending->take_waiter();
+        ending->home_->order->pass(ending->number_);
+        return std::apply([&](Result&... values) { to.deliver(std::move(why), std::move(values)...); }, result);
+      }
       // Lets the client's next handler proceed even if dispatch() throws, which happens when dispatch() runs other
       // handlers of a strand and one of them throws.
       struct passing {
@@ -233,7 +256,9 @@ class async_operation final : public open_operation {
   }
   void drop_handler() override { (void)take_waiter(); }
 
-  std::shared_ptr<const operation_home> home_;
+  /// The handler runs on the client's executor.
+  bool is_at_home_ = false;
+  std::shared_ptr<operation_home> home_;
   std::uint64_t number_ = 0;
   std::optional<waiter> waiter_;
 };

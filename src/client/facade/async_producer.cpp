@@ -35,8 +35,9 @@ void start_transaction_call(const std::shared_ptr<producer_engine>& engine, clie
 
 record_argument::record_argument(const record_argument& other) : owned_(other.owned_) {
   if (!owned_) {
-    const auto copy = std::make_shared<const client::owned_message>(*other.record_);
-    owned_ = {copy, &copy->record};
+    auto copy = std::make_shared<const client::owned_message>(*other.record_);
+    const message* const kept = &copy->record;
+    owned_ = {std::move(copy), kept};
   }
   record_ = owned_.get();
 }
@@ -86,13 +87,15 @@ producer_metrics producer::metrics() const {
 void producer::start_send(const engine_ptr& engine, result_handler<delivery> handler, const record_argument& record,
                           error* failure) {
   const auto operation = client::async_operation<delivery>::open(*engine, std::move(handler), failure);
-  const auto enqueue = [&] {
+  const auto enqueue = [&](auto to) {
     return engine->enqueue(
         record.get(),
-        [operation](const delivery_result& result) { operation->complete(result.error(), result.delivery()); },
+        [to = std::move(to)](const delivery_result& result) { to->complete(result.error(), result.delivery()); },
         client::limit_of_operations(engine->config()));
   };
-  if (!operation->may_be_cancelled()) return void(enqueue());
+  // If only the callback can end the operation, the execution context owns it until then. A raw pointer fits into a
+  // std::function without an allocation.
+  if (!operation->may_be_cancelled()) return void(enqueue(operation.get()));
   const auto turn = std::make_shared<std::atomic<std::uint64_t>>(0);
   operation->on_cancel([weak = std::weak_ptr(engine), sending = std::weak_ptr(operation), turn,
                         topic = std::string(record.get().topic)] {
@@ -102,7 +105,7 @@ void producer::start_send(const engine_ptr& engine, result_handler<delivery> han
     const error withdrawn = alive->withdraw(*turn);
     waiting->fail(withdrawn ? withdrawn : alive->cancelled_in_batch(topic));
   });
-  *turn = enqueue();
+  *turn = enqueue(operation);
 }
 
 void producer::start_room(const engine_ptr& engine, plain_handler handler, error* failure) {
