@@ -23,8 +23,12 @@ constexpr std::size_t smallest = std::size_t{1} << 8U;
 constexpr std::size_t largest = std::size_t{1} << (sizeof(std::size_t) >= 8 ? 36U : 30U);  // larger is a mistake
 constexpr std::size_t class_count = static_cast<std::size_t>(std::bit_width(largest) - std::bit_width(smallest)) + 1;
 
+// The heap serves small blocks quickly, and can reuse their memory for other sizes. So few of each such size are kept.
+constexpr std::size_t small_block_max = std::size_t{8} << 10U;
+constexpr std::size_t idle_small_blocks_max = 256;
+
 std::size_t class_of(std::size_t capacity) noexcept {
-  return static_cast<std::size_t>(std::bit_width(capacity) - std::bit_width(smallest));
+  return static_cast<std::size_t>(std::bit_width(capacity / smallest / 2));
 }
 
 /// The idle blocks of one size, linked through block::owner. The last one that was returned is lent first.
@@ -142,6 +146,8 @@ void buffer_pool::state::take_back(base::block* block) noexcept {
     self->lent -= block->capacity;
     keep = block->capacity <= self->retained_max && self->retained <= self->retained_max - block->capacity &&
            self->retained + self->lent + block->capacity <= self->held_max;
+    if (keep && block->capacity <= small_block_max)
+      keep = self->idle[class_of(block->capacity)].count < idle_small_blocks_max;
     if (keep) {
       self->idle[class_of(block->capacity)].push(block);
       self->retained += block->capacity;

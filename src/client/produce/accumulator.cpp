@@ -24,9 +24,10 @@ constexpr std::chrono::milliseconds open_min = std::chrono::milliseconds(40);
 constexpr std::chrono::milliseconds open_max = std::chrono::seconds(2);
 /// The most that a slow broker extends it to.
 constexpr int slow_open_fraction = 10;
-/// For a partition whose batches are not known to be larger, once a quarter of the memory is used or its own batches
-/// pile up before they are full: the unused ends of many buffers would fill the memory.
-constexpr std::size_t crowded_capacity = 1U << 10U;
+/// For a partition whose batches are not known to be larger, once a quarter of the memory is used, `crowded_batches`
+/// are open, or its own batches pile up before they are full: the unused ends of many buffers would fill the memory.
+constexpr std::size_t crowded_capacity = 512;
+constexpr std::size_t crowded_batches = 128;
 // When memory is short, a new batch may start this small even if the partition usually fills larger ones.
 constexpr std::size_t short_capacity = 64U << 10U;
 
@@ -145,12 +146,15 @@ batch_ptr accumulator::open_batch(queue& in, const message& first, bool alone, a
   batch->place = &in.place_;
   // A partition that filled its last batch will probably fill the next. Growing to that size again would copy
   // everything twice.
-  const bool is_crowded = buffered_bytes() > config_.buffer_memory / 4 || (!in.open_ && !in.closed_.empty());
+  const std::size_t open = open_batches_.load(std::memory_order_relaxed);
+  const bool is_crowded =
+      buffered_bytes() > config_.buffer_memory / 4 || open >= crowded_batches || (!in.open_ && !in.closed_.empty());
   // A record_budget counts only the records, so unused room would come on top of the application's limit.
   const bool may_speculate = !rules_.has_notes || buffered_bytes() <= config_.buffer_memory / 2 ||
-                             open_batches_.load(std::memory_order_relaxed) * in.last_size_ <= config_.buffer_memory / 8;
-  const std::size_t expected =
-      std::max(is_crowded ? crowded_capacity : first_capacity, may_speculate ? in.last_size_ : 0);
+                             open * in.last_size_ <= config_.buffer_memory / 8;
+  // The sizes of small batches vary widely, and growing them is cheap.
+  const std::size_t like_last = in.last_size_ < first_capacity ? in.last_size_ / 2 : in.last_size_;
+  const std::size_t expected = std::max(is_crowded ? crowded_capacity : first_capacity, may_speculate ? like_last : 0);
   const std::uint64_t when_full = std::uint64_t{needed} * static_cast<std::uint64_t>(rules_.batch_records_max);
   settings.capacity =
       buffer_pool::capacity_of(static_cast<std::size_t>(std::min<std::uint64_t>({expected, limits_.batch, when_full})));

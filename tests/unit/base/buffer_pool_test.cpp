@@ -50,6 +50,18 @@ TEST_CASE("a block that was given back is lent again") {
   CHECK(other_class.data() != first);
 }
 
+TEST_CASE("a pool keeps few idle blocks of a small size, and all of a large size") {
+  const auto idle_after_burst = [](std::size_t size) {
+    kafka::buffer_pool pool;
+    std::vector<kafka::unique_buffer> lent(1000);
+    for (kafka::unique_buffer& one : lent) one = pool.take(size);
+    lent.clear();
+    return pool.retained_bytes() / size;
+  };
+  CHECK(idle_after_burst(1024) == 256);
+  CHECK(idle_after_burst(16384) == 1000);
+}
+
 TEST_CASE("free_unused frees only the blocks that nobody has used since its previous call") {
   kafka::buffer_pool pool;
   kafka::shared_bytes lent = filled(pool, 1000, 1);

@@ -52,6 +52,15 @@ TEST_CASE_METHOD(accumulator_fixture,
   CHECK(records.take_changes().size() == 1);
 }
 
+TEST_CASE_METHOD(accumulator_fixture,
+                 "the batches of thousands of partitions start small, however much memory is free") {
+  config.buffer_memory = std::size_t{1} << 30U;
+  accumulator records(config, pool, {[this] { ++wakes; }, [] { return start; }});
+  for (std::int32_t partition = 0; partition < 3000; ++partition)
+    REQUIRE(append(records, "v", false, partition) == status::appended);
+  CHECK(records.buffered_bytes() < 4U << 20U);
+}
+
 TEST_CASE_METHOD(accumulator_fixture, "the strand finds a batch that has its id even before the append has returned") {
   config.batch_bytes_max = 1000;
   std::function<void()> on_clock = [] {};
