@@ -14,7 +14,7 @@ from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .programs import PATIENCE, embedded_cluster, peers_folder, run_cli
+from .programs import PATIENCE, embedded_cluster, peers_folder, run_cli, run_option
 from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, PEERS, Figures, Summary, Target, in_turns, summary
 from .roles import our_library
 
@@ -172,6 +172,8 @@ class Topic:
         command = [str(program), "produce" if job.sends else "consume", "--brokers", self.broker, "--topic", self.job.name,
                    "--records", str(self.records), *client_options(client, job, self.ca), *options,
                    *(properties(f"compression.threads={workers.replace('auto', '-1')}") if workers else [])]
+        if client in (OURS, BASELINE) and not job.sends:
+            command += run_option("consume", self.settings.folder, self.settings.baseline)
         done = subprocess.run(command, capture_output=True, text=True, env=environment, timeout=PATIENCE, check=False)
         if done.returncode != 0:
             sys.exit(f"compare: {' '.join(command)}\n{done.stdout}{done.stderr}")

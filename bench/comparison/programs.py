@@ -30,6 +30,17 @@ def java_program(name: str) -> tuple[str, ...]:
     return "java", "-XX:+UseSerialGC", "-cp", f"{jars}/*:{folder}", name
 
 
+@functools.cache
+def has_option(bench: Path, command: str, option: str) -> bool:
+    """Whether this kafka-bench has the option. An older build may be the baseline."""
+    return option in subprocess.run([bench, command, "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout.split()
+
+
+def run_option(command: str, *folders: Path | None) -> list[str]:
+    """Makes kafka-bench read with `run`, if all builds that are compared can."""
+    return ["--run"] if all(has_option(folder / "kafka-bench", command, "--run") for folder in folders if folder) else []
+
+
 def run_cli(folder: Path, brokers: str, *arguments: str) -> str:
     """The output of kafka-cli. Ends the comparison if it fails."""
     done = subprocess.run([folder / "kafka-cli", *arguments, "-b", brokers, "--timeout", "60"], capture_output=True, text=True,

@@ -1,7 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 """The producer and the consumer of `kafka-bench steady` and of its counterparts, as processes on an embedded cluster."""
 
-import functools
 import json
 import os
 import re
@@ -13,7 +12,7 @@ from contextlib import ExitStack, contextmanager
 from pathlib import Path
 from typing import Any
 
-from .programs import embedded_cluster, peers_folder, run_cli
+from .programs import embedded_cluster, has_option, peers_folder, run_cli
 from .results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS
 
 TOPIC = "steady"
@@ -24,12 +23,6 @@ SIZE = 300  # of a value, by default
 def our_library(folder: Path) -> Path:
     """Where the build that has its programs in `folder` has its librdkafka.so.1."""
     return folder.resolve().parent / "rdkafka" / "librdkafka.so.1"
-
-
-@functools.cache
-def has_payload_option(bench: Path) -> bool:
-    """An older build may be the baseline."""
-    return "--payload" in subprocess.run([bench, "steady", "--help"], stdout=subprocess.PIPE, text=True, check=True).stdout
 
 
 class Role:
@@ -81,7 +74,7 @@ class Stage:
         environment, library = dict(os.environ), None
         if self.client in (OURS, BASELINE):
             command = [str(self.bench), "steady", "--events", "--json"]
-            if role == "producer" and has_payload_option(self.bench):
+            if role == "producer" and has_option(self.bench, "steady", "--payload"):
                 # One value, as in the peers. A pool of values would count as the client's memory.
                 payload = self.cleanup.enter_context(tempfile.NamedTemporaryFile(buffering=0))
                 payload.write(b"x" * SIZE)
@@ -100,9 +93,10 @@ class Stage:
 
 
 @contextmanager
-def stage(folder: Path, client: str, delay_ms: int = 0, partitions: int = PARTITIONS, baseline: Path | None = None) -> Iterator[Stage]:
-    """Starts three brokers and creates the topic. At the end, roles that still run are killed."""
-    with embedded_cluster(folder, "--nodes", "3", "--delay", f"{delay_ms}ms") as brokers, ExitStack() as cleanup:
+def stage(folder: Path, client: str, delay_ms: int = 0, partitions: int = PARTITIONS, baseline: Path | None = None,
+          nodes: int = 3) -> Iterator[Stage]:
+    """Starts the brokers and creates the topic. At the end, roles that still run are killed."""
+    with embedded_cluster(folder, "--nodes", str(nodes), "--delay", f"{delay_ms}ms") as brokers, ExitStack() as cleanup:
         made = Stage(folder, client, brokers, cleanup, baseline)
         made.cli("topics", "create", TOPIC, "--partitions", str(partitions))
         yield made

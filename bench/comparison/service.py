@@ -13,7 +13,7 @@ from functools import partial
 from pathlib import Path
 from typing import Any, NamedTuple
 
-from .programs import PATIENCE
+from .programs import PATIENCE, run_option
 from .results import BASELINE, BASELINE_LIBRARY, JAVA, LIBRARY, OURS, PEERS, Figures, Results, Summary, Target, in_turns, progress, summary
 from .roles import PARTITIONS, TOPIC, Stage, our_library, stage
 
@@ -113,10 +113,14 @@ def with_common_producer(measure: Callable[[str, str], Figures], client: str) ->
 
 def both_roles(settings: Settings, client: str, sender: str, rate: int, delay: int, seconds: float,
                exact: bool) -> tuple[dict[str, Any], dict[str, Any]]:
-    """The figures of the producer of `sender`, and of a member of `client` that reads its records. `exact` favors latency over CPU time."""
+    """The figures of the producer of `sender`, and of a member of `client` that reads its records.
+
+    `exact` favors latency over CPU time. Without it, asio-kafka reads with `run`.
+    """
     times = {"warm_up": min(WARM_UP, seconds) + 5 * delay / 1000, "seconds": seconds}
     with settings.stage(client, delay) as here:
-        consumer = here.start("consumer", **times)
+        loop = run_option("steady", settings.folder, settings.baseline) if client in (OURS, BASELINE) and not exact else []
+        consumer = here.start("consumer", *loop, **times)
         consumer.line("assigned")
         flags = ["--poll-thread"] if exact and sender in C_CLIENTS else []
         producer = here.of(sender).start("producer", *flags, rate=rate, linger_ms=LINGER_MS, tick_us=0 if exact else 1000, **times)
@@ -131,6 +135,7 @@ def measure_steady(settings: Settings, rate: int, client: str, sender: str) -> F
     figures = {f"{role}_{name}": each[name] for name in ("cpu_us_per_record", "requests_per_second", "wakeups_per_second")
                for role, each in (("producer", sent), ("consumer", read))}
     return figures | {"producer_rss_mib": sent["rss_kib"] / 1024, "consumer_rss_mib": read["rss_kib"] / 1024,
+                      "consumer_commits_per_second": read.get("commits_per_second", 0),
                       "read_p50_ms": read["latency_us"]["p50"] / 1000, "read_p99_ms": read["latency_us"]["p99"] / 1000}
 
 
@@ -141,6 +146,8 @@ def steady(settings: Settings) -> Iterator[Summary]:
         targets = [Target("producer_cpu_us_per_record", job, "<=", share, PEERS), Target("consumer_cpu_us_per_record", job, "<=", 0.85, PEERS),
                    Target("consumer_cpu_us_per_record", job, "<=", 1.0, PEERS, LIBRARY)]
         targets += like_baseline(job, "producer_cpu_us_per_record", "consumer_cpu_us_per_record", "read_p50_ms")
+        if rate == 2000:
+            targets.append(Target("consumer_cpu_us_per_record", job, "<=", 1.1, PEERS))
         if rate >= 2000:  # below, most records are alone in their request
             targets.append(Target("producer_requests_per_second", job, "<=", 1.0, PEERS))
         results = in_turns(job, settings.clients, settings.runs, partial(with_common_producer, partial(measure_steady, settings, rate)))

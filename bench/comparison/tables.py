@@ -24,9 +24,19 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
     "Steady": [
         ("steady-", "{}: CPU per record, producer / consumer, µs", each_role("cpu_us_per_record")),
         ("steady-", "{}: Produce / Fetch requests per second", each_role("requests_per_second")),
+        ("steady-", "{}: commits per second", ["consumer_commits_per_second"]),
         ("steady-", "{}: until the same library has read, p50 / p99, ms", ["read_p50_ms", "read_p99_ms"]),
         ("idle-", "{}: CPU per minute, ms", ["cpu_ms_per_minute"]),
         ("pause", "{}: pause of moved partitions, ms", ["pause_ms"]),
+    ],
+    "Other ways of use": [
+        ("commit-each-", "{}: CPU per record, µs", ["cpu_us_per_record"]),
+        ("commit-each-", "{}: OffsetCommit requests / failed commits", ["commit_requests", "failed_commits"]),
+        ("rare-commits", "{}: CPU per record, µs", ["run_cpu_us_per_record", "poll_cpu_us_per_record"]),
+        ("share-wait-", "{}: wait, p50 / p99, ms", ["wait_p50_ms", "wait_p99_ms"]),
+        ("share-wait-", "{}: ShareFetch requests per second", ["requests_per_second"]),
+        ("await-each", "{}: CPU per record, µs", ["cpu_us_per_record"]),
+        ("many-partitions", "{}: peak memory, MiB", ["peak_mib"]),
     ],
     "Far": [
         ("far-", "{}: until acknowledged, p90, ms", ["acknowledged_p90_ms"]),
@@ -149,7 +159,7 @@ def medians(result: Summary, client: str, figures: Iterable[str]) -> str:
 
 def ratios(result: Summary, figures: Sequence[str]) -> str:
     found = result.get("ratios", {})
-    figures = [figure for figure in figures if figure not in ("missing_percent", "stuck")]  # usually zero
+    figures = [figure for figure in figures if figure not in ("missing_percent", "stuck", "failed_commits")]  # usually zero
     # Differences can be zero or negative, which makes their ratios meaningless.
     if not all(figure in found and "growth" not in figure for figure in figures):
         return ""

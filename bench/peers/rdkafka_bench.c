@@ -3,11 +3,12 @@
  * usage: rdkafka_bench produce|latency --brokers B --topic T --records N --warm-up N --size S --payload FILE
  *                      [--span N] [--borrow] [--keys] [--first-ack] [--thread-times] [-X key=value]...
  *        rdkafka_bench consume --brokers B --topic T --records N [--group G] [--partitions N] [--span N] [--callback]
- *                      [--look-up] [--thread-times] [-X key=value]... */
+ *                      [--look-up] [--commit-each] [--thread-times] [-X key=value]... */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <glob.h>
 #include <rdkafka.h>
+#include <stdatomic.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -15,7 +16,7 @@
 #include <sys/resource.h>
 #include <time.h>
 
-enum { sample_every = 1000, samples_most = 1 << 20, key_size = 8, key_count = 4096, threads_most = 1024 };
+enum { sample_every = 1000, samples_most = 1 << 20, key_size = 8, key_count = 4096, threads_most = 1024, commit_key = 8 };
 
 /* Unlike getrusage's, this peak does not include the memory of the parent process. */
 static long peak_rss_kib(void) {
@@ -31,7 +32,7 @@ static struct {
   const char *brokers, *topic, *payload;
   const char* group;
   long records, warm_up, size, span, partitions;
-  int latency, consume, callback, first_ack, borrow, keys, look_up, thread_times;
+  int latency, consume, callback, first_ack, borrow, keys, look_up, thread_times, commit_each;
 } options = {.records = 1000000, .warm_up = 1000, .size = 100, .span = 1000, .partitions = 1};
 
 static rd_kafka_t* producer;
@@ -245,6 +246,41 @@ static void on_message(rd_kafka_message_t* message, void* opaque) {
   look_at(message);
 }
 
+static struct {
+  long ended, failed;
+  atomic_long requests;
+} commits;
+
+static void on_commit(rd_kafka_t* rk, rd_kafka_resp_err_t error, rd_kafka_topic_partition_list_t* offsets, void* opaque) {
+  ++commits.ended;
+  if (error) ++commits.failed;
+}
+
+static rd_kafka_resp_err_t on_request_sent(rd_kafka_t* client, int socket, const char* broker, int32_t node, int16_t key,
+                                           int16_t version, int32_t correlation, size_t size, void* opaque) {
+  if (key == commit_key) ++commits.requests;
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
+}
+
+static rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t* conf, void* opaque, char* why, size_t room) {
+  return rd_kafka_interceptor_add_on_request_sent(client, "commits", on_request_sent, NULL);
+}
+
+/* Commits each message without waiting, as confluent-kafka's commit(message) does. Returns after the last result. */
+static void commit_each(rd_kafka_t* consumer) {
+  while (commits.ended < options.records) {
+    rd_kafka_message_t* message = rd_kafka_consumer_poll(consumer, 10);
+    if (!message) continue;
+    if (consumed.records < options.records) {
+      if (!consumed.first_at) consumed.first_at = nanoseconds();
+      look_at(message);
+      const rd_kafka_resp_err_t error = rd_kafka_commit_message(consumer, message, 1);
+      if (error) die("commit", rd_kafka_err2str(error));
+    }
+    rd_kafka_message_destroy(message);
+  }
+}
+
 /* If a partition is assigned before its leader is known, librdkafka waits for half a second. */
 static void look_up(rd_kafka_t* consumer) {
   const struct rd_kafka_metadata* found;
@@ -259,7 +295,11 @@ static void look_up(rd_kafka_t* consumer) {
 static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
   char why[512];
   set(conf, "group.id", options.group ? options.group : "none");
-  if (!options.group) set(conf, "enable.auto.commit", "false");
+  if (!options.group || options.commit_each) set(conf, "enable.auto.commit", "false");
+  if (options.commit_each) {
+    rd_kafka_conf_set_offset_commit_cb(conf, on_commit);
+    rd_kafka_conf_interceptor_add_on_new(conf, "commits", on_new, NULL);
+  }
   set(conf, "auto.offset.reset", "earliest");
   rd_kafka_t* consumer = rd_kafka_new(RD_KAFKA_CONSUMER, conf, why, sizeof why);
   if (!consumer) die("rd_kafka_new", why);
@@ -288,6 +328,7 @@ static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
   }
   if (error) die("consume", rd_kafka_err2str(error));
 
+  if (options.commit_each) commit_each(consumer);
   rd_kafka_message_t** batch = calloc((size_t)options.span, sizeof *batch);
   while (consumed.records < options.records) {
     if (options.callback) {
@@ -323,6 +364,7 @@ static double seconds(struct timeval time) { return (double)time.tv_sec + (doubl
 static void end_line(void) {
   Dl_info library;
   if (options.thread_times) printf(",\"busiest_thread_seconds\":%.6f", busiest_thread_seconds());
+  if (options.commit_each) printf(",\"commit_requests\":%ld,\"failed_commits\":%ld", (long)commits.requests, commits.failed);
   if (longest_send) printf(",\"longest_send_us\":%.1f", (double)longest_send / 1e3);
   if (dladdr(dlsym(RTLD_DEFAULT, "rd_kafka_new"), &library)) printf(",\"library\":\"%s\"", library.dli_fname);
   puts("}");
@@ -371,6 +413,7 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
     if (strcmp(name, "--callback") == 0) { options.callback = 1; continue; }
     if (strcmp(name, "--look-up") == 0) { options.look_up = 1; continue; }
     if (strcmp(name, "--thread-times") == 0) { options.thread_times = 1; continue; }
+    if (strcmp(name, "--commit-each") == 0) { options.commit_each = 1; continue; }
     if (++i == argc) die(name, "needs a value");
     char* value = argv[i];
     if (strcmp(name, "--brokers") == 0) options.brokers = value;

@@ -5,6 +5,7 @@
  *   --poll-thread  a thread waits for delivery reports. Otherwise the producer polls whenever it wakes up to send, which
  *                  is cheaper but sees acknowledgements late.
  *   --flush-each   the producer sends one record after the other and flushes after each, whatever --rate says.
+ *   --plain        the producer is not idempotent, which is librdkafka's default.
  */
 #define _GNU_SOURCE
 #include <dlfcn.h>
@@ -21,14 +22,14 @@
 
 #include "rdkafka.h"
 
-enum { produce_key = 0, fetch_key = 1, timeout_ms = 60000 };
+enum { produce_key = 0, fetch_key = 1, commit_key = 8, timeout_ms = 60000 };
 
 static struct {
   const char *role, *brokers, *topic, *group, *assignor, *linger_ms, *fetch_wait_ms;
   double rate, seconds, warm_up;
   long size, tick_us, burst;
   uint64_t seed;
-  int poll_thread, flush_each;
+  int poll_thread, flush_each, plain;
 } options = {.role = "", .assignor = "range", .linger_ms = "5", .fetch_wait_ms = "500", .rate = 2000, .seconds = 10,
              .warm_up = 2, .size = 300, .tick_us = 1000, .seed = 1};
 
@@ -70,11 +71,12 @@ static long latency_us(double share) {
   return (step * step_ns < latency_max ? step * step_ns : latency_max) / 1000;
 }
 
-static atomic_long requests;
+static atomic_long requests, commits;
 
 static rd_kafka_resp_err_t on_request_sent(rd_kafka_t* client, int socket, const char* broker, int32_t node, int16_t key,
                                            int16_t version, int32_t correlation, size_t size, void* opaque) {
   if (key == produce_key || key == fetch_key) ++requests;
+  if (key == commit_key) ++commits;
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 
@@ -93,7 +95,7 @@ static long status_kib(const char* format) {
 
 struct sample {
   double seconds, cpu_ms;
-  long wakeups, requests;
+  long wakeups, requests, commits;
 };
 
 static struct {
@@ -107,7 +109,7 @@ static struct sample sample_now(void) {
   getrusage(RUSAGE_SELF, &used);
   const double cpu_ms = (double)(used.ru_utime.tv_sec + used.ru_stime.tv_sec) * 1e3 +
                         (double)(used.ru_utime.tv_usec + used.ru_stime.tv_usec) / 1e3;
-  return (struct sample){(double)wall_ns() / 1e9, cpu_ms, used.ru_nvcsw, requests};
+  return (struct sample){(double)wall_ns() / 1e9, cpu_ms, used.ru_nvcsw, requests, commits};
 }
 
 static void start_measuring(void) {
@@ -128,12 +130,13 @@ static void print(void) {
   dladdr(dlsym(RTLD_NEXT, "rd_kafka_new"), &library);
   printf("{\"benchmark\":\"steady\",\"role\":\"%s\",\"records\":%ld,\"seconds\":%.6f,\"first_record_ms\":%.3f,"
          "\"cpu_ms\":%.3f,\"cpu_us_per_record\":%.3f,\"requests_per_second\":%.2f,\"wakeups_per_second\":%.2f,"
-         "\"rss_before_kib\":%ld,\"rss_kib\":%ld,\"peak_rss_kib\":%ld,"
+         "\"commits_per_second\":%.2f,\"rss_before_kib\":%ld,\"rss_kib\":%ld,\"peak_rss_kib\":%ld,"
          "\"latency_us\":{\"p50\":%ld,\"p90\":%ld,\"p99\":%ld,\"max\":%ld},\"version\":\"%s\",\"library\":\"%s\"}\n",
          options.role, measured.records, seconds, measured.first_record_ms, cpu_ms,
          measured.records ? cpu_ms * 1e3 / (double)measured.records : 0,
          (double)(measured.end.requests - measured.start.requests) / seconds,
-         (double)(measured.end.wakeups - measured.start.wakeups) / seconds, measured.rss_before, measured.rss,
+         (double)(measured.end.wakeups - measured.start.wakeups) / seconds,
+         (double)(measured.end.commits - measured.start.commits) / seconds, measured.rss_before, measured.rss,
          measured.peak_rss, latency_us(0.5), latency_us(0.9), latency_us(0.99), (long)(latency_max / 1000),
          rd_kafka_version_str(), library.dli_fname);
   fflush(stdout);
@@ -225,7 +228,7 @@ static long send_for(double seconds, int timed) {
 }
 
 static void produce(rd_kafka_conf_t* conf) {
-  set(conf, "enable.idempotence", "true");
+  if (!options.plain) set(conf, "enable.idempotence", "true");
   set(conf, "linger.ms", options.linger_ms);
   set(conf, "partitioner", "murmur2_random");
   rd_kafka_conf_set_dr_msg_cb(conf, on_delivery);
@@ -331,6 +334,7 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
     const char* name = argv[i];
     if (strcmp(name, "--poll-thread") == 0) { options.poll_thread = 1; continue; }
     if (strcmp(name, "--flush-each") == 0) { options.flush_each = 1; continue; }
+    if (strcmp(name, "--plain") == 0) { options.plain = 1; continue; }
     if (++i == argc) die(name, "needs a value");
     char* text = argv[i];
     if (strcmp(name, "--role") == 0) options.role = text;

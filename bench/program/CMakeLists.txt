@@ -18,6 +18,7 @@ kafka_sources(kafka_bench_parts GROUP commands
   result_outputs.cpp
   run_command.cpp
   workload_options.cpp
+  single/awaited_sends.cpp
   single/cluster_choice.cpp
   single/consume.cpp
   single/growth.cpp

@@ -261,7 +261,8 @@ class Consume(BenchTest):
         topic = self.filled(values, 3)
         wanted = (20_000, sum(map(len, values)), sum(ord(value[-1]) for value in values))
         for options in ((), ("-n", "20000"), ("--threads", "2"), ("--group", "all", "--timeout", "60"),
-                        ("-X", "max.poll.records=7"), ("-X", "max.partition.fetch.bytes=1000")):
+                        ("-X", "max.poll.records=7"), ("-X", "max.partition.fetch.bytes=1000"), ("--run", "-n", "20000"),
+                        ("--run", "-n", "20000", "--group", "loop")):
             line = self.figures("consume", "-t", topic, *options)
             self.assertEqual((line["records"], line["bytes"], line["checksum"]), wanted, options)
             self.assertEqual((line["benchmark"], line["failed"]), ("consume", 0))
@@ -289,6 +290,13 @@ class Consume(BenchTest):
         for threads in ("1", "3"):
             line = self.figures("consume", "-t", topic, "-n", "777", "--threads", threads)
             self.assertEqual((line["records"], line["bytes"]), (777, 10 + 90 * 2 + 677 * 3))
+
+    def test_run_stops_at_the_number_of_records_and_fails_if_they_do_not_arrive(self):
+        topic = self.filled([str(number) for number in range(1000)])
+        self.assertEqual(self.figures("consume", "-t", topic, "-n", "777", "--run")["bytes"], 10 + 90 * 2 + 677 * 3)
+        line = json.loads(self.run_bench("consume", "-t", topic, "-n", "1001", "--run", "--timeout", "2", "--json", code=1)[0])
+        self.assertEqual((line["records"], line["failed"]), (1000, 1))
+        self.assertIn("timed out", line["error"])
 
     def test_a_group_goes_on_where_it_was(self):
         topic = self.filled([str(number) for number in range(500)])

@@ -315,6 +315,17 @@ class Runs(unittest.TestCase):
         self.assertGreaterEqual(ours["start"]["new_group_round_trips"]["median"], 5)
         self.assertGreater(ours["memory"]["consumer_before_mib"]["median"], 1)
 
+    def test_a_short_run_of_the_other_ways_of_use_gives_a_table(self):
+        done = compare("--clients", OURS, "--jobs", "ways", "--runs", "1", "--commits", "500", "--sends", "2000", "--seconds", "1",
+                       "--share-seconds", "2", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        ours = {each["job"]: each["clients"][OURS] for each in run["results"]}
+        self.assertEqual(list(ours), ["commit-each-500", "rare-commits", "share-wait-3", "share-wait-8", "await-each", "many-partitions"])
+        self.assertGreater(ours["commit-each-500"]["commit_requests"]["median"], 0)
+        self.assertGreater(ours["share-wait-8"]["requests_per_second"]["median"], 0)
+        self.assertIn("### Other ways of use", tables.markdown(run))
+
     def test_a_baseline_is_a_further_client_with_targets_in_the_flat_out_jobs(self):
         done = compare("--clients", OURS, "--fake", "--jobs", "produce,consume", "--records", "2000", "--runs", "1", "--baseline", FOLDER,
                        "--json")

@@ -8,10 +8,12 @@ import (
 	"fmt"
 	"math"
 	"sync"
+	"sync/atomic"
 	"syscall"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
 // pool gives the memory of consumed records to those that follow.
@@ -37,7 +39,31 @@ func (p *pool) GetRecords(n int) []kgo.Record {
 
 func (p *pool) PutRecords(put []kgo.Record) { p.records.Put(put) }
 
-func (o options) consumer() *kgo.Client {
+// commits counts those of -commit-each.
+type commits struct {
+	open             sync.WaitGroup
+	requests, failed atomic.Int64
+}
+
+func (c *commits) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
+	if key == commitKey {
+		c.requests.Add(1)
+	}
+}
+
+func (c *commits) add(client *kgo.Client, record *kgo.Record) {
+	c.open.Add(1)
+	next := map[string]map[int32]kgo.EpochOffset{record.Topic: {record.Partition: {Epoch: record.LeaderEpoch, Offset: record.Offset + 1}}}
+	client.CommitOffsets(context.Background(), next,
+		func(_ *kgo.Client, _ *kmsg.OffsetCommitRequest, response *kmsg.OffsetCommitResponse, err error) {
+			if err != nil || response.Topics[0].Partitions[0].ErrorCode != 0 {
+				c.failed.Add(1)
+			}
+			c.open.Done()
+		})
+}
+
+func (o options) consumer(counted *commits) *kgo.Client {
 	settings := append(o.connection(), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.FetchMaxPartitionBytes(int32(o.fetchBytes)))
 	if o.shareGroup != "" {
@@ -50,6 +76,9 @@ func (o options) consumer() *kgo.Client {
 			offsets[int32(partition)] = kgo.NewOffset().AtStart()
 		}
 		settings = append(settings, kgo.ConsumePartitions(map[string]map[int32]kgo.Offset{o.topic: offsets}))
+	}
+	if o.commitEach {
+		settings = append(settings, kgo.DisableAutoCommit(), kgo.WithHooks(counted))
 	}
 	if o.pools {
 		settings = append(settings, kgo.WithPools(new(pool)))
@@ -66,7 +95,8 @@ func consume(o options) {
 	var before, after syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &before)
 	begin := time.Now()
-	client := o.consumer()
+	counted := new(commits)
+	client := o.consumer(counted)
 	records, bytes, checksum := 0, 0, uint64(0)
 	var first time.Duration
 	background := context.Background()
@@ -90,6 +120,9 @@ func consume(o options) {
 						if o.shareGroup != "" {
 							record.Ack(kgo.AckAccept)
 						}
+						if o.commitEach {
+							counted.add(client, record)
+						}
 						if o.pools {
 							record.Recycle()
 						}
@@ -106,6 +139,7 @@ func consume(o options) {
 			die("FlushAcks", err)
 		}
 	}
+	counted.open.Wait()
 	elapsed := time.Since(begin).Seconds()
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &after)
 	client.Close()
@@ -121,6 +155,8 @@ func consume(o options) {
 		"peak_rss_kib":                    statusKib("VmHWM:"),
 		"first_record_ms":                 float64(first.Microseconds()) / 1e3,
 		"checksum":                        checksum,
+		"commit_requests":                 counted.requests.Load(),
+		"failed_commits":                  counted.failed.Load(),
 		"version":                         version(),
 	})
 	fmt.Println(string(line))

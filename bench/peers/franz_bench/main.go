@@ -16,6 +16,7 @@ import (
 	"os"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -41,7 +42,7 @@ type options struct {
 	firstAck, withKeys       bool
 	group                    string
 	partitions               int
-	pools                    bool
+	pools, commitEach        bool
 	fetchBytes               int
 	gogc                     int
 	ca                       string
@@ -194,7 +195,7 @@ func die(what string, why any) {
 func parse(arguments []string) options {
 	var o options
 	flags := flag.NewFlagSet("franz_bench produce|latency|consume", flag.ExitOnError)
-	flags.StringVar(&o.brokers, "brokers", "127.0.0.1:9092", "host:port")
+	flags.StringVar(&o.brokers, "brokers", "127.0.0.1:9092", "host:port,...")
 	flags.StringVar(&o.topic, "topic", "", "where to")
 	flags.StringVar(&o.payload, "payload", "", "a file whose bytes are cut into values")
 	flags.IntVar(&o.records, "records", 1_000_000, "how many are timed")
@@ -215,6 +216,7 @@ func parse(arguments []string) options {
 	flags.StringVar(&o.shareGroup, "share-group", "", "consume as a member of this share group, and accept each record")
 	flags.IntVar(&o.partitions, "partitions", 1, "that the topic has")
 	flags.BoolVar(&o.pools, "pools", false, "reuse the memory of consumed records")
+	flags.BoolVar(&o.commitEach, "commit-each", false, "commit each record without waiting, instead of automatically")
 	flags.StringVar(&o.ca, "ca", "", "a file of certificates to trust: speaks TLS")
 	flags.IntVar(&o.fetchBytes, "partition-bytes", 1<<20, "that one fetch brings of a partition")
 	_ = flags.Parse(arguments)
@@ -223,7 +225,7 @@ func parse(arguments []string) options {
 
 // connection is what producers and consumers have in common.
 func (o options) connection() []kgo.Opt {
-	settings := []kgo.Opt{kgo.SeedBrokers(o.brokers)}
+	settings := []kgo.Opt{kgo.SeedBrokers(strings.Split(o.brokers, ",")...)}
 	if o.ca == "" {
 		return settings
 	}

@@ -24,6 +24,8 @@ import (
 
 const (
 	produceKey, fetchKey = 0, 1
+	commitKey            = 8
+	shareFetchKey        = 78
 	latencyStep          = 10 * time.Microsecond
 	latencySteps         = 2_000_000
 	steadyTimeout        = time.Minute
@@ -39,9 +41,11 @@ type steadyRun struct {
 	size, burst, lingerMs, fetchWaitMs    int
 	tickUs                                int64
 	seed                                  uint64
+	share                                 bool
 
 	client   *kgo.Client
 	requests atomic.Int64
+	commits  atomic.Int64
 	keyState uint64
 	spare    sync.Pool
 	// Created once, because a method value would be allocated for each record.
@@ -54,16 +58,18 @@ type steadyRun struct {
 }
 
 type steadySample struct {
-	at                time.Time
-	cpuMs             float64
-	wakeups, requests int64
+	at                         time.Time
+	cpuMs                      float64
+	wakeups, requests, commits int64
 }
 
 // --- measuring
 
 func (s *steadyRun) OnBrokerWrite(_ kgo.BrokerMetadata, key int16, _ int, _, _ time.Duration, _ error) {
-	if key == produceKey || key == fetchKey {
+	if key == produceKey || key == fetchKey || key == shareFetchKey {
 		s.requests.Add(1)
+	} else if key == commitKey {
+		s.commits.Add(1)
 	}
 }
 
@@ -96,7 +102,7 @@ func statusKib(name string) (kib int) {
 func (s *steadyRun) sample() steadySample {
 	var used syscall.Rusage
 	_ = syscall.Getrusage(syscall.RUSAGE_SELF, &used)
-	return steadySample{time.Now(), (seconds(used.Utime) + seconds(used.Stime)) * 1e3, used.Nvcsw, s.requests.Load()}
+	return steadySample{time.Now(), (seconds(used.Utime) + seconds(used.Stime)) * 1e3, used.Nvcsw, s.requests.Load(), s.commits.Load()}
 }
 
 func (s *steadyRun) startMeasuring() {
@@ -119,6 +125,7 @@ func (s *steadyRun) print() {
 		"benchmark": "steady", "role": s.role, "records": s.records, "seconds": elapsed,
 		"first_record_ms": s.first.Seconds() * 1e3, "cpu_ms": cpuMs, "cpu_us_per_record": perRecord,
 		"requests_per_second": float64(s.end.requests-s.start.requests) / elapsed,
+		"commits_per_second":  float64(s.end.commits-s.start.commits) / elapsed,
 		"wakeups_per_second":  float64(s.end.wakeups-s.start.wakeups) / elapsed,
 		"rss_before_kib":      s.rssBefore, "rss_kib": s.rss, "peak_rss_kib": s.peak,
 		"latency_us": map[string]int64{"p50": s.latencyUs(0.5), "p90": s.latencyUs(0.9), "p99": s.latencyUs(0.99),
@@ -247,6 +254,9 @@ func (s *steadyRun) readFor(limit time.Duration, timed, once bool) (records int)
 			if timed {
 				s.addLatency(record.Value, now)
 			}
+			if s.share {
+				record.Ack(kgo.AckAccept)
+			}
 		})
 	}
 	return records
@@ -262,13 +272,16 @@ func (s *steadyRun) consume() {
 	}
 	var assigned sync.Once
 	created := time.Now()
-	s.connect(kgo.ConsumerGroup(s.group), kgo.ConsumeTopics(s.topic), kgo.Balancers(balancer),
-		kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()), kgo.FetchMaxWait(time.Duration(s.fetchWaitMs)*time.Millisecond),
+	member := []kgo.Opt{kgo.ConsumerGroup(s.group), kgo.Balancers(balancer), kgo.ConsumeResetOffset(kgo.NewOffset().AtStart()),
 		kgo.OnPartitionsAssigned(func(_ context.Context, _ *kgo.Client, partitions map[string][]int32) {
 			if len(partitions[s.topic]) > 0 {
 				assigned.Do(func() { fmt.Println("assigned") })
 			}
-		}))
+		})}
+	if s.share {
+		member = []kgo.Opt{kgo.ShareGroup(s.group)}
+	}
+	s.connect(append(member, kgo.ConsumeTopics(s.topic), kgo.FetchMaxWait(time.Duration(s.fetchWaitMs)*time.Millisecond))...)
 	first := s.readFor(steadyTimeout, s.warmUp == 0, true)
 	if first == 0 {
 		die(s.topic, "no record arrived")
@@ -302,6 +315,7 @@ func steady(arguments []string) {
 	flags.IntVar(&s.fetchWaitMs, "fetch-wait-ms", 500, "how long a fetch waits")
 	flags.Int64Var(&s.tickUs, "tick-us", 1000, "records are due at multiples of this time; 0: at any time")
 	flags.Uint64Var(&s.seed, "seed", 1, "decides the times and the keys")
+	flags.BoolVar(&s.share, "share", false, "the consumer is a member of a share group, and accepts each record")
 	_ = flags.Parse(arguments)
 	if s.brokers == "" || s.topic == "" || s.size < 8 || s.rate <= 0 {
 		die("usage", "--brokers and --topic are required, --size is at least 8, and --rate is positive")

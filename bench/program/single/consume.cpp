@@ -6,6 +6,7 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <chrono>
+#include <condition_variable>
 #include <cstdint>
 #include <list>
 #include <map>
@@ -49,8 +50,12 @@ struct consume_options {
   double timeout_seconds = 30;
   bool json = false;
   bool thread_times = false;
+  bool runs = false;
+  bool commits_each = false;
 };
 
+constexpr std::chrono::milliseconds check_interval{100};
+constexpr const char* silence_text = "timed out waiting for records; use --timeout to wait longer";
 constexpr const char* check_help =
     "Verify that the offsets in each partition are consecutive, and include all key and value bytes in the "
     "checksum (by default, only the last byte of each value). Fails on compacted and transactional topics, "
@@ -86,6 +91,12 @@ void add_options(CLI::App& app, consume_options& options) {
       ->excludes("--group", "--isolation", "--check", "--threads", "--unpack-threads");
   app.add_flag("--thread-times", options.thread_times, "Also report the CPU time of the busiest thread")
       ->excludes("--share-group");
+  app.add_flag("--run", options.runs, "Call run instead of poll")
+      ->needs("--records")
+      ->excludes("--share-group", "--threads");
+  app.add_flag("--commit-each", options.commits_each, "Commit each record with commit_async, without auto-commit")
+      ->needs("--group")
+      ->excludes("--run", "--threads");
 }
 
 consumer_config make_config(const consume_options& options, const CLI::App& app) {
@@ -95,6 +106,7 @@ consumer_config make_config(const consume_options& options, const CLI::App& app)
                                  .poll_records_max = 4000,
                                  .offset_reset = offset_reset::earliest};
   return options.cluster.configure(defaults, [&](consumer_config& config) {
+    if (options.commits_each) config.auto_commit = false;
     // A share group has an isolation level of its own.
     if (app.count("--isolation") != 0 || !options.share_group.empty())
       config.read_committed = options.isolation == "read_committed";
@@ -171,23 +183,14 @@ class reader {
   }
 
   /// Returns when the goal is reached or reading fails.
-  void run() {
-    const auto patience = std::chrono::duration<double>(shared_.options.timeout_seconds);
-    while (!shared_.goal.reached() && error_.empty()) {
-      error failure;
-      const kafka::records found = from_.poll(std::chrono::milliseconds(100), failure);
-      if (failure && !failure.retriable()) error_ = failure.what();
-      const auto now = steady_clock::now();
-      if (!found.empty()) {
-        shared_.show(now);
-        take(found);
-        shared_.last = steady_clock::now();
-      } else if (now - shared_.last.load() > patience) {
-        error_ = failure ? failure.what() : "timed out waiting for records; use --timeout to wait longer";
-      }
-      if (!shared_.goal.is_counted()) update_positions();
-    }
+  void run(const std::stop_token& stop) {
+    shared_.options.runs ? read_in_loop() : read_by_polls();
     if (!error_.empty()) shared_.goal.give_up();
+    // Each commit has a result within a minute.
+    while (commits_ended_ < commits_begun_ && !stop.stop_requested()) {
+      error ignored;
+      (void)from_.poll(std::chrono::milliseconds(10), ignored);
+    }
   }
 
   void wake() { from_.wakeup(); }
@@ -197,6 +200,7 @@ class reader {
   void add_to(report& measured) const {
     measured.bytes += bytes_;
     measured.checksum = measured.checksum.value_or(0) + checksum_;
+    if (shared_.options.commits_each) measured.commits = {commit_requests_, commits_failed_};
     if (measured.error.empty()) measured.error = !error_.empty() ? error_ : check_.gap().value_or("");
   }
 
@@ -206,21 +210,95 @@ class reader {
     config.on_rebalance.on_assigned = [this](const std::vector<topic_partition>& partitions) {
       for (const topic_partition& each : partitions) check_.forget(each.partition);
     };
+    if (shared_.options.commits_each) {
+      config.connection.on_request = [this](const request_observation& sent) {
+        if (sent.api == api_key::offset_commit) ++commit_requests_;
+      };
+    }
     return config;
+  }
+
+  [[nodiscard]] bool is_out_of_patience(steady_clock::time_point now) const {
+    return now - shared_.last.load() > std::chrono::duration<double>(shared_.options.timeout_seconds);
+  }
+
+  void read_by_polls() {
+    while (!shared_.goal.reached() && error_.empty()) {
+      error failure;
+      const kafka::records found = from_.poll(check_interval, failure);
+      if (failure && !failure.retriable()) error_ = failure.what();
+      const auto now = steady_clock::now();
+      if (!found.empty()) {
+        shared_.show(now);
+        take(found);
+        shared_.last = steady_clock::now();
+      } else if (is_out_of_patience(now)) {
+        error_ = failure ? failure.what() : silence_text;
+      }
+      if (!shared_.goal.is_counted()) update_positions();
+    }
+  }
+
+  /// The handler only counts. Another thread watches that count, because a clock or a lock would show in the CPU time.
+  void read_in_loop() {
+    const std::uint64_t wanted = shared_.options.records.value_or(0);
+    std::atomic<std::uint64_t> handled = 0;
+    const auto admit_handled = [&] { return shared_.goal.admit(handled - shared_.goal.admitted()) != 0; };
+    std::jthread watcher([&](const std::stop_token& ended) {
+      std::mutex mutex;
+      std::unique_lock lock(mutex);
+      std::condition_variable_any never;
+      while (!never.wait_for(lock, ended, check_interval, [&] { return ended.stop_requested(); })) {
+        const auto now = steady_clock::now();
+        if (admit_handled() && handled < wanted) shared_.show(shared_.last = now);
+        if (shared_.goal.reached() || is_out_of_patience(now)) from_.stop();
+      }
+    });
+    steady_clock::time_point done_at;
+    const auto handle = [&](const record_view& record) {
+      const std::uint64_t count = handled.load(std::memory_order_relaxed) + 1;
+      if (count == 1) shared_.show(steady_clock::now());
+      inspect(record);
+      handled.store(count, std::memory_order_relaxed);
+      if (count < wanted) return;
+      done_at = steady_clock::now();
+      from_.stop();
+    };
+    error failure;
+    from_.run(handle, failure);
+    watcher = {};
+    const bool was_stopped = shared_.goal.reached();
+    (void)admit_handled();
+    if (handled == wanted) shared_.last = done_at;
+    if (failure || (handled < wanted && !was_stopped)) error_ = failure ? failure.what() : silence_text;
   }
 
   void take(const kafka::records& found) {
     std::size_t left = shared_.goal.admit(found.size());
     for (const record_view& record : found) {
       if (left-- == 0) return;
-      bytes_ += record.key().size() + record.value().size();
-      if (shared_.options.check) {
-        check_.note(record.partition(), record.offset());
-        checksum_ += sum_of_bytes(record.key()) + sum_of_bytes(record.value());
-      } else if (const std::string_view value = record.value().view(); !value.empty()) {
-        checksum_ += static_cast<unsigned char>(value.back());
-      }
+      inspect(record);
+      if (shared_.options.commits_each) commit(record);
     }
+  }
+
+  void inspect(const record_view& record) {
+    bytes_ += record.key().size() + record.value().size();
+    if (shared_.options.check) {
+      check_.note(record.partition(), record.offset());
+      checksum_ += sum_of_bytes(record.key()) + sum_of_bytes(record.value());
+    } else if (const std::string_view value = record.value().view(); !value.empty()) {
+      checksum_ += static_cast<unsigned char>(value.back());
+    }
+  }
+
+  void commit(const record_view& record) {
+    const group_offset next{{shared_.options.topic, record.partition()}, record.offset() + 1};
+    ++commits_begun_;
+    from_.commit_async({&next, 1}, [this](const error& failure) {
+      if (failure) ++commits_failed_;
+      ++commits_ended_;
+    });
   }
 
   void update_positions() {
@@ -232,6 +310,10 @@ class reader {
 
   reading& shared_;
   offset_check check_;
+  std::uint64_t commits_begun_ = 0;
+  std::atomic<std::uint64_t> commits_ended_ = 0;
+  std::atomic<std::uint64_t> commits_failed_ = 0;
+  std::atomic<std::uint64_t> commit_requests_ = 0;
   consumer from_;
   std::uint64_t bytes_ = 0;
   std::uint64_t checksum_ = 0;
@@ -251,8 +333,8 @@ int run(const consume_options& options, const consumer_config& config, const sto
   const process_usage before = process_usage::now();
   const auto began = steady_clock::now();
   for (const std::vector<assignment>& share : shares) readers.emplace_back(shared, config).begin(share);
-  const auto read = [&readers](reader& mine) {
-    mine.run();
+  const auto read = [&](reader& mine) {
+    mine.run(signals.token());
     for (reader& each : readers) each.wake();  // the goal is shared: if one is done, all are
   };
   double busiest_ended_seconds = 0;  // busiest_thread cannot see the readers' threads once they have ended
@@ -310,7 +392,7 @@ report run_in_share_group(const consume_options& options, consumer_config config
     const auto asked = steady_clock::now();
     const acquired_records found = from.poll(patience, stop);
     if (found.empty()) {
-      if (!stop.stop_requested()) measured.error = "timed out waiting for records; use --timeout to wait longer";
+      if (!stop.stop_requested()) measured.error = silence_text;
       if (measured.first_record_ms) waited_in_vain = steady_clock::now() - asked;
       break;
     }

@@ -13,6 +13,7 @@
 #include <kafka/error.hpp>
 
 #include "bench/program/stop_signals.hpp"
+#include "cli/system/stop_sources.hpp"
 
 namespace kafka::bench {
 
@@ -49,6 +50,24 @@ template <class Client>
                                           std::chrono::milliseconds delay) {
   return {stop, delay, [&client] { (void)client.close(std::chrono::milliseconds(0)); }};
 }
+
+/// A stop token for a loop, which ends it after `time`, or earlier at a stop request of `outer` or of this object.
+class timed_stop {
+ public:
+  timed_stop(const std::stop_token& outer, std::chrono::milliseconds time)
+      : on_outer_(outer, [this] { request(); }), timer_(started_.get_token(), time, [this] { request(); }) {
+    started_.request_stop();
+  }
+
+  [[nodiscard]] std::stop_token token() const noexcept { return source_.get_token(); }
+  void request() noexcept { source_.request_stop(); }
+
+ private:
+  std::stop_source source_ = cli::make_stop_source();
+  std::stop_source started_ = cli::make_stop_source();
+  std::stop_callback<std::function<void()>> on_outer_;
+  after_stop timer_;
+};
 
 /// Whether a call failed only because a stop request ended it.
 [[nodiscard]] inline bool is_interruption(const error& failure, const std::stop_token& stop) {

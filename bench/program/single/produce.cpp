@@ -19,6 +19,7 @@
 #include "bench/program/arguments.hpp"
 #include "bench/program/commands.hpp"
 #include "bench/program/payload.hpp"
+#include "bench/program/single/awaited_sends.hpp"
 #include "bench/program/single/interruption.hpp"
 #include "bench/program/single/producer_options.hpp"
 #include "bench/program/single/quantities.hpp"
@@ -35,6 +36,7 @@ struct produce_options : producer_options {
   std::size_t threads = 1;
   std::size_t producers = 1;
   std::size_t span = 64;
+  std::size_t coroutines = 0;
   std::string partitions_key = "none";
   bool thread_times = false;
 };
@@ -274,12 +276,22 @@ int produce(int argc, char** argv) {
                  "Divide random keys among this many producers, and pass one record to each send call")
       ->transform(as_count(1, 1024))
       ->excludes("--partitions-key", "--span");
+  app.add_option("--coroutines", options.coroutines,
+                 "Send from this many coroutines on one thread, each of which awaits async_send for every record")
+      ->transform(as_count(1, 1e6))
+      ->excludes("--threads", "--span", "--thread-times", "--producers", "--first-ack");
   if (const auto code = parse(app, argc, argv)) return *code;
   if (app.count("--producers") != 0) {
     options.partitions_key = "random";
     options.span = 1;
   }
   options.cluster.select(app, true, false);
+  if (options.coroutines != 0) {
+    return run_until_signal([&](const stop_signals& signals) {
+      const bool has_keys = options.partitions_key == "random";
+      return finish(produce_in_coroutines(options, options.coroutines, has_keys, signals.token()), options.json);
+    });
+  }
 
   outcomes reported(options.first_ack, options.records);
   producer_config config = make_config(options);

@@ -68,6 +68,10 @@ std::string json_line(const report& measured) {
   if (measured.checksum) line["checksum"] = *measured.checksum;
   if (measured.busiest_thread_seconds) line["busiest_thread_seconds"] = rounded(*measured.busiest_thread_seconds, 1e6);
   if (measured.longest_send_seconds) line["longest_send_us"] = rounded(*measured.longest_send_seconds * 1e6, 10);
+  if (measured.commits) {
+    line["commit_requests"] = measured.commits->requests;
+    line["failed_commits"] = measured.commits->failed;
+  }
   if (!measured.error.empty()) line["error"] = measured.error;
   if (measured.interrupted) line["interrupted"] = true;
   return boost::json::serialize(line);
@@ -93,6 +97,10 @@ std::string table(const report& measured) {
   row("CPU s/million records", "%.4f", derived.cpu_per_million);
   if (measured.busiest_thread_seconds) row("busiest thread, CPU s", "%.3f", *measured.busiest_thread_seconds);
   if (measured.longest_send_seconds) row("longest send, CPU us", "%.0f", *measured.longest_send_seconds * 1e6);
+  if (measured.commits) {
+    row("commits", "%llu requests, %llu failed", static_cast<unsigned long long>(measured.commits->requests),
+        static_cast<unsigned long long>(measured.commits->failed));
+  }
   row("peak memory, MiB", "%.1f", static_cast<double>(resident_memory::now().peak_kib) / 1024);
   if (measured.latencies) {
     const histogram& latencies = *measured.latencies;

@@ -33,6 +33,12 @@ struct report {
   /// CPU times, with --thread-times.
   std::optional<double> busiest_thread_seconds = {};
   std::optional<double> longest_send_seconds = {};
+  /// With --commit-each.
+  struct commit_counts {
+    std::uint64_t requests;
+    std::uint64_t failed;
+  };
+  std::optional<commit_counts> commits = {};
 };
 
 /// The results as one line of JSON, without a line feed.

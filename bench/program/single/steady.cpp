@@ -19,6 +19,7 @@
 #include "bench/program/single/wall_clock.hpp"
 #include "cli/system/stop_sources.hpp"
 #include "cli/text/notice.hpp"
+#include "cli/text/usage_error.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -33,6 +34,7 @@ struct steady_options {
   int linger_ms = 5;
   int fetch_wait_ms = 500;
   std::string assignor = "range";
+  bool shares = false;
   bool events = false;
   bool json = false;
   bool is_child = false;
@@ -153,6 +155,9 @@ void add_options(CLI::App& app, steady_options& options) {
       ->transform(as_whole_milliseconds(0, 1e6));
   app.add_option("--assignor", options.assignor, "The consumer's assignor")
       ->check(CLI::IsMember({"range", "cooperative-sticky"}));
+  app.add_flag("--run", load.runs, "The consumer calls run instead of poll");
+  app.add_flag("--share", options.shares, "With --role consumer: call run as a member of a share group")
+      ->excludes("--run", "--assignor");
   app.add_option("--timeout", load.timeout_seconds, "Seconds to wait for the first record, and for the last ones")
       ->transform(as_seconds(0.001));
   app.add_flag("--events", options.events,
@@ -169,6 +174,7 @@ int steady(int argc, char** argv) {
                "kafka-bench steady");
   add_options(app, options);
   if (const auto code = parse(app, argc, argv)) return *code;
+  if (options.shares && options.role != "consumer") throw cli::usage_error("--share needs --role consumer");
   options.load.rate = rate_option(options.rate, options.load.size, 0.001);
 
   std::optional<producer_link> link;
@@ -180,6 +186,11 @@ int steady(int argc, char** argv) {
   // With both roles, the parent checks the consumer's settings before it creates the topic.
   const consumer_config consuming =
       options.role == "producer" ? consumer_config{} : steady_consumer_config(options, app);
+  if (options.shares) {
+    return run_until_signal([&](const stop_signals& signals) {
+      return finish(share_steadily(consuming, options.load, context_of(options, signals.token())), options.json);
+    });
+  }
   if (link || options.role == "consumer") {
     return run_until_signal([&](const stop_signals& signals) {
       return play_consumer(consuming, options, signals, link ? &*link : nullptr);

@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
+#include <atomic>
 #include <chrono>
 #include <optional>
 #include <stdexcept>
 #include <utility>
 
 #include <kafka/consumer.hpp>
+#include <kafka/share_consumer.hpp>
 
 #include "bench/program/single/interruption.hpp"
 #include "bench/program/single/steady_link.hpp"
@@ -85,6 +87,22 @@ class steady_member {
     return found.size();
   }
 
+  /// Calls run until that time, or until the first record of this benchmark run. Returns the number of records.
+  std::size_t read_in_loop(std::int64_t until, steady_progress& progress) {
+    timed_stop end(context_.stop, ms_of(until - now_));
+    const bool is_idle = tally_.arrived() == 0;
+    std::size_t count = 0;
+    const auto handle = [&](const record_view& record) {
+      ++count;
+      tally_.note(record.partition(), record.offset(), record.value().view(), wall_ns());
+      progress.update(tally_.counted());
+      if (is_idle && tally_.arrived() != 0) end.request();
+    };
+    reader_.run(handle, end.token());
+    now_ = wall_ns();
+    return count;
+  }
+
   /// The producer starts after this, so that its records do not queue behind those of earlier runs.
   void start_at_end() {
     const std::int64_t end = after_timeout();
@@ -126,7 +144,7 @@ class steady_member {
     std::size_t last_count = 0;
     const auto read_until = [&](std::int64_t end, std::uint64_t& count) {
       while (now_ < end && !stopped()) {
-        count += last_count = read(end);
+        count += last_count = load_.runs ? read_in_loop(end, progress) : read(end);
         if (is_idle && tally_.arrived() != 0) return false;
         progress.update(tally_.counted());
       }
@@ -229,6 +247,45 @@ void consume_steadily(consumer_config config, const steady_load& load, const ste
   steady_member member(std::move(config), load, context, link);
   publish(member.run());
   member.close();
+}
+
+steady_report share_steadily(consumer_config config, const steady_load& load, const steady_context& context) {
+  config.offset_reset = offset_reset::latest;  // the group's own setting decides
+  steady_report measured{.role = "consumer", .latencies = &context.latencies};
+  const std::int64_t created = wall_ns();
+  steady_tally tally(created, false, context.latencies);
+  std::atomic<std::uint64_t> fetches = 0;
+  config.connection.on_request = [&fetches](const request_observation& sent) {
+    if (sent.api == api_key::share_fetch) ++fetches;
+  };
+  const auto sample = [&fetches] { return steady_sample{process_usage::now(), voluntary_switches(), fetches}; };
+  share_consumer member(std::move(config));
+  member.subscribe({load.topic});
+  if (const acquired_records first = member.poll(ms_of(ns_of(load.timeout_seconds)), context.stop); !first.empty()) {
+    first.accept_all();
+  } else if (!context.stop.stop_requested()) {
+    throw std::runtime_error("no record of " + load.topic + " arrived within --timeout");
+  }
+  measured.first_record_ms = static_cast<double>(wall_ns() - created) / 1e6;
+  context.notify("first_record");
+  const auto run_for = [&](double seconds) {
+    const auto handle = [&](const acquired_record& job) {
+      tally.note(job.partition(), job.offset(), job.value().view(), wall_ns());
+    };
+    member.run(handle, timed_stop(context.stop, ms_of(ns_of(seconds))).token());
+  };
+  run_for(load.warm_up_seconds);
+  tally.count_between(created, std::numeric_limits<std::int64_t>::max());
+  measured.memory_at_start = resident_memory::now();
+  measured.start = sample();
+  run_for(load.seconds);
+  measured.end = sample();
+  measured.memory_at_end = resident_memory::now();
+  measured.records = measured.records_while_measuring = tally.counted();
+  measured.skipped = tally.skipped();
+  measured.interrupted = context.stop.stop_requested();
+  (void)member.close(grace_time);
+  return measured;
 }
 
 }  // namespace kafka::bench

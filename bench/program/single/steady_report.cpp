@@ -20,6 +20,7 @@ struct steady_figures {
       cpu_us_per_record = cpu_ms * 1e3 / static_cast<double>(measured.records_while_measuring);
     if (seconds <= 0) return;
     requests_per_second = static_cast<double>(measured.end.requests - measured.start.requests) / seconds;
+    commits_per_second = static_cast<double>(measured.end.commits - measured.start.commits) / seconds;
     wakeups_per_second = static_cast<double>(measured.end.wakeups - measured.start.wakeups) / seconds;
   }
 
@@ -30,6 +31,7 @@ struct steady_figures {
   double cpu_ms = 0;
   double cpu_us_per_record = 0;
   double requests_per_second = 0;
+  double commits_per_second = 0;
   double wakeups_per_second = 0;
 };
 
@@ -54,6 +56,7 @@ std::string json_line(const steady_report& measured) {
       {"cpu_ms", derived.cpu_ms},
       {"cpu_us_per_record", derived.cpu_us_per_record},
       {"requests_per_second", derived.requests_per_second},
+      {"commits_per_second", derived.commits_per_second},
       {"wakeups_per_second", derived.wakeups_per_second},
       {"rss_before_kib", measured.memory_at_start.kib},
       {"rss_kib", measured.memory_at_end.kib},
@@ -88,6 +91,7 @@ std::string table(const steady_report& measured) {
   row("CPU, ms", "%.1f", derived.cpu_ms);
   if (measured.records_while_measuring != 0) row("CPU per record, us", "%.2f", derived.cpu_us_per_record);
   row(produces ? "Produce requests/s" : "Fetch requests/s", "%.1f", derived.requests_per_second);
+  if (!produces) row("commits/s", "%.1f", derived.commits_per_second);
   row("wakeups/s", "%.1f", derived.wakeups_per_second);
   row("memory, MiB", "%.1f before, %.1f after, peak %.1f", mebibytes(measured.memory_at_start.kib),
       mebibytes(measured.memory_at_end.kib), mebibytes(measured.memory_at_end.peak_kib));

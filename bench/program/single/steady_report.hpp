@@ -21,12 +21,15 @@ struct steady_sample {
   std::int64_t wakeups = 0;
   /// Produce requests of a producer, Fetch requests of a consumer.
   std::uint64_t requests = 0;
+  std::uint64_t commits = 0;
 
   template <class Client>
   [[nodiscard]] static steady_sample of(const Client& client) {
-    std::uint64_t sent = 0;
-    for (const auto& [id, broker] : client.metrics().brokers) sent += broker.requests;
-    return {process_usage::now(), voluntary_switches(), sent};
+    const auto counted = client.metrics();
+    steady_sample out{process_usage::now(), voluntary_switches()};
+    for (const auto& [id, broker] : counted.brokers) out.requests += broker.requests;
+    if constexpr (requires { counted.commits; }) out.commits = counted.commits + counted.commits_failed;
+    return out;
   }
 };
 

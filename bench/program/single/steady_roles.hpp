@@ -33,6 +33,8 @@ struct steady_load {
   std::uint64_t burst = 0;
   /// How long the first record may take, and the last ones.
   double timeout_seconds = 60;
+  /// Whether the consumer warms up and measures in consumer::run, instead of polling.
+  bool runs = false;
 };
 
 struct steady_context {
@@ -51,5 +53,9 @@ struct steady_context {
 /// group, which cannot be interrupted.
 void consume_steadily(consumer_config config, const steady_load& load, const steady_context& context,
                       producer_link* link, const std::function<void(const steady_report& measured)>& publish);
+
+/// Reads in share_consumer::run. The records that count are those that arrive during the measurement.
+[[nodiscard]] steady_report share_steadily(consumer_config config, const steady_load& load,
+                                           const steady_context& context);
 
 }  // namespace kafka::bench

@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <cstddef>
+#include <stop_token>
+
+#include "bench/program/single/producer_options.hpp"
+#include "bench/program/single/report.hpp"
+
+namespace kafka::bench {
+
+/// Sends with the asynchronous producer on the calling thread. Each coroutine awaits the result of a record before it
+/// sends the next. The report has no latencies.
+[[nodiscard]] report produce_in_coroutines(const producer_options& options, std::size_t coroutines, bool has_keys,
+                                           const std::stop_token& stop);
+
+}  // namespace kafka::bench
