@@ -182,6 +182,17 @@ TEST_CASE_METHOD(saved_cluster, "a restore fails if a topic is recreated with ot
   CHECK(setting("retention.ms") == "-1");
 }
 
+TEST_CASE_METHOD(saved_cluster, "a restore into an emptied topic continues between two partitions") {
+  for (fake_cluster* cluster : {&source, &target}) cluster->create_topic("u", 2);
+  for (const int partition : {0, 1}) source.append("u", partition, {{.timestamp = 1000, .value = "saved"}});
+  back_up();
+  target.append("u", 0, {{.value = "of an earlier use"}, {.timestamp = 1000, .value = "saved"}});
+  target.delete_records_before("u", 0, 1);
+  restore();
+  CHECK(target.end_offset("u", 0) == 2);
+  CHECK(target.end_offset("u", 1) == 1);
+}
+
 TEST_CASE_METHOD(saved_cluster, "a restore asks for all replicas, whatever the properties say") {
   append("ab");
   back_up();

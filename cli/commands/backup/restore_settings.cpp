@@ -88,10 +88,10 @@ struct settings_chooser {
         set(key, saved);
         continue;
       }
-      const std::string remedy =
-          may_change ? "--keep-records" : "kafka-cli configs set " + name + ' ' + key + '=' + saved;
+      const char* remedy =
+          may_change ? "--keep-records changes that" : "to get all records back, delete the topic and restore it again";
       out.warnings.push_back("topic " + name + " keeps less than its source: " + key + " is " + effective[key] +
-                             ", and " + saved + " in the backup; " + remedy + " changes that");
+                             ", and " + saved + " in the backup; " + remedy);
     }
   }
 

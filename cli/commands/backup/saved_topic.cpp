@@ -99,10 +99,11 @@ void add_record(saved_topic& topic, const json_record& record, std::int64_t line
 /// | otherwise                                 | continues after saved record `n`                                |
 ///
 /// To append to the topic, those last records must also have their saved timestamps. If the restore began after offset
-/// 0, one of them must also differ from all later saved records of its partition.
+/// 0, one of them must also differ from all later saved records of its partition, or a partition with saved
+/// records must never have had any.
 bool fits_restore(saved_topic& topic, bool from_zero) {
   topic.missing = topic.records;
-  bool has_timestamps = true, ends_within_partition = false;
+  bool has_timestamps = true, is_unfinished = false;
   for (auto& [id, part] : topic.partitions) {
     part.restored = part.log.to - (from_zero ? 0 : part.log.from);
     if (part.restored > part.records) return false;
@@ -110,13 +111,14 @@ bool fits_restore(saved_topic& topic, bool from_zero) {
     // The deleted records may be from an earlier use of the topic, unless there were as many as were saved.
     if (is_empty && part.restored < part.records) part.restored = 0;
     topic.missing -= part.restored;
+    if (part.records > 0 && part.log.to == 0) is_unfinished = true;
     if (is_empty) continue;
     if (!part.matches.contains(part.restored)) return false;
     has_timestamps = has_timestamps && part.matches.at(part.restored);
-    ends_within_partition = ends_within_partition || (part.restored < part.records && !part.matches_later);
+    is_unfinished = is_unfinished || (part.restored < part.records && !part.matches_later);
   }
   // Appending needs more evidence than skipping: retention may have shortened or emptied the original's partitions.
-  return topic.missing == 0 || (has_timestamps && (from_zero || ends_within_partition));
+  return topic.missing == 0 || (has_timestamps && (from_zero || is_unfinished));
 }
 
 }  // namespace
