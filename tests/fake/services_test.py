@@ -4,11 +4,13 @@
 Usage: services_test.py KAFKA_CLI SERVICE [unittest's own arguments]
 """
 
+import asyncio
 import contextlib
 import http.client
 import itertools
 import json
 import os
+import resource
 import signal
 import socket
 import sqlite3
@@ -417,6 +419,110 @@ class PoolService(Billing):
         self.end(service)
         billed = int(service.stdout.readlines()[-1].split()[0])
         self.assertEqual((len(self.invoices()), self.lag()), (billed, BACKLOG - billed))
+
+
+class Recipient:
+    """An HTTP server that notes the bodies that it accepts. It holds each request while `is_open` is not set."""
+
+    def __init__(self, test):
+        self.accepted = []
+        self.in_flight = 0
+        self.status_of = lambda _body: 200
+        self.is_open = asyncio.Event()
+        self.is_over = asyncio.Event()
+        started = threading.Event()
+        thread = threading.Thread(target=asyncio.run, args=[self.listen(started)])
+        thread.start()
+        started.wait(PATIENCE)
+        test.addCleanup(thread.join)
+        test.addCleanup(self.loop.call_soon_threadsafe, self.is_over.set)
+
+    async def listen(self, started):
+        self.loop = asyncio.get_running_loop()
+        server = await asyncio.start_server(self.serve, "127.0.0.1", 0, backlog=2000)
+        self.port = str(server.sockets[0].getsockname()[1])
+        started.set()
+        await self.is_over.wait()
+        server.close()
+
+    def open(self):
+        self.loop.call_soon_threadsafe(self.is_open.set)
+
+    async def serve(self, reader, writer):
+        with contextlib.suppress(asyncio.IncompleteReadError, asyncio.CancelledError, ConnectionError), contextlib.closing(writer):
+            while True:
+                head = (await reader.readuntil(b"\r\n\r\n")).lower()
+                body = (await reader.readexactly(int(head.split(b"content-length:")[1].split()[0]))).decode()
+                self.in_flight += 1
+                await self.is_open.wait()
+                self.in_flight -= 1
+                status = self.status_of(body)
+                if status == 200:
+                    self.accepted.append(body)
+                if status:
+                    writer.write(f"HTTP/1.1 {status} X\r\nContent-Length: 0\r\n\r\n".encode())
+
+
+class HttpCalls(ServiceTest):
+    topic = "notifications"
+    KEYS = 1500
+
+    def setUp(self):
+        super().setUp()
+        hard = resource.getrlimit(resource.RLIMIT_NOFILE)[1]
+        resource.setrlimit(resource.RLIMIT_NOFILE, (min(hard, 8192), hard))
+        self.recipient = Recipient(self)
+        self.bodies = [f"{key}-{version}" for version in range(2) for key in range(self.KEYS)]
+        self.cli("produce", self.topic, "-q", "-K", ":", stdin="".join(f"{body[:-2]}:{body}\n" for body in self.bodies))
+
+    def start(self):
+        return self.launch(SERVICE, self.brokers, self.recipient.port)
+
+    def members(self):
+        return json.loads(self.cli("groups", "describe", "notifier", "--json"))["members"]
+
+    def test_a_thousand_calls_are_in_flight_and_each_key_stays_in_order(self):
+        service = self.start()
+        self.until(lambda: self.recipient.in_flight >= 1000)
+        self.recipient.open()
+        self.until(lambda: set(self.recipient.accepted) == set(self.bodies))
+        self.end(service)
+        self.assertEqual({body[:-2]: body[-1] for body in self.recipient.accepted}, {str(key): "1" for key in range(self.KEYS)})
+        self.assertEqual(self.cli("groups", "lag", "notifier", "-s").split(), ["notifier", "0"])
+        self.assertEqual(self.members(), 0)
+
+    def test_sigterm_while_neither_server_nor_brokers_respond_stops_the_service_in_time(self):
+        service = self.start()
+        self.until(lambda: self.recipient.in_flight >= 1000)
+        self.fake.send_signal(signal.SIGSTOP)
+        service.terminate()
+        errors = service.communicate(timeout=STOP_LIMIT)[1]
+        self.assertEqual(service.returncode, 1, errors)
+
+    def test_after_a_rejected_record_the_service_stops_in_time_and_a_restart_sends_only_the_rest(self):
+        # The record "5-1" gets no response.
+        self.recipient.status_of = lambda body: {"1400-1": 400, "5-1": None}.get(body, 200)
+        self.recipient.open()
+        service = self.start()
+        self.until(lambda: "1400-0" in self.recipient.accepted)
+        errors = service.communicate(timeout=STOP_LIMIT)[1]
+        self.assertEqual(service.returncode, 1, errors)
+        self.assertRegex(errors, r"offset \d+ of notifications-\d.*400")
+        self.assertEqual(self.members(), 0)
+        self.recipient.status_of = lambda _body: 200
+        service = self.start()
+        self.until(lambda: set(self.recipient.accepted) == set(self.bodies))
+        self.end(service)
+        self.assertCountEqual(self.recipient.accepted, self.bodies)
+
+    def test_a_call_is_repeated_while_the_server_is_unavailable(self):
+        statuses = [503, 503]
+        self.recipient.status_of = lambda body: statuses.pop() if body == "7-0" and statuses else 200
+        self.recipient.open()
+        service = self.start()
+        self.until(lambda: set(self.recipient.accepted) == set(self.bodies))
+        self.end(service)
+        self.assertLess(self.recipient.accepted.index("7-0"), self.recipient.accepted.index("7-1"))
 
 
 class TutorialService(Billing):
