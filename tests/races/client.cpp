@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Uses the C++ clients from as many threads as their contracts allow.
+#include <boost/asio/bind_executor.hpp>
+#include <boost/asio/detached.hpp>
+#include <boost/asio/post.hpp>
+#include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
 
@@ -134,6 +138,41 @@ void read_asynchronously(round& play) {
   client.async_close(use_future).wait();
 }
 
+/// Handlers wait, leave the strand and steer the consumer, while a second member comes and goes.
+void read_concurrently(round& play) {
+  namespace asio = boost::asio;
+  asio::thread_pool threads(4);
+  async::consumer client(threads, member_config(play));
+  client.subscribe({play.name});
+  const std::jthread supervisor = supervise(play, client);
+  std::size_t begun = 0;  // only the loop's strand protects it
+  const auto handle = [&](const record_view& record) -> asio::awaitable<void> {
+    const std::size_t number = ++begun;
+    asio::steady_timer timer(threads, std::chrono::microseconds(number % 7 * 500));
+    co_await timer.async_wait(asio::use_awaitable);
+    if (number == 300) co_return client.seek(record.topic_partition(), position::at(record.offset()));
+    if (number % 100 == 50) client.async_commit(asio::detached);
+    if (number % 3 == 0) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
+    play.receive(record.key(), record.value());
+  };
+  const async::consumer::run_options options{.on_error = [](const error&) {}, .concurrency = 50};
+  const std::future<void> loop = client.async_run(options, handle, use_future);
+  {
+    async::consumer visitor(threads, member_config(play));
+    visitor.subscribe({play.name});
+    const auto receive = [&](const record_view& record) -> asio::awaitable<void> {
+      play.receive(record.key(), record.value());
+      co_return visitor.stop();
+    };
+    const std::future<void> visit = visitor.async_run(options, receive, use_future);
+    visit.wait_for(500ms);
+    visitor.async_close(use_future).wait();
+    visit.wait();
+  }
+  loop.wait();
+  client.async_close(use_future).wait();
+}
+
 void read_shared(round& play) {
   share_consumer client(reading_config(play));
   client.subscribe({play.name});
@@ -153,7 +192,7 @@ void play_with_clients(round& play) {
   };
   play.require(wait_until(is_prepared), "the topic and the group could not be prepared");
 
-  constexpr std::array readers{read_by_polls, read_in_loop, read_asynchronously, read_shared};
+  constexpr std::array readers{read_by_polls, read_in_loop, read_asynchronously, read_concurrently, read_shared};
   const std::jthread reader(readers.at(play.choose("reader", readers.size())), std::ref(play));
   play.choose("sender", 3) == 0 ? send_asynchronously(play) : send_blocking(play);
 }
