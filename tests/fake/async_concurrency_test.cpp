@@ -525,6 +525,27 @@ TEST_CASE_METHOD(concurrent_loop, "a concurrent handler may end on another execu
   CHECK(handled == offsets{2});
 }
 
+TEST_CASE_METHOD(concurrent_loop,
+                 "the executor of a concurrent handler outlives the loop, and tracks work on request") {
+  namespace asio = boost::asio;
+  append("a");
+  asio::any_io_executor kept;
+  actions[0] = [&]() -> task { kept = co_await asio::this_coro::executor; };
+  call& loop = run();
+  await_handled(1);
+  close();
+  await(loop);
+  context.run();
+  bool has_run = false;
+  asio::post(kept, [&] { has_run = true; });
+  auto tracking = asio::prefer(kept, asio::execution::outstanding_work.tracked);
+  run_for(1s);
+  CHECK(has_run);
+  CHECK_FALSE(context.stopped());
+  tracking = nullptr;
+  CHECK(context.stopped());
+}
+
 TEST_CASE_METHOD(concurrent_loop, "async_run rejects a concurrency below 1, and empty braces still mean no options") {
   append("ab");
   const auto work = [this](const record_view& one) { return handle(one); };
@@ -554,6 +575,18 @@ TEST_CASE_METHOD(concurrent_loop, "records that wait for concurrent handlers sta
   run_for(5s);
   CHECK(reader->position_of({"t", 0}) < count / 4);
   CHECK(heap.peak() < 2 * config.prefetch_bytes_max);
+}
+
+TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run reads little ahead while all its handlers have work") {
+  append_many(20'000);
+  const auto work = [this](const record_view& one) {
+    started.push_back(one.offset());
+    return wait(1h);
+  };
+  join().async_run(100, work, new_call().handler());
+  REQUIRE(run_until([&] { return !started.empty(); }));
+  run_for(2s);
+  CHECK(reader->position_of({"t", 0}) <= 300 + static_cast<std::int64_t>(config.poll_records_max));
 }
 
 TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run does not allocate for each record") {

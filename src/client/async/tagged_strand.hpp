@@ -4,60 +4,96 @@
 #include <boost/asio/any_io_executor.hpp>
 #include <boost/asio/strand.hpp>
 #include <cstdint>
+#include <memory>
 #include <utility>
 
 namespace kafka::client {
 
-/// An executor that runs its work on a strand, and lets that work find out for whom it runs. Many coroutines can so
-/// share a strand, and a function that one of them calls still knows its caller.
-class tagged_strand {
- public:
-  using strand = boost::asio::strand<boost::asio::any_io_executor>;
-  /// Copies of the executor may outlive `subject`, so use that only if `owner` is your own unique id.
-  struct tag {
-    std::uint64_t owner = 0;
-    void* subject = nullptr;
-    bool operator==(const tag&) const = default;
-  };
-
-  tagged_strand(strand inner, tag of) noexcept : inner_(std::move(inner)), tag_(of) {}
+/// Says for whom work on a strand runs. Executors may outlive `subject`, so use it only if `owner` is your unique id.
+struct strand_tag {
+  std::uint64_t owner = 0;
+  void* subject = nullptr;
+  bool operator==(const strand_tag&) const = default;
 
   /// The tag of the innermost work that runs on this thread; empty if there is none.
-  [[nodiscard]] static tag& current() noexcept {
-    thread_local tag running;
+  [[nodiscard]] static strand_tag& current() noexcept {
+    thread_local strand_tag running;
     return running;
   }
+};
 
-  template <class Work>
-  void execute(Work&& work) const {
-    inner_.execute([own = tag_, call = std::forward<Work>(work)]() mutable {
+/// What the copies of a tagged_strand share.
+struct tagged_state {
+  boost::asio::strand<boost::asio::any_io_executor> strand;
+  strand_tag tag;
+  /// Set if `strand` keeps its context from running out of work: the same state without that.
+  std::shared_ptr<const tagged_state> untracked = {};
+  /// The reverse, while anybody has it.
+  std::weak_ptr<const tagged_state> tracked = {};
+
+  [[nodiscard]] static std::shared_ptr<const tagged_state> track(const std::shared_ptr<const tagged_state>& of) {
+    if (auto known = of->untracked ? of : of->tracked.lock()) return known;
+    return std::make_shared<const tagged_state>(
+        tagged_state{boost::asio::prefer(of->strand, boost::asio::execution::outstanding_work.tracked), of->tag, of});
+  }
+};
+
+/// An executor that runs its work on a strand, and sets strand_tag::current() for it. Many coroutines can so share a
+/// strand, and a function that one of them calls still knows its caller. Unlike a strand, it fits into an
+/// any_io_executor, which would otherwise allocate several times for each operation.
+template <bool NeverBlocks = false>
+class tagged_strand {
+  using blocking = boost::asio::execution::blocking_t;
+  using work = boost::asio::execution::outstanding_work_t;
+
+ public:
+  explicit tagged_strand(std::shared_ptr<const tagged_state> state) noexcept : state_(std::move(state)) {}
+  /// The result tracks work. While it exists, the executors that are derived from it do not allocate.
+  tagged_strand(const boost::asio::strand<boost::asio::any_io_executor>& strand, strand_tag tag) {
+    const auto plain = std::make_shared<tagged_state>(tagged_state{strand, tag});
+    plain->tracked = state_ = tagged_state::track(plain);
+  }
+
+  template <class Function>
+  void execute(Function&& function) const {
+    auto tagged = [own = state_->tag, call = std::forward<Function>(function)]() mutable {
       struct scope {
-        tag outer;
-        ~scope() { current() = outer; }
-      } const inside{std::exchange(current(), own)};
+        strand_tag outer;
+        ~scope() { strand_tag::current() = outer; }
+      } const inside{std::exchange(strand_tag::current(), own)};
       std::move(call)();
-    });
+    };
+    if constexpr (NeverBlocks) {
+      boost::asio::require(state_->strand, blocking::never).execute(std::move(tagged));
+    } else {
+      state_->strand.execute(std::move(tagged));
+    }
   }
-  template <class Property>
-    requires boost::asio::can_query_v<const strand&, Property>
-  [[nodiscard]] decltype(auto) query(const Property& property) const noexcept {
-    return boost::asio::query(inner_, property);
+  [[nodiscard]] boost::asio::execution_context& query(boost::asio::execution::context_t what) const noexcept {
+    return boost::asio::query(state_->strand, what);
   }
-  template <class Property>
-    requires boost::asio::can_require_v<const strand&, Property>
-  [[nodiscard]] tagged_strand require(const Property& property) const {
-    return {boost::asio::require(inner_, property), tag_};
+  [[nodiscard]] blocking query(blocking what) const noexcept {
+    return NeverBlocks ? blocking::never : boost::asio::query(state_->strand, what);
   }
-  template <class Property>
-    requires boost::asio::can_prefer_v<const strand&, Property>
-  [[nodiscard]] tagged_strand prefer(const Property& property) const {
-    return {boost::asio::prefer(inner_, property), tag_};
+  [[nodiscard]] work query(work /*what*/) const noexcept {
+    return state_->untracked ? work(work::tracked) : work(work::untracked);
+  }
+  [[nodiscard]] tagged_strand<true> require(blocking::never_t /*what*/) const noexcept {
+    return tagged_strand<true>(state_);
+  }
+  [[nodiscard]] tagged_strand<false> require(blocking::possibly_t /*what*/) const noexcept {
+    return tagged_strand<false>(state_);
+  }
+  [[nodiscard]] tagged_strand require(work::tracked_t /*what*/) const {
+    return tagged_strand(tagged_state::track(state_));
+  }
+  [[nodiscard]] tagged_strand require(work::untracked_t /*what*/) const noexcept {
+    return tagged_strand(state_->untracked ? state_->untracked : state_);
   }
   bool operator==(const tagged_strand&) const noexcept = default;
 
  private:
-  strand inner_;
-  tag tag_;
+  std::shared_ptr<const tagged_state> state_;
 };
 
 }  // namespace kafka::client

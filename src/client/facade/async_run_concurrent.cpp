@@ -69,6 +69,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     ticket_type ticket = none;
     record_view record;
     steady_time begun_at;
+    std::optional<client::tagged_strand<>> executor;
     boost::asio::cancellation_signal cancel;
     bool is_cancelled = false;
     /// Its handler has called async_close, which a cancellation would abort.
@@ -88,6 +89,15 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   [[nodiscard]] bool is_polling_thread() const override { return strand_.running_in_this_thread(); }
   [[nodiscard]] std::size_t busy_handlers() const override {
     return std::min(handlers_max_, active_ + schedule_.ready());
+  }
+  /// Reading no further than this keeps the schedule small, unless records wait for their keys.
+  [[nodiscard]] bool has_enough() const override { return schedule_.ready() >= 2 * handlers_max_; }
+  /// The search takes about 0.1 µs per record, so this gives it a fortieth of the time at most.
+  [[nodiscard]] bool may_squeeze() override {
+    const steady_time now = std::chrono::steady_clock::now();
+    if (now < squeeze_at_) return false;
+    squeeze_at_ = now + std::chrono::microseconds(4 * schedule_.all().records);
+    return true;
   }
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override {
     return std::ranges::any_of(partitions, [this](const topic_partition& where) {
@@ -139,13 +149,18 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     if (!scope_ && active_ == 0) {
       // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
       if (!is_interrupted_) end_with({});
-      if (is_ending_) return complete();
+      if (is_ending_) {
+        idle_.clear();  // their executors keep the context running
+        return complete();
+      }
     }
     if (!scope_) return;
-    if (!goes_on() ? !ending_ : !handover_ && (result == polled::records || result == polled::again))
-      return wake_once();
-    if (!goes_on() || handover_ || result == polled::full) return advance_by(client::after(turn_ / 2));
-    active_ > 0 || is_busy() ? wait_for_records(turn_ / 2) : wait_for_records();
+    const bool reads = goes_on() && !handover_;
+    const bool must_begin_ending = !goes_on() && !ending_;
+    if (must_begin_ending || (reads && (result == polled::records || result == polled::again))) return wake_once();
+    if (!reads || result == polled::full) return advance_by(client::after(turn_ / 2));
+    if (active_ > 0 || is_busy()) return wait_for_records(turn_ / 2);
+    wait_for_records();
   }
 
   /// Polls, or else serves the group while partitions go or the loop ends. An exception ends the loop.
@@ -158,10 +173,9 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     if (!scope_) return polled::nothing;
     if (goes_on() && !handover_) {
       (void)engine_.take_wakeup();  // discard a wakeup(), which ends polls but not loops
-      // All handlers may finish their records before the next call, so read enough for them.
       polled result = step();
-      while (result == polled::records && schedule_.ready() < handlers_max_ && client::after({}) < turn_ends_at_)
-        result = step();
+      while (result == polled::records && client::after({}) < turn_ends_at_) result = step();
+      had_enough_ = has_enough();
       return result;
     }
     if (!goes_on() && !ending_) ending_ = begin_ending();
@@ -210,7 +224,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
 
   /// The runner whose handler is calling, if any.
   [[nodiscard]] runner* caller() const {
-    const auto [owner, subject] = client::tagged_strand::current();
+    const auto [owner, subject] = client::strand_tag::current();
     auto* const own = owner == id_ ? static_cast<runner*>(subject) : nullptr;
     return own && own->ticket != none ? own : nullptr;
   }
@@ -224,14 +238,18 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     while (active_ < handlers_max_ && schedule_.ready() > 0) {
       const auto one = idle_.begin();
       ++active_;
+      latest_ = &*one;
       try {
         if (idle_.size() == 1) idle_.emplace_back().place = &idle_;
         if (!next_record(one)) return void(--active_);
         const auto on_end = [this, self = shared_from_this(), one](const std::exception_ptr& thrown) {
           end_runner(one, thrown);
         };
-        boost::asio::co_spawn(boost::asio::any_io_executor(client::tagged_strand(strand_, {id_, &*one})),
-                              handle_records(one), boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
+        if (!one->executor) one->executor.emplace(strand_, client::strand_tag{id_, &*one});
+        const boost::asio::any_io_executor own =
+            one->executor->require(boost::asio::execution::outstanding_work.untracked);
+        boost::asio::co_spawn(own, handle_records(one),
+                              boost::asio::bind_cancellation_slot(one->cancel.slot(), on_end));
       } catch (const std::bad_alloc&) {
         return end_runner(one, std::current_exception());
       }
@@ -263,10 +281,13 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       move(self, leaving_);
       if (has_room() || needs_look() || handover_ || ending_ || parts_) wake_once();
     }
+    // Each handler may take one more record before advance() runs.
+    if (schedule_.ready() <= handlers_max_ && std::exchange(had_enough_, false)) wake_once();
     if (schedule_.ready() == 0 || !may_begin() || is_cut_short()) return false;
-    // If advance() is overdue, handlers that never suspend are keeping the executor from its other work.
+    // If advance() is overdue, handlers that never suspend must not keep the executor from its other work. One has
+    // suspended if another runner has begun a record meanwhile.
     self->begun_at = std::chrono::steady_clock::now();
-    if (self->begun_at >= turn_ends_at_) return wake_once(), false;
+    if (std::exchange(latest_, &*self) == &*self && self->begun_at >= turn_ends_at_) return wake_once(), false;
     self->ticket = schedule_.take();
     self->record = tasks_[self->ticket].record;
     where_.topic = self->record.topic();
@@ -297,12 +318,15 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   /// How long handlers may follow each other without a call of advance(). While any runs, that is due in half the time.
   const std::chrono::milliseconds turn_;
   steady_time turn_ends_at_;
+  steady_time squeeze_at_;
 
   /// With the lock: the runners that have a record, by its partition, and in the order in which they began it.
   std::map<topic_partition, std::list<runner>> running_;
   /// Those whose coroutine is about to end, and those without one, of which there is always at least one.
   std::list<runner> leaving_;
   std::list<runner> idle_;
+  /// The one that has begun a record last.
+  const runner* latest_ = nullptr;
   /// How many have a coroutine.
   std::size_t active_ = 0;
   /// A key of `running_` that keeps its memory.
@@ -314,6 +338,8 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   std::optional<wind_down> ending_;
   /// The partitions of `handover_` cannot be committed.
   bool has_lost_ = false;
+  /// Polling has paused for has_enough().
+  bool had_enough_ = false;
   bool has_begun_ = false;
   bool is_woken_ = false;
   std::atomic<bool> has_failed_{false};

@@ -67,6 +67,8 @@ class parallel_loop : public record_loop {
   /// Whether handlers may begin records that are not needed to close gaps.
   [[nodiscard]] virtual bool goes_on() const noexcept = 0;
   [[nodiscard]] virtual bool is_polling_thread() const = 0;
+  /// Whether all waiting records may be searched now, for those that keep much other memory alive.
+  [[nodiscard]] virtual bool may_squeeze() { return true; }
 
   // --- the same, with the lock
 
@@ -74,6 +76,8 @@ class parallel_loop : public record_loop {
   [[nodiscard]] virtual bool is_handling(const std::vector<topic_partition>& partitions) const = 0;
   /// How many handlers have a record, or are about to take one.
   [[nodiscard]] virtual std::size_t busy_handlers() const = 0;
+  /// Whether the handlers have so much to do that polling should pause.
+  [[nodiscard]] virtual bool has_enough() const { return false; }
   // The others are for handlers on other threads than the polling one.
   /// Finishes the records that were handled and not reported yet.
   virtual void collect(batches& /*spent*/) {}

@@ -38,7 +38,7 @@ std::size_t parallel_loop::bytes_max() const {
 }
 
 bool parallel_loop::is_full() const {
-  return memory_.bytes() >= bytes_max() || schedule_.all().records >= records_max_;
+  return memory_.bytes() >= bytes_max() || schedule_.all().records >= records_max_ || has_enough();
 }
 
 bool parallel_loop::has_room() {
@@ -226,7 +226,7 @@ void parallel_loop::share_room() {
 void parallel_loop::squeeze() {
   const std::size_t limit = bytes_max();
   const std::size_t kept = memory_.bytes();
-  if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16)) return;
+  if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16) || !may_squeeze()) return;
   // The batches in one buffer, and their records that no handler has started.
   struct buffer {
     std::map<kept_batch*, std::vector<key_schedule::ticket>> batches;
