@@ -133,6 +133,26 @@ TEST_CASE("a thread may take several records with one key, and those it does not
   REQUIRE(schedule.take_next(second) == none);
 }
 
+TEST_CASE("records of frozen and closed lines are not ready, even if their tickets are reused") {
+  key_schedule schedule;
+  const auto frozen = schedule.open(0, 0);
+  const auto closed = schedule.open(0, 0);
+  const auto going_on = schedule.open(0, 0);
+  (void)schedule.add(frozen, 0, 0, 1, 1);
+  (void)schedule.add(closed, 0, 0, 2, 1);
+  schedule.freeze(frozen);
+  schedule.freeze(frozen);
+  CHECK(schedule.ready() == 1);
+  std::vector<key_schedule::ticket> dropped;
+  schedule.close(closed, dropped);
+  schedule.close(frozen, dropped);
+  CHECK(schedule.is_still());
+  const auto reused = schedule.add(going_on, 0, 0, 3, 1);
+  CHECK(schedule.ready() == 1);
+  CHECK(schedule.take() == reused);
+  CHECK(schedule.take() == none);
+}
+
 TEST_CASE("a rewound line forgets the lost records, and in-progress records still block their keys") {
   key_schedule schedule;
   const auto one = schedule.open(0, 0);
