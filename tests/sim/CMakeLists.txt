@@ -69,7 +69,6 @@ kafka_add_test(scenarios
     thin_link_test.cpp
     # Share groups.
     share_faults_test.cpp
-    share_idle_test.cpp
     share_last_delivery_test.cpp
     share_queue_test.cpp
     share_records_test.cpp

@@ -12,9 +12,6 @@ namespace {
 /// If brokers are fetched from one at a time and one has a backlog, a fetch goes to an idle broker only this often,
 /// because each such fetch delays the backlog by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
-/// A loop is idle after this many turns without records: one at the broker that had the last records, and another. If
-/// most turns bring records, watches would only delay them.
-constexpr std::uint64_t idle_turns = 2;
 /// How long share_member::why_unassigned() must return an error, although a topic exists, before that is reported as a
 /// stall. A topic may appear long after the member has joined. One heartbeat then starts the initialization of its
 /// partitions, which may have to create the share coordinator's topic, and only a later heartbeat returns the
@@ -126,12 +123,6 @@ void share_machine::fetch(const turn& core, share_demand demand) {
   const auto is_busy = [&](auto& one) { return one.second.is_fetching() || one.second.is_receiving(core); };
   if (is_link_narrow && std::ranges::any_of(sessions_, is_busy)) return;
   if (std::ranges::none_of(sessions_, [](auto& one) { return one.second.has_backlog(); })) {
-    // An idle loop watches all brokers, which leaves the turns to those that have records.
-    const bool is_idle_loop = demand.records_later > 0 && empty_turns_ >= idle_turns &&
-                              std::ranges::all_of(sessions_, [](auto& one) { return one.second.ledger().empty(); });
-    if (is_idle_loop && !is_link_narrow && context_.config.fetch_bytes_min <= 1) {
-      for (auto& [id, session] : sessions_) session.watch(core);
-    }
     fetch_from_next(core, demand, false,
                     std::min<std::chrono::milliseconds>(wait_max / std::ssize(sessions_),
                                                         share_session::short_wait(core.now - acquired_at_)));
@@ -150,7 +141,6 @@ bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool 
   std::ranges::sort(in_turn);
   for (const auto& [last, id] : in_turn) {
     if (!sessions_.at(id).fetch(core, demand, wait)) continue;
-    ++empty_turns_;
     asked_node_ = id;
     asked_until_ = core.now + wait + share_session::response_grace;
     context_.deadline = std::min(context_.deadline, asked_until_);
@@ -235,14 +225,11 @@ void share_machine::step(const turn& core) {
   end_flushes();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-    empty_turns_ = 0;
   } else if (is_wanted) {
     fetch(core, demand);
   }
   for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
-  // Closing does not wait for a watch: that session holds no records, and ends with its connection.
-  std::erase_if(sessions_,
-                [this](const auto& one) { return one.second.is_over() || (close_by_ && one.second.is_watching()); });
+  std::erase_if(sessions_, [](const auto& one) { return one.second.is_over(); });
 
   while (!topics_.empty() && context_.has_reached(check_at_)) {
     check_at_ = core.now + stall_check;

@@ -103,8 +103,6 @@ class share_machine final : public attached_machine {
   std::int32_t asked_node_ = -1;
   steady_time asked_until_{};
   steady_time acquired_at_{};
-  /// How many turns brokers have had since then.
-  std::uint64_t empty_turns_ = 0;
   /// While one broker has a backlog, the time of the next fetch from another broker.
   steady_time probe_at_{};
   std::vector<waiting_flush> flushes_;

@@ -19,11 +19,6 @@ using std::chrono::milliseconds;
 constexpr milliseconds gathering = 10ms;
 constexpr milliseconds short_wait_min = 5ms;
 constexpr milliseconds short_wait_max = 100ms;
-/// A watch cannot be interrupted, so this bounds how long it delays a new partition.
-constexpr milliseconds watch_wait_max = 500ms;
-/// The MaxRecords of a watch. Kafka responds to 0 at once. For a negative number, it waits for records as usual, and
-/// then acquires none.
-constexpr std::int32_t watch_records = -1;
 /// The least values that brokers allow for share.record.lock.duration.ms and share.partition.max.record.locks.
 constexpr milliseconds lock_duration_min = 1s;
 constexpr std::int64_t record_locks_min = 100;
@@ -100,7 +95,7 @@ void share_session::send(const turn& core, asking what, Request request, share_l
   request.share_session_epoch = what == asking::ending ? -1 : epoch_;
   for (auto& [key, ranges] : named)
     partitions_under(request.topics, key.first).push_back({key.second, std::move(ranges)});
-  if (what != asking::records && what != asking::news) wait_ = {};
+  if (what != asking::records) wait_ = {};
   asked_ = what;
   sent_at_ = context_.now;
   request_ =
@@ -141,32 +136,13 @@ void share_session::fit_to_link(share_fetch_request& request, std::int32_t& reco
   request.max_bytes = static_cast<std::int32_t>(std::clamp(parts, limit, static_cast<std::uint64_t>(most)));
 }
 
-bool share_session::can_fetch() {
+bool share_session::fetch(const turn& core, share_demand demand, milliseconds wait) {
   // Renewals are sent in a ShareAcknowledge request of their own. Retried acknowledgements must complete before a
   // fetch, or they could apply to a new delivery of the same records.
   if (request_ != 0 || epoch_ == 0 || ledger_.renews_next() || ledger_.repeats()) return false;
   if (!context_.has_reached(std::max(send_at_, fetch_at_))) return false;
-  return std::ranges::any_of(partitions_, [&](const auto& one) { return context_.has_reached(one.second.retry_at); });
-}
-
-void share_session::watch(const turn& core) {
-  if (watches_.left == 0 || version_ < 2 || has_backlog_ || failure_ || !can_fetch()) return;
-  --watches_.left;
-  wait_ = std::clamp(context_.config.fetch_wait_max, short_wait_min, watch_wait_max);
-  share_fetch_request request;
-  request.max_wait_ms = static_cast<std::int32_t>(wait_.count());
-  request.min_bytes = 1;
-  request.max_bytes = asked_bytes_;
-  request.max_records = watch_records;
-  request.batch_size = 1;
-  request.share_acquire_mode = 1;
-  share_ledger::ranges named;
-  update_partitions(request, named);
-  send(core, asking::news, std::move(request), std::move(named));
-}
-
-bool share_session::fetch(const turn& core, share_demand demand, milliseconds wait) {
-  if (!can_fetch()) return false;
+  if (std::ranges::none_of(partitions_, [&](const auto& one) { return context_.has_reached(one.second.retry_at); }))
+    return false;
   if (context_.config.exact_records && version_ < 2) {
     failure_ = {client_errc::unsupported_version,
                 "share.acquire.mode=record_limit requires Kafka 4.2 or later on " + core.brokers.describe(node_)};
@@ -174,8 +150,6 @@ bool share_session::fetch(const turn& core, share_demand demand, milliseconds wa
   }
   share_ledger::ranges named = ledger_.send();
   sent_decisions_ = !named.empty();
-  // This fetch only confirms that the watches have missed nothing, and the other brokers must wait for its response.
-  if (watches_.last == watch_result::expired && watches_.left == 0 && demand.is_exact) wait = {};
   if (skipped_.fetches > 0) wait = short_wait_max;  // long enough to recognize a response that comes early
   wait = std::min(wait, std::chrono::ceil<milliseconds>(std::min(demand.until, demand.shrinks_at) - context_.now));
   // A waiting fetch delays the results of its acknowledgements, and all later acknowledgements.
@@ -261,7 +235,6 @@ void share_session::judge_leader(const share_key& key, bool has_served, metadata
 }
 
 void share_session::on_refusal(const error& why) {
-  if (asked_ == asking::news && !why.retriable()) watches_ = {.limit = 0};
   ledger_.put_back(why);
   epoch_ = 0;
   failure_ = why;
@@ -341,25 +314,6 @@ void share_session::measure(const share_fetch_response& response, const response
   batch_transfer_ = sizes.largest * 2 > timing.bytes ? timing.transfer : steady_time::duration();
 }
 
-bool share_session::is_response_early() const noexcept {
-  return context_.now - sent_at_ + timer_error < wait_;
-}
-
-void share_session::judge_watches(bool has_acquired) noexcept {
-  // The protocol does not define a negative MaxRecords, so other brokers than Kafka may acquire records for a watch,
-  // refuse it, or never end it early.
-  if (asked_ == asking::news && has_acquired) {
-    watches_ = {.limit = 0};
-  } else if (asked_ == asking::news) {
-    watches_.last = is_response_early() ? watch_result::early : watch_result::expired;
-    if (watches_.last == watch_result::early) watches_.left = 0;
-  } else if (asked_ == asking::records) {
-    if (has_acquired && watches_.last != watch_result::none)
-      watches_.limit = watches_.last == watch_result::early ? expired_watches_max : 1;
-    watches_ = {.limit = watches_.limit, .left = watches_.limit};
-  }
-}
-
 void share_session::on_records(share_fetch_response& response, const reply& answer) {
   measure(response, answer.timing);
   const opened_batches opened(response, {context_.config.decompressed_batch_bytes_max}, pool_, context_.workers);
@@ -380,7 +334,6 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
       }
     }
   }
-  judge_watches(has_acquired);
   if (asked_ != asking::records) return;
   for (auto& [key, one] : partitions_) {
     if (one.failures == 0 || one.retry_at > sent_at_) continue;
@@ -392,7 +345,7 @@ void share_session::on_records(share_fetch_response& response, const reply& answ
   const bool has_records = context_.out.records.size() != chunks;
   // The only sign that a broker has skipped aborted records is an early, empty response. A broker also responds early
   // while it initializes partitions, so early responses count only from `settled_at_` on.
-  const bool is_early = is_response_early() && context_.now >= settled_at_ && !has_failed;
+  const bool is_early = context_.now - sent_at_ + timer_error < wait_ && context_.now >= settled_at_ && !has_failed;
   const bool has_skipped = !has_records && !is_unreadable && (has_acquired || is_early);
   has_backlog_ = !is_unreadable && (has_records || has_skipped);
   if (has_skipped) {

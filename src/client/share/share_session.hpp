@@ -32,10 +32,6 @@ class share_session {
   void look(const turn& core);
   /// Sends a fetch with the queued acknowledgements. Returns false if that is not possible now.
   [[nodiscard]] bool fetch(const turn& core, share_demand demand, std::chrono::milliseconds wait);
-  /// Sends a watch, unless a fetch is due or no request is possible now. A watch is a ShareFetch that waits for records
-  /// but acquires none. After an early response, or several empty waits, a fetch is due. The ledger must be empty,
-  /// because a watch delays acknowledgements.
-  void watch(const turn& core);
   /// The last part of a step: opens or closes the session, or sends acknowledgements. With `hurries`, it does not wait
   /// to combine them with later ones.
   void maintain(const turn& core, bool hurries);
@@ -49,7 +45,6 @@ class share_session {
   [[nodiscard]] bool has_backlog() noexcept;
   /// Whether a fetch is in flight and not overdue.
   [[nodiscard]] bool is_fetching() noexcept;
-  [[nodiscard]] bool is_watching() const noexcept { return request_ != 0 && asked_ == asking::news; }
   /// Whether a response is arriving slowly, but is still making progress.
   [[nodiscard]] bool is_receiving(const turn& core) const {
     return request_ != 0 && !core.brokers.slow_transfer(node_, lane::fetch, core.now).empty();
@@ -73,10 +68,7 @@ class share_session {
   [[nodiscard]] static std::chrono::milliseconds short_wait(steady_time::duration since_records) noexcept;
 
  private:
-  enum class asking : std::uint8_t { opening, records, news, decisions, ending };
-  enum class watch_result : std::uint8_t { none, early, expired };
-  /// How many watches may expire in a row. A broker that delays its responses makes an early one look expired.
-  static constexpr int expired_watches_max = 3;
+  enum class asking : std::uint8_t { opening, records, decisions, ending };
   struct partition {
     error failure;
     unsigned failures = 0;
@@ -85,7 +77,6 @@ class share_session {
     steady_time acquired_at = never;
   };
 
-  [[nodiscard]] bool can_fetch();
   template <class Request>
   void send(const turn& core, asking what, Request request, share_ledger::ranges named);
   /// May raise the request's max_bytes so that each partition's part holds whole batches. It then reduces `records` to
@@ -98,8 +89,6 @@ class share_session {
   void judge_leader(const share_key& key, bool has_served, metadata& topics) const;
   void on_refusal(const error& why);
   void on_records(protocol::share_fetch_response& response, const reply& answer);
-  void judge_watches(bool has_acquired) noexcept;
-  [[nodiscard]] bool is_response_early() const noexcept;
   void measure(const protocol::share_fetch_response& response, const response_timing& timing);
   void acquire(const share_key& key, protocol::share_fetch_response::partition& fetched, const opened_batches& opened,
                const reply& answer);
@@ -143,13 +132,6 @@ class share_session {
   } skipped_;
   /// Until this time, the broker may still be initializing the partitions.
   steady_time settled_at_{};
-  struct {
-    /// How many may follow a fetch, and how many of those are left. `limit` is 0 if the broker does not support them.
-    int limit = expired_watches_max;
-    int left = 0;
-    /// The result of the last one since the last fetch.
-    watch_result last = watch_result::none;
-  } watches_;
 
   error failure_;
   unsigned failures_ = 0;

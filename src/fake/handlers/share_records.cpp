@@ -138,7 +138,7 @@ broker_errc begin_share_fetch(call& one, const share_fetch_request& request, con
   return broker_errc::none;
 }
 
-/// Returns the partitions with records or errors. `has_skipped`: set if records were found but not acquired.
+/// Returns the partitions with records or errors. `has_skipped`: set if aborted records were passed.
 std::map<share_key, share_fetch_response::partition> acquire_all(call& one, const share_fetch_request& request,
                                                                  const session_name& name,
                                                                  std::vector<event_id>& events, bool& has_skipped) {

@@ -154,8 +154,7 @@ bool share_partition::acquire(const protocol::share_fetch_request& request, std:
   if (start_ < 0) start_ = initial_offset(now);
   refresh();
   loaded_epoch_ = partition_.leader_epoch;
-  if (bytes <= 0 || first_available(start_) >= partition_.log.high_watermark()) return false;
-  if (records <= 0) return request.max_records < 0;
+  if (records <= 0 || bytes <= 0 || first_available(start_) >= partition_.log.high_watermark()) return false;
   taking pass{.owner = std::make_shared<std::string>(request.member_id.value_or("")),
               .expires = now.steady + settings_.time("share.record.lock.duration.ms"),
               .wanted = records,

@@ -31,8 +31,8 @@ class share_partition {
   /// `start`: -1 until the first fetch applies share.auto.offset.reset.
   share_partition(cluster_state& state, const std::string& group, share_key key, std::int64_t start = -1);
 
-  /// `records`, `bytes`: what is left of the request's limits; they shrink. Returns whether a broker responds at
-  /// once even without records: it has passed aborted ones, or has found some for a negative max_records.
+  /// `records`, `bytes`: what is left of the request's limits; they shrink. Returns whether it has passed aborted
+  /// records, after which a broker responds at once.
   bool acquire(const protocol::share_fetch_request& request, std::int64_t& records, std::int64_t& bytes, instant now,
                protocol::share_fetch_response::partition& out);
   /// All or nothing. The ranges are well-formed.
