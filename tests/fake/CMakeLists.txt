@@ -44,6 +44,7 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     consumer_workers_test.cpp
     deleted_topics_test.cpp
     former_topics_test.cpp
+    loop_commits_test.cpp
     processor_callbacks_test.cpp
     processor_errors_test.cpp
     running_handler_test.cpp

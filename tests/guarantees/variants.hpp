@@ -35,14 +35,17 @@ enum variant : unsigned {
   prompt_polls = 1U << 19U,
   /// Polls and loops wait for poll_records_min.
   collecting_polls = 1U << 20U,
+  paced_commits = 1U << 21U,
+  /// The loops have a loop_commit_interval of 0.
+  immediate_commits = 1U << 22U,
 };
 
 /// In the order of the bits.
 constexpr std::string_view variant_names[] = {
-    "4.4",        "4.3",           "3.9",       "2.8",          "short_intervals", "defaults",
-    "one_member", "three_members", "dynamic",   "static",       "names",           "pattern",
-    "plain",      "aborted",       "compacted", "whole_mirror", "shifted_mirror",  "no_workers",
-    "workers",    "prompt",        "collecting"};
+    "4.4",        "4.3",           "3.9",        "2.8",          "short_intervals", "defaults",
+    "one_member", "three_members", "dynamic",    "static",       "names",           "pattern",
+    "plain",      "aborted",       "compacted",  "whole_mirror", "shifted_mirror",  "no_workers",
+    "workers",    "prompt",        "collecting", "paced",        "immediate"};
 
 constexpr unsigned broker_versions = kafka_4_4 | kafka_4_3 | kafka_3_9 | kafka_2_8;
 
@@ -56,11 +59,12 @@ constexpr unsigned dimensions[] = {
     whole_mirror | shifted_mirror,
     no_workers | workers,
     prompt_polls | collecting_polls,
+    paced_commits | immediate_commits,
 };
 
 constexpr unsigned all_variants = (1U << std::size(variant_names)) - 1;
 constexpr unsigned simplest_variants = kafka_4_4 | short_intervals | one_member | dynamic_members | by_names |
-                                       plain_input | whole_mirror | no_workers | prompt_polls;
+                                       plain_input | whole_mirror | no_workers | prompt_polls | paced_commits;
 
 /// `variants`, in which each of `changes` replaces the value of its dimension.
 [[nodiscard]] constexpr unsigned changed(unsigned variants, unsigned changes) {

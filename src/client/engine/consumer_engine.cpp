@@ -171,7 +171,8 @@ void consumer_engine::take_group_changes(actions& step) {
   for (outage& reported : step.outages) take_outage(std::move(reported));
   for (auto& changed : step.group_changes) queue_group_change(changed);
   commit_overdue();
-  runtime_->wake_at(overdue_at_);
+  commit_held();
+  runtime_->wake_at(std::min<steady_time>(overdue_at_, held_until_));
 }
 
 void consumer_engine::take_outage(outage&& reported) {

@@ -167,9 +167,10 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] commit_callback unattended() {
     return [this](const error& failure) { on_automatic_commit(failure); };
   }
-  /// Commits what the loop has reported, and seeks. If many commits are open, this follows when one of them ends.
+  /// Commits what the loop has reported, and seeks. Within loop_commit_interval of the last such commit, it is held
+  /// back, and the strand makes it at the end of that time. If many commits are open, it follows when one of them ends.
   void commit_progress();
-  /// Does not wait for that any longer, so that the application's next commit or lookup comes after the loop's.
+  /// Does not wait for open commits any longer, so that the application's next commit or lookup comes after the loop's.
   void commit_deferred();
   /// At this time, the strand commits what is processed, in case the application is stuck in a later record by then.
   void commit_by(steady_time when) {
@@ -232,6 +233,7 @@ class consumer_engine final : public consumer_reader {
   // Strand
   void take_group_changes(actions& step) override;
   void commit_overdue();
+  void commit_held();
   void take_outage(outage&& reported);
   void queue_group_change(action::change_group& changed);
 
@@ -277,6 +279,15 @@ class consumer_engine final : public consumer_reader {
   /// For a poll that makes no automatic commit.
   void schedule_overdue_commit(steady_time now);
   void post_loop_commit(group::offsets::positions what);
+  /// See commit_progress(), and partition_table::take_uncommitted for the argument.
+  void commit_or_hold(bool waits_for_choices);
+  /// Also ends the interval, so that a seek is committed before the next poll removes stored progress.
+  void release_held_commit() override;
+  /// The time between the commits that include quiet partitions.
+  [[nodiscard]] std::chrono::milliseconds store_interval() const noexcept {
+    return loop_commits() ? std::max(config_.auto_commit_interval, config_.loop_commit_interval)
+                          : config_.auto_commit_interval;
+  }
   /// Cancels what renew_group_offsets() has started. Call it when the loop ends or partitions go, because their next
   /// owner may commit at any time.
   void end_renewal();
@@ -337,6 +348,7 @@ class consumer_engine final : public consumer_reader {
   steady_time renew_at_{};
   std::size_t open_loop_commits_ = 0;
   bool is_loop_commit_deferred_ = false;
+  steady_time next_loop_commit_at_{};
   error loop_failure_;
   /// Commits time out in bursts, of which a loop reports only the first.
   steady_time report_timeout_at_{};
@@ -344,6 +356,8 @@ class consumer_engine final : public consumer_reader {
   /// The strand tells the group of a poll after its next step; see notify_poll().
   std::atomic<bool> has_unreported_poll_{false};
   std::atomic<steady_time> overdue_at_{never};
+  /// When the strand makes the loop's commit that is held back. It changes with the lock held.
+  std::atomic<steady_time> held_until_{never};
   std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
   // Only the strand.

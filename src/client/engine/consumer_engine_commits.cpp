@@ -17,6 +17,8 @@ constexpr std::size_t open_loop_commits_max = 4;
 /// shortest time between two renewals. Each renewal cancels the previous one, which therefore has at least this long
 /// for both steps.
 constexpr std::chrono::seconds renewal_time_max{4};
+/// How often the strand checks whether the rebalance that holds back its commit is over.
+constexpr std::chrono::milliseconds rebalance_check{100};
 
 }  // namespace
 
@@ -37,6 +39,7 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
 
 void consumer_engine::commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done) {
   update_progress();
+  locked([&] { release_held_commit(); });
   commit(std::move(what), deadline, std::move(done));
 }
 
@@ -66,15 +69,40 @@ void consumer_engine::commit_appeared(assignment_change& news) {
 void consumer_engine::post_loop_commit(group::offsets::positions what) {
   if (what.empty() || !loop_commits() || is_closed()) return;
   ++open_loop_commits_;
+  next_loop_commit_at_ = after(config_.loop_commit_interval);
   post_commit(std::move(what), after(config_.session_timeout),
               [this](const error& failure) { on_loop_commit(failure); });
 }
 
 void consumer_engine::commit_progress() {
-  const auto guard = lock();
+  locked([&] { commit_or_hold(false); });
+}
+
+void consumer_engine::commit_or_hold(bool waits_for_choices) {
   if (!loop_commits()) return;
+  if (after({}) < next_loop_commit_at_) {
+    if (partitions_.has_uncommitted() && held_until_.exchange(next_loop_commit_at_) > next_loop_commit_at_)
+      runtime_->wake_by(next_loop_commit_at_);
+    return;
+  }
+  held_until_ = never;
   is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
-  if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted());
+  if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted(waits_for_choices));
+}
+
+void consumer_engine::release_held_commit() {
+  if (held_until_.exchange(never) != never) post_loop_commit(partitions_.take_uncommitted());
+  next_loop_commit_at_ = {};
+}
+
+void consumer_engine::commit_held() {
+  if (const steady_time due = held_until_; due == never || after({}) < due) return;
+  // A parallel loop decides itself how often the records beyond a position are worth a commit.
+  if (locked([&] { return loop_style_ != record_loop::style::parallel; })) update_progress();
+  const auto guard = lock();
+  if (held_until_.load() == never) return;  // another thread has made the commit
+  held_until_ = is_rebalancing() ? after(rebalance_check) : never;
+  if (held_until_.load() == never) commit_or_hold(false);  // a seek since would have released it
 }
 
 void consumer_engine::schedule_overdue_commit(steady_time now) {
@@ -91,12 +119,8 @@ void consumer_engine::commit_overdue() {
   update_progress();
   const auto guard = lock();
   // Try again after the rebalance, so that this commit cannot overwrite one that the rebalance listener makes.
-  if (is_rebalancing()) return commit_by(after(std::chrono::milliseconds(100)));
-  if (loop_) {
-    is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
-    if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted(true));
-    return;
-  }
+  if (is_rebalancing()) return commit_by(after(rebalance_check));
+  if (loop_) return commit_or_hold(true);
   if (!must_store(after({}))) return;
   group::offsets::positions what = partitions_.processed(partitions_.all());
   // Commit only new progress. The application may have stopped using this consumer, and repeating an old offset could

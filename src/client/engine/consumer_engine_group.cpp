@@ -71,10 +71,11 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   if (is_poll || loop_) partitions_.end_turn();
   commit_first_positions();
   const bool stores = must_store(now);
-  if (stores) store_at_ = now + config_.auto_commit_interval;
+  if (stores) store_at_ = now + store_interval();
   if (config_.auto_commit && !loop_) stores ? commit_by(never) : schedule_overdue_commit(now);
   if (changes.empty() && !stores) return true;
   is_applying_ = !changes.empty();
+  if (is_applying_) release_held_commit();  // listeners and running handlers may take long
   guard.unlock();
   const auto self = shared_from_this();  // a listener may destroy the consumer
   if (!changes.empty() && !apply_all(changes)) return false;

@@ -21,7 +21,7 @@ consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& lo
   engine_.loop_failure_ = {};
   engine_.report_timeout_at_ = {};
   engine_.commit_first_positions();
-  if (!engine_.config_.auto_commit) engine_.store_at_ = after(engine_.config_.auto_commit_interval);
+  if (!engine_.config_.auto_commit) engine_.store_at_ = after(engine_.store_interval());
 }
 
 consumer_engine::loop_scope::~loop_scope() {
@@ -31,7 +31,9 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.end_renewal();
   engine_.rewind_all();
   engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
+  engine_.held_until_ = never;
   engine_.loop_ = nullptr;
+  engine_.store_at_ = std::min(engine_.store_at_, after(engine_.store_interval()));
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
 }
 

@@ -84,6 +84,7 @@ error consumer_reader::seek(const topic_partition& partition, position to) {
     if (!found)
       return error(client_errc::invalid_argument, to_string(partition) + " is not assigned").with_partition(partition);
     if (!partitions_.admits_seek(partition, *found, to)) return {};
+    release_held_commit();  // the new position may stay unknown, or be the committed offset
     partitions_.seek(partition, to, nullptr);
     partitions_.note_choice(*found);
     found->former_log.reset();

@@ -187,6 +187,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// lock held, before a poll can get new fetch results. Returns true if some of these positions may have to wait for a
   /// poll before they are committed.
   virtual bool commit_first_positions() { return false; }
+  /// Lets the derived class send a commit that it holds back, before the application seeks or looks up committed
+  /// offsets. Called with the lock held.
+  virtual void release_held_commit() {}
   /// Called before a subscription is passed to the core. `topics` is empty for a pattern. An error prevents the
   /// subscription.
   [[nodiscard]] virtual error prepare_subscription(const std::set<std::string>& topics) = 0;

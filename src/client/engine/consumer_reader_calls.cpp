@@ -180,6 +180,7 @@ event::commit_requested consumer_reader::commit_of(group::offsets::positions wha
 operation_id consumer_reader::look_up(std::set<topic_partition> partitions, steady_time deadline,
                                       std::function<void(error, group::offsets::positions)> done,
                                       const std::stop_token& stop) {
+  locked([&] { release_held_commit(); });
   const operation_id id = look_ups_.add(std::move(done));
   return post_call(id, event::stored_offsets_wanted{id, std::move(partitions), deadline}, stop);
 }

@@ -379,6 +379,7 @@ class partition_table {
   /// position, since the last call. A partition whose position is not known yet is left for a later call. With
   /// `waits_for_choices`, so is a partition for which is_being_chosen() is true.
   [[nodiscard]] positions take_uncommitted(bool waits_for_choices = false);
+  [[nodiscard]] bool has_uncommitted() const noexcept { return !uncommitted_.empty(); }
   /// Call it when the application polls, or its rebalance listener has returned. Until then, the application may still
   /// choose another position for a partition that was just assigned, moved by a seek or committed.
   void end_turn() noexcept { ++turn_; }

@@ -53,6 +53,7 @@ unsigned allowed_variants(const event& what, const way& how, const mode& assigne
   if (!(assigned_by.traits & subscribes)) excluded |= three_members | static_members | by_pattern;
   if (!(how.traits & steers)) excluded |= by_pattern;
   if (how.traits == rdkafka_traits) excluded |= collecting_polls;
+  if (!(how.traits & has_handler) || (how.traits & transacts)) excluded |= immediate_commits;
   if (!(what.properties & has_mirror)) excluded |= shifted_mirror;
   return all_variants & ~excluded;
 }

@@ -76,6 +76,7 @@ stage::stage(const way& how, const mode& assigned_by, unsigned variants, const t
     config.poll_records_min = config.poll_records_max;
     config.poll_wait_max = times.fetch_wait_max;
   }
+  if (has(immediate_commits)) config.loop_commit_interval = 0ms;
   if (has(workers)) use_workers(config, has(default_settings));
   config.read_committed = has(aborted_input);
   config.offset_reset = offset_reset::earliest;

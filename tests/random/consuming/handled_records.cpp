@@ -10,7 +10,7 @@
 namespace kafka::test {
 namespace {
 
-/// run_parallel commits every 100 ms.
+/// The loops have a loop_commit_interval of at most a second.
 constexpr millis commit_lag_max = 3s;
 
 /// The number after the next `name`, which `json` is advanced to.
