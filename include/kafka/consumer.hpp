@@ -207,9 +207,10 @@ class consumer {
   /// consumer (group_authorization_failed). Like poll with an `error&`, run() also reports brokers that do not respond
   /// and topics that do not exist.
   ///
-  /// Slow processing is safe: between records, every 100 ms, run() commits offsets and applies rebalances, as
-  /// keep_alive does. The consumer loses its partitions only if a single handler call takes longer than
-  /// max_poll_interval.
+  /// Processed records are committed at once if the last commit is older than loop_commit_interval, and otherwise at
+  /// the end of that interval. Slow processing is safe: between records, every 100 ms, run() reports its progress and
+  /// applies rebalances, as keep_alive does. The consumer loses its partitions only if a single handler call takes
+  /// longer than max_poll_interval.
   ///
   /// seek, pause and assign apply at once inside `handler`: it gets no more of the records that the last poll returned
   /// of these partitions. Positions set by seek are committed as well. Inside any callback, poll and the loops fail

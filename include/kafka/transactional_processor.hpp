@@ -102,7 +102,7 @@ class transactional_processor {
   /// records are committed, if necessary between two records. Slow processing therefore loses partitions only if a
   /// single handler call takes longer than max_poll_interval. `on_error`, if set, receives the errors that the
   /// processor recovers from, and each error of a partition. Calls that keep failing are retried less and less often,
-  /// down to once a second.
+  /// down to once a second. A coordinator that is only slow counts as an error after ten seconds.
   ///
   /// Rethrows what the handler throws, after aborting the transaction; the next run() processes its records again.
   /// The same holds for `on_error`. Throws kafka::error:

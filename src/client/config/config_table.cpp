@@ -450,7 +450,8 @@ constexpr std::array consumer_rows{
     consumer_row{.key = "loop.commit.interval.ms",
                  .name = "loop_commit_interval",
                  .member = &consumer_config::loop_commit_interval,
-                 .doc = "The loops, such as `run`, commit at most this often. 0: after each poll.",
+                 .doc = "The loops, such as `run`, commit at most this often. 0: after each poll, or every 100 ms in a "
+                        "parallel loop.",
                  .min = 0,
                  .max = longest,
                  .origin = own},
