@@ -4,10 +4,12 @@
 #include <functional>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <utility>
 #include <variant>
 
+#include "base/timed_list.hpp"
 #include "client/cluster/telemetry_meter.hpp"
 #include "client/core_parts.hpp"
 #include "client/produce/accumulator.hpp"
@@ -30,7 +32,8 @@ class core::producer_machines final : public producer_part {
   void take(event::flush_requested& event, steady_time) override {
     const std::uint64_t before = records_.next_batch_id();
     producer_->flush_before(before);
-    flushes_.push_back({event.operation, std::min(before, event.before), event.deadline});
+    const std::uint64_t awaited = flushes_.add(event.operation, std::min(before, event.before), event.deadline);
+    flushes_by_batch_.emplace(awaited, event.operation);
   }
 
   void take(event::transaction_asked& event, steady_time now) override {
@@ -66,7 +69,7 @@ class core::producer_machines final : public producer_part {
   }
 
   void take(event::operation_cancelled& event, steady_time) override {
-    std::erase_if(flushes_, [&](const flush& one) { return one.operation == event.operation; });
+    if (flushes_.find(event.operation)) flushes_by_batch_.erase({flushes_.take(event.operation), event.operation});
   }
 
   void take(event::closed& event, steady_time now) override {
@@ -105,14 +108,20 @@ class core::producer_machines final : public producer_part {
   }
 
   void collect_flushes(steady_time now) override {
-    std::erase_if(flushes_, [&](const flush& one) {
-      const bool over = records_.oldest_batch_id() >= one.before;
-      if (!over && now < one.deadline) return false;
+    if (flushes_.empty()) return;
+    const std::uint64_t oldest = records_.oldest_batch_id();
+    std::vector<operation_id> over;
+    for (const auto& [before, operation] : flushes_by_batch_) {
+      if (before > oldest) break;
+      over.push_back(operation);
+    }
+    for (const operation_id operation : flushes_.due(now, std::move(over))) {
+      const std::uint64_t before = flushes_.take(operation);
+      flushes_by_batch_.erase({before, operation});
       error late;
-      if (!over) late = {client_errc::timed_out, "records are still unacknowledged"};
-      core_.out_.flushes.push_back({one.operation, std::move(late)});
-      return true;
-    });
+      if (before > oldest) late = {client_errc::timed_out, "records are still unacknowledged"};
+      core_.out_.flushes.push_back({operation, std::move(late)});
+    }
   }
 
   void measure(telemetry_meter& meter) const override {
@@ -136,17 +145,10 @@ class core::producer_machines final : public producer_part {
   steady_time deadline() const override {
     steady_time first = producer_->deadline();
     if (transaction_) first = std::min(first, transaction_->deadline());
-    for (const flush& one : flushes_) first = std::min(first, one.deadline);
-    return first;
+    return std::min(first, flushes_.deadline());
   }
 
  private:
-  struct flush {
-    operation_id operation = 0;
-    std::uint64_t before = 0;
-    steady_time deadline = never;
-  };
-
   /// Handles a move to another cluster. Every cluster assigns producer ids from the same first number, so an id is
   /// valid only in the cluster that has assigned it.
   void follow_cluster(steady_time now) {
@@ -191,7 +193,9 @@ class core::producer_machines final : public producer_part {
   std::function<void()> make_transactional_;
   /// Never empty after construction.
   std::optional<produce_machine> producer_;
-  std::vector<flush> flushes_;
+  /// For each flush, the id of the first batch that it does not wait for.
+  timed_list<std::uint64_t> flushes_;
+  std::set<std::pair<std::uint64_t, operation_id>> flushes_by_batch_;
   /// The cluster that the machines work with; empty while it is not known.
   std::string cluster_id_;
   std::uint64_t cluster_number_ = 0;

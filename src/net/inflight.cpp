@@ -45,6 +45,7 @@ bool inflight::push(request&& what, const protocol::api_spec& api, bool internal
   }
   made.id = what.id;
   made.deadline = what.deadline;
+  made.postponed = postponed_;
   made.deadline_max = what.deadline_max;
   made.timeout = std::chrono::floor<std::chrono::milliseconds>(what.deadline - now);
   made.body_bytes = body_bytes;
@@ -152,8 +153,8 @@ std::optional<inflight::entry> inflight::expire(steady_time now, std::vector<ent
   for (std::uint64_t index = begin_; index != end_; ++index) {
     slot& which = at(index);
     if (which.done) continue;
-    if (which.deadline > now) {
-      deadline_bound_ = std::min(deadline_bound_, which.deadline);
+    if (const steady_time deadline = deadline_of(which); deadline > now) {
+      deadline_bound_ = std::min(deadline_bound_, deadline);
     } else if (state_of(index) == request_state::waiting && !which.internal) {
       dropped.push_back(describe(index));
       drop(which);
@@ -177,16 +178,16 @@ bool inflight::take_back(request_id id) noexcept {
   return false;
 }
 
-void inflight::postpone(std::chrono::milliseconds by) noexcept {
-  for (std::uint64_t index = begin_; index != end_; ++index)
-    at(index).deadline = deadline_after(at(index).deadline, by);
+steady_time inflight::deadline_of(const slot& which) const noexcept {
+  return deadline_after(which.deadline, postponed_ - which.postponed);
 }
 
 void inflight::restart_timeouts(std::uint64_t position, steady_time now) noexcept {
   for (std::uint64_t index = begin_; index != end_; ++index) {
     slot& which = at(index);
     if (which.ends_at <= position) continue;
-    which.deadline = std::max(which.deadline, std::min(deadline_after(now, which.timeout), which.deadline_max));
+    which.deadline = std::max(deadline_of(which), std::min(deadline_after(now, which.timeout), which.deadline_max));
+    which.postponed = postponed_;
   }
 }
 
@@ -199,10 +200,10 @@ bool inflight::oldest_ends_after(std::uint64_t position) const noexcept {
 
 inflight::entry inflight::describe(std::uint64_t index) const noexcept {
   const slot& which = at(index);
-  return {which.id,       which.key,
-          which.version,  state_of(index),
-          which.internal, which.expects_response,
-          which.deadline, correlation_id(index),
+  return {which.id,           which.key,
+          which.version,      state_of(index),
+          which.internal,     which.expects_response,
+          deadline_of(which), correlation_id(index),
           which.timeout};
 }
 

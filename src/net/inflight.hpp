@@ -76,7 +76,7 @@ class inflight {
   /// Drops a request if the transport was given none of its bytes; otherwise returns false.
   [[nodiscard]] bool take_back(request_id id) noexcept;
   /// Moves the deadlines of all requests.
-  void postpone(std::chrono::milliseconds by) noexcept;
+  void postpone(std::chrono::milliseconds by) noexcept { postponed_ += by; }
   /// Restarts the timeouts of the requests that end after this position in the stream of written bytes.
   void restart_timeouts(std::uint64_t position, steady_time now) noexcept;
   /// Whether the oldest request that is not done ends after this position.
@@ -101,7 +101,8 @@ class inflight {
  private:
   struct slot {
     request_id id = 0;
-    steady_time deadline = never;
+    steady_time deadline = never;           // see deadline_of()
+    std::chrono::milliseconds postponed{};  // `postponed_` when `deadline` was set
     steady_time deadline_max = never;
     std::chrono::milliseconds timeout{};
     std::size_t body_bytes = 0;
@@ -117,6 +118,7 @@ class inflight {
 
   [[nodiscard]] slot& at(std::uint64_t index) noexcept { return slots_[index & (slots_.size() - 1)]; }
   [[nodiscard]] const slot& at(std::uint64_t index) const noexcept { return slots_[index & (slots_.size() - 1)]; }
+  [[nodiscard]] steady_time deadline_of(const slot& which) const noexcept;
   [[nodiscard]] entry describe(std::uint64_t index) const noexcept;
   [[nodiscard]] request_state state_of(std::uint64_t index) const noexcept;
   [[nodiscard]] bool write_slot(slot& which, std::size_t& count) noexcept;
@@ -143,6 +145,7 @@ class inflight {
   std::size_t pending_ = 0;
   std::size_t pending_bytes_ = 0;
   steady_time deadline_bound_ = never;
+  std::chrono::milliseconds postponed_{};  // the sum of all postpone()
 };
 
 }  // namespace kafka::net

@@ -110,10 +110,7 @@ void session::send_held(steady_time now) {
 }
 
 void session::expire_held(steady_time now) {
-  const auto overdue =
-      std::stable_partition(held_.begin(), held_.end(), [now](const request& one) { return one.deadline > now; });
-  for (auto at = overdue; at != held_.end(); ++at) fail(at->id, why_refused(*at, now), write_outcome::not_written);
-  held_.erase(overdue, held_.end());
+  for (const request_id id : held_.due(now)) fail(id, why_refused(held_.take(id), now), write_outcome::not_written);
 }
 
 void session::take_step(handshake::step step, steady_time now) {
@@ -232,7 +229,8 @@ void session::send(request what, steady_time now) {
   const bool waits = holds(now);
   last_activity_ = now;
   if (waits) {
-    held_.push_back(std::move(what));
+    const steady_time deadline = what.deadline;
+    held_.add(id, std::move(what), deadline);
   } else {
     enqueue(std::move(what), now);
   }
@@ -240,12 +238,15 @@ void session::send(request what, steady_time now) {
 
 bool session::take_back(request_id id) {
   if (is_closed()) return false;
-  return std::erase_if(held_, [id](const request& one) { return one.id == id; }) != 0 || inflight_.take_back(id);
+  return held_.erase(id) || inflight_.take_back(id);
 }
 
 void session::postpone(std::chrono::milliseconds by) noexcept {
   inflight_.postpone(by);
-  for (request& one : held_) one.deadline = deadline_after(one.deadline, by);
+  for (request& one : held_) {
+    one.deadline = deadline_after(one.deadline, by);
+    held_.set_deadline(one.id, one.deadline);
+  }
   handshake_deadline_ = deadline_after(handshake_deadline_, by);
 }
 
@@ -361,8 +362,7 @@ bool session::is_idle() const noexcept {
 
 steady_time session::deadline() const noexcept {
   if (is_closed()) return never;
-  steady_time first = std::min(inflight_.deadline(), check_transfers_at_);
-  for (const request& one : held_) first = std::min(first, one.deadline);
+  const steady_time first = std::min({inflight_.deadline(), check_transfers_at_, held_.deadline()});
   return is_idle() ? std::min(first, after(last_activity_, options_.idle_timeout)) : first;
 }
 

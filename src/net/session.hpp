@@ -19,6 +19,7 @@
 #include "base/buffer_pool.hpp"
 #include "base/shared_bytes.hpp"
 #include "base/time.hpp"
+#include "base/timed_list.hpp"
 #include "net/connection_event.hpp"
 #include "net/handshake.hpp"
 #include "net/inflight.hpp"
@@ -191,7 +192,7 @@ class session {
   steady_time renew_at_ = never;
   steady_time login_ends_ = never;
   renewal renewal_ = renewal::none;
-  std::vector<request> held_;  // see holds()
+  timed_list<request> held_;  // see holds()
   bool probing_ = false;
   steady_time paused_until_{};  // the broker reads nothing before; known from the handshake only
   std::optional<error> why_closed_;

@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <utility>
-#include <vector>
 
 #include "client/engine/client_base.hpp"
 #include "client/runtime/guarded.hpp"
@@ -101,45 +100,41 @@ void transport::prepare_token_requests(const kafka::client::token_endpoint& prov
 }
 
 void transport::send(waiter_id who, const rest_request& request, responded done) {
-  auto found = std::ranges::find_if(exchanges_, [&](const exchange_ptr& one) {
-    return request.body.empty() && one->request.body.empty() && one->request.path == request.path;
-  });
-  if (found == exchanges_.end()) found = exchanges_.insert(found, std::make_shared<exchange>(strand_, request));
-  (*found)->waiters.emplace(who, std::move(done));
+  const auto equal = request.body.empty() ? shared_.find(request.path) : shared_.end();
+  exchange_ptr& one = by_waiter_[who];
+  if (equal != shared_.end()) {
+    one = equal->second;
+  } else {
+    one = std::make_shared<exchange>(strand_, next_number_++, request);
+    ready_.emplace(one->number, one);
+    if (request.body.empty()) shared_.emplace(request.path, one);
+  }
+  one->waiters.emplace(who, std::move(done));
   advance();
 }
 
 std::string transport::withdraw(waiter_id who) {
-  const auto found =
-      std::ranges::find_if(exchanges_, [who](const exchange_ptr& one) { return one->waiters.contains(who); });
-  if (found == exchanges_.end()) return {};
-  exchange& one = **found;
+  const auto found = by_waiter_.extract(who);
+  if (!found) return {};
+  exchange& one = *found.mapped();
   std::string out = one.last_failure ? one.last_failure.cause()
                     : token_fetch_   ? "the token endpoint has not responded"
                                      : endpoints_.all[current_].name + ": " + one.request.name() + ": no response";
   one.waiters.erase(who);
   if (one.waiters.empty()) {
-    exchanges_.erase(found);
+    remove(one);
     advance();
   }
   return out;
 }
 
 void transport::advance() {
-  if (exchanges_.empty()) token_fetch_.reset();
-  const auto is_ready = [](const exchange_ptr& one) { return !one->fetch && !one->is_pausing; };
+  if (by_waiter_.empty()) token_fetch_.reset();
   if (!has_token()) {
-    if (!token_fetch_ && std::ranges::any_of(exchanges_, is_ready)) request_token();
+    if (!token_fetch_ && !ready_.empty()) request_token();
     return;
   }
-  auto in_flight = static_cast<std::size_t>(
-      std::ranges::count_if(exchanges_, [](const exchange_ptr& one) { return one->fetch != nullptr; }));
-  for (const exchange_ptr& one : exchanges_) {
-    if (in_flight == connections_max) return;
-    if (!is_ready(one)) continue;
-    start(one);
-    ++in_flight;
-  }
+  while (in_flight_ < connections_max && !ready_.empty()) start(ready_.extract(ready_.begin()).mapped());
 }
 
 bool transport::has_token() const {
@@ -190,8 +185,8 @@ void transport::on_token(const error& why, const net::oidc_token& token, millise
   }
   if (is_repeating_token_request_) return advance();
   if (why) {
-    for (const exchange_ptr& one : std::vector(exchanges_.begin(), exchanges_.end())) {
-      if (!one->fetch && !one->is_pausing)
+    for (const auto& [number, one] : std::map(ready_)) {
+      if (ready_.contains(number))
         retry_or_fail(one, why.with_context("no token for the schema registry"), retry_after);
     }
   } else {
@@ -215,11 +210,14 @@ void transport::start(const exchange_ptr& one) {
         self->on_response(alive, why, answer);
         self->advance();
       });
+  ++in_flight_;
 }
 
 void transport::on_response(const exchange_ptr& one, const error& why, const net::http_answer& answer) {
   // Keeps `answer` alive.
   const std::shared_ptr<void> fetch = std::move(one->fetch);
+  --in_flight_;
+  ready_.emplace(one->number, one);
   if (!why && answer.is_good()) {
     has_warned_ = false;
     return complete(one, {}, answer.body());
@@ -244,20 +242,27 @@ void transport::retry_or_fail(const exchange_ptr& one, const error& why, millise
   if (!std::exchange(has_warned_, true)) warn(why.cause() + "; retrying");
   const auto urls = static_cast<unsigned>(endpoints_.all.size());
   if (++one->failures % urls != 0 && retry_after.count() == 0) return;
-  one->is_pausing = true;
+  ready_.erase(one->number);
   const milliseconds pause = std::max(retry_after, backoff_.wait((one->failures - 1) / urls, random_));
   one->pause->wait_until(kafka::client::after(pause), [weak = weak_from_this(), which = std::weak_ptr(one)](bool) {
     const auto self = weak.lock();
     const auto alive = which.lock();
     if (!self || !alive) return;
-    alive->is_pausing = false;
+    self->ready_.emplace(alive->number, alive);
     self->advance();
   });
 }
 
 void transport::complete(const exchange_ptr& one, const error& why, std::string_view body) {
-  exchanges_.remove(one);
+  remove(*one);
+  for (const auto& [who, done] : one->waiters) by_waiter_.erase(who);
   for (const auto& [who, done] : std::exchange(one->waiters, {})) done(why, body);
+}
+
+void transport::remove(exchange& one) {
+  if (std::exchange(one.fetch, nullptr)) --in_flight_;
+  ready_.erase(one.number);
+  if (one.request.body.empty()) shared_.erase(one.request.path);
 }
 
 void transport::warn(const std::string& line) const {

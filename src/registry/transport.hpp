@@ -5,7 +5,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <list>
 #include <map>
 #include <memory>
 #include <string>
@@ -42,13 +41,14 @@ class transport : public std::enable_shared_from_this<transport> {
   static constexpr std::size_t connections_max = 8;
 
   struct exchange {
-    exchange(const io::executor_ptr& strand, rest_request wanted)
-        : request(std::move(wanted)), pause(strand->make_timer()) {}
+    exchange(const io::executor_ptr& strand, std::uint64_t place, rest_request wanted)
+        : number(place), request(std::move(wanted)), pause(strand->make_timer()) {}
 
+    /// Exchanges that are ready start in the order of their numbers.
+    std::uint64_t number;
     rest_request request;
     std::map<waiter_id, responded> waiters;
     std::unique_ptr<io::timer> pause;
-    bool is_pausing = false;
     /// Set while a request is in flight.
     std::shared_ptr<void> fetch;
     std::size_t endpoint = 0;
@@ -68,6 +68,8 @@ class transport : public std::enable_shared_from_this<transport> {
   void on_response(const exchange_ptr& one, const error& why, const net::http_answer& answer);
   void retry_or_fail(const exchange_ptr& one, const error& why, std::chrono::milliseconds retry_after);
   void complete(const exchange_ptr& one, const error& why, std::string_view body);
+  /// Ends the exchange, whether it is ready, in flight or pausing.
+  void remove(exchange& one);
   void warn(const std::string& line) const;
 
   io::executor_ptr strand_;
@@ -76,7 +78,14 @@ class transport : public std::enable_shared_from_this<transport> {
   random_source random_;
   endpoints endpoints_;
   std::shared_ptr<const net::http_fetch_options> options_;
-  std::list<exchange_ptr> exchanges_;
+  /// Owns the exchanges. Each has at least one waiter.
+  std::map<waiter_id, exchange_ptr> by_waiter_;
+  /// The GET requests, by path.
+  std::map<std::string, exchange_ptr> shared_;
+  /// Those that are neither in flight nor pausing, by number.
+  std::map<std::uint64_t, exchange_ptr> ready_;
+  std::size_t in_flight_ = 0;
+  std::uint64_t next_number_ = 0;
   /// The endpoint that new requests use.
   std::size_t current_ = 0;
   bool has_warned_ = false;

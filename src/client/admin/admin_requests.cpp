@@ -22,18 +22,14 @@ error why_unanswered(std::int32_t node, const broker_directory& brokers, steady_
 }  // namespace
 
 void admin_requests::start(operation_id id, std::shared_ptr<admin_operation> call, steady_time deadline) {
-  running& made = running_[id];
-  made.operation = std::move(call);
-  made.operation->set_timeout(config_.request_timeout);
-  made.deadline = deadline;
+  call->set_timeout(config_.request_timeout);
+  running_.add(id, {id, std::move(call), deadline}, deadline);
+  with_news_.push_back(id);
 }
 
 std::vector<request_id> admin_requests::cancel(operation_id id) {
-  std::vector<request_id> open;
-  if (running_.erase(id) == 0) return open;
-  for (const auto& [request, sent] : in_flight_) {
-    if (sent.operation == id) open.push_back(request);
-  }
+  if (!running_.find(id)) return {};
+  std::vector<request_id> open = running_.take(id).requests;
   for (const request_id request : open) in_flight_.erase(request);
   return open;
 }
@@ -48,8 +44,8 @@ void admin_requests::complete(operation_id id, running& call, const error& unfin
 
 void admin_requests::expire(operation_id id, running& call, const broker_directory& brokers) {
   const error& connection_failure = brokers.last_failure();
-  for (const auto& [request, sent] : in_flight_) {
-    if (sent.operation != id) continue;
+  for (const request_id request : call.requests) {
+    const sent_request& sent = in_flight_.at(request);
     const bool is_known = sent.node != any_node;
     const error& own = is_known ? brokers.why_unreachable(sent.node) : connection_failure;
     // What keeps all connections from logging in is the cause for each broker.
@@ -64,8 +60,8 @@ void admin_requests::expire(operation_id id, running& call, const broker_directo
 }
 
 void admin_requests::fail_all(const error& why) {
-  for (auto& [id, call] : running_) completed_.push_back({id, call.operation->take_result(why), why});
-  running_.clear();
+  for (const running& call : std::exchange(running_, {}))
+    completed_.push_back({call.id, call.operation->take_result(why), why});
   in_flight_.clear();
 }
 
@@ -76,19 +72,18 @@ void admin_requests::pause(running& call, steady_time now) {
 
 void admin_requests::step(request_id& next_id, const broker_directory& brokers, steady_time now,
                           std::vector<outgoing>& out) {
-  for (auto next = running_.begin(); next != running_.end();) {
-    auto& [id, call] = *next;
-    const bool over = call.operation->finished();
-    if (over) {
+  for (const operation_id id : running_.due(now, std::exchange(with_news_, {}))) {
+    running& call = *running_.find(id);
+    if (!call.operation->finished() && now < call.deadline) send(id, call, next_id, brokers, now, out);
+    if (call.operation->finished()) {
       complete(id, call, {});
     } else if (now >= call.deadline) {
       expire(id, call, brokers);
     } else {
-      send(id, call, next_id, brokers, now, out);
-      ++next;
+      running_.set_deadline(id, std::min(call.deadline, call.retry_at));
       continue;
     }
-    next = running_.erase(next);
+    running_.erase(id);
   }
 }
 
@@ -133,6 +128,7 @@ void admin_requests::send(operation_id id, running& call, request_id& next_id, c
     message.useless_after = call.deadline;
     in_flight_[message.id] = {
         id, message.node, key_of(message.request), message.deadline, std::move(request.about), request.looks_up};
+    call.requests.push_back(message.id);
     out.push_back(std::move(message));
   }
 }
@@ -172,9 +168,11 @@ std::vector<node> admin_requests::on_reply(reply& answer, steady_time now) {
   if (found == in_flight_.end()) return brokers;
   const sent_request sent = std::move(found->second);
   in_flight_.erase(found);
-  const auto asking = running_.find(sent.operation);
-  if (asking == running_.end()) return brokers;
-  running& call = asking->second;
+  running* const asking = running_.find(sent.operation);
+  if (!asking) return brokers;
+  running& call = *asking;
+  std::erase(call.requests, answer.id);
+  with_news_.push_back(call.id);
   call.operation->on_reply(answer, sent.about, sent.looks_up);
   call.has_news = true;
   if (call.operation->take_failure()) pause(call, now);
@@ -182,12 +180,6 @@ std::vector<node> admin_requests::on_reply(reply& answer, steady_time now) {
   if (answer.is_abandoned && late_effect_of(sent.key) == late_effect::cluster_change)
     call.retry_at = std::max(call.retry_at, sent.deadline);
   return brokers;
-}
-
-steady_time admin_requests::deadline() const {
-  steady_time first = never;
-  for (const auto& [id, call] : running_) first = std::min({first, call.deadline, call.retry_at});
-  return first;
 }
 
 }  // namespace kafka::client

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <map>
 #include <memory>
 #include <unordered_map>
 #include <utility>
@@ -14,6 +13,7 @@
 
 #include "base/backoff.hpp"
 #include "base/time.hpp"
+#include "base/timed_list.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/wire.hpp"
 
@@ -50,10 +50,11 @@ class admin_requests {
   std::vector<node> on_reply(reply& answer, steady_time now);
 
   [[nodiscard]] std::vector<completed_call> take_completed() { return std::exchange(completed_, {}); }
-  [[nodiscard]] steady_time deadline() const;
+  [[nodiscard]] steady_time deadline() const noexcept { return running_.deadline(); }
 
  private:
   struct running {
+    operation_id id = 0;
     std::shared_ptr<admin_operation> operation;
     steady_time deadline = never;
     /// When the pause ends of all items that wait for one; never: none does.
@@ -61,6 +62,8 @@ class admin_requests {
     unsigned pauses = 0;
     /// Whether something happened since the operation was last asked for requests.
     bool has_news = true;
+    /// Its requests that have no reply yet.
+    std::vector<request_id> requests = {};
   };
   struct sent_request {
     operation_id operation = 0;
@@ -83,7 +86,10 @@ class admin_requests {
 
   connection_config config_;
   random_source random_;
-  std::map<operation_id, running> running_;
+  /// A call is due at its deadline, or at the end of its pause.
+  timed_list<running> running_;
+  /// The calls that have started or got a reply since the last step. It looks at no others until they are due.
+  std::vector<operation_id> with_news_;
   std::unordered_map<request_id, sent_request> in_flight_;
   std::vector<completed_call> completed_;
   bool has_own_lane_ = false;

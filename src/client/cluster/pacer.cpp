@@ -101,8 +101,12 @@ bool brings_something(const protocol::consumer_group_heartbeat_response& respons
   return response.error_code == 0 && response.heartbeat_interval_ms > 0;
 }
 
+bool is_paced(owner from) {
+  return from != owner::admin && from != owner::attached && from != owner::telemetry;
+}
+
 bool is_paced(const outgoing& request) {
-  if (request.from == owner::admin || request.from == owner::attached || request.from == owner::telemetry) return false;
+  if (!is_paced(request.from)) return false;
   return visit(
       [](const auto& typed) {
         using type = std::remove_cvref_t<decltype(typed)>;
@@ -214,6 +218,7 @@ steady_time pacer::due(const question& asked, steady_time now) {
 }
 
 void pacer::stalled(const question& asked) {
+  if (!is_paced(asked.from)) return;  // admin calls may ask any number of different questions
   auto found = std::find_if(stalls_.begin(), stalls_.end(), [&](const stall& one) { return one.asked == asked; });
   if (found == stalls_.end()) found = stalls_.insert(stalls_.end(), {asked, 0, never});
   ++found->answers;

@@ -98,7 +98,7 @@ void router::submit(outgoing&& request, steady_time now) {
     return fail(std::move(request), broker, std::move(why), write_outcome::not_written);
   }
   if (!pacer_.admits(request)) return delayed_.push_back({std::move(request)});
-  if (!can_send_at_once(request, now)) return enqueue(std::move(request));
+  if (!can_send_at_once(request, now)) return enqueue(std::move(request), now);
   const broker_directory::broker_lane where{request.node, request.lane};
   send_one(std::move(request), where.node_id, where.lane, now);
 }
@@ -119,15 +119,15 @@ bool router::awaits_lent(broker_directory::broker_lane where) {
   return false;
 }
 
-void router::enqueue(outgoing&& request) {
+void router::enqueue(outgoing&& request, steady_time now) {
   const broker_directory::broker_lane where{request.node, request.lane};
-  waiting_[where].push_back(std::move(request));
+  waiting_[where].add(std::move(request), now);
 }
 
 bool router::take_back(request_id id) {
   if (std::erase_if(delayed_, [id](const delayed_request& one) { return one.request.id == id; }) != 0) return true;
   for (auto& [where, waiting] : waiting_) {
-    if (std::erase_if(waiting, [id](const outgoing& one) { return one.id == id; }) != 0) return true;
+    if (waiting.erase(id)) return true;
   }
   const auto found = sent_.find(id);
   if (found == sent_.end() || !take_back_ || !take_back_(found->second.connection, id)) return false;
@@ -181,9 +181,7 @@ void router::handle(connection_id connection, net::event::closed& closed, steady
 }
 
 void router::fail_all(queue& waiting, const std::string& broker, const error& why) {
-  queue failed;
-  failed.swap(waiting);
-  for (outgoing& request : failed) fail(std::move(request), broker, why, write_outcome::not_written);
+  for (outgoing& request : waiting.take_all()) fail(std::move(request), broker, why, write_outcome::not_written);
 }
 
 void router::fail(outgoing&& request, const std::string& broker, error why, write_outcome outcome) {
@@ -332,6 +330,7 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
   send.request.version = *version;
   send.request.deadline = request.deadline;
   if (request.from == owner::metadata) {
+    last_refresh_ = request.id;
     // Its short timeout must not close the connection while an earlier write waits.
     const auto used = std::ranges::find(silence_->links(), link.id, &watched_link::id);
     if (used != silence_->links().end() && used->effect() >= late_effect::write)
@@ -358,32 +357,20 @@ void router::send_one(outgoing&& request, std::int32_t node_id, lane on, steady_
 bool router::is_paused(broker_directory::broker_lane where, queue& waiting, steady_time now) const {
   const auto pause = muted_until_.find(where);
   if (pause == muted_until_.end()) return false;
-  const steady_time until = pause->second;
-  for (outgoing& request : waiting) {
-    const steady_time from = std::max(now, request.paused_until);
-    if (from >= until) continue;
-    const auto more = std::chrono::ceil<std::chrono::milliseconds>(until - from);
-    request.deadline = std::min(deadline_after(request.deadline, more), request.useless_after);
-    request.paused_until = until;
-  }
+  waiting.pause(now, pause->second);
   return true;
 }
 
 void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
-  for (auto next = waiting.begin(); next != waiting.end();) {
-    if (next->deadline > now) {
-      ++next;
-      continue;
-    }
+  for (outgoing& late : waiting.take_late(now)) {
     const error& own = directory_.why_unreachable(node_id);
     const error& last = own == client_errc::authentication_failed ? own : directory_.last_failure();
-    const char* otherwise = muted_until_.contains({node_id, next->lane})
+    const char* otherwise = muted_until_.contains({node_id, late.lane})
                                 ? "the broker is throttling this client (quota exceeded)"
                                 : "no connection became ready in time";
     error why(client_errc::request_timed_out, last ? last.message() : otherwise);
-    fail(std::move(*next), node_id == any_node ? "any broker" : directory_.describe(node_id), std::move(why),
+    fail(std::move(late), node_id == any_node ? "any broker" : directory_.describe(node_id), std::move(why),
          write_outcome::not_written);
-    next = waiting.erase(next);
   }
 }
 
@@ -397,17 +384,15 @@ void router::send_waiting(std::int32_t node_id, lane on, queue& waiting, steady_
   if (state == broker_directory::state::refused) {
     return fail_all(waiting, directory_.describe(node_id), directory_.why_refused(node_id, now));
   }
-  if (state == broker_directory::state::ready && std::ranges::any_of(waiting, is_commit)) {
+  if (state == broker_directory::state::ready) {
     // The short timeout of a refresh would close the connection, and the broker could still execute the commit after
     // newer ones. A response that is arriving may take longer than the commit can wait here.
     const broker_directory::link& link = directory_.ready_link(node_id, on);
-    const auto is_refresh = [&](const auto& one) {
-      return one.second.from == owner::metadata && one.second.connection == link.id;
-    };
-    if (link.transfer_until <= now && std::ranges::any_of(sent_, is_refresh)) return;
+    const auto refresh = sent_.find(last_refresh_);
+    const bool is_refreshing = refresh != sent_.end() && refresh->second.connection == link.id;
+    if (is_refreshing && link.transfer_until <= now && waiting.has_any(is_commit)) return;
   }
-  queue ready;
-  ready.swap(waiting);
+  std::vector<outgoing> ready = waiting.take_all();
   if (const auto fetch = std::ranges::find_if(ready, borrows); fetch != ready.end()) {
     // Everything else that waits for this connection goes first.
     std::rotate(fetch, fetch + 1, ready.end());
@@ -439,9 +424,7 @@ void router::send_to_any(steady_time now) {
     if (waiting.empty() || !node_id) continue;
     const auto state = directory_.acquire_for_any(*node_id, where.lane, now, out_);
     if (state != broker_directory::state::ready || waits) continue;
-    queue ready;
-    ready.swap(waiting);
-    for (outgoing& request : ready) send_one(std::move(request), *node_id, where.lane, now);
+    for (outgoing& request : waiting.take_all()) send_one(std::move(request), *node_id, where.lane, now);
   }
 }
 
@@ -453,7 +436,7 @@ void router::release_delayed(steady_time now) {
       ++next;
       continue;
     }
-    enqueue(std::move(next->request));  // flush() fails it if its deadline has passed
+    enqueue(std::move(next->request), now);  // flush() fails it if its deadline has passed
     next = delayed_.erase(next);
   }
 }
@@ -475,7 +458,7 @@ steady_time router::deadline() const {
   for (const delayed_request& one : delayed_) first = std::min({first, one.due, one.request.deadline});
   for (const auto& [where, waiting] : waiting_) {
     if (waiting.empty()) continue;
-    for (const outgoing& request : waiting) first = std::min(first, request.deadline);
+    first = std::min(first, waiting.deadline());
     const auto pause = muted_until_.find(where);
     if (pause != muted_until_.end()) {
       first = std::min(first, pause->second);

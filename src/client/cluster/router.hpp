@@ -10,6 +10,7 @@
 
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/pacer.hpp"
+#include "client/cluster/request_queue.hpp"
 #include "client/cluster/wire.hpp"
 
 namespace kafka::client {
@@ -77,7 +78,7 @@ class router {
     /// Set for a remote_request only.
     std::shared_ptr<remote_call> call;
   };
-  using queue = std::vector<outgoing>;
+  using queue = request_queue;
   struct delayed_request {
     outgoing request;
     steady_time due = never;  // never: not decided yet
@@ -98,7 +99,7 @@ class router {
   void handle(connection_id connection, net::event::closed& closed, steady_time now);
   /// Tells the directory what a response shows about its broker. Returns why the response must not be used.
   [[nodiscard]] error judge_source(const sent_request& sent, const any_response& response, steady_time now);
-  void enqueue(outgoing&& request);
+  void enqueue(outgoing&& request, steady_time now);
   [[nodiscard]] bool can_send_at_once(const outgoing& request, steady_time now);
   /// Whether requests must wait because a fetch has borrowed their connection. A fetch may be slow or cause a quota's
   /// pause, so they do not follow it, but take the first of the two connections that is free.
@@ -129,6 +130,7 @@ class router {
   // that reads faster than its quota allows must not lose its heartbeats, and with them its membership.
   std::map<broker_directory::broker_lane, steady_time> muted_until_;
   std::unordered_map<request_id, sent_request> sent_;
+  request_id last_refresh_ = 0;  // of owner::metadata, which has one request at a time
   take_back_function take_back_;
   telemetry_meter* meter_ = nullptr;
   bool omits_fields_ = false;

@@ -37,7 +37,7 @@ silence_rule::link* silence_rule::find(connection_id connection) noexcept {
 void silence_rule::await(link& on, link::awaited request) {
   KAFKA_ASSERT(on.is_ready, "requests follow the handshake");
   if (!on.requests.empty()) request.due = std::max(request.due, on.requests.back().due);
-  on.requests.push_back(request);
+  on.requests.add(request.id, request);
   check_at_ = std::min(check_at_, request.due + patience);
 }
 
@@ -65,10 +65,11 @@ void silence_rule::on_sent(connection_id connection, broker_directory::broker_la
   // that wait, so subtracting the timeout gives the time at which the response is due.
   const bool is_held = !link::is_of_rebalance(sent.key) && sent.deadline != never;
   const steady_time due = is_held ? std::max(now, sent.deadline - brokers_.config().request_timeout) : now;
-  await(*on, {sent.id, sent.key, due, effect_of(request, sent), sent.expects_response});
+  std::uint64_t topics = 0;
   if (const auto* records = has_producer_id_ ? nullptr : get_if<protocol::produce_request>(&request.request)) {
-    for (const auto& topic : records->topic_data) on->requests.back().topics |= link::bit_of(topic.name);
+    for (const auto& topic : records->topic_data) topics |= link::bit_of(topic.name);
   }
+  await(*on, {sent.id, sent.key, due, effect_of(request, sent), sent.expects_response, topics});
   ++spare_requests_;
   spare_bytes_ += header_bytes + static_cast<std::int64_t>(sent.body.size);
   // Closing the connection may now do harm even without a request in flight: with acks=0, records may still be on their
@@ -86,7 +87,7 @@ void silence_rule::on_sent(connection_id connection, broker_directory::broker_la
 }
 
 void silence_rule::forget(connection_id connection, request_id id) {
-  if (link* const on = find(connection)) std::erase_if(on->requests, [id](const auto& one) { return one.id == id; });
+  if (link* const on = find(connection)) on->requests.erase(id);
 }
 
 void silence_rule::on_heard(link& from, steady_time now) {

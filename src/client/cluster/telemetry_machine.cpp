@@ -51,21 +51,25 @@ std::chrono::milliseconds telemetry_machine::interval() const noexcept {
 }
 
 void telemetry_machine::want_id(operation_id operation, steady_time deadline) {
-  waiting_.push_back({operation, deadline, {}});
+  waiting_.add(operation, {operation, {}}, deadline);
   // Brokers do not throttle a subscription request without a client instance id, so the caller need not wait for the
   // end of a long backoff.
   if (id_.is_zero()) due_ = steady_time::min();
 }
 
 void telemetry_machine::cancel(operation_id operation) {
-  for (waiting_call& call : waiting_) {
-    if (call.operation == operation) call.failure = client_errc::cancelled;
-  }
+  waiting_call* const call = waiting_.find(operation);
+  if (!call) return;
+  call->failure = client_errc::cancelled;
+  waiting_.set_deadline(operation, steady_time::min());
 }
 
 void telemetry_machine::close(const error& why) {
   is_closed_ = true;
-  for (waiting_call& call : waiting_) call.failure = why;
+  for (waiting_call& call : waiting_) {
+    call.failure = why;
+    waiting_.set_deadline(call.operation, steady_time::min());
+  }
 }
 
 void telemetry_machine::push_last(steady_time until) {
@@ -73,29 +77,31 @@ void telemetry_machine::push_last(steady_time until) {
   failures_ = std::min(failures_, 1U);
 }
 
+error telemetry_machine::why_no_id(const turn& core) const {
+  if (is_stopped_) return last_failure_;
+  if (const error& rejected = core.brokers.why_refused(any_node, core.now)) return rejected;
+  if (core.brokers.connections_created() == 0 || core.brokers.offers_telemetry()) return {};
+  return {client_errc::unsupported_version,
+          "the brokers do not support GetTelemetrySubscriptions: that requires Kafka 3.7 or later with a client "
+          "telemetry plugin in metric.reporters"};
+}
+
 void telemetry_machine::complete_calls(const turn& core) {
-  std::erase_if(waiting_, [&](const waiting_call& call) {
-    error why = call.failure;
-    if (!why && id_.is_zero()) {
-      if (is_stopped_) {
-        why = last_failure_;
-      } else if (const error& rejected = core.brokers.why_refused(any_node, core.now)) {
-        why = rejected;
-      } else if (core.brokers.connections_created() > 0 && !core.brokers.offers_telemetry()) {
-        why = {client_errc::unsupported_version,
-               "the brokers do not support GetTelemetrySubscriptions: that requires Kafka 3.7 or later with a client "
-               "telemetry plugin in metric.reporters"};
-      } else if (core.now >= call.deadline) {
-        const error& cause = last_failure_ ? last_failure_ : core.brokers.last_failure();
-        why = {client_errc::timed_out,
-               "no broker has assigned a client instance id" + (cause ? ": " + cause.message() : std::string())};
-      } else {
-        return false;
-      }
-    }
+  const error of_all = id_.is_zero() ? why_no_id(core) : error();
+  const auto complete = [&](const waiting_call& call, const error& otherwise) {
+    const error& why = call.failure ? call.failure : otherwise;
     core.ids.push_back({call.operation, why ? uuid() : id_, why});
-    return true;
-  });
+  };
+  if (of_all || is_stopped_ || !id_.is_zero()) {
+    for (const waiting_call& call : std::exchange(waiting_, {})) complete(call, of_all);
+    return;
+  }
+  const error& cause = last_failure_ ? last_failure_ : core.brokers.last_failure();
+  for (const operation_id id : waiting_.due(core.now)) {
+    const error late(client_errc::timed_out,
+                     "no broker has assigned a client instance id" + (cause ? ": " + cause.message() : std::string()));
+    complete(waiting_.take(id), late);
+  }
 }
 
 bool telemetry_machine::choose_broker(const turn& core) {
@@ -259,8 +265,7 @@ void telemetry_machine::on_failure(const reply& answer, steady_time now) {
 steady_time telemetry_machine::deadline() const noexcept {
   steady_time first = is_terminating() ? terminate_by_ : never;
   if (!is_stopped_ && !is_closed_ && in_flight_ == request_kind::none && blocked_at_ == 0) first = due_;
-  for (const waiting_call& call : waiting_) first = std::min(first, call.deadline);
-  return first;
+  return std::min(first, waiting_.deadline());
 }
 
 }  // namespace kafka::client

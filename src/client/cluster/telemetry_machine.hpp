@@ -11,6 +11,7 @@
 #include <kafka/config.hpp>
 
 #include "base/backoff.hpp"
+#include "base/timed_list.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/metadata.hpp"
 #include "client/cluster/telemetry_meter.hpp"
@@ -60,10 +61,11 @@ class telemetry_machine {
  private:
   struct waiting_call {
     operation_id operation = 0;
-    steady_time deadline = never;
     error failure;
   };
 
+  /// Why no call can get an instance id; no error if waiting may help.
+  [[nodiscard]] error why_no_id(const turn& core) const;
   void complete_calls(const turn& core);
   /// False if there is no broker to send to at present.
   [[nodiscard]] bool choose_broker(const turn& core);
@@ -107,7 +109,8 @@ class telemetry_machine {
   bool is_closed_ = false;
   bool is_stopped_ = false;
   steady_time terminate_by_ = never;
-  std::vector<waiting_call> waiting_;
+  /// A call that has failed is due at once.
+  timed_list<waiting_call> waiting_;
   /// After a rejected login: how many connections the client had created by then. Otherwise 0.
   std::uint64_t login_rejected_at_ = 0;
 };

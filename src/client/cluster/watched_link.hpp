@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <cstdint>
 #include <string_view>
-#include <vector>
 
+#include "base/timed_list.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/late_effect.hpp"
 
@@ -49,7 +49,7 @@ struct watched_link {
   /// healthy.
   bool is_doubted = false;
   /// The requests in flight, in the order in which their responses are expected.
-  std::vector<awaited> requests = {};
+  timed_list<awaited> requests = {};
 
   static std::uint64_t bit_of(std::string_view topic) { return 1ULL << std::hash<std::string_view>()(topic) % 64; }
   [[nodiscard]] static bool is_of_rebalance(api_key key) noexcept {

@@ -116,8 +116,6 @@ struct outgoing {
   bool expects_response = true;
   /// Nobody wants the request or its response after this, whatever holds it up.
   steady_time useless_after = never;
-  /// For the router: pauses up to this time are part of the deadline.
-  steady_time paused_until = {};
 };
 
 /// Takes a request back from its connection. False if some of its bytes may reach the broker. Otherwise none will, and

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <set>
 #include <utility>
 #include <vector>
@@ -12,6 +13,7 @@
 #include <kafka/types.hpp>
 
 #include "base/time.hpp"
+#include "base/timed_list.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/consume_messages.hpp"
 #include "group/offsets.hpp"
@@ -58,7 +60,7 @@ class offset_lookups {
   [[nodiscard]] positions receive();
   /// Fails the calls whose deadline has passed. `cause`: what has failed meanwhile, if anything.
   void expire(steady_time now, const error& cause);
-  [[nodiscard]] steady_time deadline() const;
+  [[nodiscard]] steady_time deadline() const noexcept { return calls_.deadline(); }
 
   [[nodiscard]] std::vector<result> take_results() { return std::exchange(results_, {}); }
   [[nodiscard]] positions take_manual() { return std::exchange(manual_found_, {}); }
@@ -82,22 +84,31 @@ class offset_lookups {
     operation_id operation = 0;
     lookups missing;
     positions found;
-    steady_time deadline = never;
   };
+  /// For each partition, the calls that wait for it, ordered by a number of their look-ups. No set is empty.
+  using call_index = std::map<topic_partition, std::set<std::pair<std::uint64_t, operation_id>>>;
 
   [[nodiscard]] lookup start() noexcept;
   /// Moves the offsets that the response has for the partitions in `waiting` to `out`, and removes their look-ups.
   /// Returns the waiting partitions for which the response has an error.
   static std::vector<topic_partition> collect(const group::offsets::found& response, lookups& waiting, positions& out);
-  void finish(call& one, error failure);
+  /// Gives the response to the calls for which it counts.
+  void answer_calls(const group::offsets::found& response);
+  /// Removes a look-up of a call from its index.
+  void unlist(operation_id operation, const topic_partition& partition, const lookup& which);
+  void finish(operation_id operation, error failure);
   /// Stops requesting the offset, unless another look-up needs it.
   void release(const topic_partition& partition);
 
   group::offsets& offsets_;
-  std::vector<call> calls_;
+  timed_list<call> calls_;
+  call_index unrequested_calls_;  // by last_commit
+  call_index requested_calls_;    // by first_fetch
   lookups assigned_;
   lookups manual_;
   bool has_unrequested_ = false;
+  /// offsets::commit_ends() at the last request(), unless a look-up has started or ended since.
+  std::optional<std::uint64_t> checked_at_;
   std::vector<result> results_;
   positions manual_found_;
 };

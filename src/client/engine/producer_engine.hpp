@@ -33,6 +33,7 @@
 #include "client/engine/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/produce_metrics.hpp"
+#include "client/produce/waiting_calls.hpp"
 #include "client/runtime/codec_workers.hpp"
 #include "client/runtime/runtime.hpp"
 
@@ -212,14 +213,6 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
     std::atomic<bool> is_interrupted{false};
     error interruption;  // guarded by mutex_
   };
-  /// A call that waits in the engine, and not yet in the core.
-  struct deferred_call {
-    steady_time deadline = never;
-    /// Called with the lock held.
-    std::function<bool()> is_due;
-    /// Called once, without the lock; with false if the deadline or the end of the producer came first.
-    std::function<void(bool is_due)> then;
-  };
   /// A record that has failed outside a batch.
   struct failed_record {
     failed_record(const send_permit& permit, delivery_callback& from, sender_id by)
@@ -318,11 +311,15 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
 
   // Calls with a result (producer_engine_calls.cpp)
   /// Runs the call now if it is due, otherwise on the strand. Releases the lock.
-  void defer(lock_type lock, operation_id id, deferred_call call);
+  void defer(lock_type lock, operation_id id, waiting_calls::line where, waiting_calls::call call);
   /// The same for a call that is due when no record waits any more that waits now.
   void after_waiting(lock_type lock, operation_id id, steady_time deadline, std::function<void(bool is_due)> then);
   void finish_call(operation_id id, error result);
   void finish_readiness(const completed_call& call);
+  /// The last step of await_ready: waits until the producer's own metadata has the topics. Releases the lock.
+  void await_routes(lock_type lock, operation_id id, std::vector<std::string> topics, steady_time deadline);
+  /// With the lock.
+  [[nodiscard]] bool has_route(std::string_view topic) const;
   /// After the end, no event reaches the core, so a late call is completed here.
   void post_call(operation_id id, any_event call);
   /// With the lock; see producer_config::transactions_optional. False if records were sent without a transaction.
@@ -376,7 +373,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   std::uint64_t place_ = room_claims::last;  // of its claim; for the strand
   std::vector<blocked_sender*> blocked_;     // oldest first
   std::uint64_t next_turn_ = 1;
-  std::map<operation_id, deferred_call> deferred_;
+  waiting_calls deferred_;
   /// The topics and deadline of each await_ready that the core has.
   std::map<operation_id, std::pair<std::vector<std::string>, steady_time>> readiness_;
   transaction_admission admission_;

@@ -12,6 +12,8 @@ namespace kafka::client {
 
 namespace {
 
+using awaited = waiting_calls::awaited;
+
 error still_waiting() {
   return {client_errc::timed_out, "records are still waiting for topic metadata or buffer space"};
 }
@@ -39,13 +41,13 @@ void producer_engine::post_call(operation_id id, any_event call) {
   runtime_->post(std::move(call));
 }
 
-void producer_engine::defer(lock_type lock, operation_id id, deferred_call call) {
+void producer_engine::defer(lock_type lock, operation_id id, waiting_calls::line where, waiting_calls::call call) {
   // `has_waiting_` is set before `is_due` is checked. So a concurrent change is either seen by this check, or makes the
   // strand check again.
   const bool had_waiting = has_waiting_.exchange(true);
   const bool is_due = call.is_due();
   if (!is_due && !over_) {
-    deferred_.emplace(id, std::move(call));
+    deferred_.add(id, where, std::move(call));
     return runtime_->wake();
   }
   has_waiting_ = had_waiting;
@@ -63,7 +65,8 @@ void producer_engine::after_waiting(lock_type lock, operation_id id, steady_time
   // Otherwise the call would wait for its own send, and two such calls would wait for each other.
   const bool with_blocked = std::ranges::count(blocked_, std::this_thread::get_id(), &blocked_sender::thread) == 0;
   const auto is_due = [this, with_blocked, turn = next_turn_] { return oldest_turn(with_blocked) >= turn; };
-  defer(std::move(lock), id, {deadline, is_due, std::move(then)});
+  const awaited what = with_blocked ? awaited::earlier_records : awaited::earlier_copies;
+  defer(std::move(lock), id, {what}, {deadline, is_due, std::move(then)});
 }
 
 operation_id producer_engine::await_room(result_callback done) {
@@ -75,7 +78,9 @@ operation_id producer_engine::await_room(result_callback done) {
   // Free memory alone is not enough if try_send has failed because earlier records of this thread are waiting for the
   // same partition (`held`). While they wait, try_send would fail again, and a loop of try_send and this wait would
   // spin.
-  const auto is_due = [this, seen, may_fit, held = last_held_, sender = topic_routes::this_sender()] {
+  waiting_calls::line where{awaited::room};
+  if (may_fit) where = {awaited::room, topic_routes::this_sender(), last_held_};
+  const auto is_due = [this, seen, may_fit, held = where.partition, sender = where.sender] {
     return (may_fit && !(held && waiting_.has_from(sender, *held))) || admission_.is_closing() || changes_ != seen;
   };
   const auto then = [this, id, missing = misses_topic ? routes_.last_missing() : topic_partition()](bool has_changed) {
@@ -86,7 +91,7 @@ operation_id producer_engine::await_room(result_callback done) {
     const error why = missing.topic.empty() ? buffer_timed_out() : topic_timed_out(record);
     finish_call(id, {client_errc::timed_out, why.cause()});
   };
-  defer(std::move(lock), id, {after(config_.max_block), is_due, then});
+  defer(std::move(lock), id, where, {after(config_.max_block), is_due, then});
   return id;
 }
 
@@ -114,25 +119,31 @@ void producer_engine::finish_readiness(const completed_call& call) {
   }
   // try_send needs the topics in the producer's own metadata. They are requested only now, because that Metadata
   // request may create a missing topic automatically.
-  const auto is_known = [this](const std::string& topic) {
-    const topic_route* const route = routes_.current(topic);
-    return route && !route->queues.empty();
+  auto& [topics, deadline] = asked.mapped();
+  for (const std::string& topic : topics) want(topic, has_route(topic) ? std::chrono::steady_clock::now() : deadline);
+  await_routes(std::move(lock), call.id, std::move(topics), deadline);
+}
+
+bool producer_engine::has_route(std::string_view topic) const {
+  const topic_route* const route = routes_.current(topic);
+  return route && !route->queues.empty();
+}
+
+void producer_engine::await_routes(lock_type lock, operation_id id, std::vector<std::string> topics,
+                                   steady_time deadline) {
+  // Even if the brokers respond, a producer that is closing accepts no records.
+  const bool is_closing = admission_.is_closing();
+  if (is_closing || std::ranges::all_of(topics, [this](const std::string& topic) { return has_route(topic); })) {
+    lock.unlock();
+    return finish_call(id, is_closing ? producer_closed() : error());
+  }
+  const auto is_due = [this, seen = routes_.version()] { return admission_.is_closing() || routes_.version() != seen; };
+  const auto then = [this, id, topics = std::move(topics), deadline](bool has_changed) {
+    if (has_changed || admission_.is_closing()) return await_routes(lock_type(mutex_), id, topics, deadline);
+    finish_call(id, {client_errc::timed_out,
+                     "the leaders responded, but the producer's own Metadata request did not find the topics"});
   };
-  const std::vector<std::string>& topics = asked.mapped().first;
-  const steady_time deadline = asked.mapped().second;
-  for (const std::string& topic : topics) want(topic, is_known(topic) ? std::chrono::steady_clock::now() : deadline);
-  const auto is_due = [this, topics, is_known] {
-    return admission_.is_closing() || std::ranges::all_of(topics, is_known);
-  };
-  const auto then = [this, id = call.id](bool is_ready) {
-    // Even if the brokers respond, a producer that is closing accepts no records.
-    if (admission_.is_closing()) return finish_call(id, producer_closed());
-    finish_call(
-        id, is_ready ? error()
-                     : error(client_errc::timed_out,
-                             "the leaders responded, but the producer's own Metadata request did not find the topics"));
-  };
-  defer(std::move(lock), call.id, {deadline, is_due, then});
+  defer(std::move(lock), id, {awaited::metadata}, {deadline, is_due, then});
 }
 
 operation_id producer_engine::flush(flusher who, steady_time deadline, result_callback done) {
@@ -292,7 +303,7 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
         done(std::move(own));
       });
     };
-    return defer(std::move(lock), next_operation_id(), {deadline, [] { return false; }, then});
+    return defer(std::move(lock), next_operation_id(), {awaited::end}, {deadline, [] { return false; }, then});
   }
   interrupt_blocked(producer_closed());
   const flusher who = failures_.begin_flush(caller);
@@ -332,7 +343,7 @@ void producer_engine::shut_down(error why, std::function<void()> done, steady_ti
     over_ = true;
     // Calls in `deferred_`, such as a second close, complete only after the final telemetry push, so the push must end
     // by their deadlines.
-    for (const auto& [id, call] : deferred_) push_by = std::min(push_by, call.deadline);
+    push_by = std::min(push_by, deferred_.deadline());
     if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
   }
   runtime_->shut_down(
@@ -340,9 +351,9 @@ void producer_engine::shut_down(error why, std::function<void()> done, steady_ti
       [self = shared_from_this(), why, done = std::move(done)]() mutable {
         for (auto& [id, left] : self->calls_.take_all()) left(why);
         lock_type lock(self->mutex_);
-        const auto deferred = std::exchange(self->deferred_, {});
+        const auto deferred = self->deferred_.take_all();
         lock.unlock();
-        for (const auto& [id, call] : deferred) call.then(false);
+        for (const waiting_calls::call& call : deferred) call.then(false);
         keeping_alive(std::move(self), std::move(done))();
       },
       push_by);

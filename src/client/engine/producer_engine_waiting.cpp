@@ -399,18 +399,8 @@ void producer_engine::advance_waiting(bool has_delivered) {
     if (!waiting_.empty()) runtime_->wake_at(now + outage_watch::check_interval);
   }
   const std::string dropped = take_drop_line(now);
-  std::vector<std::pair<std::function<void(bool)>, bool>> ready;
-  for (auto next = deferred_.begin(); next != deferred_.end();) {
-    deferred_call& call = next->second;
-    const bool is_due = call.is_due();
-    if (is_due || call.deadline <= now) {
-      ready.emplace_back(std::move(call.then), is_due);
-      next = deferred_.erase(next);
-    } else {
-      runtime_->wake_at(call.deadline);
-      ++next;
-    }
-  }
+  const auto ready = deferred_.take_ready(now);
+  runtime_->wake_at(deferred_.deadline());
   has_waiting_ = !waiting_.empty() || !deferred_.empty() || drops_.due_at() != never;
   lock.unlock();
   changed_.notify_all();  // for wait_for_own_records

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 #include <atomic>
+#include <map>
 #include <optional>
 #include <utility>
 #include <vector>
@@ -141,7 +142,7 @@ class driver final : public runtime, public net::connection_observer, public std
     call([this, wanted, done = std::move(done), stop = std::move(stop)] {
       if (stop.stop_requested()) return done(client_errc::cancelled, {});
       if (!pool_ || is_closed_) return done({client_errc::closed, "the client was closed"}, {});
-      id_calls_.emplace_back(wanted.operation, done);
+      id_calls_.emplace(wanted.operation, done);
       begin(wanted);
     });
   }
@@ -269,10 +270,7 @@ class driver final : public runtime, public net::connection_observer, public std
     sink_due_ = never;
     if (sink_ && !is_closed_) sink_(wanted);
     for (instance_id_result& result : wanted.instance_ids) {
-      const auto found = std::ranges::find(id_calls_, result.operation, &id_call::first);
-      const instance_id_callback done = std::move(found->second);
-      id_calls_.erase(found);
-      done(std::move(result.failure), result.id);
+      id_calls_.extract(result.operation).mapped()(std::move(result.failure), result.id);
     }
     wanted.clear();
   }
@@ -295,8 +293,7 @@ class driver final : public runtime, public net::connection_observer, public std
   std::unique_ptr<net::connection_pool> pool_;
   std::unique_ptr<net::resolver> bootstrap_names_;
   std::atomic<bool> wake_pending_{false};
-  using id_call = std::pair<operation_id, instance_id_callback>;
-  std::vector<id_call> id_calls_;
+  std::map<operation_id, instance_id_callback> id_calls_;
   bool is_closed_ = false;  // only the terminating push remains
   std::weak_ptr<last_push> last_push_;
 };

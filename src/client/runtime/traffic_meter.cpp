@@ -72,7 +72,7 @@ void traffic_meter::end_link(const link& ended, const net::event::closed& how) {
 }
 
 void traffic_meter::begin_request(const action::send_request& send, const broker_directory& brokers) {
-  open_request& added = requests_.emplace_back();
+  open_request& added = requests_.add(send.request.id, {});
   added.id = send.request.id;
   added.queued_at = std::chrono::steady_clock::now();
   added.known.api = send.request.key;
@@ -88,15 +88,12 @@ void traffic_meter::begin_request(const action::send_request& send, const broker
 }
 
 void traffic_meter::forget(request_id request) {
-  std::erase_if(requests_, [request](const open_request& one) { return one.id == request; });
+  requests_.erase(request);
 }
 
 void traffic_meter::end_request(request_id id, std::uint64_t response_bytes, const error* failure) {
-  const auto found =
-      std::find_if(requests_.begin(), requests_.end(), [id](const open_request& one) { return one.id == id; });
-  if (found == requests_.end()) return;
-  open_request ended = std::move(*found);
-  requests_.erase(found);
+  if (!requests_.find(id)) return;
+  open_request ended = requests_.take(id);
   if (is_silent_.load()) return;
   request_observation& seen = ended.known;
   seen.broker.host = ended.host;

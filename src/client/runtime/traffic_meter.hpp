@@ -13,6 +13,7 @@
 #include <kafka/metrics.hpp>
 
 #include "base/time.hpp"
+#include "base/timed_list.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/network_actions.hpp"
 #include "client/runtime/broker_monitor.hpp"
@@ -98,7 +99,7 @@ class traffic_meter {
   const system::thread* io_thread_ = nullptr;
   std::vector<link> links_;
   /// The requests that have not ended yet. Empty if there is no `on_request`.
-  std::vector<open_request> requests_;
+  timed_list<open_request> requests_;
   /// A response that has arrived but is not reported yet. The core's next step shows whether it could be decoded.
   struct arrived_response {
     connection_id connection = 0;

@@ -151,25 +151,34 @@ bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool 
 }
 
 void share_machine::end_flushes() {
+  if (flushes_.empty()) return;
   // While a consumer loop is ending, a flush first waits for the fetches in flight, because the records that they
   // acquire must still be released or handled.
-  const bool expects_records = !flushes_.empty() && context_.link->is_stopping &&
-                               std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
-  for (waiting_flush& one : flushes_) {
-    if (one.number == 0 && (!expects_records || context_.has_reached(one.until))) one.number = ++context_.flushes;
+  const bool expects_records =
+      context_.link->is_stopping && std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
+  if (!expects_records && flushes_.back().number == 0) {
+    ++context_.flushes;
+    for (auto newest = flushes_.end(); newest != flushes_.begin() && (--newest)->number == 0;)
+      newest->number = context_.flushes;
   }
-  std::erase_if(flushes_, [&](const waiting_flush& one) {
-    if (one.number == 0) return false;
-    const auto open =
-        std::ranges::find_if(sessions_, [&](auto& each) { return each.second.ledger().delays_flush(one.number); });
-    if (open != sessions_.end() && !context_.has_reached(one.until)) return false;
+  const auto delaying = [this](std::uint64_t number) {
+    return std::ranges::find_if(sessions_, [&](auto& each) { return each.second.ledger().delays_flush(number); });
+  };
+  std::vector<operation_id> over;
+  for (const waiting_flush& one : flushes_) {
+    if (one.number == 0 || delaying(one.number) != sessions_.end()) break;  // what delays it delays the later ones
+    over.push_back(one.operation);
+  }
+  for (const operation_id operation : flushes_.due(context_.now, std::move(over))) {
+    const std::uint64_t number = flushes_.take(operation).number;
+    const auto open = delaying(number == 0 ? ++context_.flushes : number);
     context_.out.flushes.emplace_back(
-        one.operation, open == sessions_.end()
-                           ? error()
-                           : error(client_errc::timed_out, "broker " + std::to_string(open->first) +
-                                                               " has not confirmed all acknowledgements yet"));
-    return true;
-  });
+        operation, open == sessions_.end()
+                       ? error()
+                       : error(client_errc::timed_out, "broker " + std::to_string(open->first) +
+                                                           " has not confirmed all acknowledgements yet"));
+  }
+  context_.deadline = std::min(context_.deadline, flushes_.deadline());
 }
 
 void share_machine::look_for_outages(const turn& core, bool is_wanted) {

@@ -8,6 +8,7 @@
 #include <string>
 #include <vector>
 
+#include "base/timed_list.hpp"
 #include "client/share/limit_lookup.hpp"
 #include "client/share/share_member.hpp"
 #include "client/share/share_session.hpp"
@@ -46,10 +47,8 @@ class share_machine final : public attached_machine {
   void resume();
   /// Makes acquired_record::is_lost() true for all records. Any thread.
   void mark_closed() noexcept { context_.link->is_closed = true; }
-  void flush(operation_id operation, steady_time until) { flushes_.push_back({operation, until}); }
-  void cancel_flush(operation_id operation) {
-    std::erase_if(flushes_, [operation](const waiting_flush& one) { return one.operation == operation; });
-  }
+  void flush(operation_id operation, steady_time until) { flushes_.add(operation, {operation}, until); }
+  void cancel_flush(operation_id operation) { flushes_.erase(operation); }
   /// Sends the application's acknowledgements, releases all other records, ends the sessions and leaves the group.
   void close(steady_time until) {
     mark_closed();
@@ -68,7 +67,6 @@ class share_machine final : public attached_machine {
  private:
   struct waiting_flush {
     operation_id operation = 0;
-    steady_time until = never;
     /// The flush's sequence number, taken from the counter share_context::flushes. 0 until the acknowledgements that
     /// the flush must wait for are collected.
     std::uint64_t number = 0;
@@ -105,7 +103,7 @@ class share_machine final : public attached_machine {
   steady_time acquired_at_{};
   /// While one broker has a backlog, the time of the next fetch from another broker.
   steady_time probe_at_{};
-  std::vector<waiting_flush> flushes_;
+  timed_list<waiting_flush> flushes_;
   std::optional<steady_time> close_by_;
   bool has_ended_ = false;
   outage_reporter outages_;

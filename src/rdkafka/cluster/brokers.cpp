@@ -2,6 +2,7 @@
 #include "rdkafka/cluster/brokers.hpp"
 
 #include <algorithm>
+#include <map>
 #include <optional>
 #include <utility>
 
@@ -108,7 +109,7 @@ class broker_table::observer final : public client::runtime_observer {
     bool is_ready = false;
     bool is_given_up = false;
     bool has_lost_requests = false;
-    std::vector<sent_request> requests = {};
+    std::map<client::request_id, sent_request> requests = {};
     /// For interceptors, which are called without the lock: the broker's name and id at the last update_name().
     std::string name = {};
     std::int32_t node_id = -1;
@@ -151,7 +152,7 @@ class broker_table::observer final : public client::runtime_observer {
     broker.sent_at = std::chrono::steady_clock::now();
     const sent_request request{sent.request.id, sent.request.key, sent.request.version, sent.request.body.size,
                                broker.sent_at};
-    found->second.requests.push_back(request);
+    found->second.requests.emplace(request.id, request);
     ++broker.sent;
     ++broker.in_flight;
     ++broker.unwritten;
@@ -162,11 +163,12 @@ class broker_table::observer final : public client::runtime_observer {
   void on_written(client::request_id id) {
     for (auto& entry : links_) {
       link& on = entry.second;
-      const auto found = std::ranges::find(on.requests, id, &sent_request::id);
+      const auto found = on.requests.find(id);
       if (found == on.requests.end()) continue;
-      const steady_time queued_at = std::exchange(found->at, std::chrono::steady_clock::now());
-      found->is_written = true;
-      return count_written(on, *found, found->at - queued_at);
+      sent_request& request = found->second;
+      const steady_time queued_at = std::exchange(request.at, std::chrono::steady_clock::now());
+      request.is_written = true;
+      return count_written(on, request, request.at - queued_at);
     }
   }
 
@@ -207,18 +209,18 @@ class broker_table::observer final : public client::runtime_observer {
 
   /// Returns the microseconds since the request was sent.
   std::int64_t finish(link& on, client::request_id id, std::size_t size, rd_kafka_resp_err_t code) {
-    const auto found = std::ranges::find(on.requests, id, &sent_request::id);
+    const auto found = on.requests.find(id);
     if (found == on.requests.end()) return 0;
-    const std::int64_t time = microseconds_since(found->at);
+    const std::int64_t time = microseconds_since(found->second.at);
     if (!client_.interceptors.on_response_received.empty()) {
       on.update_name();
-      notices_.emplace_back([=, this, &on, request = *found] {
+      notices_.emplace_back([=, this, &on, request = found->second] {
         client_.interceptors.on_response_received.call(&client_, on.socket, on.name.c_str(), on.node_id,
                                                        static_cast<std::int16_t>(request.key), request.version,
                                                        static_cast<std::int32_t>(id), size, time, code);
       });
     }
-    if (!found->is_written) --on.to.unwritten;
+    if (!found->second.is_written) --on.to.unwritten;
     on.requests.erase(found);
     --on.to.in_flight;
     return time;
@@ -256,7 +258,7 @@ class broker_table::observer final : public client::runtime_observer {
   void take(link& on, const net::event::closed& end) {
     --(on.is_ready ? on.to.ready : on.to.connecting);
     on.to.in_flight -= on.requests.size();
-    on.to.unwritten -= static_cast<std::uint64_t>(std::ranges::count(on.requests, false, &sent_request::is_written));
+    for (const auto& [id, request] : on.requests) on.to.unwritten -= request.is_written ? 0 : 1;
     if (end.why == client_errc::malformed_response || end.why == client_errc::not_kafka) ++on.to.receive_errors;
     if (on.is_ready) ++on.to.disconnects;
     table_.update_state(on.to, notices_);

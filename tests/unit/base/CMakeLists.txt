@@ -12,4 +12,5 @@ kafka_add_test(unit_base SOURCES
   shared_bytes_test.cpp
   sizes_test.cpp
   text_test.cpp
+  timed_list_test.cpp
   url_test.cpp)

@@ -14,6 +14,7 @@ kafka_add_test(unit_client
     produce/produce_verdict_test.cpp
     produce/producer_identity_test.cpp
     produce/room_claims_test.cpp
+    produce/waiting_calls_test.cpp
     engine/client_base_test.cpp
     engine/declared_topics_test.cpp
     engine/group_inbox_test.cpp
@@ -34,6 +35,7 @@ kafka_add_test(unit_client
     cluster/metadata_test.cpp
     cluster/outage_reporter_test.cpp
     cluster/pacer_test.cpp
+    cluster/request_queue_test.cpp
     runtime/alarm_test.cpp
     runtime/broker_monitor_test.cpp
     runtime/runtime_loop_test.cpp

@@ -465,6 +465,16 @@ TEST_CASE("time in which the broker reads nothing because of a quota makes no re
   CHECK(failed(with.event()).why == client_errc::request_timed_out);
 }
 
+TEST_CASE("a quota's pause does not move the deadline of a request that is sent after it") {
+  conversation with;
+  with.become_ready();
+  with.session.postpone(10s);
+  with.session.send(fetch(7, "x", with.now + 3s), with.now);
+  (void)with.written();
+  with.session.tick(start + 3s);
+  CHECK(failed(with.event()).why == client_errc::request_timed_out);
+}
+
 TEST_CASE("the first request after a rest waits until the broker has shown that it still hears") {
   conversation with;
   with.become_ready();
