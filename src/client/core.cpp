@@ -4,11 +4,23 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/cluster/silence_rule.hpp"
 #include "client/cluster/telemetry_machine.hpp"
 #include "client/core_parts.hpp"
 
 namespace kafka::client {
+
+namespace {
+
+/// While no broker can be reached, the lookup of a coordinator only waits, so a call has no last error of its own.
+void name_unreachable(error& failure, const router& routes) {
+  if (failure != client_errc::timed_out || failure.underlying_code() != failure.code()) return;
+  if (std::ranges::none_of(routes.silence().links(), &watched_link::is_ready))
+    failure = error_parts::caused_by(routes.directory().last_failure(), failure);
+}
+
+}  // namespace
 
 completed_transaction_call cancelled_call(operation_id operation) {
   return {operation, {client_errc::cancelled, "the transaction call was cancelled"}};
@@ -252,6 +264,9 @@ void core::collect(steady_time now) {
   } else if (std::exchange(leaving_group_, false)) {
     out_.left_group = true;
   }
+  for (auto& call : out_.transaction_calls) name_unreachable(call.failure, router_);
+  for (auto& call : out_.commits) name_unreachable(call.failure, router_);
+  for (auto& call : out_.look_ups) name_unreachable(call.failure, router_);
   if (telemetry_) measure(had_group_news || leaving_group_);
   append_all(out_.calls, admin_.take_completed());
   if (producer_) producer_->collect_flushes(now);

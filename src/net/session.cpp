@@ -71,7 +71,7 @@ void session::log_in(login_attempt login, steady_time now) {
 
 void session::renewal_failed(const error& why) {
   if (!is_ready()) return;
-  end({client_errc::connection_lost, "re-authentication failed: " + why.message()},
+  end(error_parts::caused_by(why, {client_errc::connection_lost, "re-authentication failed: " + why.message()}),
       why == client_errc::authentication_failed ? refusal::renewal : refusal::none);
 }
 

@@ -71,7 +71,7 @@ void engine::begin(call_id id, call&& wanted, finished&& done) {
   if (why || known) return done(why, {.schema = known});
   open_call& one = calls_.try_emplace(id, strand_, std::move(wanted), std::move(done)).first->second;
   one.deadline->wait_until(kafka::client::after(api_timeout_), [self = shared_from_this(), id](bool) {
-    if (self->calls_.contains(id)) self->end(id, {client_errc::timed_out, self->transport_->withdraw(id)});
+    if (self->calls_.contains(id)) self->end(id, self->transport_->withdraw(id));
   });
   advance(id);
 }

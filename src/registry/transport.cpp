@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/runtime/guarded.hpp"
 #include "net/sasl/secret_file.hpp"
@@ -113,19 +114,19 @@ void transport::send(waiter_id who, const rest_request& request, responded done)
   advance();
 }
 
-std::string transport::withdraw(waiter_id who) {
+error transport::withdraw(waiter_id who) {
   const auto found = by_waiter_.extract(who);
   if (!found) return {};
   exchange& one = *found.mapped();
-  std::string out = one.last_failure ? one.last_failure.cause()
-                    : token_fetch_   ? "the token endpoint has not responded"
-                                     : endpoints_.all[current_].name + ": " + one.request.name() + ": no response";
+  std::string cause = one.last_failure ? one.last_failure.cause()
+                      : token_fetch_   ? "the token endpoint has not responded"
+                                       : endpoints_.all[current_].name + ": " + one.request.name() + ": no response";
   one.waiters.erase(who);
   if (one.waiters.empty()) {
     remove(one);
     advance();
   }
-  return out;
+  return error_parts::caused_by(one.last_failure, {client_errc::timed_out, std::move(cause)});
 }
 
 void transport::advance() {

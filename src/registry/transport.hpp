@@ -33,8 +33,9 @@ class transport : public std::enable_shared_from_this<transport> {
   [[nodiscard]] const std::string& name() const noexcept { return endpoints_.all[current_].name; }
   /// Calls `done` later, unless the waiter withdraws. A waiter has one request at a time.
   void send(waiter_id who, const rest_request& request, responded done);
-  /// Returns what the waiter was waiting for: the last error, or else the request without a response.
-  std::string withdraw(waiter_id who);
+  /// Returns timed_out with what the waiter was waiting for: the last error, or else the request without a response.
+  /// No error if it was not waiting.
+  error withdraw(waiter_id who);
 
  private:
   /// A connection is opened for each request.

@@ -107,6 +107,7 @@ kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
     records_use_test.cpp
     registry_test.cpp
     relayed_headers_test.cpp
+    underlying_code_test.cpp
   APART ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp
   LIBS asio_kafka_registry)
 

@@ -54,9 +54,9 @@ void admin_requests::expire(operation_id id, running& call, const broker_directo
     call.operation->on_timeout(sent.about, why.with_context(std::string(to_string(sent.key)) + " to " +
                                                             (is_known ? brokers.describe(sent.node) : "any broker")));
   }
-  complete(
-      id, call,
-      {client_errc::timed_out, connection_failure ? connection_failure.message() : "no response before the timeout"});
+  complete(id, call,
+           connection_failure ? timed_out_after(connection_failure)
+                              : error(client_errc::timed_out, "no response before the timeout"));
 }
 
 void admin_requests::fail_all(const error& why) {

@@ -69,7 +69,7 @@ class group_offsets_change : public coordinated_operation {
     if (const auto reported = outcomes_.find(where); reported != outcomes_.end()) return reported->second;
     const auto cause = causes_.find(where);
     if (unfinished != client_errc::timed_out || cause == causes_.end()) return outcome(0, unfinished);
-    return {client_errc::timed_out, cause->second.message()};
+    return timed_out_after(cause->second);
   }
 
  private:

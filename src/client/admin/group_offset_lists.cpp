@@ -137,7 +137,7 @@ class group_offset_lookup : public coordinated_operation {
     const found_offsets& found = *reported_[item];
     const auto add = [&](group_offset_result one) {
       const bool is_late = unfinished == client_errc::timed_out && is_passing(one.failure);
-      if (is_late) one.failure = {client_errc::timed_out, one.failure.message()};
+      if (is_late) one.failure = timed_out_after(one.failure);
       out.push_back(std::move(one));
     };
     if (!queries_[item].partitions) {

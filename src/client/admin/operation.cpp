@@ -6,6 +6,7 @@
 #include <map>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka::client {
@@ -28,6 +29,10 @@ error check_name(std::string_view kind, std::string_view name) {
 
 error check_topic(const topic_partition& where) {
   return check_name("topic", where.topic);
+}
+
+error timed_out_after(const error& last) {
+  return error_parts::caused_by(last, {client_errc::timed_out, last.message()});
 }
 
 std::string with_message(std::string context, const std::optional<std::string>& message) {
@@ -79,8 +84,7 @@ error admin_operation::outcome(std::size_t item, const error& unfinished) const 
   error why = one.now == stage::done ? one.failure : unfinished;
   // If the call timed out, report this item's own last error as the cause, because items may be stuck for different
   // reasons.
-  if (one.now != stage::done && unfinished == client_errc::timed_out && one.failure)
-    why = {client_errc::timed_out, one.failure.message()};
+  if (one.now != stage::done && unfinished == client_errc::timed_out && one.failure) why = timed_out_after(one.failure);
   const topic_partition* const where = partition_of(item);
   return where ? why.with_partition(*where) : why;
 }

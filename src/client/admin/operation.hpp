@@ -203,6 +203,9 @@ template <class Operation, class... Arguments>
 /// The same for names that may be empty.
 [[nodiscard]] error check_text(std::string_view kind, std::string_view name);
 
+/// timed_out, with the last error before the timeout as its cause.
+[[nodiscard]] error timed_out_after(const error& last);
+
 /// `context: message`, if there is one.
 [[nodiscard]] std::string with_message(std::string context, const std::optional<std::string>& message);
 

@@ -5,6 +5,7 @@
 #include <set>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/admin/operation.hpp"
 #include "client/cluster/cluster_view.hpp"
 
@@ -36,7 +37,8 @@ class readiness_check : public admin_operation {
     }
     if (out != client_errc::timed_out || !problem_) return out;
     // Report the problem from the last Metadata response, even if a later request timed out without any response.
-    return {client_errc::timed_out, problem_.message() + (has_asked_again_ ? "; then " + out.cause() : "")};
+    return error_parts::caused_by(
+        problem_, {client_errc::timed_out, problem_.message() + (has_asked_again_ ? "; then " + out.cause() : "")});
   }
 
  private:

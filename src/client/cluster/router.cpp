@@ -6,6 +6,7 @@
 
 #include "base/assertion.hpp"
 #include "base/deadline.hpp"
+#include "base/error_parts.hpp"
 #include "client/cluster/older_brokers.hpp"
 #include "client/cluster/silence_rule.hpp"
 #include "client/cluster/telemetry_meter.hpp"
@@ -368,7 +369,7 @@ void router::fail_late(queue& waiting, std::int32_t node_id, steady_time now) {
     const char* otherwise = muted_until_.contains({node_id, late.lane})
                                 ? "the broker is throttling this client (quota exceeded)"
                                 : "no connection became ready in time";
-    error why(client_errc::request_timed_out, last ? last.message() : otherwise);
+    error why = error_parts::caused_by(last, {client_errc::request_timed_out, last ? last.message() : otherwise});
     fail(std::move(late), node_id == any_node ? "any broker" : directory_.describe(node_id), std::move(why),
          write_outcome::not_written);
   }

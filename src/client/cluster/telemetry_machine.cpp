@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "base/buffer_pool.hpp"
+#include "base/error_parts.hpp"
 #include "protocol/compression/compression.hpp"
 
 namespace kafka::client {
@@ -100,7 +101,7 @@ void telemetry_machine::complete_calls(const turn& core) {
   for (const operation_id id : waiting_.due(core.now)) {
     const error late(client_errc::timed_out,
                      "no broker has assigned a client instance id" + (cause ? ": " + cause.message() : std::string()));
-    complete(waiting_.take(id), late);
+    complete(waiting_.take(id), error_parts::caused_by(cause, late));
   }
 }
 

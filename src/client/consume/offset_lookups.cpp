@@ -4,6 +4,8 @@
 #include <iterator>
 #include <string>
 
+#include "base/error_parts.hpp"
+
 namespace kafka::client {
 
 offset_lookups::lookup offset_lookups::start() noexcept {
@@ -178,8 +180,9 @@ void offset_lookups::expire(steady_time now, const error& cause) {
     std::string why = "the group's coordinator did not respond";
     if (first.first_fetch == unrequested) why = "an earlier commit for the partition has not completed";
     if (cause) why = cause.message();
-    finish(operation,
-           {client_errc::timed_out, "could not fetch the committed offset of " + to_string(where) + ": " + why});
+    const error late(client_errc::timed_out,
+                     "could not fetch the committed offset of " + to_string(where) + ": " + why);
+    finish(operation, error_parts::caused_by(cause, late));
   }
 }
 

@@ -7,6 +7,7 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "base/error_parts.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka::client {
@@ -302,13 +303,20 @@ error producer_engine::topic_timed_out(const message& record) const {
     return no_partition(*route, record, *record.partition);
   }
   std::string cause = "topic " + std::string(record.topic) + " was not found in the metadata within max.block.ms";
-  if (route && route->failure) {
-    cause += ": " + route->failure.message();
-  } else {
-    const std::lock_guard lock(mutex_);
-    if (unreachable_) cause += ": " + unreachable_.message();
-  }
-  return {client_errc::timed_out, std::move(cause)};
+  const std::lock_guard lock(mutex_);
+  const error& last = route && route->failure ? route->failure : unreachable_;
+  if (last) cause += ": " + last.message();
+  return error_parts::caused_by(last, {client_errc::timed_out, std::move(cause)});
+}
+
+error producer_engine::last_obstacle(std::string_view topic) const {
+  if (const topic_route* const route = routes_.current(topic); route && route->failure) return route->failure;
+  return unreachable_ ? unreachable_ : metrics_.why_stalled({});
+}
+
+error producer_engine::held_up(const error& why) const {
+  const std::lock_guard lock(mutex_);
+  return error_parts::caused_by(last_obstacle(waiting_.empty() ? "" : waiting_.oldest()->kept.record.topic), why);
 }
 
 void producer_engine::call_waiters(completed_batch& done) {

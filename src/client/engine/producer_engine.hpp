@@ -164,6 +164,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] progress progress_now() const;
   /// The failure of a record that has no other way to report it; see unreported_failures.
   [[nodiscard]] error take_failure(flusher who);
+  /// `why` a call has waited in vain for earlier records, with the underlying code of what holds them up.
+  [[nodiscard]] error held_up(const error& why) const;
   /// Inside the callback of a blocking send: sets `to` once the whole batch counts as reported.
   void wake_sender(std::shared_ptr<promised<delivery_result>> to, const delivery_result& result);
   /// See producer::wait_ready. The call sends nothing if `stop` is requested before the core sees it.
@@ -277,6 +279,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   // The following functions need the lock.
   /// Why one more record of this topic may not wait; no error if it may.
   [[nodiscard]] error check_limit(std::string_view topic, waiting_limit limit) const;
+  /// The last error of the topic, or else of the brokers or of a stalled partition; no error if there is none.
+  [[nodiscard]] error last_obstacle(std::string_view topic) const;
   [[nodiscard]] error cancelled_while_waiting(const message& record) const;
   /// The line about dropped records that is due; may be empty. On the strand.
   [[nodiscard]] std::string take_drop_line(steady_time now);

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/admin/readiness.hpp"
 #include "client/engine/member_fence.hpp"
 #include "client/engine/producer_engine.hpp"
@@ -25,7 +26,8 @@ error cancelled_waiting_for(const std::string& what, std::initializer_list<error
   for (const error& reason : reasons) {
     if (reason) cause.append(std::exchange(separator, "; ")).append(reason.message());
   }
-  return {client_errc::cancelled, std::move(cause)};
+  const auto first = std::ranges::find_if(reasons, [](const error& one) { return static_cast<bool>(one); });
+  return error_parts::caused_by(first == reasons.end() ? error() : *first, {client_errc::cancelled, std::move(cause)});
 }
 
 }  // namespace
@@ -88,8 +90,8 @@ operation_id producer_engine::await_room(result_callback done) {
       return finish_call(id, admission_.is_closing() ? producer_closed() : error());
     message record{.topic = missing.topic};
     if (missing.partition >= 0) record.partition = missing.partition;
-    const error why = missing.topic.empty() ? buffer_timed_out() : topic_timed_out(record);
-    finish_call(id, {client_errc::timed_out, why.cause()});
+    const error why = missing.topic.empty() ? held_up(buffer_timed_out()) : topic_timed_out(record);
+    finish_call(id, error_parts::caused_by(why, {client_errc::timed_out, why.cause()}));
   };
   defer(std::move(lock), id, where, {after(config_.max_block), is_due, then});
   return id;
@@ -147,8 +149,10 @@ void producer_engine::await_routes(lock_type lock, operation_id id, std::vector<
 }
 
 operation_id producer_engine::flush(flusher who, steady_time deadline, result_callback done) {
-  const operation_id id = calls_.add(
-      [this, who, done = std::move(done)](error failure) { done(failure ? std::move(failure) : take_failure(who)); });
+  const operation_id id = calls_.add([this, who, done = std::move(done)](error failure) {
+    if (failure == client_errc::timed_out) failure = held_up(failure);
+    done(failure ? std::move(failure) : take_failure(who));
+  });
   lock_type lock(mutex_);
   after_waiting(std::move(lock), id, deadline, [this, id, deadline](bool is_due) {
     if (!is_due) return finish_call(id, still_waiting());
@@ -265,7 +269,7 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   // abort is deferred under a different id.
   const operation_id deferred_as = end->commit ? id : next_operation_id();
   after_waiting(std::move(lock), deferred_as, deadline, [this, id, call = *end, deadline, stop](bool is_due) {
-    if (!is_due) return finish_call(id, over_ ? producer_closed() : still_waiting());
+    if (!is_due) return finish_call(id, over_ ? producer_closed() : held_up(still_waiting()));
     {
       const std::lock_guard ending(mutex_);
       admission_.stop_appends();
@@ -308,9 +312,10 @@ void producer_engine::close(sender_id caller, steady_time deadline, result_callb
   interrupt_blocked(producer_closed());
   const flusher who = failures_.begin_flush(caller);
   const auto then = [this, who, deadline, done = std::move(done)](bool is_due) {
+    const error late = is_due ? error() : held_up(still_waiting());
     stop_accepting();
-    flush(who, deadline, [this, who, is_due, deadline, done](error result) {
-      if (!is_due && result != client_errc::closed) result = still_waiting();
+    flush(who, deadline, [this, who, late, deadline, done](error result) {
+      if (late && result != client_errc::closed) result = late;
       // shut_down() releases its reference to the engine before it calls `report`, so the engine may be gone by then.
       const auto report = [weak = weak_from_this(), who, done, result = std::move(result)] {
         // An error from close also covers the records that the shutdown has failed, so mark their failures as reported.
@@ -344,7 +349,8 @@ void producer_engine::shut_down(error why, std::function<void()> done, steady_ti
     // Calls in `deferred_`, such as a second close, complete only after the final telemetry push, so the push must end
     // by their deadlines.
     push_by = std::min(push_by, deferred_.deadline());
-    if (unreachable_) why = {client_errc::closed, why.cause() + ": " + unreachable_.message()};
+    if (unreachable_)
+      why = error_parts::caused_by(unreachable_, {client_errc::closed, why.cause() + ": " + unreachable_.message()});
   }
   runtime_->shut_down(
       why,

@@ -3,6 +3,7 @@
 #include <chrono>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/engine/producer_engine.hpp"
 
 namespace kafka::client {
@@ -97,9 +98,10 @@ void producer_engine::fail_run(waiting_record& run, const error& why) {
 error producer_engine::run_timed_out(const waiting_record& run) const {
   const topic_route* const known = routes_.current(run.topic->name());
   const error& last = known && known->failure ? known->failure : unreachable_;
-  return {client_errc::timed_out, "topic " + run.topic->name() +
-                                      " was not found in the metadata within delivery.timeout.ms" +
-                                      (last ? ": " + last.message() : std::string())};
+  return error_parts::caused_by(
+      last, {client_errc::timed_out, "topic " + run.topic->name() +
+                                         " was not found in the metadata within delivery.timeout.ms" +
+                                         (last ? ": " + last.message() : std::string())});
 }
 
 void producer_engine::report_run(const completed_batch& failed) {

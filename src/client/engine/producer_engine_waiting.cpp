@@ -6,6 +6,7 @@
 #include <new>
 #include <utility>
 
+#include "base/error_parts.hpp"
 #include "client/engine/producer_engine.hpp"
 
 namespace kafka::client {
@@ -87,7 +88,8 @@ bool producer_engine::append_blocking(blocked_sender& sender, std::span<const me
     }
     if (sender.is_interrupted) break;
     if (!may_succeed) {
-      failure = last.status == engine_status::needs_topic ? topic_timed_out(records.front()) : buffer_timed_out();
+      failure =
+          last.status == engine_status::needs_topic ? topic_timed_out(records.front()) : held_up(buffer_timed_out());
       return false;
     }
     seen = routes_.version();
@@ -216,7 +218,7 @@ error producer_engine::check_limit(std::string_view topic, waiting_limit limit) 
   if (limit.only_in_outage && outage.empty()) return {};
   std::string cause = "the records waiting for topic metadata or buffer space exceed buffer.memory";
   if (!outage.empty()) cause.append(", and ").append(outage);
-  return {client_errc::buffer_full, std::move(cause)};
+  return error_parts::caused_by(last_obstacle(topic), {client_errc::buffer_full, std::move(cause)});
 }
 
 void producer_engine::add_waiting(const waiting_records::record_ptr& record) {
@@ -362,7 +364,7 @@ void producer_engine::expire_waiting(lock_type& lock, steady_time now) {
     const bool is_missing = missing.try_emplace(std::string(topic), waiting_.is_missing(topic)).first->second;
     in_hand_ = waiting_.remove(record->turn);
     lock.unlock();
-    const error why = is_missing ? topic_timed_out(record->kept.record) : buffer_timed_out();
+    const error why = is_missing ? topic_timed_out(record->kept.record) : held_up(buffer_timed_out());
     lock.lock();
     in_hand_.reset();
     if (config_.log) drops_.add(topic, why);

@@ -84,7 +84,8 @@ class producer_facade {
     if (engine_->progress_now() == reporting) (void)over->wait_until(after(last_callback_time));
     const bool is_idle = engine_->progress_now() == idle;
     if (!engine_->cancel(id)) return over->get();
-    return is_idle ? engine_->take_failure(who) : error(client_errc::timed_out, "records are still unacknowledged");
+    return is_idle ? engine_->take_failure(who)
+                   : engine_->held_up({client_errc::timed_out, "records are still unacknowledged"});
   }
 
   error wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout) {

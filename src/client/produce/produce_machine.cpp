@@ -3,6 +3,7 @@
 #include "client/produce/produce_machine.hpp"
 
 #include "base/assertion.hpp"
+#include "base/error_parts.hpp"
 #include "client/config/config_table.hpp"
 #include "client/produce/transaction.hpp"
 
@@ -137,7 +138,7 @@ void produce_machine::expire(produce_state& state, steady_time now) {
     }
     const auto shared =
         std::find_if(line.begin(), line.end(), [&](const batch_ptr& one) { return one.get() == oldest; });
-    give_up(state, batch_ptr(*shared), {client_errc::timed_out, std::move(cause)}, now);
+    give_up(state, batch_ptr(*shared), error_parts::caused_by(*last, {client_errc::timed_out, std::move(cause)}), now);
   }
 }
 

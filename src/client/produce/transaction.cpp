@@ -7,6 +7,7 @@
 
 #include "base/assertion.hpp"
 #include "base/deadline.hpp"
+#include "base/error_parts.hpp"
 
 namespace kafka::client {
 
@@ -392,7 +393,8 @@ void transaction::step(const progress& records, request_id& next_id, steady_time
                      "the transaction call did not complete in time" +
                          (last_error_ ? "; last error: " + last_error_.message() : std::string()));
     const bool names_cause = librdkafka_retries_ && state_ == state::initializing && id_error_;
-    finish_early(names_cause ? id_error_.with_severity(error_class::retriable) : late);
+    finish_early(names_cause ? id_error_.with_severity(error_class::retriable)
+                             : error_parts::caused_by(last_error_, late));
   }
   if (asked_ != asked::nothing || now < retry_at_) return;
   if (state_ == state::fresh || state_ == state::failed) return;
