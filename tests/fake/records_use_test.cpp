@@ -179,6 +179,22 @@ TEST_CASE_METHOD(six_records, "a retained record that was readdressed for forwar
   CHECK(by_hand == kept);
 }
 
+TEST_CASE_METHOD(six_records, "a record gives the partition that it was read from, also after it was readdressed") {
+  record kept = fifth();
+  kept.topic = "copy";
+  CHECK(kept.topic_partition() == topic_partition{"t", 1});
+  reader.seek(polled.begin()->topic_partition(), position::at(2));
+  CHECK(reader.position_of({"t", 1}) == 2);
+}
+
+TEST_CASE_METHOD(six_records, "the headers of a record fill a vector, in order and with null values") {
+  CHECK(polled.begin()->headers().to_vector().empty());
+  const std::vector<header> all = std::next(polled.begin(), 4)->headers().to_vector();
+  REQUIRE(all.size() == 2);
+  CHECK((all[0].key == "h" && all[0].value.view() == "1"));
+  CHECK((all[1].key == "null" && all[1].value.is_null()));
+}
+
 TEST_CASE_METHOD(six_records, "committing a retained record commits the offset after it") {
   record kept = fifth();
   polled = {};

@@ -201,6 +201,22 @@ TEST_CASE_METHOD(processing_fixture, "a handler that throws now and then gets to
   REQUIRE(seen() == expected());
 }
 
+TEST_CASE_METHOD(processing_fixture, "a transaction's output sends a record that owns its data") {
+  write(0, 6);
+  running one(settings(), [](const record_view& read, transactional_output& output) {
+    record kept = read.retain();
+    kept.topic = "out";
+    kept.target_partition = read.partition();
+    if (read.offset() == 0) return output.send(kept);
+    error failure;
+    output.send(kept, failure);
+    if (failure) throw failure;
+  });
+  REQUIRE(all_stored());
+  CHECK_FALSE(one.stop());
+  CHECK(seen() == expected());
+}
+
 TEST_CASE_METHOD(processing_fixture, "each record's result is seen once and in order, its position stored with it") {
   write(0, 300);
   running one(settings());
