@@ -4,7 +4,9 @@
 #include <algorithm>
 #include <iterator>
 #include <optional>
+#include <string>
 #include <string_view>
+#include <vector>
 
 #include "base/text.hpp"
 
@@ -34,6 +36,17 @@ template <class Table>
     if (is_same_word(word, text)) return each;
   }
   return std::nullopt;
+}
+
+/// The parts of `text` between any of these separators; none is empty.
+[[nodiscard]] inline std::vector<std::string> words_of(std::string_view text, std::string_view separators) {
+  std::vector<std::string> out;
+  while (!text.empty()) {
+    const std::size_t end = std::min(text.find_first_of(separators), text.size());
+    if (end > 0) out.emplace_back(text.substr(0, end));
+    text.remove_prefix(std::min(end + 1, text.size()));
+  }
+  return out;
 }
 
 }  // namespace kafka

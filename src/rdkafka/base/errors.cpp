@@ -12,7 +12,7 @@
 #include <vector>
 
 #include "base/text.hpp"
-#include "rdkafka/base/words.hpp"
+#include "base/words.hpp"
 
 namespace kafka::rdkafka {
 

@@ -12,9 +12,9 @@
 #include <vector>
 
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "protocol/version_limits.hpp"
 #include "rdkafka/base/errors.hpp"
-#include "rdkafka/base/words.hpp"
 #include "rdkafka/system/plugin.hpp"
 
 namespace kafka::rdkafka {

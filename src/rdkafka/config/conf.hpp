@@ -14,7 +14,7 @@
 
 #include <kafka/secret.hpp>
 
-#include "rdkafka/base/words.hpp"
+#include "base/words.hpp"
 #include "rdkafka/config/interceptors.hpp"
 #include "rdkafka/config/property_rows.hpp"
 

@@ -6,8 +6,8 @@
 #include <string_view>
 #include <utility>
 
+#include "base/words.hpp"
 #include "rdkafka/base/errors.hpp"
-#include "rdkafka/base/words.hpp"
 
 namespace kafka::rdkafka {
 
