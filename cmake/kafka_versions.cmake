@@ -18,22 +18,17 @@ if(CMAKE_VERSION VERSION_LESS 3.25)
 endif()
 list(JOIN KAFKA_TOOLS_NEED ", " KAFKA_TOOLS_NEED)
 
-# Reads the headers, because FindOpenSSL accepts BoringSSL, and a project may have defined the targets itself.
+# Reads the headers, because a project may have defined the targets itself.
 function(kafka_check_openssl)
   get_target_property(folders OpenSSL::Crypto INTERFACE_INCLUDE_DIRECTORIES)
   list(TRANSFORM folders REPLACE "^[$]<BUILD_INTERFACE:(.*)>$" "\\1")
   foreach(folder IN LISTS folders)
-    set(unusable "")
-    if(EXISTS "${folder}/openssl/base.h")
-      set(unusable "BoringSSL or a fork of it")
-    elseif(EXISTS "${folder}/openssl/opensslv.h")
+    set(old "")
+    if(EXISTS "${folder}/openssl/opensslv.h")
       file(STRINGS "${folder}/openssl/opensslv.h" old REGEX "define[ \t]+OPENSSL_VERSION_NUMBER[ \t]+0x(0|100|10100)")
-      if(old)
-        set(unusable "an older version")
-      endif()
     endif()
-    if(unusable)
-      message(FATAL_ERROR "asio-kafka: TLS needs OpenSSL 1.1.1 or newer, but ${folder} has ${unusable}: set OPENSSL_ROOT_DIR in a new "
+    if(old)
+      message(FATAL_ERROR "asio-kafka: TLS needs OpenSSL 1.1.1 or newer, but ${folder} has an older version: set OPENSSL_ROOT_DIR in a new "
                           "build folder, or configure with -DKAFKA_WITH_TLS=OFF")
     endif()
   endforeach()

@@ -48,10 +48,12 @@ if(KAFKA_HAVE_TLS)
     tls/openssl_objects.cpp
     tls/pem_text.cpp
     tls/pkcs12.cpp
+    tls/providers.cpp
     tls/revocation_lists.cpp
     tls/system_bundle.cpp
     tls/tls_context.cpp
     tls/tls_failure.cpp
+    tls/tls_library.cpp
     tls/tls_source.cpp
     tls/trusted_certificates.cpp)
   if(KAFKA_STATIC)

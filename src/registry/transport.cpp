@@ -8,6 +8,7 @@
 #include "client/engine/client_base.hpp"
 #include "client/runtime/guarded.hpp"
 #include "net/sasl/secret_file.hpp"
+#include "net/tls/providers.hpp"
 
 namespace kafka::registry {
 
@@ -69,6 +70,9 @@ transport::transport(io::executor_ptr strand, const config& settings)
   options_ = fetch_options(is_secure ? &settings.tls : nullptr, {"the schema registry", registry_setting},
                            settings.request_timeout);
   if (const auto& provider = endpoints_.oauth.endpoint) prepare_token_requests(*provider, settings);
+  if (const std::string warning = net::load_providers_or_warn(is_secure ? settings.tls.providers : "");
+      !warning.empty())
+    warn("schema.registry." + warning);
   for (const std::string& each : endpoints_.warnings) warn(each);
 }
 

@@ -31,6 +31,8 @@ from cli_test import PATIENCE, Fake, unused_port
 
 JWT_BEARER = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 PASSPHRASE = "open-sesame-7"
+# aws-lc or boringssl, if the clients are built with one of them.
+FORK = os.environ.get("KAFKA_TLS_TARGET")
 
 
 def decoded(text):
@@ -190,6 +192,16 @@ class Cases:
             first, _, third = (self.request().form["assertion"] for _ in range(3))
         self.assertNotEqual(self.verified(first, "ec.key")[1]["jti"], self.verified(third, "next.key")[1]["jti"])
 
+    @unittest.skipIf(FORK, "the library has no providers")
+    def test_the_legacy_provider_decrypts_a_key_that_needs_it(self):
+        try:
+            self.openssl(f"pkcs8 -topk8 -in rsa.key -passout pass:{PASSPHRASE} -v1 PBE-MD5-DES -provider legacy -provider default -out des.key")
+        except subprocess.CalledProcessError:
+            self.skipTest("this OpenSSL has no legacy provider")
+        properties = self.signing("des.key", {"assertion.private.key.passphrase": PASSPHRASE})
+        self.fails(properties, "does not decrypt")
+        self.succeeds(properties | {"ssl.providers": "legacy"})
+
     def test_a_rejected_assertion_is_reported_but_not_repeated(self):
         self.endpoint.statuses = [400] * 1000
         text = self.fails(self.signing("rsa.key"), "returned HTTP 400: invalid_grant: cannot accept ...")
@@ -301,6 +313,12 @@ class Logins(Cases, unittest.TestCase):
             }) | {"sasl.jaas.config": "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;"})
             self.assertEqual(self.verified(self.request().form["assertion"], "rsa.key")[1]["sub"], "java")
 
+    def test_a_provider_that_cannot_be_loaded_is_a_warning(self):
+        for words in (("topics", "list", "--log", "warning"), ("doctor",)):
+            code, text = self.run_cli(self.signing("rsa.key") | {"ssl.providers": "absent"}, *words)
+            self.assertEqual(code, 0, text)
+            self.assertIn("cannot load the provider absent", text)
+
     def test_doctor_warns_of_an_ignored_setting(self):
         code, text = self.run_cli(self.signing("rsa.key", {"config": "query=a=b"}), "doctor")
         self.assertEqual(code, 0, text)
@@ -370,6 +388,10 @@ class Librdkafka(Cases, unittest.TestCase):
         request = self.request()
         self.assertEqual(request.form, {"grant_type": "client_credentials"})
         self.assertEqual(request.headers["Authorization"], "Basic " + base64.b64encode(b"me:secret").decode())
+
+    def test_a_provider_that_cannot_be_loaded_is_an_error(self):
+        self.fails(self.signing("rsa.key") | {"ssl.providers": "default,absent"}, "cannot load the provider absent")
+        self.assertTrue(self.endpoint.requests.empty())
 
     def test_aws_iam_is_rejected_without_a_token_refresh_callback(self):
         self.fails(self.login({"metadata.authentication.type": "aws_iam"}), "requires a token refresh callback")

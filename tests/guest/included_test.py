@@ -403,13 +403,12 @@ class OldVersions(IncludingProject):
         self.configure(f"set(CMAKE_VERSION 3.22.1)\n{Librdkafka.PROVIDE}find_package(RdKafka 2.16 CONFIG REQUIRED)", "-DKAFKA_BUILD_RDKAFKA=ON")
         self.assertIn("librdkafka.so.1", " ".join(self.commands("all")))
 
-    def test_boringssl_and_an_old_openssl_are_rejected_unless_tls_is_off(self) -> None:
+    def test_an_old_openssl_is_rejected_unless_tls_is_off(self) -> None:
         (self.folder / "openssl").mkdir()
-        for header, found in (("opensslv.h", "an older version"), ("base.h", "BoringSSL")):
-            (self.folder / "openssl" / header).write_text("# define OPENSSL_VERSION_NUMBER 0x101000cfL\n")
-            code, output = self.try_configure(INCLUDE, f"-DOPENSSL_INCLUDE_DIR={self.folder}")
-            self.assertNotEqual(code, 0)
-            self.assertRegex(output, f"TLS needs OpenSSL 1.1.1 or newer, but .* has {found}")
+        (self.folder / "openssl/opensslv.h").write_text("# define OPENSSL_VERSION_NUMBER 0x101000cfL\n")
+        code, output = self.try_configure(INCLUDE, f"-DOPENSSL_INCLUDE_DIR={self.folder}")
+        self.assertNotEqual(code, 0)
+        self.assertRegex(output, "TLS needs OpenSSL 1.1.1 or newer, but .* has an older version")
         self.configure(INCLUDE, "-DKAFKA_WITH_TLS=OFF")
 
 

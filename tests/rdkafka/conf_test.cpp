@@ -63,7 +63,6 @@ TEST_CASE("out-of-range values and the settings documented as unsupported are re
                                               {"error_cb", "1"},
                                               {"ut_handle_ProduceResponse", "1"},
                                               {"ssl.engine.id", "x"},
-                                              {"ssl.providers", "default,fips"},
                                               {"api.max.versions", "Fetch=3"},
                                               {"sasl.oauthbearer.assertion.algorithm", "HS256"}}) {
     INFO(name << "=" << value);

@@ -332,6 +332,7 @@ class login_reader {
   /// from the ssl.* options inside sasl.jaas.config.
   error read_tls(security_config& out) const {
     out.protocol = security_protocol::ssl;
+    out.providers = config_.providers;
     if (error why = merge("https.ca.location", config_.token_ca_location, "ssl.truststore.location", out.ca_location)) {
       return why;
     }

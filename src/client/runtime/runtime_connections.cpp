@@ -13,6 +13,7 @@
 #include "client/config/route_settings.hpp"
 #include "client/config/software_version.hpp"
 #include "client/runtime/thread_start.hpp"
+#include "net/tls/providers.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::client {
@@ -30,11 +31,13 @@ bool has_tls(security_protocol protocol) noexcept {
   return protocol == security_protocol::ssl || protocol == security_protocol::sasl_ssl;
 }
 
-std::shared_ptr<net::tls_source> make_tls(const security_config& security) {
-  if (!has_tls(security.protocol)) return nullptr;
+std::shared_ptr<net::tls_source> make_tls(const security_config& security, const log_handler& log) {
+  if (security.protocol == security_protocol::plaintext) return nullptr;
+  const std::string warning = net::load_providers_or_warn(security.providers);  // SCRAM uses them too
   error failure;
-  auto made = std::make_shared<net::tls_source>(security, failure);
+  auto made = has_tls(security.protocol) ? std::make_shared<net::tls_source>(security, failure) : nullptr;
   if (failure) throw with_both_names(failure);
+  if (log && !warning.empty()) log(log_level::warning, warning);
   return made;
 }
 
@@ -118,7 +121,7 @@ connection_supply make_connection_supply(const runtime_options& options, const i
       return names_event_hubs(host) ? azure_idle_timeout : usual;
     };
   }
-  out.tls = make_tls(options.connection.security);
+  out.tls = make_tls(options.connection.security, options.log);
   login_supply logins = make_login_supply(options.connection.security, strand, options.log, named.on_thread_start);
   out.login = std::move(logins.source);
   if (options.log) {

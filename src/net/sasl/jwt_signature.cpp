@@ -2,6 +2,7 @@
 // Signs assertions with OpenSSL.
 #include <openssl/bn.h>
 #include <openssl/ec.h>
+#include <openssl/ecdsa.h>
 #include <openssl/err.h>
 #include <openssl/evp.h>
 
@@ -31,15 +32,14 @@ bool is_rsa_key(const EVP_PKEY& key) {
   return EVP_PKEY_base_id(&key) == EVP_PKEY_RSA;
 }
 
-bool is_p256_key(const EVP_PKEY& key) {
+bool is_p256_key(EVP_PKEY& key) {
   if (EVP_PKEY_base_id(&key) != EVP_PKEY_EC) return false;
-  const auto* const pair = static_cast<const EC_KEY*>(EVP_PKEY_get0(&key));
-  return EC_GROUP_get_curve_name(EC_KEY_get0_group(pair)) == NID_X9_62_prime256v1;
+  return EC_GROUP_get_curve_name(EC_KEY_get0_group(EVP_PKEY_get0_EC_KEY(&key))) == NID_X9_62_prime256v1;
 }
 #endif
 
 /// Says why the key cannot be used with the algorithm. Returns an empty string if it can.
-std::string_view why_key_does_not_fit(const EVP_PKEY& key, assertion_algorithm algorithm) {
+std::string_view why_key_does_not_fit(EVP_PKEY& key, assertion_algorithm algorithm) {
   const bool is_rsa = is_rsa_key(key);
   if (is_rsa && EVP_PKEY_bits(&key) < 2048) return "RS256 needs an RSA key of at least 2048 bits";  // RFC 7518, 3.3
   if (algorithm == assertion_algorithm::rs256 ? is_rsa : is_p256_key(key)) return {};

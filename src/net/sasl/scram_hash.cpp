@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "net/sasl/scram_hash.hpp"
 
+#include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/hmac.h>
 
@@ -9,6 +10,7 @@
 
 #include "base/secret_text.hpp"
 #include "net/tls/openssl_objects.hpp"
+#include "net/tls/tls_library.hpp"
 
 namespace kafka::net {
 
@@ -35,28 +37,31 @@ const unsigned char* unsigned_bytes(std::string_view text) noexcept {
   return reinterpret_cast<const unsigned char*>(text.data());
 }
 
+const EVP_MD* algorithm_of(bool is_sha512) noexcept {
+  return is_sha512 ? EVP_sha512() : EVP_sha256();
+}
+
 }  // namespace
 
-scram_hash::scram_hash(std::string_view mechanism) noexcept
-    : hash_(mechanism == "SCRAM-SHA-512" ? EVP_sha512() : EVP_sha256()) {
+scram_hash::scram_hash(std::string_view mechanism) noexcept : is_sha512_(mechanism == "SCRAM-SHA-512") {
   keep_openssl_at_exit();
 }
 
 std::size_t scram_hash::size() const noexcept {
-  return static_cast<std::size_t>(EVP_MD_size(hash_));
+  return static_cast<std::size_t>(EVP_MD_size(algorithm_of(is_sha512_)));
 }
 
 secret scram_hash::digest(std::string_view bytes) const {
   result out;
-  if (EVP_Digest(bytes.data(), bytes.size(), out.data(), nullptr, hash_, nullptr) != 1) return {};
+  if (EVP_Digest(bytes.data(), bytes.size(), out.data(), nullptr, algorithm_of(is_sha512_), nullptr) != 1) return {};
   return out.first(size());
 }
 
 secret scram_hash::hmac(const secret& key, std::string_view text) const {
   result out;
   const std::string_view bytes = key.reveal();
-  if (!HMAC(hash_, bytes.data(), static_cast<int>(bytes.size()), unsigned_bytes(text), text.size(), out.data(),
-            nullptr)) {
+  if (!HMAC(algorithm_of(is_sha512_), bytes.data(), static_cast<openssl_size>(bytes.size()), unsigned_bytes(text),
+            text.size(), out.data(), nullptr)) {
     return {};
   }
   return out.first(size());
@@ -65,8 +70,9 @@ secret scram_hash::hmac(const secret& key, std::string_view text) const {
 secret scram_hash::salted(const secret& password, std::string_view salt, std::int32_t iterations) const {
   result out;
   const std::string_view bytes = password.reveal();
-  if (PKCS5_PBKDF2_HMAC(bytes.data(), static_cast<int>(bytes.size()), unsigned_bytes(salt),
-                        static_cast<int>(salt.size()), iterations, hash_, static_cast<int>(size()), out.data()) != 1) {
+  if (PKCS5_PBKDF2_HMAC(bytes.data(), static_cast<openssl_size>(bytes.size()), unsigned_bytes(salt),
+                        static_cast<openssl_size>(salt.size()), static_cast<openssl_count>(iterations),
+                        algorithm_of(is_sha512_), static_cast<openssl_size>(size()), out.data()) != 1) {
     return {};
   }
   return out.first(size());

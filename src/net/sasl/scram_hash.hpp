@@ -9,9 +9,6 @@
 
 #include <kafka/secret.hpp>
 
-// OpenSSL's EVP_MD. The library's headers do not include those of OpenSSL.
-struct evp_md_st;
-
 namespace kafka::net {
 
 /// One hash algorithm. Every function returns size() bytes, or none if OpenSSL refuses to compute them.
@@ -27,7 +24,7 @@ class scram_hash {
   [[nodiscard]] secret salted(const secret& password, std::string_view salt, std::int32_t iterations) const;
 
  private:
-  const evp_md_st* hash_;
+  bool is_sha512_;
 };
 
 /// Removes the attribute `name` and its comma from the front of `message`, and returns its value. No value if another

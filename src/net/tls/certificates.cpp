@@ -9,9 +9,7 @@
 #include <openssl/x509v3.h>
 
 #include <algorithm>
-#include <array>
 #include <cstddef>
-#include <ctime>
 #include <memory>
 #include <string_view>
 #include <vector>
@@ -19,6 +17,7 @@
 #include "base/error_parts.hpp"
 #include "net/tls/openssl_objects.hpp"
 #include "net/tls/revocation_lists.hpp"
+#include "net/tls/tls_library.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::net {
@@ -47,20 +46,28 @@ std::string name_text(const X509_NAME* name) {
   return text.empty() ? "(no name)" : tame(text);
 }
 
+std::string_view bytes_of(const ASN1_STRING* text) {
+  return {reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
+          static_cast<std::size_t>(ASN1_STRING_length(text))};
+}
+
 std::string time_text(const ASN1_TIME* time) {
-  std::tm fields{};
-  if (ASN1_TIME_to_tm(time, &fields) != 1) return "an unreadable date";
-  std::array<char, 32> text{};
-  return {text.data(), std::strftime(text.data(), text.size(), "%Y-%m-%d %H:%M UTC", &fields)};
+  const asn1_time_ptr full(ASN1_TIME_to_generalizedtime(time, nullptr), &ASN1_TIME_free);
+  if (!full) return "an unreadable date";
+  const std::string digits(bytes_of(full.get()));  // YYYYMMDDhhmm, and more
+  return digits.substr(0, 4) + '-' + digits.substr(4, 2) + '-' + digits.substr(6, 2) + ' ' + digits.substr(8, 2) + ':' +
+         digits.substr(10, 2) + " UTC";
+}
+
+/// False if either time is unreadable.
+bool is_before(const ASN1_TIME* earlier, const ASN1_TIME* later) {
+  int days = 0;
+  int seconds = 0;
+  return ASN1_TIME_diff(&days, &seconds, earlier, later) == 1 && (days > 0 || seconds > 0);
 }
 
 asn1_time_ptr asn1_time(std::chrono::system_clock::time_point time) {
   return {ASN1_TIME_set(nullptr, std::chrono::system_clock::to_time_t(time)), &ASN1_TIME_free};
-}
-
-std::string_view bytes_of(const ASN1_STRING* text) {
-  return {reinterpret_cast<const char*>(ASN1_STRING_get0_data(text)),
-          static_cast<std::size_t>(ASN1_STRING_length(text))};
 }
 
 std::string address_text(std::string_view bytes) {
@@ -74,7 +81,7 @@ std::string named_hosts(const x509_st& certificate) {
       static_cast<GENERAL_NAMES*>(X509_get_ext_d2i(&certificate, NID_subject_alt_name, nullptr, nullptr)),
       &GENERAL_NAMES_free);
   std::vector<std::string> hosts;
-  for (int at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
+  for (openssl_size at = 0; at < sk_GENERAL_NAME_num(names.get()); ++at) {
     const GENERAL_NAME* name = sk_GENERAL_NAME_value(names.get(), at);
     if (name->type == GEN_DNS) hosts.push_back(tame(bytes_of(name->d.dNSName)));
     if (name->type == GEN_IPADD) hosts.push_back(address_text(bytes_of(name->d.iPAddress)));
@@ -98,10 +105,20 @@ error untrusted(std::string why) {
   return {client_errc::authentication_failed, std::move(why)};
 }
 
+bool is_signed_by_own_key(X509& certificate) {
+  EVP_PKEY* const key = X509_get0_pubkey(&certificate);
+  const bool is_own = key && X509_verify(&certificate, key) == 1;
+  ERR_clear_error();
+  return is_own;
+}
+
 /// The error for a certificate that leads to no trusted CA. On a client, it also says which setting to change. On a
 /// server, it only says what is wrong.
 error explain_trust(const certificate_finding& finding, const std::string& owner) {
-  const bool is_self_signed = finding.code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT;
+  // BoringSSL has no code of its own for a self-signed certificate whose key usage is not that of a CA.
+  const bool is_self_signed =
+      finding.code == X509_V_ERR_DEPTH_ZERO_SELF_SIGNED_CERT ||
+      (finding.code == X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY && is_signed_by_own_key(*finding.certificate));
   const std::string issuer = name_text(X509_get_issuer_name(finding.certificate));
   const error why = untrusted(owner + (is_self_signed ? " is self-signed and not trusted"
                                                       : " was issued by \"" + issuer + "\", which is not trusted"));
@@ -156,7 +173,7 @@ std::vector<shown_certificate> show_certificates(const std::string& pem, std::ch
     ASN1_TIME_diff(&days, &seconds, today.get(), X509_get0_notAfter(one.get()));
     if (seconds < 0) --days;  // round down, so that an expiry an hour ago gives a negative number
     const ASN1_TIME* const from_when = X509_get0_notBefore(one.get());
-    const bool has_begun = ASN1_TIME_compare(from_when, today.get()) != 1;
+    const bool has_begun = !is_before(today.get(), from_when);
     all.push_back({'"' + subject + '"' + (hosts.empty() ? "" : " for " + hosts) +
                        (issuer == subject ? ", self-signed" : ", issued by \"" + issuer + '"'),
                    days, has_begun ? "" : time_text(from_when)});
@@ -169,8 +186,8 @@ std::string untimely(const x509_st& certificate, std::chrono::system_clock::time
   const asn1_time_ptr time = asn1_time(now);
   const ASN1_TIME* from = X509_get0_notBefore(&certificate);
   const ASN1_TIME* until = X509_get0_notAfter(&certificate);
-  if (ASN1_TIME_compare(until, time.get()) == -1) return "expired on " + time_text(until);
-  if (ASN1_TIME_compare(from, time.get()) == 1) {
+  if (is_before(until, time.get())) return "expired on " + time_text(until);
+  if (is_before(time.get(), from)) {
     return "is not valid before " + time_text(from) + ", and the system time is " + time_text(time.get());
   }
   return "";

@@ -7,6 +7,8 @@
 #include <cstddef>
 #include <string_view>
 
+#include "net/tls/tls_library.hpp"
+
 namespace kafka::net {
 
 namespace {
@@ -23,7 +25,7 @@ void prefer_quick_suites(ssl_ctx_st& context) {
   std::string list;
   bool has_quick = false;
   const STACK_OF(SSL_CIPHER)* const allowed = SSL_CTX_get_ciphers(&context);
-  for (int at = 0; at < sk_SSL_CIPHER_num(allowed); ++at) {
+  for (openssl_size at = 0; at < sk_SSL_CIPHER_num(allowed); ++at) {
     const std::string_view name = SSL_CIPHER_get_name(sk_SSL_CIPHER_value(allowed, at));
     if (!name.starts_with("TLS_")) continue;  // older than TLS 1.3
     has_quick = has_quick || name == quick;
@@ -31,7 +33,7 @@ void prefer_quick_suites(ssl_ctx_st& context) {
   }
   if (!has_quick) return;
   const std::string ordered = std::string(quick) + (list.empty() ? "" : ":") + list;
-  SSL_CTX_set_ciphersuites(&context, ordered.c_str());
+  static_cast<void>(allow_tls13_suites(context, ordered));
 }
 
 std::string allow_cipher_suites(ssl_ctx_st& context, const std::string& names) {
@@ -50,19 +52,16 @@ std::string allow_cipher_suites(ssl_ctx_st& context, const std::string& names) {
     } else if (name.find("_WITH_") == std::string::npos) {
       append(for_13, name);
     } else {
-      const std::string_view known = OPENSSL_cipher_name(name.c_str());
-      if (known == "(NONE)") return "OpenSSL does not support the cipher suite " + name;
+      const std::string known = cipher_list_name(context, name);
+      if (known.empty()) return std::string(tls_library) + " does not support the cipher suite " + name;
       append(for_12, known);
     }
   }
   ERR_clear_error();
-  if (!for_13.empty() && SSL_CTX_set_ciphersuites(&context, for_13.c_str()) != 1) {
-    ERR_clear_error();
-    return "OpenSSL does not support one or more of the cipher suites " + for_13;
-  }
+  if (std::string why = for_13.empty() ? "" : allow_tls13_suites(context, for_13); !why.empty()) return why;
   if (!for_12.empty() && SSL_CTX_set_cipher_list(&context, for_12.c_str()) != 1) {
     ERR_clear_error();
-    return "OpenSSL supports none of the cipher suites " + for_12;
+    return std::string(tls_library) + " supports none of the cipher suites " + for_12;
   }
   if (is_javas && for_13.empty() && !for_12.empty()) SSL_CTX_set_max_proto_version(&context, TLS1_2_VERSION);
   if (is_javas && for_12.empty() && !for_13.empty()) SSL_CTX_set_min_proto_version(&context, TLS1_3_VERSION);

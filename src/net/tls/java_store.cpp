@@ -5,11 +5,9 @@
 #include <openssl/crypto.h>
 #include <openssl/evp.h>
 #include <openssl/objects.h>
-#include <openssl/pkcs12.h>
 #include <openssl/sha.h>
 #include <openssl/x509.h>
 
-#include <algorithm>
 #include <array>
 #include <cstddef>
 #include <memory>
@@ -18,6 +16,7 @@
 #include <vector>
 
 #include "net/tls/jks.hpp"
+#include "net/tls/tls_library.hpp"
 
 namespace kafka::net {
 
@@ -43,17 +42,6 @@ class wiped {
  private:
   byte_vector content_;
 };
-
-/// Encodes the password as Java's characters: UTF-16, big-endian.
-byte_vector java_text(std::string_view password) {
-  unsigned char* text = nullptr;
-  int size = 0;
-  if (!OPENSSL_utf82uni(password.data(), static_cast<int>(password.size()), &text, &size)) return {};
-  // Drop the two zero bytes with which OpenSSL terminates the text.
-  byte_vector out(text, text + std::max(size - 2, 0));
-  OPENSSL_clear_free(text, static_cast<std::size_t>(size));
-  return out;
-}
 
 bool hash(const byte_vector& password, const unsigned char* more, std::size_t size, digest& out) {
   const std::unique_ptr<EVP_MD_CTX, decltype(&EVP_MD_CTX_free)> context(EVP_MD_CTX_new(), &EVP_MD_CTX_free);

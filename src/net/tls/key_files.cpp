@@ -169,6 +169,11 @@ error read_file(const std::string& property, const std::string& path, key_text& 
   return {};
 }
 
+std::string why_file_is_locked(const key_text& text) {
+  return text.password.empty() ? "the file is encrypted: set " + text.password_property
+                               : text.password_property + " does not decrypt the file";
+}
+
 std::string why_key_is_locked(const key_text& text) {
   if (!text.key_password.empty()) return text.key_password_property + " does not decrypt the private key";
   if (text.password.empty()) return "the private key is encrypted: set " + text.password_property;

@@ -50,6 +50,9 @@ struct key_text {
 /// Reads a file of at most 16 MiB. The error is invalid_config with `property`, the file and the reason.
 [[nodiscard]] error read_file(const std::string& property, const std::string& path, key_text& out);
 
+/// Why the password does not open a key store, and what to set.
+[[nodiscard]] std::string why_file_is_locked(const key_text& text);
+
 /// Why no password opens the private key of a key store, and what to set.
 [[nodiscard]] std::string why_key_is_locked(const key_text& text);
 

@@ -68,15 +68,18 @@ bool add_hosts(X509& certificate, const std::vector<std::string>& hosts, error& 
   for (const std::string& host : hosts) {
     const bool is_address =
         host.find(':') != std::string::npos || host.find_first_not_of("0123456789.") == std::string::npos;
-    GENERAL_NAME* name = a2i_GENERAL_NAME(nullptr, nullptr, nullptr, is_address ? GEN_IPADD : GEN_DNS, host.c_str(), 0);
-    if (!name) {
-      failure = {client_errc::invalid_argument, "cannot create a certificate for \"" + host + "\": not an address"};
-      return false;
-    }
-    if (sk_GENERAL_NAME_push(names.get(), name) == 0) {
+    GENERAL_NAME* const name = GENERAL_NAME_new();
+    if (!name || sk_GENERAL_NAME_push(names.get(), name) == 0) {
       GENERAL_NAME_free(name);
       return false;
     }
+    ASN1_STRING* const value = is_address ? a2i_IPADDRESS(host.c_str()) : ASN1_IA5STRING_new();
+    if (!value) {
+      failure = {client_errc::invalid_argument, "cannot create a certificate for \"" + host + "\": not an address"};
+      return false;
+    }
+    GENERAL_NAME_set0_value(name, is_address ? GEN_IPADD : GEN_DNS, value);
+    if (!is_address && ASN1_STRING_set(value, host.c_str(), -1) != 1) return false;
   }
   return X509_add1_ext_i2d(&certificate, NID_subject_alt_name, names.get(), 0, X509V3_ADD_DEFAULT) == 1;
 }
@@ -84,7 +87,8 @@ bool add_hosts(X509& certificate, const std::vector<std::string>& hosts, error& 
 bool add_extension(X509& certificate, X509& issuer, int which, const char* value) {
   X509V3_CTX context;
   X509V3_set_ctx(&context, &issuer, &certificate, nullptr, nullptr, 0);
-  const std::unique_ptr<X509_EXTENSION, free_extension> extension(X509V3_EXT_conf_nid(nullptr, &context, which, value));
+  const std::unique_ptr<X509_EXTENSION, free_extension> extension(
+      X509V3_EXT_nconf_nid(nullptr, &context, which, value));
   return extension && X509_add_ext(&certificate, extension.get(), -1) == 1;
 }
 

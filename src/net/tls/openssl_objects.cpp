@@ -62,14 +62,14 @@ std::string_view written(bio_st& bio) {
 
 void append_pem(std::string& out, x509_st& certificate) {
   const owned_bio bio = writing();
-  const bool has_trust_settings = X509_get0_trust_objects(&certificate) || X509_get0_reject_objects(&certificate);
+  const bool has_trust_settings = i2d_X509_AUX(&certificate, nullptr) != i2d_X509(&certificate, nullptr);
   if ((has_trust_settings ? PEM_write_bio_X509_AUX : PEM_write_bio_X509)(bio.get(), &certificate) != 1)
     throw std::bad_alloc();
   out += written(*bio);
 }
 
 std::string take_openssl_reason() {
-  const unsigned long code = ERR_peek_last_error();
+  const auto code = ERR_peek_last_error();
   const char* reason = ERR_reason_error_string(code);
   ERR_clear_error();
   return reason ? reason : "unknown error";

@@ -12,7 +12,7 @@ namespace {
 /// connection would succeed. A file that the user names in OPENSSL_CONF is read. Also keeps OpenSSL from freeing its
 /// state at exit, when the threads of a client that was not destroyed may still use it.
 [[maybe_unused]] const int own_openssl_started = OPENSSL_init_crypto(
-    OPENSSL_INIT_NO_ATEXIT | (std::getenv("OPENSSL_CONF") ? 0 : OPENSSL_INIT_NO_LOAD_CONFIG), nullptr);
+    OPENSSL_INIT_NO_ATEXIT | (std::getenv("OPENSSL_CONF") ? 0U : OPENSSL_INIT_NO_LOAD_CONFIG), nullptr);
 
 }  // namespace
 

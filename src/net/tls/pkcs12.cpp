@@ -14,6 +14,11 @@
 #include <string_view>
 #include <utility>
 
+#include "net/tls/tls_library.hpp"
+
+// The forks of OpenSSL have a parser of their own, which tls_library.cpp calls.
+#ifndef KAFKA_OPENSSL_FORK
+
 namespace kafka::net {
 
 namespace {
@@ -186,8 +191,7 @@ std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out
     case outcome::read:
       return {};
     case outcome::wrong_password:
-      return password.empty() ? "the file is encrypted: set " + text.password_property
-                              : text.password_property + " does not decrypt the file";
+      return why_file_is_locked(text);
     case outcome::wrong_key_password:
       return why_key_is_locked(text);
     case outcome::outdated:
@@ -200,3 +204,5 @@ std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out
 }
 
 }  // namespace kafka::net
+
+#endif

@@ -16,6 +16,7 @@
 #include "base/pem.hpp"
 #include "net/tls/key_files.hpp"
 #include "net/tls/pem_text.hpp"
+#include "net/tls/tls_library.hpp"
 #include "net/tls/trusted_certificates.hpp"
 
 namespace kafka::net {
@@ -31,16 +32,37 @@ bool add_revocation_list(X509_STORE& store, X509_CRL* list, bool& has_delta) {
   return list != nullptr;
 }
 
-/// Whether `bytes` begins with a DER sequence whose declared length exceeds the available bytes. A text file cannot
-/// begin like that.
+/// Whether `bytes` begins with a DER sequence of more than 127 bytes. A text file cannot begin like that.
+bool starts_with_long_sequence(std::string_view bytes) noexcept {
+  return bytes.size() >= 2 && bytes[0] == 0x30 && (static_cast<unsigned char>(bytes[1]) & 0xF8U) == 0x80;
+}
+
+/// Whether `bytes` begins with a DER sequence whose declared length exceeds the available bytes.
 bool is_truncated_der(std::string_view bytes) {
-  if (bytes.size() < 2 || bytes[0] != 0x30 || (static_cast<unsigned char>(bytes[1]) & 0xF8U) != 0x80) return false;
+  if (!starts_with_long_sequence(bytes)) return false;
   const auto* next = reinterpret_cast<const unsigned char*>(bytes.data());
   long length = 0;
   int tag = 0;
   int tag_class = 0;
   constexpr int failed = 0x80;
   return (ASN1_get_object(&next, &length, &tag, &tag_class, static_cast<long>(bytes.size())) & failed) != 0;
+}
+
+/// Parses the list at the front of `bytes` and removes it; null if there is none. d2i_X509_CRL_bio() will not do,
+/// because in the forks of OpenSSL it fails above 100 KiB.
+X509_CRL* take_der_list(std::string_view& bytes) {
+  const auto* const first = reinterpret_cast<const unsigned char*>(bytes.data());
+  const unsigned char* next = first;
+  X509_CRL* const list = bytes.empty() ? nullptr : d2i_X509_CRL(nullptr, &next, static_cast<long>(bytes.size()));
+  if (list) bytes.remove_prefix(static_cast<std::size_t>(next - first));
+  return list;
+}
+
+/// Whether `bytes` begins with a long DER sequence that is not a certificate.
+bool looks_like_der_list(std::string_view bytes) {
+  const auto* first = reinterpret_cast<const unsigned char*>(bytes.data());
+  return starts_with_long_sequence(bytes) &&
+         !owned_certificate(d2i_X509(nullptr, &first, static_cast<long>(bytes.size())));
 }
 
 /// Adds the file's revocation lists to the store, and their number, which may be 0, to `count`.
@@ -53,13 +75,14 @@ error add_revocation_lists(X509_STORE& store, const key_text& file, std::size_t&
   };
   ERR_clear_error();
   if (!is_pem(file.bytes.reveal())) {
-    const owned_bio der = reading(file.bytes.reveal());
     std::string_view rest = file.bytes.reveal();
-    for (; add_revocation_list(store, d2i_X509_CRL_bio(der.get(), nullptr), has_delta); ++count)
-      rest.remove_prefix(rest.size() - BIO_ctrl_pending(der.get()));
+    while (add_revocation_list(store, take_der_list(rest), has_delta)) ++count;
     // A truncated list is an error. If it were skipped, an intermediate CA that it revokes could be accepted.
     const bool is_truncated = is_truncated_der(rest);
+    // So is a list that only OpenSSL would read: its forks parse more strictly.
+    const bool is_refused = is_openssl_fork && !is_truncated && looks_like_der_list(rest);
     ERR_clear_error();
+    if (is_refused) return unusable(file, std::string(tls_library) + " cannot read a revocation list in it");
     return is_truncated ? unusable(file, "a revocation list cannot be read: the file is truncated") : check_delta();
   }
   const secret lines = with_line_feeds(file.bytes.reveal());

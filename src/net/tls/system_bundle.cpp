@@ -16,6 +16,7 @@
 #include "base/process.hpp"
 #include "net/tls/key_files.hpp"
 #include "net/tls/openssl_objects.hpp"
+#include "net/tls/tls_library.hpp"
 #include "system/module_unloading.hpp"
 
 namespace kafka::net {
@@ -37,7 +38,7 @@ class parsed_bundle {
   /// Adds the bundle's certificates and revocation lists to `store`. Returns false if the bundle has none.
   [[nodiscard]] bool add_to(X509_STORE& store) const {
     bool has_any = false;
-    for (int at = 0; at < sk_X509_INFO_num(entries_); ++at) {
+    for (openssl_size at = 0; at < sk_X509_INFO_num(entries_); ++at) {
       const X509_INFO& entry = *sk_X509_INFO_value(entries_, at);
       if (entry.x509 && X509_STORE_add_cert(&store, entry.x509) != 1) throw std::bad_alloc();
       if (entry.crl && X509_STORE_add_crl(&store, entry.crl) != 1) throw std::bad_alloc();

@@ -5,6 +5,7 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <openssl/x509_vfy.h>
+#include <openssl/x509v3.h>
 
 #include <algorithm>
 #include <array>
@@ -24,6 +25,7 @@
 #include "net/tls/plain_reader.hpp"
 #include "net/tls/revocation_lists.hpp"
 #include "net/tls/tls_failure.hpp"
+#include "net/tls/tls_library.hpp"
 
 namespace kafka::net {
 
@@ -51,6 +53,10 @@ void forget_errors() noexcept {
   if (ERR_peek_error() != 0) ERR_clear_error();
 }
 
+int as_int(std::size_t size) noexcept {
+  return static_cast<int>(std::min<std::size_t>(size, INT_MAX));
+}
+
 /// Whether the server has named the CAs that it accepts, and none of them has issued a certificate of our chain.
 bool has_unlisted_certificate(SSL* connection) noexcept {
   const X509* const own = SSL_get_certificate(connection);
@@ -58,10 +64,10 @@ bool has_unlisted_certificate(SSL* connection) noexcept {
   if (!own || sk_X509_NAME_num(accepted) <= 0) return false;
   STACK_OF(X509)* chain = nullptr;
   SSL_get0_chain_certs(connection, &chain);
-  for (int at = 0; at < sk_X509_NAME_num(accepted); ++at) {
+  for (openssl_size at = 0; at < sk_X509_NAME_num(accepted); ++at) {
     const X509_NAME* const name = sk_X509_NAME_value(accepted, at);
     if (X509_NAME_cmp(name, X509_get_issuer_name(own)) == 0) return false;
-    for (int link = 0; link < sk_X509_num(chain); ++link) {
+    for (openssl_size link = 0; link < sk_X509_num(chain); ++link) {
       if (X509_NAME_cmp(name, X509_get_issuer_name(sk_X509_value(chain, link))) == 0) return false;
     }
   }
@@ -149,10 +155,13 @@ void tls_channel::state::check_host() {
   X509_VERIFY_PARAM* const rules = SSL_get0_param(connection.get());
   // The zone of an IPv6 address, as in fe80::1%eth0, has a meaning only on this machine, so it is left out of the
   // address that the certificate must match.
-  const bool is_address = X509_VERIFY_PARAM_set1_ip_asc(rules, host.substr(0, host.find('%')).c_str()) == 1;
+  const std::string address = host.substr(0, host.find('%'));
+  ASN1_OCTET_STRING* const parsed = a2i_IPADDRESS(address.c_str());
+  const bool is_address = parsed != nullptr;
+  ASN1_OCTET_STRING_free(parsed);
   bool is_usable = !host.empty();
   if (is_address) {
-    if (!context->checks_host_name()) X509_VERIFY_PARAM_set1_ip(rules, nullptr, 0);
+    if (context->checks_host_name()) is_usable = X509_VERIFY_PARAM_set1_ip_asc(rules, address.c_str()) == 1;
   } else {
     is_usable = is_usable && SSL_set_tlsext_host_name(connection.get(), host.c_str()) == 1;
     // `is_usable` is false for an empty name, with which X509_VERIFY_PARAM_set1_host() would switch the check off.
@@ -230,9 +239,9 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   if (is_good) return is_good;
   if (!self.objection && shown) {
     self.objection = explain({X509_STORE_CTX_get_error(check), shown, self.host, std::chrono::system_clock::now(),
-                              self.peer(), X509_STORE_CTX_get0_current_crl(check)});
+                              self.peer(), current_revocation_list(*check)});
     const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(check);
-    for (int at = 0; at < sk_X509_num(chain); ++at) append_pem(self.refused_chain, *sk_X509_value(chain, at));
+    for (openssl_size at = 0; at < sk_X509_num(chain); ++at) append_pem(self.refused_chain, *sk_X509_value(chain, at));
   }
   return is_good;
 } catch (const std::exception&) {
@@ -296,13 +305,13 @@ std::size_t tls_channel::encrypt(std::span<const std::span<const std::byte>> pie
     const std::size_t records = room / (tls_record_bytes + record_overhead);
     if (records == 0) break;
     const auto next = plain.next(records, together);
-    std::size_t written = 0;
     forget_errors();
-    const int result = SSL_write_ex(self.connection.get(), next.data(), next.size(), &written);
-    if (result != 1) {
+    const int result = SSL_write(self.connection.get(), next.data(), as_int(next.size()));
+    if (result <= 0) {
       self.look_into(result);
       break;
     }
+    const auto written = static_cast<std::size_t>(result);
     plain.skip(written);
     taken += written;
   }
@@ -354,14 +363,13 @@ std::size_t tls_channel::decrypt(std::span<std::byte> into) {
   if (!self.is_ready && !self.shake_hands()) return 0;
   std::size_t total = 0;
   while (total < into.size() && (!self.incoming.empty() || SSL_pending(self.connection.get()) > 0)) {
-    std::size_t count = 0;
     forget_errors();
-    const int result = SSL_read_ex(self.connection.get(), into.data() + total, into.size() - total, &count);
-    if (result != 1) {
+    const int result = SSL_read(self.connection.get(), into.data() + total, as_int(into.size() - total));
+    if (result <= 0) {
       self.look_into(result);
       break;
     }
-    total += count;
+    total += static_cast<std::size_t>(result);
   }
   if (total != 0) self.was_accepted = true;
   return total;
@@ -417,7 +425,7 @@ std::string tls_channel::peer_chain_pem() const {
     if (const owned_certificate own{SSL_get_peer_certificate(connection)}) append_pem(text, *own);
   }
   const STACK_OF(X509)* const chain = SSL_get_peer_cert_chain(connection);
-  for (int at = 0; at < sk_X509_num(chain); ++at) append_pem(text, *sk_X509_value(chain, at));
+  for (openssl_size at = 0; at < sk_X509_num(chain); ++at) append_pem(text, *sk_X509_value(chain, at));
   return text;
 }
 

@@ -18,7 +18,9 @@
 #include "base/text.hpp"
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/key_files.hpp"
+#include "net/tls/providers.hpp"
 #include "net/tls/revocation_lists.hpp"
+#include "net/tls/tls_library.hpp"
 #include "net/tls/trusted_certificates.hpp"
 
 namespace kafka::net {
@@ -45,10 +47,14 @@ error explain_missing_context() {
           "OpenSSL cannot set up TLS: " + reason + details + "; check the providers in openssl.cnf (OPENSSL_CONF)"};
 }
 
-owned_context make_context(const SSL_METHOD* method, error& failure) {
+owned_context make_context(const SSL_METHOD* method, [[maybe_unused]] bool wants_fips, error& failure) {
   keep_openssl_at_exit();
   ERR_clear_error();
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L
+  owned_context context(SSL_CTX_new_ex(nullptr, wants_fips ? "fips=yes" : nullptr, method));
+#else
   owned_context context(SSL_CTX_new(method));
+#endif
   if (!context) {
     failure = explain_missing_context();
     return nullptr;
@@ -61,6 +67,8 @@ owned_context make_context(const SSL_METHOD* method, error& failure) {
   SSL_CTX_set_session_cache_mode(context.get(), SSL_SESS_CACHE_OFF);
   // SSL_MODE_RELEASE_BUFFERS is left off: it saves 34 KiB per idle connection, but halves the speed of small requests.
   SSL_CTX_set_mode(context.get(), SSL_MODE_ACCEPT_MOVING_WRITE_BUFFER);
+  // Complete a lone certificate's chain from the truststore. Only in OpenSSL is that the default.
+  SSL_CTX_clear_mode(context.get(), SSL_MODE_NO_AUTO_CHAIN);
   return context;
 }
 
@@ -86,7 +94,8 @@ error present(SSL_CTX& context, const identity& own) {
     is_taken = SSL_CTX_add1_chain_cert(&context, own.chain[at].get()) == 1;
   }
   if (is_taken) return {};
-  return {client_errc::invalid_config, "OpenSSL rejected the configured certificate or key: " + take_openssl_reason()};
+  return {client_errc::invalid_config,
+          std::string(tls_library) + " rejected the configured certificate or key: " + take_openssl_reason()};
 }
 
 /// Reads a PEM text, or the file that another property names. `out` stays empty if neither is set.
@@ -149,14 +158,20 @@ error allow_curves(SSL_CTX& context, std::string names) {
   ERR_clear_error();
   if (SSL_CTX_set1_groups_list(&context, names.c_str()) == 1) return {};
   ERR_clear_error();
-  return {client_errc::invalid_config, "ssl.curves.list: OpenSSL does not support one or more of the groups " + names};
+  return {client_errc::invalid_config,
+          "ssl.curves.list: " + std::string(tls_library) + " does not support one or more of the groups " + names};
 }
 
 }  // namespace
 
 std::shared_ptr<const tls_context> tls_context::make(const security_config& config, error& failure, tls_peer peer,
                                                      bool allows_empty_folder) {
-  owned_context context = make_context(TLS_client_method(), failure);
+  // With OpenSSL, the clients decide whether a missing provider is an error; see load_providers_or_warn().
+  if (error why = load_providers(config.providers); why && is_openssl_fork) {
+    failure = std::move(why);
+    return nullptr;
+  }
+  owned_context context = make_context(TLS_client_method(), is_fips_only(config.providers), failure);
   if (!context) return nullptr;
   failure = allow_versions(*context, config.tls_versions);
   prefer_quick_suites(*context);
@@ -178,7 +193,7 @@ std::shared_ptr<const tls_context> tls_context::make(const security_config& conf
 std::shared_ptr<const tls_context> tls_context::make_server(const std::string& chain_pem, const secret& key_pem,
                                                             const std::string& client_ca_pem,
                                                             bool needs_client_certificate, error& failure) {
-  owned_context context = make_context(TLS_server_method(), failure);
+  owned_context context = make_context(TLS_server_method(), false, failure);
   if (!context) return nullptr;
   identity own;
   failure = read_identity({"the server's key", key_pem}, {"the server's certificate", chain_pem}, own);

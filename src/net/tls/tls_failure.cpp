@@ -10,6 +10,7 @@
 #include "base/error_parts.hpp"
 #include "base/text.hpp"
 #include "net/tls/certificates.hpp"
+#include "net/tls/tls_library.hpp"
 
 namespace kafka::net {
 
@@ -89,7 +90,8 @@ error explain_alert(const tls_progress& at, int alert) {
 
 }  // namespace
 
-error explain_tls_failure(const tls_progress& at, unsigned long code) {
+error explain_tls_failure(const tls_progress& at, unsigned long first_error) {
+  const auto code = static_cast<openssl_error>(first_error);
   const int reason = ERR_GET_REASON(code);
   if (ERR_GET_LIB(code) == ERR_LIB_SSL) {
     if (reason == SSL_R_CERTIFICATE_VERIFY_FAILED && at.objection) return at.objection;

@@ -30,8 +30,8 @@ struct tls_progress {
   [[nodiscard]] std::string who() const { return std::string(name_of(peer)); }
 };
 
-/// Turns `code`, an entry of OpenSSL's error queue, into an error that says what went wrong.
-[[nodiscard]] error explain_tls_failure(const tls_progress& at, unsigned long code);
+/// Turns `first_error`, an entry of OpenSSL's error queue, into an error that says what went wrong.
+[[nodiscard]] error explain_tls_failure(const tls_progress& at, unsigned long first_error);
 
 /// Whether a connection that begins with these bytes uses TLS.
 [[nodiscard]] bool is_tls_greeting(std::string_view greeting) noexcept;

@@ -7,6 +7,7 @@
 
 #include "net/tls/certificates.hpp"
 #include "net/tls/made_certificates.hpp"
+#include "net/tls/providers.hpp"
 #include "net/tls/tls_channel.hpp"
 #include "net/tls/tls_context.hpp"
 
@@ -115,6 +116,10 @@ std::string tls_channel::peer_chain_pem() const {
 }
 std::string tls_channel::client_subject() const {
   return "";
+}
+
+error load_providers(std::string_view) {
+  return {};
 }
 
 }  // namespace kafka::net

@@ -124,7 +124,8 @@ void set_login(rd_kafka_t& client, Config& config) {
     return;
   }
   take({"sasl.oauthbearer.client.id", "sasl.oauthbearer.client.secret", "sasl.oauthbearer.scope",
-        "sasl.oauthbearer.audience", "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem"});
+        "sasl.oauthbearer.audience", "sasl.oauthbearer.token.endpoint.url", "https.ca.location", "https.ca.pem",
+        "ssl.providers"});
   security.extensions = plain_extensions(texts.get("sasl.oauthbearer.extensions"));
   demand(texts.get("sasl.oauthbearer.metadata.authentication.type") != "aws_iam",
          "`sasl.oauthbearer.metadata.authentication.type=aws_iam` requires a token refresh callback");

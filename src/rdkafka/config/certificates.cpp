@@ -16,6 +16,7 @@
 
 #include "client/config/property_names.hpp"
 #include "net/tls/key_files.hpp"
+#include "net/tls/providers.hpp"
 #include "net/tls/tls_context.hpp"
 #include "rdkafka/base/errors.hpp"
 
@@ -83,10 +84,11 @@ constexpr const char* redacted = "(REDACTED)";
 /// Authorities in memory replace all others.
 security_config tls_settings(const rd_kafka_conf_t& conf) {
   admin_config all;
-  for (const char* const name : {"ssl.cipher.suites", "ssl.curves.list", "ssl.key.location", "ssl.key.password",
-                                 "ssl.key.pem", "ssl.certificate.location", "ssl.certificate.pem", "ssl.ca.location",
-                                 "ssl.ca.pem", "ssl.keystore.location", "ssl.keystore.password", "ssl.crl.location",
-                                 "enable.ssl.certificate.verification", "ssl.endpoint.identification.algorithm"}) {
+  for (const char* const name :
+       {"ssl.cipher.suites", "ssl.curves.list", "ssl.key.location", "ssl.key.password", "ssl.key.pem",
+        "ssl.certificate.location", "ssl.certificate.pem", "ssl.ca.location", "ssl.ca.pem", "ssl.keystore.location",
+        "ssl.keystore.password", "ssl.crl.location", "ssl.providers", "enable.ssl.certificate.verification",
+        "ssl.endpoint.identification.algorithm"}) {
     const std::string* const value = conf.texts.find_set(name);
     if (error why = value && *value != redacted ? set_property(all, name, *value) : error()) throw why;
   }
@@ -109,6 +111,9 @@ security_config tls_settings(const rd_kafka_conf_t& conf) {
 
 std::shared_ptr<const net::tls_context> load_certificates(rd_kafka_conf_t& conf,
                                                           const std::function<void(const std::string&)>& warn) {
+  if (conf.texts.get("security.protocol") != "plaintext") {
+    if (error why = net::load_providers(conf.texts.get("ssl.providers"))) throw why;
+  }
   conf.token_authorities = authorities_in(conf.texts.get("https.ca.location"));
   if (!conf.texts.get("security.protocol").ends_with("ssl")) return nullptr;
   security_config settings = tls_settings(conf);

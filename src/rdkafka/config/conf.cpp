@@ -54,15 +54,7 @@ bool has_word(std::string_view words, std::string_view word) {
 
 /// What is wrong with the value of a text property; empty if nothing is.
 std::string problem_of_text(std::string_view name, const std::string& value) {
-  if (name == "api.max.versions") return protocol::version_limits().add(value).cause();
-  if (name != "ssl.providers") return {};
-  // The legacy provider is loaded for each key store that needs it.
-  for (const std::string& provider : words_of(value, ", \t")) {
-    if (provider != "default" && provider != "legacy")
-      return "Configuration property \"ssl.providers\" supports only default and legacy in this library, not " +
-             provider;
-  }
-  return {};
+  return name == "api.max.versions" ? protocol::version_limits().add(value).cause() : "";
 }
 
 /// The normal form of a value; what is wrong with it goes to `problem`.

@@ -18,6 +18,7 @@
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
+#include "net/tls/tls_library.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/skip.hpp"
@@ -113,36 +114,26 @@ std::string pkcs12(const net::made_certificate& made, const char* password, int 
 }
 
 /// As JDK 18 and later write trust stores: nothing is encrypted, and there is no checksum that a password could open.
-std::string open_pkcs12(const std::string& pem) {
-  const std::unique_ptr<STACK_OF(X509), free_chain> chain(sk_X509_new_null());
-  sk_X509_push(chain.get(), PEM_read_bio_X509(net::reading(pem).get(), nullptr, nullptr, nullptr));
-  const std::unique_ptr<PKCS12, decltype(&PKCS12_free)> file(
-      PKCS12_create(nullptr, nullptr, nullptr, nullptr, chain.get(), -1, -1, 0, -1, 0), &PKCS12_free);
-  REQUIRE(file);
-  const net::owned_bio out = net::writing();
-  REQUIRE(i2d_PKCS12_bio(out.get(), file.get()) == 1);
-  return std::string(net::written(*out));
-}
+constexpr std::string_view open_pkcs12 =
+    "MIIBfgIBAzCCAXcGCSqGSIb3DQEHAaCCAWgEggFkMIIBYDCCAVwGCSqGSIb3DQEHAaCCAU0EggFJMIIBRTCCAUEGCyqGSIb3DQEM"
+    "CgEDoIIBMDCCASwGCiqGSIb3DQEJFgGgggEcBIIBGDCCARQwgbsCFBCEjYtRjkm3/af/EOwG5BQcKwALMAoGCCqGSM49BAMCMAwx"
+    "CjAIBgNVBAMMAXUwIBcNMjcwMTA0MTQ0NTIwWhgPMjEyNjEyMTExNDQ1MjBaMAwxCjAIBgNVBAMMAXUwWTATBgcqhkjOPQIBBggq"
+    "hkjOPQMBBwNCAATY2PFil9LvKgnjE6FggfoIPnB6txK+pdYKb8iu05wNvAKbAtxIxZbH/i7Jc4gwsJCKrw7aU7HEQfpGoKJKogO5"
+    "MAoGCCqGSM49BAMCA0gAMEUCIQDroGJoFy6GD9y5ogfXCKTnbg4nmkeQ8/knrYcBQkgixgIgeZTwpchHMMSrq8+giyPl8WuISbvp"
+    "5ij8XoiyhDLhSuw=";
 
-/// A file that `password` opens, and in it a key that needs `key_password`.
-std::string pkcs12_with_two(const net::made_certificate& made, const char* password, const char* key_password) {
-  const net::owned_bio pem = net::reading(made.chain_pem);
-  const net::owned_certificate own(PEM_read_bio_X509(pem.get(), nullptr, nullptr, nullptr));
-  const net::owned_key key(
-      PEM_read_bio_PrivateKey(net::reading(made.key_pem.reveal()).get(), nullptr, nullptr, nullptr));
-  STACK_OF(PKCS12_SAFEBAG)* bags = nullptr;
-  STACK_OF(PKCS7)* safes = nullptr;
-  REQUIRE(PKCS12_add_cert(&bags, own.get()));
-  REQUIRE(PKCS12_add_key(&bags, key.get(), 0, 1, NID_aes_256_cbc, key_password));
-  REQUIRE(PKCS12_add_safe(&safes, bags, -1, 0, nullptr) == 1);
-  const std::unique_ptr<PKCS12, decltype(&PKCS12_free)> file(PKCS12_add_safes(safes, 0), &PKCS12_free);
-  sk_PKCS12_SAFEBAG_pop_free(bags, PKCS12_SAFEBAG_free);
-  sk_PKCS7_pop_free(safes, PKCS7_free);
-  REQUIRE(PKCS12_set_mac(file.get(), password, -1, nullptr, 0, 1, EVP_sha256()) == 1);
-  const net::owned_bio out = net::writing();
-  REQUIRE(i2d_PKCS12_bio(out.get(), file.get()) == 1);
-  return std::string(net::written(*out));
-}
+/// storesecret opens the file, and keysecret the key in it.
+constexpr std::string_view pkcs12_with_two_passwords =
+    "MIICvgIBAzCCAngGCSqGSIb3DQEHAaCCAmkEggJlMIICYTCCAl0GCSqGSIb3DQEHAaCCAk4EggJKMIICRjCCAUEGCyqGSIb3DQEM"
+    "CgEDoIIBMDCCASwGCiqGSIb3DQEJFgGgggEcBIIBGDCCARQwgbsCFBCEjYtRjkm3/af/EOwG5BQcKwALMAoGCCqGSM49BAMCMAwx"
+    "CjAIBgNVBAMMAXUwIBcNMjcwMTA0MTQ0NTIwWhgPMjEyNjEyMTExNDQ1MjBaMAwxCjAIBgNVBAMMAXUwWTATBgcqhkjOPQIBBggq"
+    "hkjOPQMBBwNCAATY2PFil9LvKgnjE6FggfoIPnB6txK+pdYKb8iu05wNvAKbAtxIxZbH/i7Jc4gwsJCKrw7aU7HEQfpGoKJKogO5"
+    "MAoGCCqGSM49BAMCA0gAMEUCIQDroGJoFy6GD9y5ogfXCKTnbg4nmkeQ8/knrYcBQkgixgIgeZTwpchHMMSrq8+giyPl8WuISbvp"
+    "5ij8XoiyhDLhSuwwgf4GCyqGSIb3DQEMCgECoIHuMIHrMFYGCSqGSIb3DQEFDTBJMCgGCSqGSIb3DQEFDDAbBAgSy/nqIucaOQIB"
+    "ATAMBggqhkiG9w0CCQUAMB0GCWCGSAFlAwQBKgQQ4+BSntCoWULlM8CcaoXkoQSBkENQ0rpfayg9KAYX+PMtXMfqKfVnZorIuUIC"
+    "37DEekWoYF2SG+OO/A+uh55jX86ANSsDEL5/uWoaqGDXNaO4A+KPlccxL7Epx40N5PmuMVqZlnZ93d+0hvSwroe/qVB+Uzm7JPa6"
+    "ue/wakBX3sGZzgE1r3Cyg8yRGuhLb4g7vrdalJJbjYG1T5wpheKhSqolwTA9MDEwDQYJYIZIAWUDBAIBBQAEIBwdPwYbQohYu9/U"
+    "LyPkZDhN62El+5nP3j7A6oFuiPV3BAjksU5puYUMkQ==";
 
 /// The key as PEM, encrypted with `planted`.
 std::string encrypted(const secret& key_pem) {
@@ -271,18 +262,26 @@ TEST_CASE("an unusable key fails with the reason, and never prompts on the termi
 }
 
 TEST_CASE("a trust store without a password is read, whatever password is given") {
-  const std::string file = open_pkcs12(authority().chain_pem);
-  for (const char* password : {"", "changeit"}) CHECK(certificates_in(given(file, password)) == 1);
+  const net::key_text file = given(decode_base64(open_pkcs12).value(), GENERATE("", "changeit"));
+  if (net::is_openssl_fork) {
+    CHECK_THAT(why_no_certificates(file), Contains(std::string(net::tls_library)) && Contains("checksum"));
+  } else {
+    CHECK(certificates_in(file) == 1);
+  }
 }
 
 TEST_CASE("a private key may have a password of its own, and the error says which password is wrong") {
   const std::string jks_bytes = decode_base64(jks_of_keytool).value();
-  const auto made = with_intermediate();
-  for (const std::string& file : {jks_bytes, pkcs12_with_two(made, "storesecret", "keysecret")}) {
+  for (const std::string& file : {jks_bytes, decode_base64(pkcs12_with_two_passwords).value()}) {
     const auto opened_with = [&file](const char* password, const char* key_password) {
       return net::key_text{"THE PLACE", file, std::string(password), "THE PASSWORD", std::string(key_password),
                            "ITS OWN"};
     };
+    if (net::is_openssl_fork && file != jks_bytes) {
+      CHECK_THAT(why_no_identity(opened_with("storesecret", "keysecret")),
+                 Contains(std::string(net::tls_library)) && Contains("one password for the file and the key"));
+      continue;
+    }
     net::identity out;
     const error failure = net::read_identity(opened_with("storesecret", "keysecret"), out);
     INFO(failure);
@@ -386,14 +385,20 @@ TEST_CASE("ssl.key.password decrypts a PEM key store, but only the key of a PKCS
   const std::string pem = encrypted(made.key_pem) + made.chain_pem;
   for (const auto& [store, password, key_password] :
        {std::tuple(pem, "other", planted), std::tuple(pem, planted, ""),
-        std::tuple(pkcs12_with_two(made, "other", planted), "other", planted)}) {
+        std::tuple(decode_base64(pkcs12_with_two_passwords).value(), "storesecret", "keysecret")}) {
+    if (net::is_openssl_fork && store != pem) continue;
     security_config config = trusting(authority());
     config.keystore_location = files.write("store", store);
     config.keystore_password = password;
     config.key_password = key_password;
     net::tls_channel client(client_with(config), "b1");
-    net::tls_channel server(server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), authority().chain_pem));
+    // The certificate in the PKCS#12 file is its own issuer.
+    std::vector<net::owned_certificate> own;
+    REQUIRE_FALSE(net::read_certificates(given(store, password), own));
+    std::string issuers = authority().chain_pem;
+    net::append_pem(issuers, *own.front());
+    net::tls_channel server(server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), issuers));
     talk(client, server);
-    CHECK(server.client_subject() == "CN=user");
+    CHECK(server.client_subject() == (store == pem ? "CN=user" : "CN=u"));
   }
 }

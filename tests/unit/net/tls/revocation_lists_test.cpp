@@ -34,6 +34,10 @@ struct list_request {
   /// Signs the list in place of its issuer.
   const certificate* signer = nullptr;
   bool is_delta = false;
+  /// How many further serial numbers the list revokes.
+  long others = 0;
+  /// Version 1 cannot have the extension of a delta list.
+  bool is_version_1 = false;
 };
 
 net::identity parsed(const certificate& made) {
@@ -48,12 +52,21 @@ std::string list_of(const certificate& issuer, std::initializer_list<const certi
     return std::unique_ptr<ASN1_TIME, decltype(&ASN1_TIME_free)>(ASN1_TIME_set(nullptr, value), &ASN1_TIME_free);
   };
   const std::unique_ptr<X509_CRL, decltype(&X509_CRL_free)> list(X509_CRL_new(), &X509_CRL_free);
+  if (!request.is_version_1) X509_CRL_set_version(list.get(), 1);
   X509_CRL_set_issuer_name(list.get(), X509_get_subject_name(parsed(issuer).chain.front().get()));
   X509_CRL_set1_lastUpdate(list.get(), time(request.from).get());
   X509_CRL_set1_nextUpdate(list.get(), time(request.until).get());
   for (const certificate* each : revoked) {
     X509_REVOKED* const entry = X509_REVOKED_new();
     X509_REVOKED_set_serialNumber(entry, X509_get_serialNumber(parsed(*each).chain.front().get()));
+    X509_REVOKED_set_revocationDate(entry, time(year_2001).get());
+    X509_CRL_add0_revoked(list.get(), entry);
+  }
+  for (long serial = 1; serial <= request.others; ++serial) {
+    const std::unique_ptr<ASN1_INTEGER, decltype(&ASN1_INTEGER_free)> number(ASN1_INTEGER_new(), &ASN1_INTEGER_free);
+    ASN1_INTEGER_set(number.get(), serial);
+    X509_REVOKED* const entry = X509_REVOKED_new();
+    X509_REVOKED_set_serialNumber(entry, number.get());
     X509_REVOKED_set_revocationDate(entry, time(year_2001).get());
     X509_CRL_add0_revoked(list.get(), entry);
   }
@@ -158,6 +171,23 @@ TEST_CASE_METHOD(revocation_fixture, "a directory of revocation lists may contai
   config.crl_location = files.path();
   CHECK(rejection(client_with(config), good).empty());
   CHECK_THAT(rejection(client_with(config), bad), Contains("was revoked"));
+}
+
+TEST_CASE_METHOD(revocation_fixture, "a revocation list in DER of more than 100 KiB is used") {
+  const std::string list = list_of(authority(), {&bad}, {.is_der = true, .others = 6000});
+  REQUIRE(list.size() > 100 * 1024);
+  const auto context = with(list);
+  CHECK_THAT(rejection(context, bad), Contains("was revoked"));
+  CHECK(rejection(context, good).empty());
+}
+
+TEST_CASE_METHOD(revocation_fixture, "a malformed revocation list in DER is not skipped after a good one") {
+  config.crl_location =
+      files.write("lists", list_of(authority(), {}, {.is_der = true}) +
+                               list_of(authority(), {&bad}, {.is_der = true, .is_delta = true, .is_version_1 = true}));
+  error failure;
+  CHECK_FALSE(net::tls_context::make(config, failure));
+  CHECK_THAT(failure.cause(), Contains("revocation list"));
 }
 
 TEST_CASE_METHOD(revocation_fixture, "a file without a readable revocation list is rejected with its name") {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <openssl/objects.h>
+#include <openssl/pem.h>
 #include <openssl/ssl.h>
 #include <openssl/x509.h>
 
@@ -11,6 +12,7 @@
 #include <vector>
 
 #include "net/tls/key_files.hpp"
+#include "net/tls/openssl_objects.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/system.hpp"
@@ -38,9 +40,14 @@ struct bundle_fixture {
     return client.is_ready();
   }
 
-  static const void* only_certificate(const context& own) {
+  const void* only_certificate(const context& own) const {
     REQUIRE(own);
-    auto* const all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(own->native()));
+    const net::owned_certificate wanted(
+        PEM_read_bio_X509(net::reading(first.chain_pem).get(), nullptr, nullptr, nullptr));
+    const std::unique_ptr<X509_STORE_CTX, decltype(&X509_STORE_CTX_free)> search(X509_STORE_CTX_new(),
+                                                                                 &X509_STORE_CTX_free);
+    REQUIRE(X509_STORE_CTX_init(search.get(), SSL_CTX_get_cert_store(own->native()), nullptr, nullptr) == 1);
+    auto* const all = X509_STORE_CTX_get1_certs(search.get(), X509_get_subject_name(wanted.get()));
     const void* const only = sk_X509_num(all) == 1 ? sk_X509_value(all, 0) : nullptr;
     sk_X509_pop_free(all, X509_free);  // the store keeps its reference
     REQUIRE(only != nullptr);

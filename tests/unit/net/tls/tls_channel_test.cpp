@@ -273,7 +273,9 @@ TEST_CASE("key updates and session tickets do not close the connection or distur
   tls_channel client(client_with(trusting(authority())), "b1");
   plain_openssl_server server(server_for({"b1"}));
   server.talk(client);
+#if OPENSSL_VERSION_NUMBER >= 0x30000000L  // other libraries send tickets only after the handshake
   REQUIRE(SSL_new_session_ticket(server.native()) == 1);
+#endif
   REQUIRE(SSL_do_handshake(server.native()) == 1);
   REQUIRE(SSL_key_update(server.native(), SSL_KEY_UPDATE_REQUESTED) == 1);
   REQUIRE(SSL_do_handshake(server.native()) == 1);

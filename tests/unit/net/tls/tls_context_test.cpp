@@ -8,6 +8,8 @@
 
 #include <string>
 
+#include "net/tls/providers.hpp"
+#include "net/tls/tls_library.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
 #include "unit/net/tls_support.hpp"
@@ -15,6 +17,7 @@
 namespace kafka::tls_test {
 namespace {
 
+#ifndef KAFKA_OPENSSL_FORK  // they have no openssl.cnf
 void load_system_policy(const std::string& line) {
   const scratch_folder files;
   const std::string path =
@@ -46,6 +49,18 @@ TEST_CASE("the system's policy limits the TLS versions, unless they are set") {
   CHECK(connects_under("MinProtocol=TLSv1.3", config, TLS1_2_VERSION));
   CHECK(connects_under("MaxProtocol=TLSv1.2", config, TLS1_3_VERSION));
 }
+
+TEST_CASE("a client certificate that is too weak for the system's policy is reported") {
+  security_config config = trusting(authority());
+  config.certificate_pem = authority().chain_pem;
+  config.key_pem = authority().key_pem;
+  error failure;
+  load_system_policy("CipherString=DEFAULT:@SECLEVEL=5");
+  CHECK_FALSE(net::tls_context::make(config, failure));
+  load_system_policy("MinProtocol=None");
+  CHECK_THAT(failure.cause(), Catch::Matchers::Contains("OpenSSL rejected the configured certificate"));
+}
+#endif
 
 #if OPENSSL_VERSION_NUMBER >= 0x30000000L
 TEST_CASE("in FIPS mode without its provider, the error names the provider") {
@@ -102,15 +117,40 @@ TEST_CASE("a server context is not made from an unreadable key or client CA") {
   CHECK_FALSE(net::tls_context::make_server(own.chain_pem, own.key_pem, "no certificate", true, failure));
 }
 
-TEST_CASE("a client certificate that is too weak for the system's policy is reported") {
+TEST_CASE("a lone client certificate is completed with its intermediate CA from the truststore") {
+  const auto department = make({.name = "Department", .is_authority = true}, &authority());
+  const auto own = make({.name = "user"}, &department);
   security_config config = trusting(authority());
-  config.certificate_pem = authority().chain_pem;
-  config.key_pem = authority().key_pem;
+  config.ca_pem += department.chain_pem;
+  config.certificate_pem = own.chain_pem.substr(0, own.chain_pem.size() - department.chain_pem.size());
+  config.key_pem = own.key_pem;
+  net::tls_channel client(client_with(config), "b1");
+  net::tls_channel server(server_with(make({.name = "b1", .hosts = {"b1"}}, &authority()), authority().chain_pem));
+  talk(client, server);
+  CHECK(server.is_ready());
+  CHECK(server.client_subject() == "CN=user");
+}
+
+TEST_CASE("the providers default and legacy are accepted by every library, and leave TLS working") {
+  security_config config = trusting(authority());
+  config.providers = GENERATE("legacy", "default", "legacy, default");
+  CHECK_FALSE(net::load_providers(config.providers));
+  net::tls_channel client(client_with(config), "b1");
+  net::tls_channel server(server_for({"b1"}));
+  talk(client, server);
+  CHECK(client.is_ready());
+}
+
+TEST_CASE("a provider that cannot be loaded is named, and prevents TLS only with the forks of OpenSSL") {
+  const std::string name = GENERATE("absent", "/tmp/provider.so");
+  security_config config = trusting(authority());
+  config.providers = "legacy," + name + ",other";
+  const error why = net::load_providers(config.providers);
+  CHECK(why == client_errc::invalid_config);
+  CHECK_THAT(why.cause(),
+             Catch::Matchers::Contains(std::string(net::tls_library) + " cannot load the provider " + name));
   error failure;
-  load_system_policy("CipherString=DEFAULT:@SECLEVEL=5");
-  CHECK_FALSE(net::tls_context::make(config, failure));
-  load_system_policy("MinProtocol=None");
-  CHECK_THAT(failure.cause(), Catch::Matchers::Contains("OpenSSL rejected the configured certificate"));
+  CHECK((net::tls_context::make(config, failure) != nullptr) == !net::is_openssl_fork);
 }
 
 }  // namespace

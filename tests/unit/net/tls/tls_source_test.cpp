@@ -6,6 +6,7 @@
 #include <string>
 
 #include "net/tls/tls_context.hpp"
+#include "net/tls/tls_library.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/system.hpp"
@@ -195,9 +196,17 @@ TEST_CASE("cipher suites can be selected by Java's or OpenSSL's names") {
     talk(client, server);
     return client.description();
   };
-  CHECK(chosen("TLS_AES_128_GCM_SHA256") == "TLSv1.3 TLS_AES_128_GCM_SHA256");
   CHECK(chosen("TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256") == "TLSv1.2 ECDHE-ECDSA-AES128-GCM-SHA256");
+  CHECK(chosen("ECDHE-ECDSA-AES256-GCM-SHA384:HIGH:!aNULL") == "TLSv1.3 TLS_AES_128_GCM_SHA256");
+  CHECK(chosen("TLS_AES_128_GCM_SHA256,TLS_AES_256_GCM_SHA384,TLS_CHACHA20_POLY1305_SHA256") ==
+        "TLSv1.3 TLS_AES_128_GCM_SHA256");
+  if (net::tls_library == "BoringSSL") {
+    error failure;
+    CHECK_FALSE(net::tls_context::make({.cipher_suites = "TLS_AES_128_GCM_SHA256"}, failure));
+    CHECK_THAT(failure.cause(), Contains("ssl.cipher.suites: BoringSSL cannot restrict the cipher suites of TLS 1.3"));
+    return;
+  }
+  CHECK(chosen("TLS_AES_128_GCM_SHA256") == "TLSv1.3 TLS_AES_128_GCM_SHA256");
   CHECK(chosen("TLS_CHACHA20_POLY1305_SHA256,TLS_ECDHE_ECDSA_WITH_AES_128_GCM_SHA256") ==
         "TLSv1.3 TLS_CHACHA20_POLY1305_SHA256");
-  CHECK(chosen("ECDHE-ECDSA-AES256-GCM-SHA384:HIGH:!aNULL") == "TLSv1.3 TLS_AES_128_GCM_SHA256");
 }
