@@ -90,6 +90,24 @@ TEST_CASE_METHOD(running_loop, "async_run handles and commits records as they ar
   CHECK_FALSE(await(run()).code);
 }
 
+TEST_CASE_METHOD(running_loop, "a commit that async_run holds back does not undo a later async_commit") {
+  config.loop_commit_interval = std::chrono::hours(1);
+  config.commit_first_position = false;
+  call& loop = run();
+  REQUIRE(run_until([&] { return stored() == 10; }));
+  cluster.append("t", 0, {{.value = "v"}});
+  REQUIRE(run_until([&] { return handled.size() == 11; }));
+  context.poll();
+  const std::vector<group_offset> rewound{{{"t", 0}, 5}};
+  call& commit = new_call();
+  reader->async_commit(rewound, commit.handler());
+  CHECK_FALSE(await(commit).code);
+  reader->stop();
+  CHECK_FALSE(await(loop).code);
+  close();
+  CHECK(stored() == 5);
+}
+
 TEST_CASE_METHOD(running_loop, "stop and a partial cancellation let the handler of async_run finish its record") {
   const bool stops = GENERATE(true, false);
   call& loop = run_to_gate();

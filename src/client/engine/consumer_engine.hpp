@@ -161,8 +161,9 @@ class consumer_engine final : public consumer_reader {
   /// What commit() does. `done` is called on the strand.
   void commit_received(steady_time deadline, commit_callback done);
   /// Commits explicit offsets. A running loop's later commits do not fall below them for records that it has handed
-  /// out.
-  void commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done);
+  /// out, and a commit that it holds back goes first.
+  operation_id commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done,
+                              const std::stop_token& stop = {});
   /// For a commit whose caller does not wait for the result: reports a failure like that of an automatic commit.
   [[nodiscard]] commit_callback unattended() {
     return [this](const error& failure) { on_automatic_commit(failure); };

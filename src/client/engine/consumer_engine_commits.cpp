@@ -37,10 +37,11 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
   commit({}, deadline, std::move(done));  // fails with `closed`
 }
 
-void consumer_engine::commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done) {
+operation_id consumer_engine::commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done,
+                                             const std::stop_token& stop) {
   update_progress();
   locked([&] { release_held_commit(); });
-  commit(std::move(what), deadline, std::move(done));
+  return commit(std::move(what), deadline, std::move(done), stop);
 }
 
 void consumer_engine::post_automatic_commit(group::offsets::positions what) {

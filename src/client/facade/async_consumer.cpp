@@ -235,7 +235,7 @@ void consumer::start_commit(const engine_ptr& engine, plain_handler handler, con
                        [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
                          group::offsets::positions what;
                          if (error bad = client::positions_of(offsets, what)) return done(std::move(bad)), 0;
-                         return engine->commit(std::move(what), client::after(timeout), done, stop);
+                         return engine->commit_offsets(std::move(what), client::after(timeout), done, stop);
                        });
 }
 
