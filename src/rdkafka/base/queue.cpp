@@ -211,6 +211,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
     const bool ends_early = at->interrupted_ && at->messages_ < max;
     const std::size_t count = at->take_now(to, max, is_late || ends_early, other);
     if (other || (count > 0 && !ends_early)) return count;
+    if (max > 0 && count == 0 && is_late && at->drain_.was_refused) at->drain_ = {};  // the application sees its end
     if (std::exchange(at->interrupted_, false) || is_late || at->is_closed_) return count;
     if (wait.is_none()) {
       is_late = !at->refill(max, at.lock);
