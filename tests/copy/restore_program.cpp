@@ -132,7 +132,9 @@ class restore_program {
     if (keeps_records_) options.emplace_back("--keep-records");
     // Small batches give a run more moments at which it can die.
     if (chance(70)) options.insert(options.end(), {"-X", joined({"batch.size=", one_of({200, 1000})})});
-    if (chance(10)) options.insert(options.end(), {"-X", one_of({"acks=0", "acks=1"})});
+    // Without idempotence, a fault could make the producer repeat records.
+    const std::string acks = chance(10) ? one_of({"acks=0", "acks=1"}) : "acks=all";
+    if (have_faults_ended_) options.insert(options.end(), {"-X", acks});
     if (positioned_groups_.size() == group_names.size()) options.emplace_back("--groups");
     if (positioned_groups_.size() == 1) options.push_back("--groups=" + positioned_groups_.front());
     // Nothing could protect a run from a request that its predecessor has sent many seconds ago.
@@ -296,6 +298,7 @@ class restore_program {
   }
 
   void finish() {
+    have_faults_ended_ = true;
     words topics = names_;
     for (int left = 8; left > 0; --left) {
       await_quiet();
@@ -393,6 +396,7 @@ class restore_program {
   millis spared_until_ = 0ms;
   /// Whether requests of its predecessor may have arrived during the last run.
   bool follows_kill_ = false;
+  bool have_faults_ended_ = false;
   /// The threads and descriptors of killed runs remain.
   int runs_left_ = 6;
 };
