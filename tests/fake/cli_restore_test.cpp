@@ -18,6 +18,12 @@ using Catch::Matchers::Contains;
 using Catch::Matchers::Equals;
 using namespace std::chrono_literals;
 
+std::chrono::steady_clock::duration time_of(const std::function<void()>& work) {
+  const auto began = std::chrono::steady_clock::now();
+  work();
+  return std::chrono::steady_clock::now() - began;
+}
+
 struct saved_cluster : two_clusters {
   using two_clusters::two_clusters;
 
@@ -150,15 +156,12 @@ TEST_CASE_METHOD(saved_cluster, "a restore waits for the records of an earlier o
   CHECK(read(spare) == "abcd");
 }
 
-TEST_CASE_METHOD(saved_cluster, "a restore writes nothing if the first request of a killed one arrives a second late") {
+TEST_CASE_METHOD(saved_cluster, "a restore writes nothing if the first request of a failed one arrives a second late") {
   append("ab", 1000);
   back_up();
   target.create_topic("t", 1);
   target.control(api_key::produce, [](fake_request& one) { return one.drop_then_apply(1s); }, 1);
-  producer killed({.bootstrap_servers = target.bootstrap_servers()});
-  killed.send({.topic = "t", .key = "a", .value = "a", .timestamp = 1000}, detached);
-  test::wait_until([&] { return std::ranges::count(target.requests(), api_key::produce, &recorded_request::key) > 0; });
-  (void)killed.close(0ms);
+  CHECK_THAT(try_restore({"-X", "enable.idempotence=false", "-X", "retries=0"}), Contains("not delivered"));
   CHECK_THAT(try_restore(), Contains("nothing was changed"));
   CHECK_THAT(said, Contains("if that is an earlier restore, run the command again"));
   restore();
@@ -193,15 +196,33 @@ TEST_CASE_METHOD(saved_cluster, "a restore into an emptied topic continues betwe
   CHECK(target.end_offset("u", 1) == 1);
 }
 
-TEST_CASE_METHOD(saved_cluster, "a restore asks for all replicas, whatever the properties say") {
+TEST_CASE_METHOD(saved_cluster, "a restore into an empty topic waits for no earlier one that has succeeded") {
   append("ab");
   back_up();
-  target.control(api_key::produce, [this](fake_request& one) {
-    requests += one.body_json().find(R"("acks":-1)") == std::string::npos ? 100 : 1;
+  restore();
+  target.delete_topic("t");
+  target.create_topic("t", 1);
+  CHECK(time_of([this] { restore(); }) < 1s);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore without acks=all needs no idempotence, and counts after replication") {
+  append("ab");
+  back_up();
+  std::string yaml = folder.read("backup/cluster.yaml");
+  rewrite("cluster.yaml", yaml.replace(yaml.find("replicas: 1"), 11, "replicas: 3"));
+  fake_cluster spare({.nodes = 3});
+  spare.create_topic("t", 1);
+  spare.set_replicas("t", 0, {1, 2, 3});
+  spare.hold_replication("t", 0);
+  spare.control(api_key::init_producer_id,
+                [](fake_request& one) { return one.fail(broker_errc::cluster_authorization_failed); });
+  spare.control(api_key::offset_for_leader_epoch, [&](fake_request& one) {
+    if (++requests == 20) spare.hold_replication("t", 0, false);
     return one.pass();
   });
-  restore({"-X", "acks=0"});
-  CHECK(requests == 1);
+  run(spare, {"restore", folder.at("backup"), "-X", GENERATE("acks=0", "acks=1")});
+  CHECK_THAT(failure, Equals(""));
+  CHECK(read(spare) == "ab");
 }
 
 TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records lifts the limit that the first one warned of") {
@@ -321,14 +342,48 @@ TEST_CASE_METHOD(saved_cluster, "a timestamp before 1970 becomes the present tim
 
 TEST_CASE_METHOD(saved_cluster, "a restore outlasts a quota on creating topics, unless it has a timeout") {
   back_up();
-  const auto end = std::chrono::steady_clock::now() + 100s;
-  target.control(api_key::create_topics, [end](fake_request& one) {
-    return std::chrono::steady_clock::now() < end ? one.fail(broker_errc::throttling_quota_exceeded) : one.pass();
+  target.throttle(api_key::create_topics, GENERATE(0s, 3s, 35s));
+  const auto end = std::chrono::steady_clock::now() + 45s;
+  target.control(api_key::create_topics, [this, end](fake_request& one) {
+    if (std::chrono::steady_clock::now() < end) return one.fail(broker_errc::throttling_quota_exceeded);
+    target.throttle(api_key::create_topics, 0s);
+    return one.pass();
   });
-  CHECK_THAT(try_restore(), Contains("nothing was changed"));
   has_timeout = false;
+  CHECK_THAT(try_restore({"--timeout", "5"}), Contains("nothing was changed"));
   restore();
   CHECK(target.topic_id("t"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore soon gives up on a controller that hangs, also after it has throttled") {
+  back_up();
+  const int throttled = GENERATE(0, 20);
+  target.control(api_key::create_topics, [this, throttled](fake_request& one) {
+    return ++requests <= throttled ? one.fail(broker_errc::throttling_quota_exceeded) : one.swallow();
+  });
+  has_timeout = false;
+  CHECK(time_of([this] { CHECK_THAT(try_restore(), Contains("nothing was changed")); }) < 45s);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup does not wait long for a broker that it needs only for groups") {
+  append("a");
+  source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
+  CHECK(time_of([this] { back_up(); }) < 2s);
+  CHECK_THAT(said, Contains("groups may be missing") && Contains("saved 1 records"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a transaction that begins after it") {
+  producer writer = transaction("a");
+  writer.commit();
+  source.set_latency(api_key::fetch, 200ms, 200ms);
+  source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
+  const std::jthread application([&] {
+    test::wait_until([&] { return requests > 0; });
+    writer.begin();
+    writer.send("t", "b", "b");
+  });
+  CHECK(time_of([this] { back_up(); }) < 1s);
+  CHECK_THAT(said, !Contains("warning") && Contains("saved 1 records"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a restore of several topics has one producer, and names the topic that fails") {

@@ -36,13 +36,14 @@ std::string inherited_limits(settings::cluster_reader& cluster, const std::strin
 }
 
 void save(const backup_options& options, backup_writer& writer, context& work) {
+  const auto began = std::chrono::steady_clock::now();
   admin_session admin(options.cluster, work.interrupted);
   std::vector<std::string> names =
       options.selects_topics() ? named_or_matching(admin, options.topics, options.pattern) : admin->list_topics();
   std::vector<std::string> with_records = names;
   if (std::erase(with_records, copy_progress) > 0)
     notice(copy_progress + std::string(": its records are left out, because they apply only to this cluster"));
-  backup_reading reading(options, admin, with_records, work.interrupted);
+  backup_reading reading(options, admin, with_records, began, work.interrupted);
   std::erase_if(names,
                 [&](const std::string& name) { return name != copy_progress && !reading.topics.contains(name); });
 
@@ -81,7 +82,9 @@ void save(const backup_options& options, backup_writer& writer, context& work) {
       print_warning("backup", "keys of " + name +
                                   " may be missing, because it was written and compacted faster than it was read");
     if (topic.may_cut_transactions)
-      print_warning("backup", "transactions in " + name + " may be saved in part, because its producers never paused");
+      print_warning("backup",
+                    "transactions in " + name +
+                        " may be saved in part, because its producers never paused or a broker did not respond");
   }
 }
 

@@ -35,9 +35,8 @@ inline void check_options(backup_options& options) {
 
 /// For waits that brokers end by themselves: by default, they abort an abandoned transaction within 70 seconds, and
 /// give up on a lagging replica within 45.
-inline cluster_options with_long_timeout(cluster_options options,
-                                         std::chrono::seconds timeout = std::chrono::seconds(90)) {
-  if (!std::exchange(options.timeout_given, true)) options.timeout = timeout;
+inline cluster_options with_long_timeout(cluster_options options) {
+  if (!std::exchange(options.timeout_given, true)) options.timeout = std::chrono::seconds(90);
   return options;
 }
 

@@ -24,11 +24,12 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
 }  // namespace
 
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
-                               const std::vector<std::string>& names, const interrupts& interrupted)
+                               const std::vector<std::string>& names, clock::time_point began, interrupts& interrupted)
     : cluster_(with_long_timeout(options.cluster)),
       admin_(admin),
       interrupted_(interrupted),
-      reader_(reader_config(cluster_, warnings_)) {
+      reader_(reader_config(cluster_, warnings_)),
+      began_(began) {
   for (const std::string& name : names) topics.try_emplace(name);
   std::size_t parts = 0;
   for_live_topics(names, [&](const std::vector<std::string>& asked, const topic_failure& failed) {
@@ -39,9 +40,20 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
       for (const partition_description& one : each.partitions) open_[{each.name, one.partition}] = {};
     }
   });
+  // The time so far shows how long this cluster takes to connect and to respond.
+  cluster_options soon = cluster_;
+  soon.timeout = std::min(options.cluster.timeout,
+                          1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
+  brief_.emplace(soon, interrupted);
+  std::vector<topic_partition> partitions;
+  for (const auto& [where, rest] : open_) partitions.push_back(where);
+  auto stable = std::async(std::launch::async, [this] { return ends_of(open_, true); });
   // In this order, the backup has whatever an application had written when it committed these offsets.
-  groups = fetch_groups(admin);
+  groups = fetch_groups(admin, *brief_, partitions);
+  const partition_offsets before = stable.get();
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
+  ends_in_pause_ = std::ranges::all_of(
+      open_, [&](const auto& each) { return before.contains(each.first) && before.at(each.first) == each.second.end; });
   start();
 }
 
@@ -100,7 +112,7 @@ void backup_reading::run(backup_writer& writer) {
   for (int round = 1; !open_.empty(); ++round) {
     read(writer, meter);
     std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
-    if (std::exchange(needs_pause_, false)) find_pause(clock::now() + 2s, round < rounds_max);
+    if (std::exchange(needs_pause_, false) && !ends_in_pause_) find_pause(clock::now() + 2s, round < rounds_max);
   }
   for (auto& [name, offsets] : groups) {
     std::erase_if(offsets, [this](const group_offset& each) {
@@ -121,8 +133,10 @@ void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
   const auto is_busy = [&](const auto& each) {
     return finished_.at(each.first).is_transactional && stable[each.first] != each.second;
   };
-  for (;; stable = ends_now(true)) {
-    grown = ends_now(false);
+  for (;; stable = ends_of(finished_, true)) {
+    grown = ends_of(finished_, false);
+    // All records are read, so a failed lookup is no reason to fail.
+    for (const auto& [where, rest] : finished_) topics.at(where.topic).may_cut_transactions |= !grown.contains(where);
     std::erase_if(grown, [this](const auto& each) { return each.second <= finished_.at(each.first).next; });
     keep_transactional(grown);
     if (may_reopen && std::ranges::none_of(grown, is_busy)) break;
@@ -138,15 +152,14 @@ void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
   start();
 }
 
-backup_reading::partition_offsets backup_reading::ends_now(bool read_committed) {
+backup_reading::partition_offsets backup_reading::ends_of(const std::map<topic_partition, unread>& partitions,
+                                                          bool read_committed) {
   std::vector<assignment> queries;
-  for (const auto& [where, rest] : finished_) queries.push_back({where.topic, where.partition, position::newest()});
+  for (const auto& [where, rest] : partitions) queries.push_back({where.topic, where.partition, position::newest()});
   partition_offsets ends;
-  for (const offset_result& each : admin_->list_offsets(queries, read_committed)) {
+  error ignored;
+  for (const offset_result& each : (*brief_)->list_offsets(queries, read_committed, ignored)) {
     if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
-    // All records are read, so this is no reason to fail.
-    if (each.failure && finished_.at({each.topic, each.partition}).has_gap)
-      topics.at(each.topic).may_cut_transactions = true;
   }
   return ends;
 }
@@ -162,7 +175,7 @@ void backup_reading::keep_transactional(partition_offsets& partitions) {
   // Before Kafka 2.8, only the gaps that markers leave show transactions, and those may be in the unread offsets.
   for (const topic_partition& where : unknown) finished_.at(where).is_transactional = finished_.at(where).has_gap;
   error unsupported;
-  for (const partition_producers& each : admin_->describe_producers(unknown, unsupported)) {
+  for (const partition_producers& each : (*brief_)->describe_producers(unknown, unsupported)) {
     if (each.failure) continue;
     const bool has_any = std::ranges::any_of(each.producers, has_transactions);
     finished_.at(each.partition).is_transactional = has_any;
@@ -251,6 +264,7 @@ bool backup_reading::advance(const topic_partition& where, unread& rest, std::in
     if (head > position && now < rest.extends_until) {
       offsets_total_ += static_cast<double>(head - std::exchange(rest.end, head));
       needs_pause_ = true;
+      ends_in_pause_ = false;
       return true;
     }
     topic.may_lack_keys = topic.may_lack_keys || head > position;

@@ -32,8 +32,9 @@ class backup_reading {
   using topic_step = std::function<void(const std::vector<std::string>&, const topic_failure&)>;
 
   /// Looks up the groups' offsets and then the ends, and starts fetching. Like run(), throws kafka::error.
+  /// `began`: when `admin` was created.
   backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names,
-                 const interrupts& interrupted);
+                 std::chrono::steady_clock::time_point began, interrupts& interrupted);
   void run(backup_writer& writer);
   /// Repeats `step` for the topics that seem to be deleted, until it succeeds or their deletion is confirmed. Throws
   /// any other failure at once, and that one after the timeout.
@@ -63,8 +64,8 @@ class backup_reading {
   /// Reopens the transactional partitions that have grown, up to a moment in which none had an open transaction. If
   /// there is no such moment by `deadline`, or `may_reopen` is false, marks their topics instead.
   void find_pause(clock::time_point deadline, bool may_reopen);
-  /// The present ends of the finished partitions. Omits those that cannot be looked up.
-  partition_offsets ends_now(bool read_committed);
+  /// The present ends of these partitions. Omits those that cannot be looked up.
+  partition_offsets ends_of(const std::map<topic_partition, unread>& partitions, bool read_committed);
   /// Sets `is_transactional` in these partitions, and removes those that surely are not.
   void keep_transactional(partition_offsets& partitions);
   void take(const records& batch, backup_writer& writer);
@@ -82,13 +83,17 @@ class backup_reading {
 
   cluster_options cluster_;
   admin_session& admin_;
+  /// For the lookups that a backup can do without. A broker that has none of its unread records must not delay it.
+  std::optional<admin_session> brief_;
   const interrupts& interrupted_;
   warning_log warnings_;
   consumer reader_;
   std::map<topic_partition, unread> open_, finished_;
   /// Whether a transaction may have been read in part since the last call of find_pause().
   bool needs_pause_ = true;
-  const clock::time_point began_ = clock::now();
+  /// Whether no transaction was open at the first ends, and none of them has moved.
+  bool ends_in_pause_ = false;
+  const clock::time_point began_;
   /// The partitions whose position or end seems to be outside their log.
   std::set<topic_partition> doubtful_;
   work_done done_;

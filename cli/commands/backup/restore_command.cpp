@@ -6,6 +6,7 @@
 #include "cli/commands/settings/change_requests.hpp"
 #include "cli/commands/settings/report.hpp"
 #include "cli/commands/target_cluster.hpp"
+#include "cli/system/user_files.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "client/facade/tool_admin.hpp"
@@ -19,6 +20,15 @@ copying::topic_settings settings_of(const settings::resources& in, const std::st
   if (!in.topics.contains(topic)) return own;
   for (const auto& [key, each] : in.topics.at(topic).configs) own[key] = each.value;
   return own;
+}
+
+/// Exists while a restore sends this topic, and remains if it fails or is killed. Its first request may then still
+/// arrive, and an empty topic does not show that. The backup itself may be read-only.
+std::filesystem::path mark_of(const saved_topic& topic) {
+  std::error_code failure;
+  const std::size_t hash = hash_value(std::filesystem::weakly_canonical(path_of_text(topic.path + ".gz"), failure));
+  const std::filesystem::path folder = std::filesystem::temp_directory_path(failure);
+  return failure ? folder : folder / ("kafka-cli-restoring-" + std::to_string(hash));
 }
 
 class restoration {
@@ -45,13 +55,15 @@ class restoration {
     if (options_.dry_run) return show_plan();
     apply_late_limits();
     send();
+    for (const auto& [name, topic] : topics_) std::filesystem::remove(mark_of(topic), ignored_);
     const std::vector<topic_description> described = target_.describe(names_);
     for (const topic_description& each : described) {
       if (copying::ids_differ(each.id, topics_.at(each.name).id))
         problems_.add("topic " + each.name + " was recreated meanwhile");
     }
     stop_at_problems("run the command again");
-    const copying::partition_spans restored = logs(described);
+    const copying::partition_spans restored =
+        acks_ == acks::all ? logs(described) : replicated_logs("all records were sent");
     compare_counts(restored);
     position_groups(groups_, topics_, restored, target_.admin, problems_);
     stop_at_problems("everything else is restored");
@@ -72,7 +84,7 @@ class restoration {
 
   /// Waits until the high watermarks have passed what the leaders have now. Otherwise, the last records of an earlier
   /// restore could be invisible, and would be written again.
-  copying::partition_spans replicated_logs() {
+  copying::partition_spans replicated_logs(const std::string& state = "nothing was changed") {
     const clock::time_point began = clock::now(), deadline = began + with_long_timeout(options_.cluster).timeout;
     std::map<topic_partition, std::int64_t> awaited;
     for (;;) {
@@ -93,8 +105,8 @@ class restoration {
       }
       if (lack.empty()) return now;
       if (clock::now() >= deadline)
-        throw std::runtime_error(lack +
-                                 "; nothing was changed; run the command again when its replicas have caught up");
+        throw std::runtime_error(lack.append("; ").append(state) +
+                                 "; run the command again when its replicas have caught up");
       if (clock::now() - began > std::chrono::seconds(1) && warned_.insert(lack).second)
         notice("kafka-cli: restore: waiting: " + lack);
       target_.pause();
@@ -116,7 +128,8 @@ class restoration {
       if (topic.existing_records > 0) wanted_.topics.erase(name);
       if (!find_progress(topic)) {
         in_use.insert(name);
-      } else if (topic.existing_partitions > 0 && topic.missing > 0) {
+      } else if (topic.missing > 0 &&
+                 (topic.existing_records > 0 || (topic.existing_partitions > 0 && exists(mark_of(topic), ignored_)))) {
         // An earlier restore may still be writing. Even after a kill, its first request can be on its way.
         work_.interrupted.wait_until(looked_at + std::chrono::seconds(2));
       }
@@ -187,18 +200,7 @@ class restoration {
       return settings::plan_changes(wanted_, reader(), false);
     };
     const settings::change_plan plan = compare();
-    // Under a controller_mutation_rate, creating topics can take minutes, and validating them takes as long. So only
-    // this request, which the controller answers too, has the usual timeout.
-    std::optional<admin_session> patient;
-    const auto& creations = plan.stages.at(static_cast<std::size_t>(settings::stage::create_topics));
-    if (!creations.empty() && !options_.cluster.timeout_given) {
-      error failure;
-      (void)target_.admin->list_reassignments({}, failure);
-      if (failure == client_errc::timed_out) throw failure.with_context("nothing was changed");
-      patient.emplace(with_long_timeout(options_.cluster, std::chrono::minutes(10)), work_.interrupted);
-    }
-    admin& client = patient ? **patient : *target_.admin;
-    settings::validate_changes(client, plan, options_.dry_run);
+    settings::validate_changes(*target_.admin, plan, options_.dry_run, !options_.cluster.timeout_given);
     for (const std::string& each : plan.warnings) warn_once(each);
     for (const std::string& each : plan.conflicts) problems_.add(each);
     stop_at_problems("nothing was changed");
@@ -209,7 +211,7 @@ class restoration {
       // Ending here, as other commands do after `| head`, would report success without a restore.
     }
     if (options_.dry_run || plan.changes == 0) return;
-    settings::execute_changes(client, plan, work_.interrupted);
+    settings::execute_changes(*target_.admin, plan, work_.interrupted, !options_.cluster.timeout_given);
     settings::await_changes(compare, options_.cluster.timeout, work_.interrupted);
   }
 
@@ -239,16 +241,19 @@ class restoration {
     produce_options sending;
     for (const auto& [name, topic] : topics_) {
       if (topic.missing == 0) continue;
+      std::filesystem::create_directory(mark_of(topic), ignored_);
       sending.topics_of_files.push_back(name);
       sending.files.push_back(topic.path + ".gz");
     }
     if (sending.files.empty()) return;
     sending.topic = sending.topics_of_files.front();
     sending.cluster = options_.cluster;
-    // Markers would count as records, and so would a batch that is written twice for lack of idempotence. A topic that
-    // is deleted meanwhile must not come back with the default settings.
-    for (const char* property : {"transactional.id=", "acks=all", "allow.auto.create.topics=false"})
+    // Markers would count as records. A topic that is deleted meanwhile must not come back with the default settings.
+    for (const char* property : {"transactional.id=", "allow.auto.create.topics=false"})
       sending.cluster.properties.emplace_back(property);
+    acks_ = make_producer_config(sending.cluster).acks;
+    // Without responses, the records could be counted before they arrive. acks=all could fail where acks=0 works.
+    if (acks_ == acks::none) sending.cluster.properties.emplace_back("acks=1");
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
     sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
     auto current = topics_.end();
@@ -321,6 +326,9 @@ class restoration {
   copying::copy_cluster target_;
   settings::problem_log problems_;
   std::set<std::string> warned_;
+  acks acks_ = acks::all;
+  /// A restore must also work without a temporary directory.
+  std::error_code ignored_;
 };
 
 void restore(const backup_options& options, context& work) try { restoration(options, work).run(); } catch (...) {

@@ -88,23 +88,25 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
 
 }  // namespace
 
-saved_groups fetch_groups(admin_session& admin) {
-  auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(admin));
+saved_groups fetch_groups(admin_session& admin, admin_session& brief, const std::vector<topic_partition>& partitions) {
+  auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(brief));
   const std::string missing = "groups may be missing";
   error failure;
-  const group_list listed = admin->list_groups({}, failure);
+  const group_list listed = brief->list_groups({}, failure);
   warn_of_groups(missing, failure);
   for (const broker_failure& each : listed.failures) warn_of_groups(missing, each.failure);
   std::vector<group_query> queries;
   for (const group_listing& each : listed.groups) {
-    if (each.type != group_type::share) queries.push_back({each.group_id});
+    // A response has an entry for each named partition, also for a group that does not read it.
+    if (each.type != group_type::share)
+      queries.push_back({each.group_id, partitions.size() <= 16 ? std::optional(partitions) : std::nullopt});
   }
   saved_groups groups;
   // This does not wait for offsets in open transactions. With the earlier ones, a group only repeats records.
   for (const group_offsets& group : admin->list_group_offsets(queries, false, failure)) {
     error why = group.failure;
     for (const group_offset_result& each : group.offsets) {
-      if (!why) why = each.failure;
+      if (!why && each.failure != broker_errc::unknown_topic_or_partition) why = each.failure;
       if (each.stored.offset >= 0) groups[group.group_id].push_back(each.stored);
     }
     if (why) groups.erase(group.group_id);

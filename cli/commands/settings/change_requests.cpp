@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/settings/change_requests.hpp"
 
+#include <algorithm>
 #include <map>
 #include <span>
 #include <stdexcept>
@@ -86,6 +87,30 @@ std::vector<error> send_settings(admin& client, change_batch batch, bool validat
       return failures_of(
           client.alter_quotas(request_items(batch, [](const change& one) { return one.quota; }), validate_only));
   }
+}
+
+/// Under a controller_mutation_rate, creating topics can take minutes, and validating them takes as long.
+std::vector<error> send_settings(admin& client, change_batch batch, bool validate_only, bool outlasts_quota) {
+  std::vector<error> results = send_settings(client, batch, validate_only);
+  const auto is_throttled = [](const error* why) {
+    return why->underlying_code() == broker_errc::throttling_quota_exceeded;
+  };
+  for (bool is_waiting = false; outlasts_quota;) {
+    std::vector<change> late;
+    std::vector<error*> places;
+    for (std::size_t index = 0; index < batch.size(); ++index) {
+      if (results[index] != client_errc::timed_out) continue;
+      late.push_back(batch[index]);
+      places.push_back(&results[index]);
+    }
+    // The throttle time may have ended just before the timeout, so one more attempt follows it.
+    const bool was_waiting = std::exchange(is_waiting, std::ranges::any_of(places, is_throttled));
+    if (late.empty() || !(is_waiting || was_waiting)) break;
+    if (is_waiting) notice("waiting: a quota delays " + counted(late.size(), "change"));
+    const std::vector<error> later = send_settings(client, late, validate_only);
+    for (std::size_t index = 0; index < later.size(); ++index) *places[index] = later[index];
+  }
+  return results;
 }
 
 std::vector<error> send_acls(admin& client, change_batch batch) {
@@ -196,13 +221,13 @@ struct outcomes {
 
 }  // namespace
 
-void validate_changes(admin& client, const change_plan& plan, bool is_dry_run) {
+void validate_changes(admin& client, const change_plan& plan, bool is_dry_run, bool outlasts_quota) {
   problem_log problems;
   setting_counts wrong;
   std::size_t forbidden = 0;
   for (const change_batch batch : batches_of(plan)) {
     if (is_acl(batch[0])) break;
-    const std::vector<error> results = send_settings(client, batch, true);
+    const std::vector<error> results = send_settings(client, batch, true, outlasts_quota);
     for (std::size_t index = 0; index < batch.size(); ++index) {
       const error& why = results.at(index);
       if (!why) continue;
@@ -223,14 +248,14 @@ void validate_changes(admin& client, const change_plan& plan, bool is_dry_run) {
   if (problems) throw std::runtime_error("the cluster found " + problems.summary() + "; nothing was changed");
 }
 
-void execute_changes(admin& client, const change_plan& plan, const interrupts& interrupted) {
+void execute_changes(admin& client, const change_plan& plan, const interrupts& interrupted, bool outlasts_quota) {
   outcomes sent;
   for (const change_batch batch : batches_of(plan)) {
     // After a failure, new ACLs could prevent the second run, and old ones may still lack their replacements.
     if (interrupted || sent.cause || (is_acl(batch[0]) && !sent.failed.empty())) break;
     std::vector<error> results;
     try {
-      results = is_acl(batch[0]) ? send_acls(client, batch) : send_settings(client, batch, false);
+      results = is_acl(batch[0]) ? send_acls(client, batch) : send_settings(client, batch, false, outlasts_quota);
     } catch (const error& failure) {
       sent.cause = failure;
       for (const change& each : batch) sent.undecided.push_back(each.title);

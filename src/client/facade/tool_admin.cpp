@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/facade/tool_admin.hpp"
 
+#include <future>
 #include <utility>
 
 #include "client/admin/operation.hpp"
@@ -46,17 +47,23 @@ std::vector<offset_result> tool_admin::log_ends(admin& client, const std::vector
       asked.back().partitions.push_back({each.partition, each.leader_epoch, each.leader_epoch});
     }
   }
+  std::map<std::int32_t, protocol::offset_for_leader_epoch_response> responses;
+  std::map<std::int32_t, std::future<error>> failures;
+  for (const auto& each : requests) {
+    failures[each.first] = std::async(std::launch::async, [&client, &each, &response = responses[each.first]] {
+      return ask_one_broker(client, each.first, 2, each.second, response);
+    });
+  }
   std::vector<offset_result> ends;
   for (const auto& [leader, request] : requests) {
-    protocol::offset_for_leader_epoch_response response;
-    if (const error failure = ask_one_broker(client, leader, 2, request, response)) {
+    if (const error failure = failures.at(leader).get()) {
       for (const auto& topic : request.topics) {
         for (const auto& each : topic.partitions) ends.push_back({topic.topic, each.partition, -1, -1, failure});
       }
       continue;
     }
     const std::string asked = "OffsetForLeaderEpoch to broker " + std::to_string(leader);
-    for (const auto& topic : response.topics) {
+    for (const auto& topic : responses.at(leader).topics) {
       for (const auto& each : topic.partitions) {
         const error why = each.error_code == 0 ? error() : error(static_cast<broker_errc>(each.error_code), asked);
         ends.push_back({topic.topic, each.partition, each.end_offset, -1, why});
