@@ -97,7 +97,18 @@ std::optional<saved_backup> backup_judge::judge_exit(bool is_disturbed) {
       broken("false-alarm", {run.name, " doubts the keys of ", name, ", although nothing was written"});
   }
   judge_transactions(saved, origins);
+  if (is_disturbed) excuse_groups(saved);
   return saved;
+}
+
+void backup_judge::excuse_groups(saved_backup& saved) const {
+  for (auto& [name, topic] : saved.topics) {
+    for (saved_partition& partition : topic.partitions) {
+      for (auto& [group, offsets] : partition.groups) {
+        if (process_->warned(group, "not saved") || process_->warned("groups", "may be missing")) offsets.first.reset();
+      }
+    }
+  }
 }
 
 void backup_judge::judge_failure(bool is_disturbed) const {

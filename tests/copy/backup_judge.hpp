@@ -65,6 +65,8 @@ class backup_judge {
   [[nodiscard]] topic_state state_of(const std::string& name) const;
   /// Of the topics that have had this name during the run, the one from which these records are.
   [[nodiscard]] topic_state origin_of(const std::string& name, const file_numbers& numbers) const;
+  /// Frees the restores from positioning the groups of which the run has warned.
+  void excuse_groups(saved_backup& saved) const;
   void judge_failure(bool is_disturbed) const;
   [[nodiscard]] saved_partition judge_partition(const topic_partition& where, const topic_state& origin,
                                                 const std::vector<int>& numbers) const;

@@ -49,6 +49,10 @@ bool restore_judge::has_foreign_records(const std::string& topic) const {
 bool restore_judge::has_obstacle(const std::string& topic) const {
   const target_topic& state = topics_.at(topic);
   const auto has_lost = [](const auto& each) { return !each.second.deleted.empty(); };
+  // An emptied partition beside one with saved records looks as if retention had deleted its saved records.
+  const auto is_emptied = [](const auto& each) { return each.second.start > 0 && each.second.written.empty(); };
+  const auto is_begun = [](const auto& each) { return !each.second.written.empty(); };
+  if (std::ranges::any_of(state.partitions, is_emptied) && std::ranges::any_of(state.partitions, is_begun)) return true;
   return state.may_have_strays || has_foreign_records(topic) || std::ranges::any_of(state.partitions, has_lost);
 }
 
@@ -148,7 +152,9 @@ void restore_judge::judge_order(const topic_partition& where, const std::vector<
     if (original == originals.end() || original->second.key != each.key || original->second.value != each.value ||
         original->second.headers != each.headers)
       return report("foreign-record");
-    if (number <= std::exchange(last, number)) return report("repeated-record");
+    // No run can prevent that the last request of a killed one reaches a topic that was recreated just then.
+    if (number <= std::exchange(last, number) && !topics_.at(where.topic).may_have_strays)
+      return report("repeated-record");
   }
 }
 
@@ -256,10 +262,12 @@ void restore_judge::judge_records(const topic_partition& where, const config_val
   const auto& originals = saved_in(where).records;
   const auto& deleted = known(where).deleted;
   const auto is_suitable = [&](const fake_record& each) {
-    return !compacts(configs) && deleted.empty() && originals.contains(number_of(each));
+    return !compacts(configs) && !has_obstacle(where.topic) && originals.contains(number_of(each));
   };
   const std::vector<fake_record> held = with_injection(both_.target.records(where.topic, where.partition), is_suitable);
   judge_order(where, held);
+  // The operator may have corrected the policy since, which brings no record back.
+  const bool may_be_compacted = compacts(configs) || was_warned(where.topic, "cleanup.policy is compact");
   std::map<int, timestamp_ms> times;
   std::map<std::optional<std::string>, int> last_of_key;
   for (const fake_record& each : held) {
@@ -276,7 +284,7 @@ void restore_judge::judge_records(const topic_partition& where, const config_val
         return broken("overdue-record", {record, " is older than its retention.ms"});
       continue;
     }
-    if (compacts(configs) && last_of_key.contains(original.key) && last_of_key.at(original.key) > number) continue;
+    if (may_be_compacted && last_of_key.contains(original.key) && last_of_key.at(original.key) > number) continue;
     if (!deleted.contains(number)) return broken("lost-record", {record, " is missing"});
     // A warning does not excuse the option that is meant to keep them.
     const bool must_fail = deleted.at(number) < run_->began && run_->has("--keep-records");
@@ -292,6 +300,7 @@ void restore_judge::judge_positions(const topic_partition& where) {
     if (!saved.groups.contains(group) || !saved.groups.at(group).first) continue;
     if (!state.groups.contains(group))
       return broken("group-not-moved", {"group ", group, " has no offset in ", to_string(where)});
+    if (topics_.at(where.topic).may_have_strays) continue;
     for (auto each = state.written.lower_bound(state.groups.at(group)); each != state.written.end(); ++each) {
       const auto original = saved.records.find(number_of(each->second));
       if (original != saved.records.end() && original->second.offset < *saved.groups.at(group).first)

@@ -25,7 +25,7 @@ class restore_judge {
   void judge_target();
   /// Call it once, when the run has ended.
   void judge_exit(bool is_disturbed);
-  /// Whether the topic has other records, has lost saved ones, or was replaced under a run.
+  /// Whether the topic has other records, has or seems to have lost saved ones, or was replaced under a run.
   [[nodiscard]] bool has_obstacle(const std::string& topic) const;
 
   // --- what others do to the target

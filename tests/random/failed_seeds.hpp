@@ -53,6 +53,10 @@ constexpr failed_seed failed_seeds[] = {
     {"copy", 1798983518827},      // the claim of a run arrives after its second SIGINT
     {"copy", 1798984162946},      // a whole run passes while another is suspended in its checks
     {"copy", 1798985003884},      // a follower moves a group just after the target was recreated
+    {"backup", 1799000000078},    // the target is compacted before the operator corrects its policy
+    {"backup", 1799000000170},    // a backup warns that it has not saved a group
+    {"backup", 1799000000535},    // a restore into an emptied topic is killed between two partitions
+    {"backup", 1799000000886},    // a killed run's request reaches the topic that the next run has just created
 };
 
 }  // namespace kafka::test
