@@ -327,7 +327,11 @@ class restore_program {
   /// Like the next two, returns whether there is reason for another run.
   bool lift_limits() {
     const std::vector<words> commands = commands_in(last_->errors(), "configs set", "=");
-    for (const words& command : commands) run_advised(command);
+    for (words command : commands) {
+      // The producer's error leaves the new size limit to the operator.
+      if (command.back() == "max.message.bytes=...") command.back() = "max.message.bytes=2000000";
+      run_advised(std::move(command));
+    }
     const bool adds_option = last_->said("--keep-records") && !std::exchange(keeps_records_, true);
     return adds_option || !commands.empty();
   }
