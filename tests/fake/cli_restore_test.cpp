@@ -168,13 +168,27 @@ TEST_CASE_METHOD(saved_cluster, "a restore writes nothing if the first request o
   CHECK(read(target) == "ab");
 }
 
-TEST_CASE_METHOD(saved_cluster, "a restore fails if a topic is recreated with other settings before its records") {
+TEST_CASE_METHOD(saved_cluster, "a restore sets the limits again if a topic is recreated just after its creation") {
   append("ab");
   back_up();
   // The first of these requests confirms the new topic's settings.
   target.control(api_key::describe_configs, [this](fake_request& one) {
     const bool is_for_topic = target.topic_id("t") && one.body_json().find(R"("t")") != std::string::npos;
     if (!is_for_topic || ++requests != 2) return one.pass();
+    target.delete_topic("t");
+    target.create_topic("t", 1);
+    return one.pass();
+  });
+  restore();
+  CHECK(requests > 2);
+  CHECK(setting("retention.ms") == "-1");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore fails if a topic is recreated with other settings before its records") {
+  append("ab");
+  back_up();
+  target.control(api_key::init_producer_id, [this](fake_request& one) {
+    if (++requests > 1) return one.pass();
     target.delete_topic("t");
     target.create_topic("t", 1);
     return one.pass();
