@@ -81,8 +81,9 @@ class billing {
 
   asio::awaitable<void> bill(const kafka::record_view& order) {
     const auto pool = strand_.get_inner_executor();
-    const auto uncancelled = asio::bind_cancellation_slot(asio::cancellation_slot(), asio::use_awaitable);
-    const std::string text = co_await asio::co_spawn(pool, render_invoice(order.value()), uncancelled);
+    const asio::cancellation_slot uncancelled;
+    const std::string text = co_await asio::co_spawn(pool, render_invoice(order.value()),
+                                                     asio::bind_cancellation_slot(uncancelled, asio::use_awaitable));
     const kafka::message invoice{.topic = "invoices", .key = order.key(), .value = text};
     kafka::error failure;
     co_await producer_.async_send(invoice, failure, as_result);
