@@ -314,7 +314,7 @@ class Logins(Cases, unittest.TestCase):
             self.assertEqual(self.verified(self.request().form["assertion"], "rsa.key")[1]["sub"], "java")
 
     def test_a_provider_that_cannot_be_loaded_is_a_warning(self):
-        for words in (("topics", "list", "--log", "warning"), ("doctor",)):
+        for words in (("topics", "list"), ("doctor",)):
             code, text = self.run_cli(self.signing("rsa.key") | {"ssl.providers": "absent"}, *words)
             self.assertEqual(code, 0, text)
             self.assertIn("cannot load the provider absent", text)

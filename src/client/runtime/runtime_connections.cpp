@@ -37,7 +37,7 @@ std::shared_ptr<net::tls_source> make_tls(const security_config& security, const
   error failure;
   auto made = has_tls(security.protocol) ? std::make_shared<net::tls_source>(security, failure) : nullptr;
   if (failure) throw with_both_names(failure);
-  if (log && !warning.empty()) log(log_level::warning, warning);
+  if (!warning.empty()) warn_of_setting(log, warning);
   return made;
 }
 
