@@ -25,6 +25,9 @@ std::string load_provider(const std::string& name) {
   // A configuration must not be able to run a library from any place.
   if (name.find_first_of("/\\:") != std::string::npos) return "it is a path: name its directory in OPENSSL_MODULES";
   keep_openssl_at_exit();
+  // The providers of openssl.cnf come first. Otherwise the query below would add the default one to a FIPS-only
+  // process.
+  OPENSSL_init_crypto(OPENSSL_INIT_LOAD_CONFIG, nullptr);
   // Only `fips` replaces the default provider: with `legacy` alone, the process would have no usable algorithms. This
   // query activates the default one, unless another has already taken its place.
   if (name != "fips") OSSL_PROVIDER_available(nullptr, "default");

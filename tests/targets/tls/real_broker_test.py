@@ -107,6 +107,17 @@ class Fips(OnBroker):
         self.fails("private key", CLI, "ssl.conf", *lines, "ssl.providers=base,fips")
         self.succeeds(CLI, "ssl.conf", *lines, "ssl.providers=fips,default")
 
+    def test_other_providers_do_not_add_the_default_one_if_openssl_cnf_activates_only_fips(self):
+        only = self.folder / "only_fips.cnf"
+        only.write_text("openssl_conf = start\n[start]\nproviders = list\n[list]\nfips = fips_sect\nbase = base\n[base]\nactivate = 1\n" +
+                        (self.folder / "fipsmodule.cnf").read_text())
+        self.variables = self.variables | {"OPENSSL_CONF": str(only)}
+        self.succeeds(CLI, self.SCRAM, "ssl.providers=base")
+        for name in ("base", "legacy", "absent"):
+            with self.subTest(name):
+                self.fails("cipher", CLI, self.SCRAM, "ssl.cipher.suites=TLS_CHACHA20_POLY1305_SHA256", f"ssl.providers={name}")
+        self.assert_records(1)
+
     def test_a_cipher_that_fips_forbids_is_refused(self):
         for program in (HOST, CLI):
             for suite in ("TLS_CHACHA20_POLY1305_SHA256", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305_SHA256"):
