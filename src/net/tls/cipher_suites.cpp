@@ -47,6 +47,8 @@ std::string allow_cipher_suites(ssl_ctx_st& context, const std::string& names) {
     at = names.find_first_not_of(between, end);
     if (name == "TLS_EMPTY_RENEGOTIATION_INFO_SCSV") continue;  // not a suite, but Java lists it
     if (!name.starts_with("TLS_")) {
+      if (ignores_exclusion(context, name))
+        return std::string(tls_library) + " does not support the exclusion " + name + "; list the suites to allow";
       is_javas = false;
       append(for_12, name);
     } else if (name.find("_WITH_") == std::string::npos) {

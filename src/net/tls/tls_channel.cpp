@@ -223,6 +223,11 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
     X509_STORE_CTX_set_error(check, X509_V_OK);
     return 1;
   }
+  const std::string weakness = is_good ? unchecked_weakness(*check) : "";
+  if (!weakness.empty()) {
+    X509_STORE_CTX_set_error(check, X509_V_ERR_APPLICATION_VERIFICATION);
+    is_good = 0;
+  }
   X509* const current = X509_STORE_CTX_get_current_cert(check);
   X509* const shown = current ? current : X509_STORE_CTX_get0_cert(check);
   if (self.judge && shown) {
@@ -240,6 +245,11 @@ int tls_channel::state::verified(int is_good, X509_STORE_CTX* check) noexcept tr
   if (!self.objection && shown) {
     self.objection = explain({X509_STORE_CTX_get_error(check), shown, self.host, std::chrono::system_clock::now(),
                               self.peer(), current_revocation_list(*check)});
+    if (!weakness.empty()) {
+      const std::string owner = self.is_server ? "the client's certificate" : "the certificate of " + self.host;
+      self.objection = {client_errc::authentication_failed,
+                        owner + " was rejected: " + weakness + " (\"" + subject_of(*shown) + "\")"};
+    }
     const STACK_OF(X509)* const chain = X509_STORE_CTX_get0_untrusted(check);
     for (openssl_size at = 0; at < sk_X509_num(chain); ++at) append_pem(self.refused_chain, *sk_X509_value(chain, at));
   }

@@ -49,10 +49,60 @@ X509_CRL* current_revocation_list(X509_STORE_CTX& check) noexcept {
 
 #ifdef KAFKA_OPENSSL_FORK
 
+namespace {
+
+int signature_digest(const X509& certificate) {
+  int digest = NID_undef;
+  OBJ_find_sigid_algs(X509_get_signature_nid(&certificate), &digest, nullptr);
+#ifdef OPENSSL_IS_AWSLC
+  // RSA-PSS has its digest in the parameters, with SHA-1 as the default. BoringSSL verifies only those with SHA-2.
+  const X509_ALGOR* const algorithm = X509_get0_tbs_sigalg(&certificate);
+  if (OBJ_obj2nid(algorithm->algorithm) == NID_rsassaPss && algorithm->parameter &&
+      ASN1_TYPE_get(algorithm->parameter) == V_ASN1_SEQUENCE) {
+    const bssl::UniquePtr<RSA_PSS_PARAMS> pss(static_cast<RSA_PSS_PARAMS*>(
+        ASN1_item_unpack(algorithm->parameter->value.sequence, ASN1_ITEM_rptr(RSA_PSS_PARAMS))));
+    digest = pss && pss->hashAlgorithm ? OBJ_obj2nid(pss->hashAlgorithm->algorithm) : NID_sha1;
+  }
+#endif
+  return digest;
+}
+
+}  // namespace
+
 std::string cipher_list_name(SSL_CTX& context, const std::string& standard_name) {
   const bool is_known = SSL_CTX_set_strict_cipher_list(&context, standard_name.c_str()) == 1;
   ERR_clear_error();
   return is_known ? standard_name : "";
+}
+
+bool ignores_exclusion(SSL_CTX& context, const std::string& rule) {
+  const std::size_t sign = rule.starts_with('-') ? 0 : rule.find('!');
+  if (sign == std::string::npos) return false;
+  const std::string name = rule.substr(sign + 1);
+  // Excluding what these libraries lack is harmless: one of these families, or an unknown suite, which has hyphens.
+  constexpr std::string_view absent =
+      " aNULL eNULL NULL EXP EXPORT LOW SSLv2 DES RC2 RC4 MD5 IDEA SEED CAMELLIA ARIA AESCCM AESCCM8"
+      " ADH AECDH DH DHE EDH kDHE kEDH DSS aDSS SRP KRB5 ";
+  if (absent.find(' ' + name + ' ') != std::string_view::npos || name.find('-') != std::string::npos) return false;
+  // `+` only reorders, so this fails for no other reason than an unknown name.
+  return cipher_list_name(context, "ALL:+" + name).empty();
+}
+
+std::string unchecked_weakness(X509_STORE_CTX& check) {
+  const X509* const certificate = X509_STORE_CTX_get_current_cert(&check);
+  const EVP_PKEY* const key = certificate ? X509_get0_pubkey(certificate) : nullptr;
+  if (!key) return {};
+  const int type = EVP_PKEY_id(key);
+  const bool is_like_rsa = type == EVP_PKEY_RSA || type == EVP_PKEY_RSA_PSS || type == EVP_PKEY_DSA;
+  const int needed = is_like_rsa ? 2048 : 224;
+  if (const auto bits = static_cast<int>(EVP_PKEY_bits(key)); (is_like_rsa || type == EVP_PKEY_EC) && bits < needed)
+    return "key too weak: " + std::to_string(bits) + " bits, but at least " + std::to_string(needed) + " are required";
+  // Trust in the top of the chain does not rest on its signature.
+  const auto depth = static_cast<std::size_t>(X509_STORE_CTX_get_error_depth(&check));
+  if (depth + 1 == sk_X509_num(X509_STORE_CTX_get0_chain(&check))) return {};
+  const int digest = signature_digest(*certificate);
+  if (digest != NID_sha1 && digest != NID_md5 && digest != NID_md4) return {};
+  return std::string("signature digest too weak: ") + OBJ_nid2sn(digest);
 }
 
 std::vector<unsigned char> java_text(std::string_view password) {
@@ -102,6 +152,14 @@ std::string read_pkcs12(const key_text& text, bool wants_key, store_content& out
 std::string cipher_list_name(SSL_CTX&, const std::string& standard_name) {
   const std::string known = OPENSSL_cipher_name(standard_name.c_str());
   return known == "(NONE)" ? "" : known;
+}
+
+bool ignores_exclusion(SSL_CTX&, const std::string&) {
+  return false;
+}
+
+std::string unchecked_weakness(X509_STORE_CTX&) {
+  return {};
 }
 
 std::vector<unsigned char> java_text(std::string_view password) {

@@ -42,6 +42,14 @@ using openssl_error = decltype(ERR_get_error());
 /// the suite. May change the context's list.
 [[nodiscard]] std::string cipher_list_name(SSL_CTX& context, const std::string& standard_name);
 
+/// Whether `rule`, a word of a cipher list such as `!CBC`, excludes suites in OpenSSL that this library would go on
+/// using, because it skips names that it does not know. May change the context's list.
+[[nodiscard]] bool ignores_exclusion(SSL_CTX& context, const std::string& rule);
+
+/// Why OpenSSL's security level 2 would reject the certificate that has just been verified; empty if it would not.
+/// Always empty with OpenSSL, which applies the level that the system has chosen. The forks have no levels.
+[[nodiscard]] std::string unchecked_weakness(X509_STORE_CTX& check);
+
 /// Restricts TLS 1.3 to the suites in `list`, which are separated by colons. Returns why it cannot, or an empty string.
 [[nodiscard]] std::string allow_tls13_suites(SSL_CTX& context, const std::string& list);
 

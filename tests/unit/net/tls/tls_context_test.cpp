@@ -4,10 +4,13 @@
 
 #include <openssl/conf.h>
 #include <openssl/evp.h>
+#include <openssl/pem.h>
+#include <openssl/rsa.h>
 #include <openssl/ssl.h>
 
 #include <string>
 
+#include "net/tls/openssl_objects.hpp"
 #include "net/tls/providers.hpp"
 #include "net/tls/tls_library.hpp"
 #include "support/catch.hpp"
@@ -60,7 +63,89 @@ TEST_CASE("a client certificate that is too weak for the system's policy is repo
   load_system_policy("MinProtocol=None");
   CHECK_THAT(failure.cause(), Catch::Matchers::Contains("OpenSSL rejected the configured certificate"));
 }
+#else
+secret rsa_key_pem(int bits) {
+  const bssl::UniquePtr<EVP_PKEY_CTX> context(EVP_PKEY_CTX_new_id(EVP_PKEY_RSA, nullptr));
+  EVP_PKEY* made = nullptr;
+  REQUIRE((EVP_PKEY_keygen_init(context.get()) && EVP_PKEY_CTX_set_rsa_keygen_bits(context.get(), bits) &&
+           EVP_PKEY_keygen(context.get(), &made)));
+  const net::owned_key key(made);
+  const net::owned_bio pem = net::writing();
+  REQUIRE(PEM_write_bio_PrivateKey(pem.get(), key.get(), nullptr, nullptr, 0, nullptr, nullptr));
+  return net::written(*pem);
+}
+
+/// The first certificate of `made`, with `key_pem` as its key, and signed anew.
+net::made_certificate reissued(const net::made_certificate& made, const secret& key_pem, const secret& issuer_key_pem,
+                               const EVP_MD* digest, bool uses_pss = false) {
+  const auto key_in = [](const secret& pem) {
+    return net::owned_key(PEM_read_bio_PrivateKey(net::reading(pem.reveal()).get(), nullptr, nullptr, nullptr));
+  };
+  const net::owned_certificate one(PEM_read_bio_X509(net::reading(made.chain_pem).get(), nullptr, nullptr, nullptr));
+  bssl::ScopedEVP_MD_CTX signer;
+  EVP_PKEY_CTX* options = nullptr;
+  REQUIRE(EVP_DigestSignInit(signer.get(), &options, digest, nullptr, key_in(issuer_key_pem).get()));
+  if (uses_pss) {
+    REQUIRE((EVP_PKEY_CTX_set_rsa_padding(options, RSA_PKCS1_PSS_PADDING) &&
+             EVP_PKEY_CTX_set_rsa_pss_saltlen(options, RSA_PSS_SALTLEN_DIGEST)));
+  }
+  REQUIRE((X509_set_pubkey(one.get(), key_in(key_pem).get()) && X509_sign_ctx(one.get(), signer.get())));
+  net::made_certificate out{.key_pem = key_pem};
+  net::append_pem(out.chain_pem, *one);
+  return out;
+}
+
+/// Why a client does not connect to a broker with this certificate; empty if it does.
+std::string objection_to(const net::made_certificate& own, const security_config& config) {
+  net::tls_channel client(client_with(config), "b1");
+  net::tls_channel server(server_with(own));
+  talk(client, server);
+  CHECK(client.is_ready() == !client.failure());
+  return std::string(client.failure().cause());
+}
+
+TEST_CASE("a small RSA key is rejected anywhere in the chain, unless verification is off") {
+  const secret small = rsa_key_pem(1024);
+  const auto& root = authority();
+  const auto own = reissued(make({.name = "b1", .hosts = {"b1"}}, &root), small, root.key_pem, EVP_sha256());
+  security_config config = trusting(root);
+  CHECK(objection_to(own, config) ==
+        R"(the certificate of b1 was rejected: key too weak: 1024 bits, but at least 2048 are required ("CN=b1"))");
+  const auto department =
+      reissued(make({.name = "Department", .is_authority = true}, &root), small, root.key_pem, EVP_sha256());
+  CHECK_THAT(objection_to(make({.name = "b1", .hosts = {"b1"}}, &department), config),
+             Catch::Matchers::Contains("key too weak") && Catch::Matchers::Contains("CN=Department"));
+  const auto small_root = reissued(root, small, small, EVP_sha256());
+  CHECK_THAT(objection_to(make({.name = "b1", .hosts = {"b1"}}, &small_root), trusting(small_root)),
+             Catch::Matchers::Contains("key too weak") && Catch::Matchers::Contains("CN=Test CA"));
+  config.check_certificate = false;
+  CHECK(objection_to(own, config).empty());
+}
+
+TEST_CASE("a signature with SHA-1 is rejected, except on the root") {
+  const secret key = rsa_key_pem(2048);
+  const auto root = reissued(authority(), key, key, EVP_sha1());
+  const auto own = make({.name = "b1", .hosts = {"b1"}}, &root);
+  for (const bool uses_pss : {false, true}) {
+    CHECK(objection_to(reissued(own, own.key_pem, key, EVP_sha256(), uses_pss), trusting(root)).empty());
+    if (uses_pss && net::tls_library == "BoringSSL") continue;  // it can neither make nor verify that signature
+    CHECK_THAT(objection_to(reissued(own, own.key_pem, key, EVP_sha1(), uses_pss), trusting(root)),
+               Catch::Matchers::Contains("signature digest too weak: SHA1"));
+  }
+}
 #endif
+
+TEST_CASE("an exclusion of cipher suites that a fork of OpenSSL would skip is an error") {
+  security_config config = trusting(authority());
+  for (const std::string rule : {"!CBC", "-CBC", "!kRSA+CBC"}) {
+    config.cipher_suites = "HIGH:" + rule;
+    error failure;
+    CHECK((net::tls_context::make(config, failure) == nullptr) == net::is_openssl_fork);
+    if (net::is_openssl_fork) CHECK_THAT(failure.cause(), Catch::Matchers::Contains("the exclusion " + rule));
+  }
+  config.cipher_suites = "-ALL:ECDHE:!aNULL:!eNULL:!EXPORT:!DES:!3DES:!RC4:!MD5:!PSK:!kRSA:!SHA1:!DHE-RSA-AES128-SHA";
+  CHECK(client_with(config));
+}
 
 #if OPENSSL_VERSION_NUMBER >= 0x30000000L
 TEST_CASE("in FIPS mode without its provider, the error names the provider") {
