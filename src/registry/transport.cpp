@@ -195,6 +195,8 @@ void transport::on_token(const error& why, const net::oidc_token& token, millise
         retry_or_fail(one, why.with_context("no token for the schema registry"), retry_after);
     }
   } else {
+    // Keep the settings that have worked, so that a later rejection does not change the client's identity.
+    if (token_options_.size() == 2) token_options_.pop_back();
     // A token without a known lifetime serves the requests that are waiting for it.
     const auto now = system_clock::now();
     token_ = token.value;

@@ -127,6 +127,14 @@ class RegistryTls(SchemaTest):
             self.assertEqual(self.log_in(self.new_provider("public", ssl.CERT_OPTIONAL, client_ca), self.keystore), "plain")
         self.assertEqual(self.log_in(self.new_provider("public"), "schema.registry.ssl.keystore.location=absent"), "plain")
 
+    def test_a_login_that_worked_without_a_certificate_presents_none_after_a_rejection(self):
+        provider = self.new_provider("public", ssl.CERT_OPTIONAL)
+        accept = provider.intercept
+        provider.intercept = lambda request: (401, {}) if len(provider.requests) == 2 else accept(request)
+        self.registry.intercept = lambda _: (401, {}) if len(self.registry.requests) == 1 else None
+        self.assertIn("HTTP 401", self.log_in(provider, self.keystore, code=1))
+        self.assertEqual(len(provider.requests), 2)
+
     def test_the_registry_has_its_own_truststore(self):
         pem = self.folder / "company.pem"
         url = ("--registry", self.new_registry(self.folder / "company.both").url)

@@ -424,6 +424,13 @@ TEST_CASE("without HOME, the account's home directory is searched after all othe
     known["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://127.0.0.1:1338/keys";
     CHECK(login(known).start(signing_time, home) == step::ask);
   }
+  SECTION("a container whose token is unreadable does not become somebody else") {
+    known["AWS_CONTAINER_CREDENTIALS_FULL_URI"] = "http://127.0.0.1:1338/keys";
+    known["AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE"] = file.string() + ".absent";
+    aws_login made = login(known);
+    REQUIRE(made.start(signing_time, home) == step::failed);
+    CHECK_THAT(made.failure().cause(), Catch::Matchers::Contains(".absent"));
+  }
   SECTION("HOME is not second-guessed") {
     known[system::home_variable] = "/nowhere";
     CHECK(login(known).start(signing_time, home) == step::failed);
