@@ -32,7 +32,7 @@ jobs:
           ${{ fromJSON((github.event_name == 'push' || github.event_name == 'pull_request') &&
           '["test", "lint", "slow", "races", "tsan", "asan"]' || '[
           "--all --fresh-seeds", "--sanitized --fresh-seeds", "--fuzz", "--packages", "--on newest-gcc", "--on newest-clang",
-          "--all", "--on oldest",
+          "--all", "--on oldest", "--on aws-lc", "--on boringssl", "--on fips",
           "--on libcxx", "--on musl", "--on musl32", "--on musl-static", "--on arm64", "--on s390x", "--on freebsd", "--on windows"]') }}
     runs-on: ubuntu-latest
     timeout-minutes: 180
@@ -49,9 +49,16 @@ jobs:
         with:
           fetch-depth: 0
       - uses: mamba-org/setup-micromamba@v2
-        if: contains(matrix.options, 'newest') || contains(matrix.options, 'oldest') || contains(matrix.options, 'windows')
+        if: >-
+          contains(matrix.options, 'newest') || contains(matrix.options, 'oldest') || contains(matrix.options, 'windows') ||
+          contains(matrix.options, 'aws-lc') || contains(matrix.options, 'boringssl')
         with:
           init-shell: none
+      # Debian's cargo is too old for the crates that contain these libraries.
+      - run: |
+          micromamba create --yes --prefix "$RUNNER_TEMP/rust" --channel conda-forge rust
+          echo "$RUNNER_TEMP/rust/bin" >>"$GITHUB_PATH"
+        if: contains(matrix.options, 'aws-lc') || contains(matrix.options, 'boringssl')
       - run: ${{ startsWith(matrix.options, '--') && 'scripts/test' || '.ci/run' }} ${{ matrix.options }}
       - run: scripts/lint
         if: ${{ !cancelled() && matrix.options == '--all' }}
