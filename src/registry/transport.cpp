@@ -134,7 +134,10 @@ error transport::withdraw(waiter_id who) {
 }
 
 void transport::advance() {
-  if (by_waiter_.empty()) token_fetch_.reset();
+  if (by_waiter_.empty()) {
+    token_fetch_.reset();
+    is_repeating_token_request_ = false;
+  }
   if (!has_token()) {
     if (!token_fetch_ && !ready_.empty()) request_token();
     return;
