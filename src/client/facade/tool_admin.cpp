@@ -7,6 +7,7 @@
 #include "client/admin/operation.hpp"
 #include "protocol/codec.hpp"
 #include "protocol/messages/offset_for_leader_epoch.hpp"
+#include "system/thread.hpp"
 
 namespace kafka::client {
 namespace {
@@ -49,10 +50,13 @@ std::vector<offset_result> tool_admin::log_ends(admin& client, const std::vector
   }
   std::map<std::int32_t, protocol::offset_for_leader_epoch_response> responses;
   std::map<std::int32_t, std::future<error>> failures;
+  std::vector<system::thread> threads;
   for (const auto& each : requests) {
-    failures[each.first] = std::async(std::launch::async, [&client, &each, &response = responses[each.first]] {
+    std::packaged_task<error()> ask([&client, &each, &response = responses[each.first]] {
       return ask_one_broker(client, each.first, 2, each.second, response);
     });
+    failures[each.first] = ask.get_future();
+    threads.emplace_back(std::move(ask));
   }
   std::vector<offset_result> ends;
   for (const auto& [leader, request] : requests) {
