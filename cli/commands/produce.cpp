@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <atomic>
 #include <cstdio>
+#include <future>
 #include <memory>
 #include <stdexcept>
 #include <utility>
@@ -189,6 +190,10 @@ class production {
   void run(record_input& input) {
     input.limit_records(record_bytes_max(config_));
     if (transactional()) begin();
+    // Saves a round trip for each further topic. No record waits for this, and closing the producer ends it.
+    std::future<error> lookup;
+    if (options_.topics_of_files.size() > 1)
+      lookup = std::async(std::launch::async, [this] { return to_.wait_ready(options_.topics_of_files); });
     {
       progress_meter meter(!are_typed(options_));
       send_all(input, meter);
@@ -346,18 +351,24 @@ class production {
     } catch (const std::exception& wrong) {
       complaint_ = wrong.what();
     }
-    // Waits for the outcome of all records, but no longer after the first failure.
+    flush();
+  }
+
+  /// Waits for the outcome of all records, but no longer after the first failure. Returns whether to continue.
+  bool flush() {
     while (goes_on()) {
       const error late = to_.flush(200ms);
       if (late == client_errc::timed_out) continue;
       if (!failure_) failure_ = late;
-      return;
+      break;
     }
+    return !failure_ && goes_on();
   }
 
   void send_records(record_input& input, progress_meter& meter) {
     std::optional<rate_limit> limit;
     if (options_.rate) limit.emplace(*options_.rate, std::chrono::steady_clock::now());
+    std::string_view topic = options_.topic;
     while (goes_on()) {
       // During an outage, nothing is read: input that is not read cannot be lost.
       if (watch_.sees_outage()) {
@@ -368,6 +379,9 @@ class production {
       const message* record = input.next();
       if (record && encoder_) record = encoded(*record, input);
       if (!record) return;
+      // One topic at a time: a request that a broker has queued after another topic's could be appended long after a
+      // kill, and the next restore would see no sign of it in this topic.
+      if (options_.is_restore && std::exchange(topic, record->topic) != record->topic && !flush()) return;
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
       if (!send(*record)) {

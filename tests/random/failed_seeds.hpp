@@ -58,7 +58,10 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799000000535},    // a restore into an emptied topic is killed between two partitions
     {"backup", 1799000000886},    // a killed run's request reaches the topic that the next run has just created
     {"backup", 1799100000739},    // a topic is recreated just after the restore has created it
-    {"backup", 1799200000448},    // a killed run's requests wait for a replica of a topic that the next run omits
+    {"backup", 1799200000167},    // a killed run's requests wait for a replica of a topic that the next run omits
+    {"backup", 1799200000448},    // the same
+    {"backup", 1799200000544},    // the same
+    {"backup", 1799200001083},    // the same
 };
 
 }  // namespace kafka::test

@@ -40,9 +40,6 @@ class restoration {
         files_{options.directory + "/cluster.yaml"},
         wanted_(read_settings(files_, work.interrupted)),
         target_("cluster", options.cluster, work.interrupted) {
-    for (const auto& [name, topic] : topics_) {
-      if (exists(mark_of(topic), ignored_)) unfinished_.insert(name);
-    }
     select(options, topics_, wanted_);
     for (const auto& [name, topic] : topics_) names_.push_back(name);
     groups_ = read_groups(options, topics_, work.interrupted);
@@ -59,7 +56,6 @@ class restoration {
     apply_late_limits();
     send();
     for (const auto& [name, topic] : topics_) std::filesystem::remove(mark_of(topic), ignored_);
-    unfinished_.clear();
     const std::vector<topic_description> described = target_.describe(names_);
     for (const topic_description& each : described) {
       if (copying::ids_differ(each.id, topics_.at(each.name).id))
@@ -87,26 +83,18 @@ class restoration {
   }
 
   /// Waits until the high watermarks have passed what the leaders have now. Otherwise, the last records of an earlier
-  /// restore could be invisible, and would be written again. A broker may even have further requests of that restore
-  /// queued after one that waits for a replica, also in a topic that is not selected now.
+  /// restore could be invisible, and would be written again.
   copying::partition_spans replicated_logs(const std::string& state = "nothing was changed") {
     const clock::time_point began = clock::now(), deadline = began + with_long_timeout(options_.cluster).timeout;
     std::map<topic_partition, std::int64_t> awaited;
-    std::set<std::string> watched(names_.begin(), names_.end());
-    if (std::ranges::any_of(unfinished_, [this](const std::string& name) { return topics_.contains(name); }))
-      watched.insert(unfinished_.begin(), unfinished_.end());
     for (;;) {
-      std::vector<topic_description> topics = target_.describe({watched.begin(), watched.end()});
-      for (topic_description& topic : topics) {
-        if (!topics_.contains(topic.name))
-          std::erase_if(topic.partitions, [](const auto& each) { return each.leader < 0; });
-      }
+      const std::vector<topic_description> topics = target_.describe(names_);
       const std::vector<offset_result> ends = client::tool_admin::log_ends(*target_.admin, topics);
       copying::partition_spans now = logs(topics);
       std::string lack;
       for (const offset_result& each : ends) {
         const topic_partition where{each.topic, each.partition};
-        if (!now.contains(where) || (topics_.contains(each.topic) && topics_.at(each.topic).records == 0)) continue;
+        if (!now.contains(where) || topics_.at(each.topic).records == 0) continue;
         // A service that does not support the lookup has only its high watermarks.
         if (each.failure && !copying::is_transient(each.failure)) continue;
         std::int64_t& end = awaited.try_emplace(where, INT64_MAX).first->second;
@@ -115,7 +103,6 @@ class restoration {
         lack = to_string(where) +
                (each.failure ? ": " + each.failure.message() : " has records that are not replicated yet");
       }
-      std::erase_if(now, [this](const auto& each) { return !topics_.contains(each.first.topic); });
       if (lack.empty()) return now;
       if (clock::now() >= deadline)
         throw std::runtime_error(lack.append("; ").append(state) +
@@ -142,7 +129,7 @@ class restoration {
       if (!find_progress(topic)) {
         in_use.insert(name);
       } else if (topic.missing > 0 &&
-                 (topic.existing_records > 0 || (topic.existing_partitions > 0 && unfinished_.contains(name)))) {
+                 (topic.existing_records > 0 || (topic.existing_partitions > 0 && exists(mark_of(topic), ignored_)))) {
         // An earlier restore may still be writing. Even after a kill, its first request can be on its way.
         work_.interrupted.wait_until(looked_at + std::chrono::seconds(2));
       }
@@ -337,8 +324,6 @@ class restoration {
   context& work_;
   saved_topics topics_;
   std::vector<std::string> names_;
-  /// The backup's topics that an earlier run has marked, selected or not.
-  std::set<std::string> unfinished_;
   saved_groups groups_;
   /// wanted_ refers to this name.
   const std::vector<std::string> files_;
