@@ -183,7 +183,8 @@ void restore_judge::judge_moves(const topic_partition& where) {
     if (offset == before) continue;
     const std::string moved = joined({"group ", group, " at offset ", offset.value_or(-1), " of ", to_string(where)});
     if (!movable_.contains(group)) return broken("unasked-change", {"no run was to position ", moved});
-    if (offset < before) return broken("group-moved-back", {moved, " was at ", *before});
+    if (offset < before && before <= both_.target.end_offset(where.topic, where.partition))
+      return broken("group-moved-back", {moved, " was at ", *before});
     state.groups[group] = *offset;
     // A commit can reach a topic that was recreated since the run's last check.
     if (topics_.at(where.topic).may_have_strays) continue;

@@ -379,11 +379,13 @@ TEST_CASE_METHOD(saved_cluster, "a restore soon gives up on a controller that ha
   CHECK(time_of([this] { CHECK_THAT(try_restore(), Contains("nothing was changed")); }) < 45s);
 }
 
-TEST_CASE_METHOD(saved_cluster, "a backup does not wait long for a broker that it needs only for groups") {
+TEST_CASE_METHOD(saved_cluster, "a backup waits long for a broker that it needs only for groups only with --timeout") {
   append("a");
   source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
-  CHECK(time_of([this] { back_up(); }) < 2s);
-  CHECK_THAT(said, Contains("groups may be missing") && Contains("saved 1 records"));
+  has_timeout = GENERATE(false, true);
+  const auto took = time_of([this] { back_up(); });
+  CHECK((has_timeout ? took > 30s : took < 2s));
+  CHECK_THAT(said, Contains("groups may be missing") && Contains("--timeout") && Contains("saved 1 records"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a transaction that begins after it") {
@@ -473,6 +475,16 @@ TEST_CASE_METHOD(saved_cluster, "a restore leaves groups alone that are not name
   CHECK(unread("further") == "c");
   CHECK(unread("plain") == "bc");
   for (const char* group : {"busy", "other"}) CHECK_FALSE(target.committed_offset(group, "t", 0));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore positions a group whose offset is beyond the end of the restored log") {
+  append("abc");
+  commit(source, "g", 1);
+  back_up();
+  restore();
+  commit(target, "g", 4);
+  restore({"--groups"});
+  CHECK(target.committed_offset("g", "t", 0) == 1);
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup warns of a group that it may not read, and saves the others") {

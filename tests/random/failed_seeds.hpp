@@ -62,6 +62,7 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799200000448},    // the same
     {"backup", 1799200000544},    // the same
     {"backup", 1799200001083},    // the same
+    {"backup", 1799300000217},    // --keep-records ends LogAppendTime in a topic that already has its records
 };
 
 }  // namespace kafka::test

@@ -42,8 +42,9 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
   });
   // The time so far shows how long this cluster takes to connect and to respond.
   cluster_options soon = cluster_;
-  soon.timeout = std::min(options.cluster.timeout,
-                          1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
+  if (!options.cluster.timeout_given)
+    soon.timeout = std::min(options.cluster.timeout,
+                            1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
   brief_.emplace(soon, interrupted);
   std::vector<topic_partition> partitions;
   for (const auto& [where, rest] : open_) partitions.push_back(where);

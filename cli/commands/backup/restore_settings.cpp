@@ -85,6 +85,9 @@ struct settings_chooser {
       // Another policy could delete records that the topic has.
       const bool may_change = is_empty() || key != "cleanup.policy";
       if (may_change && keep_records) {
+        if (!is_empty() && key == "message.timestamp.type")
+          out.warnings.push_back("topic " + name + " had LogAppendTime, so its records may lack their timestamps; " +
+                                 "to get them back, delete the topic and restore it again");
         set(key, saved);
         continue;
       }

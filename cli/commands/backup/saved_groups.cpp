@@ -15,7 +15,8 @@ namespace {
 
 void warn_of_groups(const std::string& what, const error& why) {
   if (why == client_errc::closed) throw error(why);
-  if (why) print_warning("backup", what + ": " + why.message());
+  const char* remedy = why == client_errc::timed_out ? "; --timeout sets how long to wait" : "";
+  if (why) print_warning("backup", what + ": " + why.message() + remedy);
 }
 
 /// Brokers omit groups from their lists without an error if this user may describe neither them nor the cluster.
@@ -69,7 +70,9 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
   std::vector<group_offset> offsets;
   for (auto& [where, next] : wanted) {
     if (!logs.contains(where)) continue;
-    const std::int64_t before = reached.try_emplace(where, -1).first->second, start = logs.at(where).from;
+    const std::int64_t committed = reached.try_emplace(where, -1).first->second, start = logs.at(where).from;
+    // An offset beyond the end is from an earlier topic of this name, and would leave the group to auto.offset.reset.
+    const std::int64_t before = committed > logs.at(where).to ? -1 : committed;
     if (std::max(next.offset, before) < start)
       print_warning("restore", to_string(where) + " has deleted records that " + group + " has not processed");
     next.offset = std::max(next.offset, start);
@@ -77,7 +80,8 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
     if (before <= next.offset) continue;
     print_warning("restore",
                   group + " keeps its offset in " + to_string(where) +
-                      ", where it is further than in the backup; kafka-cli groups delete-offsets removes it");
+                      ", where it is further than in the backup; kafka-cli groups delete-offsets removes it, "
+                      "then run this command again");
   }
   for (const group_offset_result& each : admin->alter_group_offsets(present.group_id, offsets)) {
     if (each.failure) return each.failure;
