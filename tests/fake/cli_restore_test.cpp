@@ -379,13 +379,13 @@ TEST_CASE_METHOD(saved_cluster, "a restore soon gives up on a controller that ha
   CHECK(time_of([this] { CHECK_THAT(try_restore(), Contains("nothing was changed")); }) < 45s);
 }
 
-TEST_CASE_METHOD(saved_cluster, "a backup waits long for a broker that it needs only for groups only with --timeout") {
+TEST_CASE_METHOD(saved_cluster, "a backup waits long for the list of groups only with wait-for-groups") {
   append("a");
   source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
-  has_timeout = GENERATE(false, true);
-  const auto took = time_of([this] { back_up(); });
-  CHECK((has_timeout ? took > 30s : took < 2s));
-  CHECK_THAT(said, Contains("groups may be missing") && Contains("--timeout") && Contains("saved 1 records"));
+  const bool waits = GENERATE(false, true);
+  const auto took = time_of([&] { back_up(waits ? words{"--wait-for-groups"} : words{}); });
+  CHECK((waits ? took > 30s : took < 2s));
+  CHECK_THAT(said, Contains("groups may be missing") && Contains("--wait-for-groups") && Contains("saved 1 records"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a transaction that begins after it") {

@@ -12,6 +12,8 @@ struct backup_options {
   std::string directory = {};
   std::vector<std::string> topics = {};
   std::optional<std::string> pattern = {};
+  /// Only for `backup`.
+  bool waits_for_groups = false;
   /// These are only for `restore`.
   bool dry_run = false;
   bool keep_records = false;

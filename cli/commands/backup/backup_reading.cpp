@@ -42,7 +42,7 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
   });
   // The time so far shows how long this cluster takes to connect and to respond.
   cluster_options soon = cluster_;
-  if (!options.cluster.timeout_given)
+  if (!options.waits_for_groups)
     soon.timeout = std::min(options.cluster.timeout,
                             1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
   brief_.emplace(soon, interrupted);

@@ -15,7 +15,7 @@ namespace {
 
 void warn_of_groups(const std::string& what, const error& why) {
   if (why == client_errc::closed) throw error(why);
-  const char* remedy = why == client_errc::timed_out ? "; --timeout sets how long to wait" : "";
+  const char* remedy = why == client_errc::timed_out ? "; to wait longer, use --wait-for-groups and --timeout" : "";
   if (why) print_warning("backup", what + ": " + why.message() + remedy);
 }
 
