@@ -101,8 +101,7 @@ aws_login::step aws_login::start(time now, const std::function<std::string()>& o
   const aws_login unstarted = *this;
   const step next = start_in(variables_(system::home_variable), now);
   if (next != step::failed || !home_.empty() || !other_home) return next;
-  for (const char* const variable : {"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI",
-                                     "AWS_EC2_METADATA_SERVICE_ENDPOINT"}) {
+  for (const char* const variable : {"AWS_CONTAINER_CREDENTIALS_RELATIVE_URI", "AWS_CONTAINER_CREDENTIALS_FULL_URI"}) {
     if (!variables_(variable).empty()) return next;  // the role's failure is no reason to become somebody else
   }
   *this = unstarted;
