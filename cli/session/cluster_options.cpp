@@ -66,7 +66,9 @@ void override_with(const cluster_options& options, Config& config) {
     if (const error failure = set_property(config, key, value)) throw usage_error("-X: " + failure.cause());
   }
   config.bootstrap_servers = with_ports(config.bootstrap_servers);
-  config.log = handler_of(options.log_level);
+  // The client continues without a provider that it cannot load. Whoever asks for FIPS must learn of that.
+  const bool needs_warnings = options.log_level.empty() && !config.connection.security.providers.empty();
+  config.log = handler_of(needs_warnings ? "warning" : options.log_level);
 }
 
 /// An attempt must fail before the command's own timeout. Then the client can try another broker, or the error can say
