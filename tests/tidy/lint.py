@@ -123,7 +123,7 @@ class Build:
         """The same for one source; what only other configurations compile goes by the library's flags."""
         if source in self.commands:
             return self.commands[source]
-        if source.endswith(("_off.cpp", "_off_test.cpp", "/own_openssl.cpp", "/own_unwinder.cpp")) or source.startswith("tests/fuzz/"):
+        if source.endswith(("_off.cpp", "_off_test.cpp", "/own_openssl.cpp", "/own_unwinder.cpp")) or source.startswith(("tests/fuzz/", "tests/targets/")):
             like = "tests/unit/net/session_test.cpp" if source.startswith("tests/unit/") else "src/net/session.cpp"
             return self.root / source, f"{self.commands[like][1]} {shlex.quote(f'-I{self.root}/tests')} {shlex.quote(f'-I{self.root}')}"
         raise Unavailable(f"{self.folder} does not compile {source}: configure it again")
