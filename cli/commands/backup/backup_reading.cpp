@@ -47,6 +47,7 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
                             1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
   brief_.emplace(soon, interrupted);
   std::vector<topic_partition> partitions;
+  partitions.reserve(open_.size());
   for (const auto& [where, rest] : open_) partitions.push_back(where);
   auto stable = std::async(std::launch::async, [this] { return ends_of(open_, true); });
   // In this order, the backup has whatever an application had written when it committed these offsets.
@@ -156,6 +157,7 @@ void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
 backup_reading::partition_offsets backup_reading::ends_of(const std::map<topic_partition, unread>& partitions,
                                                           bool read_committed) {
   std::vector<assignment> queries;
+  queries.reserve(partitions.size());
   for (const auto& [where, rest] : partitions) queries.push_back({where.topic, where.partition, position::newest()});
   partition_offsets ends;
   error ignored;
