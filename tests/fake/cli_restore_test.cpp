@@ -379,13 +379,16 @@ TEST_CASE_METHOD(saved_cluster, "a restore soon gives up on a controller that ha
   CHECK(time_of([this] { CHECK_THAT(try_restore(), Contains("nothing was changed")); }) < 45s);
 }
 
-TEST_CASE_METHOD(saved_cluster, "a backup waits long for the list of groups only with wait-for-groups") {
+TEST_CASE_METHOD(saved_cluster, "a backup waits long for groups and their offsets only with wait-for-groups") {
   append("a");
-  source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
+  commit(source, "readers", 1);
+  const api_key hanging = GENERATE(api_key::list_groups, api_key::offset_fetch);
+  source.control(hanging, [](fake_request& one) { return one.swallow(); });
   const bool waits = GENERATE(false, true);
   const auto took = time_of([&] { back_up(waits ? words{"--wait-for-groups"} : words{}); });
   CHECK((waits ? took > 30s : took < 2s));
-  CHECK_THAT(said, Contains("groups may be missing") && Contains("--wait-for-groups") && Contains("saved 1 records"));
+  CHECK_THAT(said, Contains(hanging == api_key::list_groups ? "groups may be missing" : "group readers is not saved"));
+  CHECK_THAT(said, Contains("--wait-for-groups") && Contains("saved 1 records"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a transaction that begins after it") {

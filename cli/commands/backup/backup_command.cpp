@@ -112,7 +112,7 @@ void declare_backup(command_set& program) {
                   "The command waits 90 seconds, or --timeout, for an open transaction.\n");
   backups::declare_selection(backup, *options);
   backup.flag("--wait-for-groups", options->waits_for_groups,
-              "Wait as long for the list of groups as for records, instead of about two seconds");
+              "Wait as long for groups and their offsets as for records, instead of about two seconds");
   backup.runs(backups::back_up, options, client_kind::consumer, backups::check_options);
 }
 

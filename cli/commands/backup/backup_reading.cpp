@@ -51,7 +51,7 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
   for (const auto& [where, rest] : open_) partitions.push_back(where);
   auto stable = std::async(std::launch::async, [this] { return ends_of(open_, true); });
   // In this order, the backup has whatever an application had written when it committed these offsets.
-  groups = fetch_groups(admin, *brief_, partitions);
+  groups = fetch_groups(*brief_, partitions);
   const partition_offsets before = stable.get();
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
   ends_in_pause_ = std::ranges::all_of(

@@ -92,11 +92,11 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
 
 }  // namespace
 
-saved_groups fetch_groups(admin_session& admin, admin_session& brief, const std::vector<topic_partition>& partitions) {
-  auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(brief));
+saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions) {
+  auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(admin));
   const std::string missing = "groups may be missing";
   error failure;
-  const group_list listed = brief->list_groups({}, failure);
+  const group_list listed = admin->list_groups({}, failure);
   warn_of_groups(missing, failure);
   for (const broker_failure& each : listed.failures) warn_of_groups(missing, each.failure);
   std::vector<group_query> queries;
