@@ -13,6 +13,7 @@
 
 #include <kafka/access_admin.hpp>
 #include <kafka/admin_calls.hpp>
+#include <kafka/close_guard.hpp>
 #include <kafka/cluster_admin.hpp>
 #include <kafka/config.hpp>
 #include <kafka/config_admin.hpp>
@@ -349,6 +350,8 @@ class admin {
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  friend class close_guard;
+
   /// Runs a call to completion. Throws its error if `failure` is null.
   template <class Result>
   Result run(client::admin_call<Result> call, error* failure = nullptr) {

@@ -14,6 +14,7 @@
 #include <utility>
 #include <vector>
 
+#include <kafka/close_guard.hpp>
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
@@ -91,8 +92,9 @@ struct offset_at_time {
 ///
 /// The consumer owns one IO thread, which prefetches up to prefetch_bytes_max and sends heartbeats. The destructor ends
 /// the consumer at once, without a commit and without leaving the group: after the session timeout other members get
-/// its partitions and read all uncommitted records again. Its own callbacks (listeners, handlers, on_error, commits)
-/// may destroy it: the call that is in progress then returns soon, without records and without an exception.
+/// its partitions and read all uncommitted records again. A close_guard prevents that. The consumer's own callbacks
+/// (listeners, handlers, on_error, commits) may destroy it: the call that is in progress then returns soon, without
+/// records and without an exception.
 ///
 /// An overload with `error& failure` clears it, and sets it instead of throwing a kafka::error.
 class consumer {
@@ -362,6 +364,7 @@ class consumer {
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  friend class close_guard;
   std::shared_ptr<client::consumer_facade> facade_;
 };
 

@@ -6,6 +6,7 @@
 #include <kafka/api_key.hpp>
 #include <kafka/assignor.hpp>
 #include <kafka/broker_errc.hpp>
+#include <kafka/close_guard.hpp>
 #include <kafka/config.hpp>
 #include <kafka/consumer.hpp>
 #include <kafka/diagnosis.hpp>

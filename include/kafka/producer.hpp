@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include <kafka/close_guard.hpp>
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
@@ -248,6 +249,7 @@ class producer {
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  friend class close_guard;
   friend struct client::tool_producer;
   producer(const client::tool_producer&, producer_config config);
   void send_all(std::span<const message> records, error& failure);

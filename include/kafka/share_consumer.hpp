@@ -11,6 +11,7 @@
 #include <vector>
 
 #include <kafka/acquired_records.hpp>
+#include <kafka/close_guard.hpp>
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
@@ -125,6 +126,7 @@ class share_consumer {
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  friend class close_guard;
   std::shared_ptr<client::share_engine> engine_;
 };
 

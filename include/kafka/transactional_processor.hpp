@@ -13,6 +13,7 @@
 #include <utility>
 #include <vector>
 
+#include <kafka/close_guard.hpp>
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
@@ -130,6 +131,7 @@ class transactional_processor {
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
+  friend class close_guard;
   std::shared_ptr<client::transactional_loop> loop_;
 };
 

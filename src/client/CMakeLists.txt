@@ -131,6 +131,7 @@ kafka_sources(asio_kafka_cold GROUP common
   engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
+  facade/close_guard.cpp
   runtime/broker_monitor.cpp
   runtime/codec_workers.cpp
   runtime/traffic_meter.cpp

@@ -45,6 +45,7 @@ class admin_engine : public std::enable_shared_from_this<admin_engine> {
   void shut_down(const error& why, std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] admin_metrics metrics() const { return runtime_->meter().added_to(admin_metrics()); }
+  [[nodiscard]] const admin_config& config() const noexcept { return config_; }
   [[nodiscard]] runtime& running() const noexcept { return *runtime_; }
 
   /// Handles the results of a step of the core; on the strand.

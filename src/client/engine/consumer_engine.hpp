@@ -207,6 +207,9 @@ class consumer_engine final : public consumer_reader {
 
   // --- the end
 
+  /// Call it before leave() if the application has not finished the records of its last poll. They then count neither
+  /// as received nor as processed, unless it has committed them. A running loop reports its own progress instead.
+  void withdraw_last_poll();
   /// Commits (if that is automatic), gives up all partitions and leaves the group. Without a group, only closes the
   /// fetch sessions. `done` is called on the strand.
   void leave(steady_time deadline, std::function<void()> done);

@@ -46,6 +46,11 @@ std::vector<topic_partition> consumer_engine::unprocessed_partitions() const {
   return out;
 }
 
+void consumer_engine::withdraw_last_poll() {
+  const auto guard = lock();
+  if (!loop_) partitions_.withdraw(partitions_.all());
+}
+
 void consumer_engine::update_progress() {
   const std::lock_guard attached(loop_mutex_);
   if (loop_) loop_->report_progress();

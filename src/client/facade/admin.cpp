@@ -9,6 +9,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/admin_engine.hpp"
+#include "client/facade/close_failure.hpp"
 #include "client/runtime/inherited.hpp"
 
 namespace kafka {
@@ -102,5 +103,12 @@ error admin::close(std::chrono::milliseconds timeout) {
   engine->close(client::after(timeout), [over](error result) { over->set(std::move(result)); });
   return may_wait ? over->get() : error();
 }
+
+close_guard::close_guard(admin& client, std::chrono::milliseconds timeout)
+    : close_([&client, timeout](bool /*is_unwinding*/) {
+        if (!client.engine_ || client.engine_->origin.is_inherited()) return;
+        const auto engine = client.engine_->shared_from_this();  // a callback may destroy the client
+        client::log_close_failure(engine->config().log, "admin client", client.close(timeout));
+      }) {}
 
 }  // namespace kafka

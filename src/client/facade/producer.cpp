@@ -5,6 +5,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/facade/close_failure.hpp"
 #include "client/facade/tool_producer.hpp"
 #include "client/produce/batch_division.hpp"
 #include "client/runtime/inherited.hpp"
@@ -107,6 +108,20 @@ class producer_facade {
     const bool may_wait = !engine_->running().inside();
     engine_->close(topic_routes::this_sender(), after(timeout), [over](error result) { over->set(std::move(result)); });
     return may_wait ? over->get() : error();
+  }
+
+  /// For close_guard. An open transaction would block `read_committed` readers until it times out.
+  void abort_and_close(std::chrono::milliseconds timeout) {
+    if (origin_.is_inherited()) return;
+    const steady_time until = after(timeout);
+    if (!engine_->config().transactional_id.empty()) {
+      error failure;
+      transact(transaction_call::end{false, 0}, timeout, failure);
+      // The other errors mean that no transaction is open, or that the application has closed the producer.
+      if (failure == client_errc::timed_out) log_close_failure(engine_->config().log, "producer", failure);
+    }
+    const auto rest = std::chrono::ceil<std::chrono::milliseconds>(until - after({}));
+    log_close_failure(engine_->config().log, "producer", close(std::max(rest, {})));
   }
 
   void transact(transaction_call::any call, std::chrono::milliseconds timeout, error& failure) {
@@ -241,6 +256,10 @@ void producer::purge(kafka::purge what) {
 error producer::close(std::chrono::milliseconds timeout) {
   return facade_->close(timeout);
 }
+close_guard::close_guard(producer& client, std::chrono::milliseconds timeout)
+    : close_([&client, timeout](bool /*is_unwinding*/) {
+        if (const auto facade = client.facade_) facade->abort_and_close(timeout);
+      }) {}
 uuid producer::instance_id(std::chrono::milliseconds timeout) {
   return client::wait_for_instance_id(facade_->running(), timeout, nullptr);
 }

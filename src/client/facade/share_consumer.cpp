@@ -5,6 +5,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/share_engine.hpp"
+#include "client/facade/close_failure.hpp"
 #include "client/loops/share_workers.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -154,6 +155,13 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
   client::shut_down_and_wait(*engine, client_errc::closed, until);
   return outcome;
 }
+
+close_guard::close_guard(share_consumer& client, std::chrono::milliseconds timeout)
+    : close_([&client, timeout](bool /*is_unwinding*/) {
+        const auto engine = client.engine_;  // a callback may destroy the consumer
+        if (!engine || engine->origin.is_inherited()) return;
+        client::log_close_failure(engine->config().log, "share consumer", client.close(timeout));
+      }) {}
 
 // --- without exceptions
 

@@ -4,6 +4,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "client/facade/close_failure.hpp"
 #include "client/facade/transactional_loop.hpp"
 #include "client/runtime/inherited.hpp"
 
@@ -42,6 +43,12 @@ error transactional_processor::close(std::chrono::milliseconds timeout) {
   const auto alive = loop_->shared_from_this();
   return alive->close(timeout);
 }
+close_guard::close_guard(transactional_processor& client, std::chrono::milliseconds timeout)
+    : close_([&client, timeout](bool /*is_unwinding*/) {
+        if (!client.loop_ || client.loop_->origin.is_inherited()) return;
+        const auto alive = client.loop_->shared_from_this();
+        client::log_close_failure(alive->engine().config().log, "processor", alive->close(timeout));
+      }) {}
 
 // --- without exceptions
 
