@@ -91,7 +91,7 @@ class group_program {
     // With `latest`, a group without members rightly starts at the end of the new topic.
     if (history_.truncates() && !cluster_.expects_faults() && !plan_.resets_to_latest && chance(20))
       history_.recreate();
-    // With `latest`, an offset for only partition 0 is ignored until the group has had a member (docs/failures.md).
+    // With `latest`, an offset for only partition 0 is ignored until the group has had a member (new-partitions.md).
     const bool may_grow = !plan_.resets_to_latest || history_.partitions().size() > 1 || judge_.has_owners_for_all();
     if (plan_.grows && chance(15) && may_grow)
       plan_.resets_to_latest ? history_.grow_without_gap(handled_records::group) : history_.grow();
