@@ -84,8 +84,8 @@ constexpr std::string_view log_doc = "Receives the log messages of the client, o
 using connection_row = config_row<connection_config>;
 constexpr std::array connection_rows{
     connection_row{"request.timeout.ms", "request_timeout", &connection_config::request_timeout,
-                   "The longest time one request may take, from when it is queued until its response arrives. It "
-                   "restarts with each 32 KiB of a large request or response that is still in transit.",
+                   "The longest time one request may take, from when it is queued until its response arrives. "
+                   "[Progress on a slow link](tuning.md#slow-links) restarts it.",
                    1, longest},
     connection_row{"socket.connection.setup.timeout.ms", "connect_timeout", &connection_config::connect_timeout,
                    "The longest time one attempt to connect may take, without the DNS lookup (KIP-601).", 1, longest},
@@ -209,16 +209,14 @@ constexpr std::array connection_rows{
                    "With `rebootstrap`: after failing to get metadata for this long, the client asks the bootstrap "
                    "servers (KIP-1102).",
                    0, longest},
-    connection_row{"metadata.cluster.check.enable", "check_cluster", &connection_config::check_cluster,
-                   "Keeps requests from a different broker that reuses an address. Since Kafka 4.4, brokers check the "
-                   "cluster id and node id that the client expects (KIP-1242). With older ones, the client checks the "
-                   "cluster id.",
-                   0, 0, truth},
+    connection_row{
+        "metadata.cluster.check.enable", "check_cluster", &connection_config::check_cluster,
+        "Keeps requests from a different broker that [reuses an address](failures.md#addresses-that-change-hands).", 0,
+        0, truth},
     connection_row{"enable.metrics.push",
                    "push_metrics",
                    &connection_config::push_metrics,
-                   "Pushes the client metrics that the cluster subscribes to, over a separate connection (KIP-714). "
-                   "Has no effect unless the brokers have a client telemetry plugin.",
+                   "Pushes the [client metrics](telemetry.md) that the cluster subscribes to.",
                    0,
                    0,
                    truth,
@@ -332,14 +330,15 @@ constexpr std::array producer_rows{
         "", "transactions_optional", &producer_config::transactions_optional,
         "With `transactional.id`: the producer uses transactions only if its first call is `init_transactions`.", 0, 0,
         truth},
-    producer_row{"compression.threads",
-                 "compression_threads",
-                 &producer_config::compression_threads,
-                 "The most threads that compress batches at a time. -1: one per available processor.",
-                 -1,
-                 1024,
-                 {},
-                 own},
+    producer_row{
+        "compression.threads",
+        "compression_threads",
+        &producer_config::compression_threads,
+        "The most [workers](tuning.md#compression) that compress batches at a time. -1: one per available processor.",
+        -1,
+        1024,
+        {},
+        own},
     producer_row{"", "compress_on", &producer_config::compress_on, "Compresses batches on threads of the application."},
 };
 
@@ -350,9 +349,8 @@ constexpr std::array consumer_rows{
     consumer_row{"group.id", "group_id", &consumer_config::group_id,
                  "The consumer group. Empty: no group; the application assigns partitions itself."},
     consumer_row{"group.protocol", "group_protocol", &consumer_config::group_protocol,
-                 "Who assigns partitions to the members of a group: one of the members (`classic`) or the broker "
-                 "(`consumer`, KIP-848). `automatic`: the broker if it supports that, otherwise a member.",
-                 0, 0, protocol_words},
+                 "[Who assigns partitions](groups.md#group-protocols-and-assignors) to the members of a group.", 0, 0,
+                 protocol_words},
     consumer_row{"group.remote.assignor", "remote_assignor", &consumer_config::remote_assignor,
                  "The assignor that the broker uses if it assigns the partitions. Empty: the broker's default."},
     consumer_row{
@@ -387,14 +385,12 @@ constexpr std::array consumer_rows{
                  {},
                  "",
                  zero_is_least},
-    consumer_row{
-        "commit.first.position", "commit_first_position", &consumer_config::commit_first_position,
-        "Commits the start position at once if the group has no committed offset, so that a restart skips no records.",
-        0, 0, truth, own},
-    consumer_row{
-        "new.partitions.from.start", "new_partitions_from_start", &consumer_config::new_partitions_from_start,
-        "When partitions are added to a topic that the group already reads, the group reads them from the beginning.",
-        0, 0, truth, own},
+    consumer_row{"commit.first.position", "commit_first_position", &consumer_config::commit_first_position,
+                 "If the group has no committed offset, commits the start position after a poll, so that a restart "
+                 "skips no records.",
+                 0, 0, truth, own},
+    consumer_row{"new.partitions.from.start", "new_partitions_from_start", &consumer_config::new_partitions_from_start,
+                 "The group reads [added partitions](new-partitions.md) from their beginning.", 0, 0, truth, own},
     consumer_row{"fetch.min.bytes", "fetch_bytes_min", &consumer_config::fetch_bytes_min,
                  "The broker responds to a fetch when it has this many bytes, or after `fetch.max.wait.ms`.", 0,
                  int_max},
@@ -420,15 +416,14 @@ constexpr std::array consumer_rows{
                  {},
                  "",
                  zero_is_least},
-    consumer_row{
-        "prefetch.max.bytes",
-        "prefetch_bytes_max",
-        &consumer_config::prefetch_bytes_max,
-        "The most fetched bytes that may wait to be polled, over all partitions. Fetching pauses at this limit.",
-        1,
-        memory_max,
-        {},
-        own},
+    consumer_row{"prefetch.max.bytes",
+                 "prefetch_bytes_max",
+                 &consumer_config::prefetch_bytes_max,
+                 "The most fetched bytes that may wait to be polled, over all partitions.",
+                 1,
+                 memory_max,
+                 {},
+                 own},
     consumer_row{
         "max.poll.records", "poll_records_max", &consumer_config::poll_records_max,
         "The most records that one poll returns. The application must process them within `max.poll.interval.ms`.", 1,
@@ -473,12 +468,11 @@ constexpr std::array consumer_rows{
                  "Decompresses batches before they are polled, on threads of the application."},
     consumer_row{"", "share_unpack_on", &consumer_config::share_unpack_on, "The same for share consumers."},
     consumer_row{"auto.offset.reset", "offset_reset", &consumer_config::offset_reset,
-                 "Where to start without a committed offset, and where to continue if the position is outside the log. "
-                 "`earliest`: at the first record. `latest`: after the last record. `none`: report no_such_offset "
-                 "instead. `by_duration`: at the first record that is not older than the duration (KIP-1106).",
+                 "[Where to start](consuming.md#positions) without a committed offset, and where to continue if the "
+                 "position is outside the log.",
                  0, 0, reset_words, "", reset_words_of_librdkafka},
-    consumer_row{"", "offset_reset_duration", &consumer_config::offset_reset_duration, "The duration of `by_duration`.",
-                 0, century},
+    consumer_row{"", "offset_reset_duration", &consumer_config::offset_reset_duration,
+                 "The duration of `by_duration` (KIP-1106).", 0, century},
     consumer_row{"", "on_partition_end", &consumer_config::on_partition_end,
                  "Called when polls have returned everything up to the end of a partition."},
     consumer_row{"allow.auto.create.topics", "allow_auto_create_topics", &consumer_config::allow_auto_create_topics,
@@ -518,14 +512,15 @@ constexpr std::array consumer_rows{
                  own},
     consumer_row{"", "on_position_moved", &consumer_config::on_position_moved,
                  "Called when the consumer has moved a position by itself."},
-    consumer_row{"compression.threads",
-                 "compression_threads",
-                 &consumer_config::compression_threads,
-                 "The most threads that decompress batches at a time. -1: one per available processor.",
-                 -1,
-                 1024,
-                 {},
-                 own},
+    consumer_row{
+        "compression.threads",
+        "compression_threads",
+        &consumer_config::compression_threads,
+        "The most [workers](tuning.md#compression) that decompress batches at a time. -1: one per available processor.",
+        -1,
+        1024,
+        {},
+        own},
 };
 
 using admin_row = config_row<admin_config>;
