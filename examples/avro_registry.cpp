@@ -10,6 +10,7 @@
 #include <kafka/producer.hpp>
 #include <kafka/registry.hpp>
 #include <map>
+#include <stdexcept>
 #include <string>
 
 #include "avro_support.hpp"
@@ -54,7 +55,7 @@ class product_serializer {
         class_(avro::own(avro_generic_class_from_schema(schema_.get()))) {
     // Ignoring a rule could write a field in plain text that must be encrypted.
     for (const registry::schema_rule& rule : own.rules) {
-      if (rule.applies_to_writing) throw avro::bad_data("cannot run the schema's rule " + rule.name);
+      if (rule.applies_to_writing) throw std::runtime_error("cannot run the schema's rule " + rule.name);
     }
   }
 
@@ -84,13 +85,13 @@ class product_deserializer {
   product_deserializer(registry::client& schemas, const registry::registered_schema& own)
       : schemas_(schemas), own_(avro::parse(own)) {}
 
-  /// Throws avro::bad_data if the value is not a product, and kafka::error if the registry has failed.
+  /// Throws avro::bad_data if the value is damaged. After any other exception, it may be valid.
   [[nodiscard]] product deserialize(const kafka::record_view& record) {
     const auto frame = registry::read_frame(record.value(), record.headers().find(registry::value_schema_header));
     if (!frame) throw avro::bad_data("the value has no schema id");
     const resolution& version = resolve(frame->id);
     avro::value value(version.reader_class);
-    avro::decode(frame->payload, version.resolver, value);
+    avro::decode(frame->payload, version.writer, version.resolver, value);
 
     const avro_value_t price = avro::field(value, "price");
     product item{.name = avro::get_string(avro::field(value, "name")),
@@ -120,13 +121,10 @@ class product_deserializer {
   }
 
   avro::schema writer_schema(const registry::schema_id& id) {
-    kafka::error failure;
-    const registry::schema_ptr found = schemas_.by_id_in(subject, id, failure);
-    if (failure == registry::errc::schema_not_found) throw avro::bad_data(failure.what());
-    if (failure) throw failure;
+    const registry::schema_ptr found = schemas_.by_id_in(subject, id);
     for (const registry::schema_rule& rule : found->rules) {
       if (rule.applies_to_reading && !rule.is_condition)
-        throw avro::bad_data("cannot run the schema's rule " + rule.name);
+        throw std::runtime_error("cannot run the schema's rule " + rule.name);
     }
     return avro::parse(*found);
   }
@@ -136,8 +134,12 @@ class product_deserializer {
   std::map<registry::schema_id, resolution> resolutions_;
 };
 
-/// Skips a record that can never be decoded; dead_letters.cpp shows how to keep such records. A failure of the registry
-/// ends the program instead, because the record may be valid.
+std::string position_of(const kafka::record_view& record) {
+  return "offset " + std::to_string(record.offset()) + " of partition " + std::to_string(record.partition());
+}
+
+/// Skips a damaged record; dead_letters.cpp shows how to keep such records. Any other failure ends the program, because
+/// the record may be valid: the registry may be down or the wrong one, or the schema may need a newer program.
 void print(const kafka::record_view& record, product_deserializer& products) {
   if (record.value().is_null()) {
     std::cout << record.key().view() << ": deleted\n";
@@ -148,8 +150,9 @@ void print(const kafka::record_view& record, product_deserializer& products) {
     std::cout << record.key().view() << ": " << item.name << ", " << item.cents << ' ' << item.currency << " cents per "
               << item.unit << '\n';
   } catch (const avro::bad_data& failure) {
-    std::cerr << "skipped offset " << record.offset() << " of partition " << record.partition() << ": "
-              << failure.what() << '\n';
+    std::cerr << "skipped " << position_of(record) << ": " << failure.what() << '\n';
+  } catch (const std::exception& failure) {
+    throw std::runtime_error("stopped at " + position_of(record) + ": " + failure.what());
   }
 }
 
@@ -165,6 +168,7 @@ int main(int argc, char** argv) try {
 
   const product_serializer serializer(*own);
   kafka::producer producer({.bootstrap_servers = argv[1]});
+  const kafka::close_guard closing_producer(producer);
   producer.send(topic, "product-1",
                 serializer.serialize({.name = "apples", .cents = 249, .currency = "EUR", .unit = "kg"}));
   producer.send(topic, "product-2", nullptr);  // a tombstone has no schema id
@@ -172,6 +176,7 @@ int main(int argc, char** argv) try {
 
   product_deserializer deserializer(schemas, *own);
   kafka::consumer consumer({.bootstrap_servers = argv[1]});
+  const kafka::close_guard closing_consumer(consumer);
   const auto partitions = consumer.partitions_of(topic);
   consumer.assign_topics({topic}, kafka::position::oldest());
   const auto is_at_end = [&](const kafka::topic_partition& partition) { return consumer.is_at_end(partition); };

@@ -7,6 +7,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <kafka/registry.hpp>
+#include <map>
 #include <memory>
 #include <stdexcept>
 #include <string>
@@ -14,19 +15,23 @@
 
 namespace avro_support {
 
-/// A schema or a value is unusable, so a retry cannot help.
+/// A value is damaged, so no program can read it. Every other failure is a plain std::runtime_error.
 struct bad_data : std::runtime_error {
   using std::runtime_error::runtime_error;
 };
 
 inline void check(int result) {
+  if (result != 0) throw std::runtime_error(avro_strerror());
+}
+
+inline void check_data(int result) {
   if (result != 0) throw bad_data(avro_strerror());
 }
 
 /// Takes ownership of an object that avro-c has returned. Null means that the call has failed.
 template <class T, class Release>
 std::shared_ptr<T> own(T* object, Release release) {
-  if (object == nullptr) throw bad_data(avro_strerror());
+  if (object == nullptr) throw std::runtime_error(avro_strerror());
   return {object, release};
 }
 
@@ -49,7 +54,8 @@ inline avro_schema_t type_of(const schema& all) {
 }
 
 inline schema parse(const kafka::registry::registered_schema& registered) {
-  if (registered.schema.type != kafka::registry::schema_type::avro) throw bad_data("the schema is not an Avro schema");
+  if (registered.schema.type != kafka::registry::schema_type::avro)
+    throw std::runtime_error("the schema is not an Avro schema");
   std::string text = "[";
   for (const kafka::registry::resolved_reference& each : registered.dependencies) text += each.schema.text + ',';
   text += registered.schema.text + ']';
@@ -65,7 +71,7 @@ inline bool has_field(const schema& record, const char* name) {
 /// The record schema `reader` without the top-level fields that `writer` lacks. avro-c ignores defaults, and would
 /// reject a reader schema with such fields.
 inline schema with_common_fields(const schema& reader, const schema& writer) {
-  if (type_of(writer)->type != AVRO_RECORD) throw bad_data("the schema is not a record");
+  if (type_of(writer)->type != AVRO_RECORD) throw std::runtime_error("the schema is not a record");
   avro_schema_t full = type_of(reader);
   const auto common = own(avro_schema_record(avro_schema_name(full), avro_schema_namespace(full)), avro_schema_decref);
   for (int index = 0; index < static_cast<int>(avro_schema_record_size(full)); ++index) {
@@ -73,7 +79,8 @@ inline schema with_common_fields(const schema& reader, const schema& writer) {
     if (!has_field(writer, name)) continue;
     check(avro_schema_record_field_append(common.get(), name, avro_schema_record_field_get(full, name)));
   }
-  if (avro_schema_record_size(common.get()) == 0) throw bad_data("the schema has none of the reader's fields");
+  if (avro_schema_record_size(common.get()) == 0)
+    throw std::runtime_error("the schema has none of the reader's fields");
   schema all = own(avro_schema_union(), avro_schema_decref);
   check(avro_schema_union_append(all.get(), reader.get()));
   check(avro_schema_union_append(all.get(), common.get()));
@@ -134,13 +141,37 @@ inline void append_encoded(std::string& out, value& from) {
   check(avro_value_write(writer.get(), &from));
 }
 
-/// avro-c has no limit for the depth of a value. If a writer's schema is recursive, each byte can begin another level,
-/// and a larger payload could overflow a stack of 8 MiB. Without such schemas, the limit can be raised.
-constexpr std::size_t payload_bytes_max = 16'384;
+/// Whether a value of `type` can be nested to any depth. `is_open` has the records that were visited: true for those
+/// that enclose `type`.
+inline bool is_recursive(avro_schema_t type, std::map<avro_schema_t, bool>& is_open) {
+  if (is_avro_link(type)) return is_recursive(avro_schema_link_target(type), is_open);
+  if (is_avro_array(type)) return is_recursive(avro_schema_array_items(type), is_open);
+  if (is_avro_map(type)) return is_recursive(avro_schema_map_values(type), is_open);
+  if (is_avro_union(type)) {
+    for (int index = 0; index <= last_branch(type); ++index) {
+      if (is_recursive(avro_schema_union_branch(type, index), is_open)) return true;
+    }
+  } else if (is_avro_record(type)) {
+    const auto [visited, is_new] = is_open.try_emplace(type, true);
+    if (!is_new) return visited->second;
+    for (int index = 0; index < static_cast<int>(avro_schema_record_size(type)); ++index) {
+      if (is_recursive(avro_schema_record_field_get_by_index(type, index), is_open)) return true;
+    }
+    visited->second = false;
+  }
+  return false;
+}
 
-/// `resolver` comes from avro_resolved_writer_new, and converts from the payload's schema to the schema of `to`.
-inline void decode(std::string_view payload, const value_class& resolver, value& to) {
-  if (payload.size() > payload_bytes_max) throw bad_data("the payload exceeds payload_bytes_max");
+/// avro-c has no limit for the depth of a value. If a writer's schema is recursive, each byte can begin another level,
+/// and a larger payload could overflow a stack of 8 MiB.
+constexpr std::size_t recursive_payload_bytes_max = 16'384;
+
+/// `resolver` comes from avro_resolved_writer_new, and converts from `writer` to the schema of `to`. Throws bad_data
+/// only if the payload is not a value of `writer`.
+inline void decode(std::string_view payload, const schema& writer, const value_class& resolver, value& to) {
+  std::map<avro_schema_t, bool> is_open;
+  if (payload.size() > recursive_payload_bytes_max && is_recursive(type_of(writer), is_open))
+    throw std::runtime_error("the payload exceeds recursive_payload_bytes_max");
   avro_set_error("%s", "");  // avro-c would append its previous error to the next one
   avro_value_t resolved{};
   check(avro_resolved_writer_new_value(resolver.get(), &resolved));
@@ -148,10 +179,17 @@ inline void decode(std::string_view payload, const value_class& resolver, value&
   avro_resolved_writer_set_dest(&resolved, &to);
   const auto reader = own(avro_reader_memory(payload.data(), std::ssize(payload)), avro_reader_free);
   // Skipping rejects a length that exceeds the payload. Reading alone would first allocate that much memory.
-  check(avro_skip_data(reader.get(), avro_value_get_schema(&resolved)));
-  avro_reader_memory_set_source(reader.get(), payload.data(), std::ssize(payload));
-  check(avro_value_read(reader.get(), &resolved));
+  check_data(avro_skip_data(reader.get(), type_of(writer)));
   if (avro_skip(reader.get(), 1) == 0) throw bad_data("the payload has bytes after its value");
+  avro_reader_memory_set_source(reader.get(), payload.data(), std::ssize(payload));
+  if (avro_value_read(reader.get(), &resolved) == 0) return;
+
+  // The conversion also fails for a valid payload, if it has a branch of a union that `to` cannot hold.
+  const std::string cause = avro_strerror();
+  value unconverted(own(avro_generic_class_from_schema(writer.get())));
+  avro_reader_memory_set_source(reader.get(), payload.data(), std::ssize(payload));
+  check_data(avro_value_read(reader.get(), &unconverted));
+  throw std::runtime_error(cause);
 }
 
 }  // namespace avro_support

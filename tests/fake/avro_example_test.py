@@ -19,6 +19,8 @@ def record(full_name, **fields):
 MONEY = record("shop.Money", cents="int", currency="string")
 OLDER = record("shop.Product", name="string", price=MONEY)
 TEA, TEA_LINE = b"\x06tea\x0a\x06USD", ": tea, 5 USD cents per piece"
+CHAIN = record("shop.Product", name="string", price=MONEY, link=record("Link", next=["null", "Link"]))
+OPTIONAL_UNIT = record("shop.Product", name="string", price=MONEY, unit=["null", "string"])
 OWN_LINES = ["product-1: apples, 249 EUR cents per kg", "product-2: deleted"]
 ENCRYPTION = {"domainRules": [{"name": "hide", "kind": "TRANSFORM", "type": "ENCRYPT", "mode": "WRITEREAD"}]}
 
@@ -39,6 +41,9 @@ class AvroExample(SchemaTest):
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stdout.splitlines(), done.stderr.splitlines()
 
+    def written_with(self, schema, payload=TEA, **options):
+        return frame(self.registry.add("products-value", schema, **options), payload)
+
     def test_kafka_cli_reads_the_product_and_the_tombstone_of_the_example(self):
         self.assertEqual(self.run_example(), (OWN_LINES, []))
         self.assertEqual(self.consume(*self.url)[0][0], '{"name":"apples","price":{"cents":249,"currency":"EUR"},"unit":"kg"}')
@@ -53,33 +58,60 @@ class AvroExample(SchemaTest):
         self.send(TEA, headers=[("__value_schema_id", b"\1" + guid_of(self.older).bytes)])
         self.assertEqual(self.run_example(), ([": tea, 5 USD cents per box", TEA_LINE, *OWN_LINES], []))
 
-    def test_undecodable_records_are_skipped_with_their_offset_and_cause(self):
-        def written_with(schema, payload=TEA, **options):
-            return frame(self.registry.add("products-value", schema, **options), payload)
+    def test_a_large_product_is_read_if_its_schema_is_not_recursive(self):
+        two_prices = record("shop.Product", name="string", price=MONEY, cost="shop.Money")
+        name_of_100_000_bytes = b"\xc0\x9a\x0c" + b"t" * 100_000
+        self.send(self.written_with(two_prices, name_of_100_000_bytes + b"\x0a\x06USD" * 2))
+        self.assertEqual(self.run_example(), ([TEA_LINE.replace("tea", "t" * 100_000), *OWN_LINES], []))
 
-        chain = record("shop.Product", name="string", price=MONEY, link=record("Link", next=["null", "Link"]))
+    def test_a_deeply_nested_product_within_the_limit_is_read(self):
+        self.send(self.written_with(CHAIN, TEA + b"\2" * 16_000 + b"\0"))
+        self.assertEqual(self.run_example(), ([TEA_LINE, *OWN_LINES], []))
+
+    def test_damaged_records_are_skipped_with_their_offset_and_cause(self):
         causes = {
             b"plain": "no schema id",
-            frame(999, TEA): "not registered",
             frame(self.older, TEA[:-1]): r"Cannot skip \d+ bytes in memory buffer$",
             frame(self.older, TEA + b"more"): "bytes after",
-            written_with(chain, TEA + b"\2" * 16_000): "Cannot",
-            written_with(chain, TEA + b"\2" * 500_000): "exceeds",
+            self.written_with(CHAIN, TEA + b"\2" * 16_000): "Cannot",
             frame(self.older, b"\xfe\xff\xff\xff\x0f"): "Cannot skip",
-            written_with("{}", kind="JSON"): "not an Avro schema",
-            written_with('"nothing"'): "nothing",
-            written_with('"string"'): "not a record",
-            written_with(record("shop.Refund", customer="string")): "none of the reader's fields",
-            written_with(OLDER | {"name": "shop.Service"}): "Cannot store record into Product",
-            written_with(record("shop.Product", name="string"), b"\x06tea"): "price",
-            written_with(record("shop.Product", name="int", price=MONEY)): "name",
-            written_with(OLDER, rule_set=ENCRYPTION): "rule hide",
+            frame(self.older, b"\x7f\x0a\x06USD"): "Cannot",
         }
         self.send(*causes, frame(self.older, TEA))
         lines, errors = self.run_example()
         self.assertEqual(lines, [TEA_LINE, *OWN_LINES])
         for offset, (error, cause) in enumerate(zip(errors, causes.values(), strict=True)):
             self.assertRegex(error, f"^skipped offset {offset} of partition 0: .*{cause}")
+
+    def test_a_record_that_may_be_valid_but_cannot_be_read_ends_the_program_with_its_offset_and_cause(self):
+        def tree(children):
+            return record("shop.Product", name="string", price=MONEY, parts=record("Part", parts=children))
+
+        deep_without_unit = record("shop.Product", name="string", price=MONEY, unit=["null", "string"], link=record("Link", next=["null", "Link"]))
+        causes = [
+            (self.written_with(CHAIN, TEA + b"\2" * 500_000 + b"\0"), "exceeds"),
+            (self.written_with(tree({"type": "array", "items": "Part"}), TEA + b"\2" * 200_000 + b"\0" * 200_001), "exceeds"),
+            (self.written_with(tree({"type": "map", "values": "Part"}), TEA + b"\2\0" * 200_000 + b"\0" * 200_001), "exceeds"),
+            (frame(999, TEA), "not registered"),
+            (self.written_with("{}", kind="JSON"), "not an Avro schema"),
+            (self.written_with('"nothing"'), "nothing"),
+            (self.written_with('"string"'), "not a record"),
+            (self.written_with(record("shop.Refund", customer="string")), "none of the reader's fields"),
+            (self.written_with(OLDER | {"name": "shop.Service"}), "Cannot store record into Product"),
+            (self.written_with(record("shop.Product", name="string"), b"\x06tea"), "price"),
+            (self.written_with(record("shop.Product", name="int", price=MONEY)), "name"),
+            (self.written_with(OPTIONAL_UNIT, TEA + b"\0"), "incompatible"),
+            (self.written_with(deep_without_unit, TEA + b"\0" + b"\2" * 16_000 + b"\0"), "incompatible"),
+            (self.written_with(OLDER, rule_set=ENCRYPTION), "rule hide"),
+        ]
+        for index, (value, cause) in enumerate(causes):
+            with self.subTest(index=index, cause=cause):
+                self.run_cli("topics", "delete", self.name, "--yes")
+                self.run_cli("topics", "create", self.name, "--partitions", "1")
+                self.send(frame(self.older, TEA), value, frame(self.older, TEA))
+                lines, errors = self.run_example(code=1)
+                self.assertEqual(lines, [TEA_LINE])
+                self.assertRegex(errors[0], f"^stopped at offset 1 of partition 0: .*{cause}")
 
     def test_randomly_damaged_payloads_do_not_end_the_program(self):
         draw = random.Random(1)
@@ -91,7 +123,7 @@ class AvroExample(SchemaTest):
         self.registry.intercept = lambda request: (401, {"message": "expired"}) if f"/ids/{self.older}" in request.path else None
         lines, errors = self.run_example(code=1)
         self.assertEqual(lines, [])
-        self.assertRegex(errors[0], "^authentication_failed")
+        self.assertRegex(errors[0], "^stopped at offset 0 of partition 0: authentication_failed")
 
 
 if __name__ == "__main__":
