@@ -87,6 +87,7 @@ kafka_example(thread_pool_service ASIO SERVICE PoolService)
 kafka_example(time_limit ASIO EXPECT "sent: offset 0.*not sent: record_too_large.*before the timeout.*no new records")
 kafka_example(any_token ASIO EXPECT "words created.*offset 0.*poll: cancelled")
 kafka_example(test_with_fake_cluster EXPECT "offset 0 after a retry; the log contains value" LIBS asio_kafka::fake)
+kafka_example(test_failover EXPECT "read before.*read after.*passed" LIBS asio_kafka::fake)
 
 # Ways to use a topic as a queue.
 kafka_example(share_work EXPECT "all pictures processed by 3 workers")

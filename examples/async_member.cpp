@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-// An asynchronous consumer group member. On SIGTERM it finishes the current records, commits their offsets and leaves
-// the group.
+// An asynchronous consumer group member with its own poll loop. On SIGTERM it finishes the current records and commits
+// their offsets. It leaves the group on every path.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <csignal>
+#include <exception>
 #include <iostream>
 #include <kafka/async.hpp>
 #include <string>
@@ -26,10 +27,24 @@ asio::awaitable<void> deliver(const kafka::record_view& parcel) {
   if (parcel.value() == "parcel 19") std::raise(SIGTERM);
 }
 
+asio::awaitable<void> deliver_all(kafka::async::consumer& consumer, const bool& stopping) {
+  while (!stopping) {
+    kafka::error failure;
+    const auto [code, parcels] = co_await consumer.async_poll(failure, as_result);
+    if (failure && consumer.is_refused()) throw failure;  // a permission or setting must be fixed
+    if (failure) std::cerr << failure.what() << '\n';
+    if (parcels.empty()) continue;
+    for (const kafka::record_view& parcel : parcels) co_await deliver(parcel);
+    co_await consumer.async_commit(parcels, std::chrono::seconds(5), failure, as_result);
+    if (failure) std::cerr << failure.what() << '\n';  // a later commit covers these records, or they are read again
+  }
+}
+
 asio::awaitable<void> work(std::string brokers) {
   const auto executor = co_await asio::this_coro::executor;
   kafka::async::consumer consumer(executor, {.bootstrap_servers = brokers,
                                              .group_id = "couriers",
+                                             .auto_commit = false,  // or closing would commit an unfinished poll
                                              .offset_reset = kafka::offset_reset::earliest,
                                              .log = kafka::log_to_stderr});
   consumer.subscribe({"parcels"});
@@ -42,17 +57,17 @@ asio::awaitable<void> work(std::string brokers) {
     consumer.wakeup();  // completes the pending poll
   });
 
-  while (!stopping) {
-    kafka::error failure;
-    const auto [code, parcels] = co_await consumer.async_poll(failure, as_result);
-    if (failure) {
-      std::cerr << failure.what() << '\n';
-      if (consumer.is_refused()) break;  // a permission or setting must be fixed
-    }
-    for (const kafka::record_view& parcel : parcels) co_await deliver(parcel);
+  std::exception_ptr thrown;
+  try {
+    co_await deliver_all(consumer, stopping);
+  } catch (...) {
+    thrown = std::current_exception();  // co_await is not allowed here
   }
   signals.cancel();
-  co_await consumer.async_close();  // commits the offsets of all polled records
+  kafka::error failure;
+  co_await consumer.async_close(std::chrono::seconds(5), failure, as_result);
+  if (thrown) std::rethrow_exception(thrown);
+  if (failure) throw failure;
 }
 
 asio::awaitable<void> run(std::string brokers) {

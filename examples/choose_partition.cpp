@@ -27,7 +27,7 @@ int main(int argc, char** argv) try {
   // A custom partitioner: large payments get their own partition. It runs on the sending thread and must not block.
   kafka::producer_config config{.bootstrap_servers = brokers, .log = kafka::log_to_stderr};
   config.custom_partitioner = [](const kafka::message& payment, std::int32_t count, std::span<const std::int32_t>) {
-    if (payment.value.size() > 10) return 0;
+    if (payment.value.size() > 10 || count == 1) return 0;
     return 1 + kafka::murmur2_partition(payment.key, count - 1);
   };
   kafka::producer sorting(config);

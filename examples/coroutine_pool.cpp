@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Processes a share group with coroutines: one thread runs up to 50 downloads concurrently. One download fails and is
 // retried a second later.
+#include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -22,9 +23,13 @@ asio::awaitable<void> crawl(kafka::async::share_consumer& pages) {
     co_await download(page.value().view(), page.attempt());
     if (++done == 500) pages.stop();
   };
-  co_await pages.async_run(50, visit);
+  const auto report = [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; };
+  const kafka::async::share_consumer::run_options options{.concurrency = 50, .on_error = report};
+  kafka::error loop_error;
+  co_await pages.async_run(options, visit, loop_error, asio::as_tuple(asio::use_awaitable));
   std::cout << pages.metrics().accepted << " pages downloaded, " << pages.metrics().released << " retried\n";
   co_await pages.async_close();
+  if (loop_error) throw loop_error;
 }
 
 int main(int argc, char** argv) try {
@@ -34,6 +39,7 @@ int main(int argc, char** argv) try {
     if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
   }
   kafka::producer producer({.bootstrap_servers = brokers});
+  const kafka::close_guard closing(producer);
   for (int number = 0; number < 500; ++number)
     producer.send({.topic = "pages", .value = "page " + std::to_string(number)}, kafka::detached);
   if (const kafka::error failure = producer.flush()) throw failure;

@@ -7,15 +7,13 @@
 #include <kafka/async.hpp>
 
 namespace asio = boost::asio;
+using namespace std::chrono_literals;
 
-asio::awaitable<void> relay(std::string brokers) {  // by value, because a coroutine outlives temporaries
-  const auto executor = co_await asio::this_coro::executor;
-  kafka::async::producer producer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+asio::awaitable<void> relay(kafka::async::consumer& consumer, kafka::async::producer& producer) {
   for (const char* word : {"one", "two", "three"}) {
     co_await producer.async_send({.topic = "in", .key = word, .value = word});
   }
 
-  kafka::async::consumer consumer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   consumer.assign({{.topic = "in", .partition = 0, .from = kafka::position::oldest()}});
   std::size_t copied = 0;
   while (copied < 3) {
@@ -31,17 +29,23 @@ asio::awaitable<void> relay(std::string brokers) {  // by value, because a corou
   std::cout << copied << " records relayed\n";
 }
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   asio::io_context context;
-  int result = 0;
-  asio::co_spawn(context, relay(argc > 1 ? argv[1] : "127.0.0.1:9092"), [&](std::exception_ptr failure) {
-    try {
-      if (failure) std::rethrow_exception(failure);
-    } catch (const std::exception& thrown) {
-      std::cerr << thrown.what() << '\n';
-      result = 1;
-    }
+  kafka::async::producer producer(context, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  kafka::async::consumer consumer(
+      context,
+      {.bootstrap_servers = brokers, .offset_reset = kafka::offset_reset::earliest, .log = kafka::log_to_stderr});
+  std::exception_ptr thrown;
+  asio::co_spawn(context, relay(consumer, producer), [&](const std::exception_ptr& result) {
+    thrown = result;
+    consumer.async_close(5s, asio::detached);
+    producer.async_close(5s, asio::detached);
   });
-  context.run();
-  return result;
+  context.run();  // returns when both clients are closed
+  if (thrown) std::rethrow_exception(thrown);
+  return 0;
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
 }

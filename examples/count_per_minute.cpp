@@ -6,6 +6,7 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 #include <kafka/transactional_processor.hpp>
+#include <limits>
 #include <map>
 #include <optional>
 #include <stdexcept>
@@ -15,14 +16,18 @@
 namespace {
 
 struct partition_counts {
-  std::int64_t next = 0;  // the offset of the next click
+  /// The offset of the next click. An earlier click means that the counts must be loaded, and so does the first.
+  std::int64_t next = std::numeric_limits<std::int64_t>::max();
   std::map<std::string, int> of{};
 };
 
 /// The counts that were committed for this partition.
 std::map<std::string, int> load(const std::string& brokers, std::int32_t partition) {
   const kafka::topic_partition where{"counts", partition};
-  kafka::consumer reader({.bootstrap_servers = brokers, .read_committed = true, .log = kafka::log_to_stderr});
+  kafka::consumer reader({.bootstrap_servers = brokers,
+                          .offset_reset = kafka::offset_reset::earliest,  // if retention overtakes this reader
+                          .read_committed = true,
+                          .log = kafka::log_to_stderr});
   reader.assign({{.topic = where.topic, .partition = partition, .from = kafka::position::oldest()}});
   std::map<std::string, int> found;
   std::optional<std::int64_t> at;
@@ -50,12 +55,12 @@ void count(const std::string& brokers, const std::string& id, std::string_view l
                     .log = kafka::log_to_stderr},
        .producer = {.bootstrap_servers = brokers, .transactional_id = id, .log = kafka::log_to_stderr},
        .topics = {"clicks"}});
+  const kafka::close_guard closing(clicks);
   std::stop_source stop;
   bool fails = true;
   const auto handle = [&](const kafka::record_view& click, kafka::transactional_output& output) {
-    const auto [found, is_new] = counts.try_emplace(click.partition());
-    partition_counts& known = found->second;
-    if (is_new || click.offset() < known.next) known.of = load(brokers, click.partition());
+    partition_counts& known = counts[click.partition()];
+    if (click.offset() < known.next) known.of = load(brokers, click.partition());
     known.next = click.offset() + 1;  // before anything that may throw
 
     const std::string window = std::to_string(click.timestamp() / 60'000) + " " + click.key().str();
@@ -65,12 +70,11 @@ void count(const std::string& brokers, const std::string& id, std::string_view l
     if (std::exchange(fails, false)) throw std::runtime_error("simulated failure");
     stop.request_stop();
   };
-  while (!stop.stop_requested()) {
-    try {
-      clicks.run(handle, stop.get_token());
-    } catch (const std::runtime_error& failure) {
-      std::cout << failure.what() << '\n';
-    }
+  try {
+    clicks.run(handle, stop.get_token());
+  } catch (const std::runtime_error& failure) {
+    std::cout << failure.what() << '\n';
+    clicks.run(handle, stop.get_token());  // repeats the aborted clicks
   }
   if (const kafka::error failure = clicks.close()) throw failure;
 }
@@ -90,7 +94,7 @@ int main(int argc, char** argv) try {
   count(brokers, "counting-0", "8");
   for (const auto& [window, sum] : load(brokers, 0)) std::cout << "minute " << window << ": " << sum << '\n';
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -6,7 +6,6 @@
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
 #include <mutex>
-#include <span>
 #include <stdexcept>
 #include <string>
 #include <thread>
@@ -33,14 +32,14 @@ int main(int argc, char** argv) try {
 
   std::stop_source stop;
   kafka::consumer payments(brokers, "payments", "bank", kafka::offset_reset::earliest);
+  const kafka::close_guard closing(payments);
   const auto handle = [&](const kafka::record_view& payment) {
     for (auto pause = std::chrono::milliseconds(100);; pause *= 2) {
       try {
         return book(payment);
       } catch (const std::exception& failure) {
         if (pause > std::chrono::milliseconds(400)) {
-          const std::span<const kafka::header> own = payment.headers();
-          std::vector<kafka::header> all(own.begin(), own.end());
+          std::vector<kafka::header> all = payment.headers().to_vector();
           all.push_back({"error", failure.what()});
           producer.send({.topic = "payments.failed", .key = payment.key(), .value = payment.value(), .headers = all});
           return;  // the dead-letter write succeeded, so the record can count as processed

@@ -77,6 +77,7 @@ int main(int argc, char** argv) try {
       .offset_reset_duration = std::chrono::hours(1),
       .log = kafka::log_to_stderr,
   });
+  const kafka::close_guard closing(consumer);
   consumer.assign({
       {.topic = "temperatures", .partition = 0, .from = kafka::position::oldest()},
       {.topic = "temperatures", .partition = 1, .from = kafka::position::newest()},
@@ -101,7 +102,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error failure = consumer.close()) throw failure;
   std::cout << count << " records, then a clean shutdown\n";
   return count == 10 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

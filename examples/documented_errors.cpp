@@ -62,13 +62,14 @@ int main(int argc, char** argv) try {
   if (failure) std::cout << failure.what() << ": " << advice(failure) << '\n';
 
   kafka::producer booking({.bootstrap_servers = brokers, .transactional_id = "booking-0", .log = log_line});
+  const kafka::close_guard closing(booking);
   booking.init_transactions();
   booking.begin();
   booking.send({.topic = "accounts", .key = "alice", .value = "-10"}, kafka::detached);
   booking.send({.topic = "accounts", .key = "bob", .value = "+10"}, kafka::detached);
   std::cout << (commit_or_abort(booking) ? "committed" : "aborted") << '\n';
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -72,6 +72,7 @@ void ship(const std::string& brokers) {
        .auto_commit = false,
        .offset_reset = kafka::offset_reset::earliest,
        .log = log_problems});
+  const kafka::close_guard closing(shipper);
   shipper.subscribe({"parcels"});
   int shipped = 0;
   while (shipped < parcel_count) {
@@ -100,6 +101,7 @@ int main(int argc, char** argv) try {
     if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
   }
   kafka::producer producer({.bootstrap_servers = brokers, .log = log_problems});
+  const kafka::close_guard closing_producer(producer);
   for (int number = 0; number < parcel_count; ++number) {
     const std::string parcel = "parcel " + std::to_string(number);
     producer.send({.topic = "parcels", .key = parcel, .value = parcel}, kafka::detached);
@@ -126,9 +128,10 @@ int main(int argc, char** argv) try {
                           .group_id = "packing",
                           .offset_reset = kafka::offset_reset::earliest,  // if the group has no committed offset
                           .log = log_problems});
+  const kafka::close_guard closing(packer);
   packer.subscribe({"parcels"});
   packer.run(pack, stop, [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
-  if (const kafka::error failure = packer.close()) std::cerr << failure.what() << '\n';
+  if (const kafka::error failure = packer.close()) throw failure;
   std::cout << packed << " packed\n";
 
   std::int64_t stored = 0;
@@ -137,7 +140,7 @@ int main(int argc, char** argv) try {
   for (const kafka::group_offset_result& one : groups.at(0).offsets) stored += one.stored.offset;
   std::cout << "offsets committed for " << stored << " parcels\n";
   return stored == parcel_count ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -38,6 +38,7 @@ int main(int argc, char** argv) try {
       .compression = kafka::compression::lz4,
       .log = kafka::log_to_stderr,
   });
+  const kafka::close_guard closing(producer);
 
   const auto measured_at = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
   const kafka::header headers[] = {{"unit", "celsius"}, {"trace", nullptr}};
@@ -90,7 +91,7 @@ int main(int argc, char** argv) try {
   }
   std::cout << count << " records read\n";
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

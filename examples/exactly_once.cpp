@@ -21,6 +21,7 @@ int main(int argc, char** argv) try {
                     .log = kafka::log_to_stderr},
        .producer = {.bootstrap_servers = brokers, .transactional_id = "invoicing-0", .log = kafka::log_to_stderr},
        .topics = {"orders"}});
+  const kafka::close_guard closing(invoices);
   std::stop_source stop;
   int calls = 0;
   const auto invoice = [&](const kafka::record_view& order, kafka::transactional_output& output) {

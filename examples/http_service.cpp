@@ -1,14 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // http_service [BROKERS [PORT]]: an HTTP service on the loopback interface, made with Boost.Beast.
 //   GET /ready    200 if the topic "events" is usable, otherwise 503 with the reason
-//   POST /events  writes each line of the body as a record. Responds with one line for each, and with 503 if one
-//   failed:
+//   POST /events  writes each line of the body as a record. Responds with 503 if one failed, and with a line for each:
 //                 written PARTITION OFFSET  |  failed REASON (not written)  |  unknown REASON (possibly written)
 // On SIGTERM it stops accepting, completes the requests that it has read, closes the producer and exits.
 #include <utility>
 
 #include <boost/asio/as_tuple.hpp>
-#include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/ip/tcp.hpp>
@@ -75,15 +73,8 @@ asio::awaitable<response> get_ready(kafka::async::producer& producer) {
 }
 
 asio::awaitable<response> post_events(kafka::async::producer& producer, std::string_view body) {
-  // The timer's handler may run after this coroutine has ended, so it shares the signal.
-  const auto cancel = std::make_shared<asio::cancellation_signal>();
-  asio::steady_timer limit(producer.get_executor(), 3s);
-  limit.async_wait([cancel](boost::system::error_code stopped) {
-    if (!stopped) cancel->emit(asio::cancellation_type::terminal);
-  });
   const std::vector<kafka::record> records = records_in(body);
-  const auto [code, results] =
-      co_await producer.async_send(records, asio::bind_cancellation_slot(cancel->slot(), as_result));
+  const auto [code, results] = co_await producer.async_send(records, as_result);
   std::string text;
   for (const kafka::delivery_result& result : results) text += line_for(result) + '\n';
   co_return respond(code ? http::status::service_unavailable : http::status::ok, std::move(text));
@@ -174,7 +165,11 @@ class service {
 int main(int argc, char** argv) try {
   asio::io_context context;
   asio::signal_set signals(context, SIGTERM, SIGINT);
+  // These two timeouts limit a request to three seconds. A timer would not do: the producer would still write the
+  // records long after the response.
   kafka::async::producer producer(context, {.bootstrap_servers = argc > 1 ? argv[1] : "127.0.0.1:9092",
+                                            .max_block = 1s,
+                                            .delivery_timeout = 2s,
                                             .allow_auto_create_topics = false,
                                             .log = kafka::log_to_stderr});
   const auto port = static_cast<std::uint16_t>(argc > 2 ? std::stoi(argv[2]) : 8080);

@@ -67,7 +67,7 @@ bool book(database& ledger, const kafka::consumer& consumer, const kafka::record
   if (payments.empty()) return true;
   ledger.run("BEGIN IMMEDIATE");
   for (const kafka::record_view& payment : payments) {
-    const std::string topic = consumer.topic_id_of({std::string(payment.topic()), payment.partition()}).str();
+    const std::string topic = consumer.topic_id_of(payment.topic_partition()).str();
     ledger.run("INSERT INTO progress VALUES (?1, ?2, ?3 + 1) ON CONFLICT DO UPDATE SET next = ?3 + 1 WHERE next <= ?3",
                topic, payment.partition(), payment.offset());
     if (ledger.changed() == 0) {
@@ -129,6 +129,7 @@ int main(int argc, char** argv) try {
       .read_committed = true,
       .log = kafka::log_to_stderr,
   });
+  const kafka::close_guard closing(consumer);
   consumer.subscribe({"payments"});
   while (!stopping) {
     try {

@@ -19,6 +19,7 @@ int main(int argc, char** argv) try {
   constexpr int accounts = 20;
   constexpr int bookings = 50;
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  const kafka::close_guard closing_producer(producer);
   for (int booking = 0; booking < bookings; ++booking) {
     for (int account = 0; account < accounts; ++account) {
       const std::string key = "account " + std::to_string(account);
@@ -33,6 +34,7 @@ int main(int argc, char** argv) try {
   int out_of_order = 0;
   std::stop_source stop;
   kafka::consumer reader(brokers, "bookings", "bank", kafka::offset_reset::earliest);
+  const kafka::close_guard closing(reader);
   reader.run_parallel(
       8,
       [&](const kafka::record_view& booking) {
@@ -40,11 +42,11 @@ int main(int argc, char** argv) try {
         if (booking.value().view() != std::to_string(next[booking.key().str()]++)) ++out_of_order;
         if (++handled == accounts * bookings) stop.request_stop();
       },
-      stop.get_token());
+      stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
   if (const kafka::error failure = reader.close()) throw failure;
   std::cout << handled << " bookings of " << next.size() << " accounts, " << out_of_order << " out of order\n";
   return out_of_order == 0 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

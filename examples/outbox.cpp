@@ -29,6 +29,7 @@ std::vector<std::string> lines_from(std::int64_t position) {
 /// Sends the lines from the committed position up to `end`. A real service would run indefinitely.
 void relay(const std::string& brokers, std::int64_t end) {
   kafka::producer producer({.bootstrap_servers = brokers, .transactional_id = "outbox", .log = kafka::log_to_stderr});
+  const kafka::close_guard closing(producer);
   producer.init_transactions();  // call this first: it resolves any transaction left by a crashed relay
   kafka::consumer reader({.bootstrap_servers = brokers, .group_id = "outbox", .log = kafka::log_to_stderr});
   const kafka::topic_partition place{"events", 0};  // any existing partition
@@ -63,6 +64,7 @@ int main(int argc, char** argv) try {
   std::ofstream(path, std::ios::binary) << "one\ntwo\n";
   relay(brokers, 8);
   {
+    // Simulates a crash, which leaves the transaction open.
     kafka::producer dies({.bootstrap_servers = brokers, .transactional_id = "outbox"});
     dies.init_transactions();
     dies.begin();
@@ -79,7 +81,7 @@ int main(int argc, char** argv) try {
     for (const kafka::record_view& event : events) std::cout << event.value().view() << '\n';
   }
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -12,11 +12,12 @@ namespace {
 
 /// Reads `count` orders for a shop, starting where its till last stopped.
 std::vector<std::string> till(const std::string& brokers, std::int32_t shop, std::size_t count) {
-  kafka::consumer reader(
-      {.bootstrap_servers = brokers, .group_id = "tills", .auto_commit = false, .log = kafka::log_to_stderr});
-  const std::vector<kafka::group_offset> stored = reader.committed({{"shop-orders", shop}});
-  const auto from = stored.empty() ? kafka::position::oldest() : kafka::position::at(stored[0].offset);
-  reader.assign({{.topic = "shop-orders", .partition = shop, .from = from}});
+  kafka::consumer reader({.bootstrap_servers = brokers,
+                          .group_id = "tills",
+                          .offset_reset = kafka::offset_reset::earliest,
+                          .log = kafka::log_to_stderr});
+  const kafka::close_guard closing(reader);
+  reader.assign({{.topic = "shop-orders", .partition = shop}});  // at the committed offset
   std::vector<std::string> orders;
   std::stop_source stop;
   reader.run(
@@ -24,7 +25,7 @@ std::vector<std::string> till(const std::string& brokers, std::int32_t shop, std
         orders.push_back(order.value().str());
         if (orders.size() == count) stop.request_stop();
       },
-      stop.get_token());
+      stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
   if (const kafka::error failure = reader.close()) throw failure;
   return orders;
 }
@@ -50,7 +51,7 @@ int main(int argc, char** argv) try {
   }
   for (const std::string& order : till(brokers, 2, 1)) std::cout << order << '\n';
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -28,7 +28,8 @@ int main(int argc, char** argv) try {
     if (++calls == 2 + attempts) sums.stop();
     total += std::stoi(sum.value().str());
   };
-  sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book));
+  const auto report = [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; };
+  sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book), {}, report);
   std::cout << "booked " << total << '\n';
   if (const kafka::error failure = sums.close()) throw failure;
 
@@ -38,7 +39,7 @@ int main(int argc, char** argv) try {
     std::cout << "failed: " << letter.value().view() << '\n';
     for (const kafka::header& one : letter.headers()) std::cout << one.key << '=' << one.value.view() << '\n';
   }
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

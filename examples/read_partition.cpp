@@ -10,7 +10,8 @@ int main(int argc, char** argv) try {
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   for (const char* fruit : {"apple", "pear", "plum"}) producer.send("fruit", nullptr, fruit);
 
-  kafka::consumer consumer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  kafka::consumer consumer(
+      {.bootstrap_servers = brokers, .offset_reset = kafka::offset_reset::earliest, .log = kafka::log_to_stderr});
   consumer.assign({{.topic = "fruit", .partition = 0, .from = kafka::position::oldest()}});
   const kafka::topic_partition partition{"fruit", 0};
   do {
@@ -26,7 +27,7 @@ int main(int argc, char** argv) try {
   const kafka::record kept = (*again.begin()).retain();  // a copy that outlives `again`
   std::cout << "again: " << kept.value.value_or("null") << '\n';
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

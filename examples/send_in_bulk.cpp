@@ -31,6 +31,7 @@ int main(int argc, char** argv) try {
           },
       .log = kafka::log_to_stderr,
   });
+  const kafka::close_guard closing(producer);
 
   std::vector<kafka::record> records;  // unlike a kafka::message, a record owns its data
   for (int number = 1; number <= 1'000'000; ++number) {
@@ -45,7 +46,7 @@ int main(int argc, char** argv) try {
   std::cout << delivered << " delivered, " << failed << " failed, " << metrics.batch_records.mean()
             << " records per batch\n";
   return failed == 0 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -10,6 +10,7 @@ int main(int argc, char** argv) try {
   std::atomic<int> delivered{0};  // the counters must outlive the producer, whose callbacks use them
   std::atomic<int> failed{0};
   kafka::producer producer({.bootstrap_servers = brokers});
+  const kafka::close_guard closing(producer);
   for (int number = 0; number < 10'000; ++number) {
     const std::string value = "order " + std::to_string(number);
     producer.send({.topic = "orders", .key = std::to_string(number % 100), .value = value},
@@ -18,7 +19,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error unsent = producer.close()) throw unsent;
   std::cout << delivered << " delivered, " << failed << " failed\n";
   return failed == 0 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -21,32 +21,37 @@ int main(int argc, char** argv) try {
     if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
   }
 
+  // Cycles through the partitions record by record. The default partitioner switches once per batch, which is enough to
+  // balance a busier queue.
+  kafka::producer producer(
+      {.bootstrap_servers = brokers, .partitioner = kafka::partitioning::round_robin, .log = kafka::log_to_stderr});
+  const kafka::close_guard closing_producer(producer);
+
   std::stop_source stop;
   std::mutex mutex;
   std::set<std::string> done;
   std::set<int> busy;
   const auto work = [&](int worker) {
-    kafka::consumer pictures(brokers, "pictures", "thumbnails", kafka::offset_reset::earliest);
-    kafka::error failure;
-    pictures.run(
-        [&](const kafka::record_view& picture) {
-          const std::lock_guard lock(mutex);
-          done.insert(picture.value().str());
-          busy.insert(worker);
-          if (done.size() >= 600 && busy.size() == 3) stop.request_stop();
-        },
-        failure, stop.get_token());
-    stop.request_stop();  // a worker that has failed stops the others
-    const kafka::error close_failure = pictures.close();
-    return failure ? failure : close_failure;
+    try {
+      kafka::consumer pictures(brokers, "pictures", "thumbnails", kafka::offset_reset::earliest);
+      const kafka::close_guard closing(pictures);
+      pictures.run(
+          [&](const kafka::record_view& picture) {
+            const std::lock_guard lock(mutex);
+            done.insert(picture.value().str());
+            busy.insert(worker);
+            if (done.size() >= 600 && busy.size() == 3) stop.request_stop();
+          },
+          stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
+      if (const kafka::error failure = pictures.close()) throw failure;
+    } catch (...) {
+      stop.request_stop();  // a worker that has failed stops the others
+      throw;
+    }
   };
-  std::vector<std::future<kafka::error>> workers;
+  std::vector<std::future<void>> workers;
   for (int worker = 1; worker <= 3; ++worker) workers.push_back(std::async(std::launch::async, work, worker));
 
-  // Cycles through the partitions record by record. The default partitioner switches once per batch, which is enough to
-  // balance a busier queue.
-  kafka::producer producer(
-      {.bootstrap_servers = brokers, .partitioner = kafka::partitioning::round_robin, .log = kafka::log_to_stderr});
   kafka::error unsent;
   for (int number = 0; !unsent && !stop.stop_requested(); ++number) {
     const std::string name = "picture " + std::to_string(number);
@@ -54,14 +59,12 @@ int main(int argc, char** argv) try {
     if (!unsent && number >= 600) unsent = producer.flush();  // slow down once enough records have been sent
   }
   stop.request_stop();
-  for (std::future<kafka::error>& worker : workers) {
-    if (const kafka::error failure = worker.get()) throw failure;
-  }
+  for (std::future<void>& worker : workers) worker.get();
   if (unsent) throw unsent;
   if (const kafka::error failure = producer.close()) throw failure;
   std::cout << (done.size() >= 600 ? "all" : "not all") << " pictures processed by " << busy.size() << " workers\n";
   return done.size() >= 600 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

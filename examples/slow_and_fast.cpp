@@ -15,13 +15,14 @@ constexpr std::int32_t slow_partition = 0;
 constexpr std::int32_t fast_partition = 1;
 
 void work(const std::string& brokers, std::int32_t partition, std::stop_source& stop,
-          const std::function<void(const kafka::record_view&)>& handler) {
-  kafka::consumer reader({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+          const std::function<void(const kafka::record_view&)>& handler) try {
+  kafka::consumer reader(
+      {.bootstrap_servers = brokers, .offset_reset = kafka::offset_reset::earliest, .log = kafka::log_to_stderr});
   reader.assign({{.topic = "conversions", .partition = partition, .from = kafka::position::oldest()}});
-  kafka::error failure;
-  reader.run(handler, failure, stop.get_token());
+  reader.run(handler, stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
+} catch (...) {
   stop.request_stop();  // a worker that has failed stops the other one
-  if (failure) throw failure;
+  throw;
 }
 
 }  // namespace
@@ -33,6 +34,7 @@ int main(int argc, char** argv) try {
     if (topic.failure && topic.failure != kafka::broker_errc::topic_already_exists) throw topic.failure;
   }
   kafka::producer producer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  const kafka::close_guard closing(producer);
   for (int number = 0; number < 100; ++number) {
     const bool is_video = number % 10 == 0;  // each video is followed by nine pictures
     producer.send({.topic = "conversions",
@@ -66,7 +68,7 @@ int main(int argc, char** argv) try {
   fast.get();
   std::cout << pictures << " pictures finished before the first of " << videos << " videos\n";
   return videos_before == 0 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

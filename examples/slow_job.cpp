@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A job that outlasts its record lock. The client renews the lock, so no other member receives the job.
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <iostream>
@@ -21,7 +22,6 @@ asio::awaitable<void> convert_one(kafka::async::share_consumer& films) {
     film.accept();
   }
   const std::vector<kafka::decided_range> failed = co_await films.async_flush();
-  co_await films.async_close();
   if (!failed.empty()) throw failed.front().failure;  // for example, the lock was lost
   std::cout << "converted on attempt " << (*found.begin()).attempt() << '\n';
 }
@@ -48,10 +48,14 @@ int main(int argc, char** argv) try {
                                                .poll_records_max = 1,
                                                .exact_records = true});
   films.subscribe({"films"});
-  asio::co_spawn(context, convert_one(films), [](const std::exception_ptr& thrown) {
-    if (thrown) std::rethrow_exception(thrown);
+  std::exception_ptr thrown;
+  asio::co_spawn(context, convert_one(films), [&](const std::exception_ptr& result) {
+    thrown = result;
+    films.async_close(5s, asio::detached);  // releases a film whose conversion has failed
   });
-  context.run();
+  context.run();  // returns when the consumer is closed
+  if (thrown) std::rethrow_exception(thrown);
+  return 0;
 } catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;

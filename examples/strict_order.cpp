@@ -30,6 +30,7 @@ int main(int argc, char** argv) try {
   }
   kafka::producer producer(
       {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});  // idempotent, so retries preserve order
+  const kafka::close_guard closing_producer(producer);
   for (int entry = 0; entry < 100; ++entry) {
     producer.send({.topic = "journal", .value = std::to_string(entry)}, kafka::detached);
   }
@@ -45,14 +46,16 @@ int main(int argc, char** argv) try {
           ordered = ordered && entry.value().view() == std::to_string(next);
           if (++next == count) stop.request_stop();
         },
-        stop.get_token());
+        stop.get_token(), [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
   };
   kafka::consumer active = member(brokers);
+  const kafka::close_guard closing_active(active);
   apply(active, 40);
 
   // The standby joins but gets no partition while the active member is in the group. This thread polls both consumers;
   // in production, each would run on its own machine.
   kafka::consumer standby = member(brokers);
+  const kafka::close_guard closing_standby(standby);
   for (int turn = 0; turn < 5; ++turn) {
     active.pause(active.assigned());
     if (!active.poll(std::chrono::milliseconds(100)).empty() || !standby.poll(std::chrono::milliseconds(100)).empty()) {
@@ -66,7 +69,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error failure = standby.close()) throw failure;
   std::cout << next << " entries, " << (ordered ? "in order" : "out of order") << '\n';
   return ordered ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

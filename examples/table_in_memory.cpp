@@ -17,7 +17,10 @@ namespace {
 class price_table {
  public:
   explicit price_table(const std::string& brokers)
-      : consumer_({.bootstrap_servers = brokers, .log = kafka::log_to_stderr}) {
+      : consumer_({.bootstrap_servers = brokers,
+                   .offset_reset = kafka::offset_reset::earliest,  // if retention overtakes the load
+                   .read_committed = true,
+                   .log = kafka::log_to_stderr}) {
     const auto partitions = consumer_.partitions_of("prices");  // assigned() is empty until the topic is looked up
     consumer_.assign_topics({"prices"}, kafka::position::oldest());
     const auto is_at_end = [&](const kafka::topic_partition& one) { return consumer_.is_at_end(one); };
@@ -81,7 +84,7 @@ int main(int argc, char** argv) try {
   while (prices.find("pear") != "1.60") std::this_thread::sleep_for(std::chrono::milliseconds(1));
   std::cout << "pear 1.60\n";
   return 0;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

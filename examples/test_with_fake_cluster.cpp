@@ -4,7 +4,7 @@
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
 
-int main() {
+int main() try {
   kafka::fake_cluster cluster({.nodes = 3});
   cluster.create_topic("orders", 1, {.replication_factor = 3});
   // Fail the first Produce request, as if the leader had moved.
@@ -17,4 +17,7 @@ int main() {
   std::cout << "offset " << sent.offset << " after a retry; the log contains "
             << cluster.records("orders", 0).at(0).value.value_or("null") << '\n';
   return 0;
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
 }

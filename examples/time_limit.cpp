@@ -1,58 +1,71 @@
 // SPDX-License-Identifier: Apache-2.0
 // Adds timeouts to operations in a coroutine, and distinguishes a timeout from other errors.
 #include <boost/asio/as_tuple.hpp>
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/experimental/awaitable_operators.hpp>
+#include <boost/asio/detached.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <iostream>
 #include <kafka/async.hpp>
+#include <memory>
 
 namespace asio = boost::asio;
-using asio::experimental::awaitable_operators::operator||;
+using namespace std::chrono_literals;
 
 /// With this token, operations return their error instead of throwing it.
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
 
 asio::awaitable<void> send(kafka::async::producer& producer, const std::string& text) {
   const kafka::message record{.topic = "notes", .value = text};
-  asio::steady_timer limit(co_await asio::this_coro::executor, std::chrono::seconds(20));
-  kafka::error failure;
-  const auto first = co_await (producer.async_send(record, failure, as_result) || limit.async_wait(as_result));
-  if (failure) {  // `cancelled` if the timer expired first
+  // Unlike ||, a cancellation slot keeps the result if the timer expires at the same moment. The timer's handler may
+  // run after this coroutine has ended, so it shares the signal.
+  const auto cancel = std::make_shared<asio::cancellation_signal>();
+  asio::steady_timer limit(co_await asio::this_coro::executor, 20s);
+  limit.async_wait([cancel](boost::system::error_code stopped) {
+    if (!stopped) cancel->emit(asio::cancellation_type::terminal);
+  });
+  kafka::error failure;  // `cancelled` if the timer expires first
+  const auto [code, sent] =
+      co_await producer.async_send(record, failure, asio::bind_cancellation_slot(cancel->slot(), as_result));
+  if (!failure) {
+    std::cout << "sent: offset " << sent.offset << '\n';
+  } else if (failure.outcome() == kafka::write_outcome::not_written) {
     std::cout << "not sent: " << failure.what() << '\n';
   } else {
-    std::cout << "sent: offset " << std::get<1>(std::get<0>(first)).offset << '\n';
+    std::cout << "possibly sent: " << failure.what() << '\n';  // a cancellation does not take it out of its batch
   }
 }
 
-asio::awaitable<void> work(std::string brokers) {
-  const auto executor = co_await asio::this_coro::executor;
-  kafka::async::producer producer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+asio::awaitable<void> work(kafka::async::consumer& consumer, kafka::async::producer& producer) {
   const auto begin = std::chrono::steady_clock::now();
   co_await send(producer, "milk");
   co_await send(producer, std::string(2'000'000, 'm'));
-  const bool is_soon = std::chrono::steady_clock::now() - begin < std::chrono::seconds(20);
+  const bool is_soon = std::chrono::steady_clock::now() - begin < 20s;
   std::cout << (is_soon ? "before" : "after") << " the timeout\n";
 
-  kafka::async::consumer consumer(executor, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
   consumer.assign({{.topic = "notes", .partition = 0, .from = kafka::position::at(1)}});
   // Give a poll its own timeout. Combining it with || could discard records.
-  const kafka::records records = co_await consumer.async_poll(std::chrono::milliseconds(50));
+  const kafka::records records = co_await consumer.async_poll(50ms);
   std::cout << (records.empty() ? "no new records" : "unexpected records") << '\n';
 }
 
-int main(int argc, char** argv) {
+int main(int argc, char** argv) try {
+  const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
   asio::io_context context;
-  int result = 0;
-  asio::co_spawn(context, work(argc > 1 ? argv[1] : "127.0.0.1:9092"), [&](const std::exception_ptr& failure) {
-    try {
-      if (failure) std::rethrow_exception(failure);
-    } catch (const std::exception& thrown) {
-      std::cerr << thrown.what() << '\n';
-      result = 1;
-    }
+  kafka::async::producer producer(context, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  kafka::async::consumer consumer(context, {.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  std::exception_ptr thrown;
+  asio::co_spawn(context, work(consumer, producer), [&](const std::exception_ptr& result) {
+    thrown = result;
+    consumer.async_close(5s, asio::detached);
+    producer.async_close(5s, asio::detached);
   });
-  context.run();
-  return result;
+  context.run();  // returns when both clients are closed
+  if (thrown) std::rethrow_exception(thrown);
+  return 0;
+} catch (const std::exception& failure) {
+  std::cerr << failure.what() << '\n';
+  return 1;
 }

@@ -1,27 +1,48 @@
 // SPDX-License-Identifier: Apache-2.0
-// Reads orders and writes invoices in transactions. Either all invoices of a transaction become visible or none do,
-// even after a failure. Consumers with read_committed never see invoices from an aborted transaction.
+// Reads orders and writes invoices in manual transactions, which also commit the group's offsets. Either all invoices
+// of a transaction become visible to read_committed consumers or none do. exactly_once.cpp does the same in less code.
 #include <chrono>
 #include <iostream>
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
+#include <map>
+#include <set>
+#include <stdexcept>
 #include <string>
+#include <vector>
 
 namespace {
 
-/// Writes an invoice for each order. Returns false if the transaction was aborted, so that the caller can retry.
-bool write_invoices(kafka::producer& producer, const kafka::records& orders) {
-  kafka::error failure;
-  producer.begin(failure);
+std::vector<kafka::group_offset> offsets_after(const kafka::records& orders) {
+  std::map<kafka::topic_partition, std::int64_t> next;
+  for (const kafka::record_view& order : orders) next[order.topic_partition()] = order.offset() + 1;
+  std::vector<kafka::group_offset> offsets;
+  for (const auto& [partition, offset] : next) offsets.push_back({.partition = partition, .offset = offset});
+  return offsets;
+}
+
+/// Makes the next polls return these records again.
+void seek_back(kafka::consumer& reader, const kafka::records& orders) {
+  std::set<kafka::topic_partition> seen;
   for (const kafka::record_view& order : orders) {
-    if (failure) break;
-    const std::string invoice = "invoice for " + order.value().str();
-    try {
+    const bool is_first = seen.insert(order.topic_partition()).second;
+    if (is_first) reader.seek(order.topic_partition(), kafka::position::at(order.offset()));
+  }
+}
+
+/// Writes an invoice for each order. Returns false if the transaction was aborted, so that the caller can retry.
+bool write_invoices(kafka::producer& producer, const kafka::records& orders, const kafka::group_metadata& group) {
+  kafka::error failure;
+  try {
+    producer.begin();
+    for (const kafka::record_view& order : orders) {
+      const std::string invoice = "invoice for " + order.value().str();
       producer.send({.topic = "invoices", .key = order.key(), .value = invoice, .headers = order.headers()},
                     kafka::detached);
-    } catch (const kafka::error& refused) {
-      failure = refused;
     }
+    producer.send_offsets(offsets_after(orders), group);
+  } catch (const kafka::error& rejected) {
+    failure = rejected;
   }
   // commit waits for every record. If it times out, the outcome is unknown and the only valid call is another commit.
   while (!failure) {
@@ -46,17 +67,29 @@ int main(int argc, char** argv) try {
   // predecessor left open.
   kafka::producer producer(
       {.bootstrap_servers = brokers, .transactional_id = "invoices-0", .log = kafka::log_to_stderr});
+  const kafka::close_guard closing_producer(producer);
   producer.init_transactions();
 
-  kafka::consumer reader({.bootstrap_servers = brokers, .read_committed = true, .log = kafka::log_to_stderr});
-  reader.assign({{.topic = "orders", .partition = 0, .from = kafka::position::oldest()}});
-  std::size_t written = 0;
-  while (written < 3) {
+  kafka::consumer reader({.bootstrap_servers = brokers,
+                          .group_id = "invoices",
+                          .auto_commit = false,  // only the transactions may commit offsets
+                          .commit_first_position = false,
+                          .offset_reset = kafka::offset_reset::earliest,
+                          .read_committed = true,
+                          .log = kafka::log_to_stderr});
+  const kafka::close_guard closing_reader(reader);
+  reader.subscribe({"orders"});
+  int aborts = 0;
+  for (std::size_t written = 0; written < 3;) {
     const kafka::records read = reader.poll(std::chrono::seconds(1));
     if (read.empty()) continue;
-    while (!write_invoices(producer, read)) {
+    if (write_invoices(producer, read, reader.group_metadata())) {
+      written += read.size();
+      aborts = 0;
+    } else {
+      if (++aborts == 5) throw std::runtime_error("five transactions in a row were aborted");
+      seek_back(reader, read);
     }
-    written += read.size();
   }
 
   // This invoice is written in a transaction that is then aborted.
@@ -74,7 +107,7 @@ int main(int argc, char** argv) try {
   }
   std::cout << seen << " invoices\n";
   return seen == 3 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -13,6 +13,7 @@ int main(int argc, char** argv) try {
 
   std::atomic<int> failed = 0;  // must outlive the producer, whose callbacks use it
   kafka::producer producer(config);
+  const kafka::close_guard closing(producer);
   for (std::string id, item; std::cin >> id >> item;) {
     producer.send({.topic = "orders", .key = id, .value = item}, [&failed, id](const kafka::delivery_result& result) {
       if (result) return;
@@ -22,7 +23,7 @@ int main(int argc, char** argv) try {
   }
   if (const kafka::error failure = producer.close()) throw failure;
   return failed == 0 ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -17,6 +17,7 @@ int main() try {
                             .group_id = "billing",
                             .offset_reset = kafka::offset_reset::earliest,
                             .on_partition_end = [&](const kafka::topic_partition&, std::int64_t) { consumer.stop(); }});
+  const kafka::close_guard closing(consumer);
   run_billing(consumer, producer);
   if (const kafka::error failure = consumer.close()) throw failure;
 
@@ -24,7 +25,7 @@ int main() try {
   const bool committed = cluster.committed_offset("billing", "orders", 0) == 1;
   std::cout << (billed_once && committed ? "passed" : "failed") << '\n';
   return billed_once && committed ? 0 : 1;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }

@@ -19,22 +19,24 @@ int main(int argc, char** argv) try {
   }
 
   kafka::producer producer({.bootstrap_servers = brokers});
+  const kafka::close_guard closing(producer);
   for (int number = 0; number < 1000; ++number)
     producer.send({.topic = "uploads", .value = "picture " + std::to_string(number)}, kafka::detached);
   if (const kafka::error failure = producer.flush()) throw failure;
 
   std::stop_source stop;
   std::atomic<int> resized = 0;
-  const auto resize = [&](kafka::bytes_view) {
+  const auto resize = [&](const kafka::acquired_record& /*picture*/) {
     if (++resized == 1000) stop.request_stop();
   };
 
   kafka::share_consumer uploads(brokers, "uploads", "resizers");
-  uploads.run_parallel(8, [&](const kafka::acquired_record& picture) { resize(picture.value()); }, stop.get_token());
+  uploads.run_parallel(8, resize, stop.get_token(),
+                       [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; });
 
   std::cout << uploads.metrics().accepted << " pictures resized\n";
   if (const kafka::error failure = uploads.close()) throw failure;
-} catch (const kafka::error& failure) {
+} catch (const std::exception& failure) {
   std::cerr << failure.what() << '\n';
   return 1;
 }
