@@ -16,7 +16,9 @@ void expect(kafka::consumer& consumer, const std::string& value) {
   const kafka::records next = consumer.poll(std::chrono::seconds(60));
   if (next.size() != 1 || next.begin()->value().view() != value)
     throw std::runtime_error("expected only the record " + value + ", but got " + std::to_string(next.size()));
-  consumer.commit(next);
+  // Without a leader epoch: the mirror has other epochs, so the consumer would distrust the offset and read all again.
+  const kafka::group_offset done[] = {{.partition = {"orders", 0}, .offset = next.begin()->offset() + 1}};
+  consumer.commit(done);
   std::cout << "read " << value << '\n';
 }
 
@@ -33,8 +35,12 @@ int main() try {
   const std::string brokers = primary.bootstrap_servers() + "," + standby.bootstrap_servers();
 
   kafka::producer producer({.bootstrap_servers = brokers});
-  kafka::consumer consumer(brokers, "orders", "billing", kafka::offset_reset::earliest);
+  kafka::consumer consumer({.bootstrap_servers = brokers,
+                            .group_id = "billing",
+                            .auto_commit = false,
+                            .offset_reset = kafka::offset_reset::earliest});
   const kafka::close_guard closing(consumer);
+  consumer.subscribe({"orders"});
   producer.send("orders", "key", "before");
   expect(consumer, "before");
 
