@@ -4,7 +4,8 @@
 cmake_policy(PUSH)
 cmake_policy(VERSION 3.25)  # ctest knows nothing of the project's
 
-set(integration_newest 4.4.0)
+file(READ "${CMAKE_CURRENT_LIST_DIR}/../../scripts/kafka-versions.txt" integration_newest)
+string(REGEX MATCH "^[^ \n]+" integration_newest "${integration_newest}")
 set(integration_versions "$ENV{KAFKA_TEST_VERSIONS}")
 if(integration_versions STREQUAL "")
   set(integration_versions ${integration_newest})

@@ -28,7 +28,10 @@ add_test(NAME readme/the_pages_show_lines_of_the_examples
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" blocks)
 add_test(NAME readme/links_lead_somewhere_and_each_example_is_listed
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" links)
+add_test(NAME readme/the_pages_name_the_tested_versions_of_kafka
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/kafka_versions_test.py")
 set_tests_properties(readme/the_table_of_apis_is_the_codes readme/the_pages_show_lines_of_the_examples
+  readme/the_pages_name_the_tested_versions_of_kafka
   readme/links_lead_somewhere_and_each_example_is_listed PROPERTIES LABELS readme)
 
 # Only in a build like that of scripts/demo.
