@@ -5,6 +5,7 @@
 
 #include <array>
 #include <cstddef>
+#include <cstdlib>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -15,8 +16,10 @@
 namespace kafka::golden {
 
 /// The lines of a gzipped file of this folder (bytes and values as Kafka's own Java classes gave them).
+/// KAFKA_TEST_GOLDEN names another folder, for the fresh samples of update_test.py.
 inline std::vector<std::string> lines_of(const std::string& file) {
-  const std::string path = source_folder() + "/tests/golden/" + file;
+  const char* const other = std::getenv("KAFKA_TEST_GOLDEN");
+  const std::string path = (other ? other : source_folder() + "/tests/golden") + '/' + file;
   gzFile input = gzopen(path.c_str(), "rb");
   if (!input) throw std::runtime_error("cannot open " + path);
   std::string text;

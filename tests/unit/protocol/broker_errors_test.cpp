@@ -8,9 +8,19 @@
 
 using namespace kafka;
 
+namespace {
+
+int highest_code_of_kafka() {
+  const auto lines = golden::lines_of("broker_errors.tsv.gz");
+  REQUIRE_FALSE(lines.empty());
+  return std::stoi(golden::fields_of(lines.back()).at(0));
+}
+
+}  // namespace
+
 TEST_CASE("every error code has Kafka's name and retriable flag") {
   const auto lines = golden::lines_of("broker_errors.tsv.gz");
-  CHECK(lines.size() == 138);
+  CHECK(std::ssize(lines) == highest_code_of_kafka() + 2);  // from -1, without a gap
   for (const std::string& line : lines) {
     INFO(line);
     const auto fields = golden::fields_of(line);
@@ -22,7 +32,8 @@ TEST_CASE("every error code has Kafka's name and retriable flag") {
 
 TEST_CASE("every error code has a sentence of its own") {
   std::set<std::string> sentences;
-  for (int code = -1; code <= 136; ++code) {
+  const int highest = highest_code_of_kafka();
+  for (int code = -1; code <= highest; ++code) {
     const std::string sentence = broker_category().message(code);
     INFO(code << " " << sentence);
     CHECK(sentence.size() >= 8);
@@ -41,7 +52,7 @@ TEST_CASE("enumerators carry the codes that their names say") {
 }
 
 TEST_CASE("a code that only newer brokers know keeps its number and is not retriable") {
-  for (const int code : {-2, 137, 32767, -32768}) {
+  for (const int code : {-2, highest_code_of_kafka() + 1, 32767, -32768}) {
     const auto unknown = static_cast<broker_errc>(code);
     CHECK(broker_error_name(unknown) == "UNKNOWN_CODE");
     CHECK_FALSE(is_retriable(unknown));

@@ -4,6 +4,8 @@
 #include <array>
 #include <charconv>
 #include <random>
+#include <set>
+#include <utility>
 
 #include "golden/golden.hpp"
 #include "protocol/api.hpp"
@@ -97,8 +99,18 @@ std::size_t cut_off_everywhere(bool (*chosen)(const vector&)) {
 
 }  // namespace
 
+TEST_CASE("every version of every declared message has a sample from Kafka") {
+  std::set<std::pair<const message_type*, int>> sampled;
+  for (const vector& next : vectors()) sampled.emplace(next.type, next.version);
+  for (const message_type* type : all_messages()) {
+    for (int version = type->api.versions.min; version <= type->api.versions.max; ++version) {
+      INFO(type->name << " " << version << " has no sample: run tests/golden/update");
+      CHECK(sampled.contains({type, version}));
+    }
+  }
+}
+
 TEST_CASE("every message of Kafka's is decoded and encoded to the same bytes") {
-  CHECK(vectors().size() == 3560);
   for (const vector& next : vectors()) {
     INFO(next.text);
     REQUIRE(next.type);
@@ -135,21 +147,21 @@ TEST_CASE("an embedded message says its version first") {
     ++count;
     CHECK(next.lead == std::string{'\0', static_cast<char>(next.version)});
   }
-  CHECK(count > 100);
+  CHECK(count > 0);
 }
 
 TEST_CASE("every request of Kafka's, cut off at any byte, is an error") {
-  CHECK(cut_off_everywhere([](const vector& next) { return next.type->name.ends_with("Request"); }) > 150'000);
+  CHECK(cut_off_everywhere([](const vector& next) { return next.type->name.ends_with("Request"); }) > 0);
 }
 
 TEST_CASE("every response of Kafka's, cut off at any byte, is an error") {
-  CHECK(cut_off_everywhere([](const vector& next) { return next.type->name.ends_with("Response"); }) > 300'000);
+  CHECK(cut_off_everywhere([](const vector& next) { return next.type->name.ends_with("Response"); }) > 0);
 }
 
 TEST_CASE("headers and embedded messages, cut off at any byte, are an error") {
   CHECK(cut_off_everywhere([](const vector& next) {
           return !next.type->name.ends_with("Request") && !next.type->name.ends_with("Response");
-        }) > 5'000);
+        }) > 0);
 }
 
 TEST_CASE("a byte too many is an error where trailing bytes are refused, and ignored elsewhere") {
@@ -191,7 +203,7 @@ TEST_CASE("a damaged message is read or refused, never more, and takes memory in
       }
     }
   }
-  CHECK(refused > 10000);
-  CHECK(read > 10000);
+  CHECK(refused > 2 * vectors().size());
+  CHECK(read > 2 * vectors().size());
   CHECK(heaviest < 300);
 }

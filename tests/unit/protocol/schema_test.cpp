@@ -8,6 +8,7 @@
 #include <fstream>
 #include <map>
 #include <optional>
+#include <set>
 #include <sstream>
 #include <string>
 #include <vector>
@@ -290,7 +291,19 @@ TEST_CASE("every field of every message has the attributes that Kafka's definiti
     INFO(ours.name);
     CHECK(printed(ours.fields) == printed(kafka.at(ours.name).facts()));
   }
-  CHECK(our_messages().size() == 128);
+}
+
+TEST_CASE("every message of Kafka's is declared, unless we do not speak its API") {
+  std::set<std::string> declared;
+  for (const our_message& ours : our_messages()) declared.insert(ours.name);
+  std::set<std::string> spoken;
+  for (const our_request& ours : our_requests()) spoken.insert(std::to_string(static_cast<int>(ours.api.key)));
+  std::set<std::string> expected;
+  for (const auto& [name, theirs] : definitions()) {
+    const std::string key = theirs.get("apiKey");  // headers and embedded messages have none
+    if (key.empty() || spoken.contains(key)) expected.insert(name);
+  }
+  CHECK(declared == expected);
 }
 
 TEST_CASE("every message has the key, the versions and the flexible versions that Kafka's definitions give it") {
@@ -344,19 +357,20 @@ TEST_CASE("known tagged fields are listed in order of their tags, as the encoder
   }
 }
 
-TEST_CASE("the README names every API of Kafka that we do not speak") {
+TEST_CASE("the README names every API of Kafka that we do not speak, and no other") {
   std::ifstream file(source_folder() + "/src/protocol/README.md");
   std::stringstream readme;
   readme << file.rdbuf();
+  const std::size_t heading = readme.str().find("## Supported APIs");
+  REQUIRE(heading != std::string::npos);
+  const std::string unsupported = readme.str().substr(heading);
   const std::vector<our_request> ours = our_requests();
-  std::size_t unspoken = 0;
   for (const auto& [name, theirs] : definitions()) {
     if (theirs.get("type") != "request" || !theirs.versions()) continue;
     const std::string api = name.substr(0, name.size() - std::string_view("Request").size());
-    if (std::any_of(ours.begin(), ours.end(), [&](const our_request& each) { return each.name == name; })) continue;
-    ++unspoken;
+    const bool is_spoken = std::ranges::find(ours, name, &our_request::name) != ours.end();
+    const bool is_listed = unsupported.find(" " + api + " " + theirs.get("apiKey")) != std::string::npos;
     INFO(api);
-    CHECK(readme.str().find(api + " " + theirs.get("apiKey")) != std::string::npos);
+    CHECK(is_listed != is_spoken);
   }
-  CHECK(unspoken == 29);
 }
