@@ -54,11 +54,19 @@ public class Samples {
     }
     if (!outdated.isEmpty() && !arguments[3].equals("drop")) {
       fail(String.join("\n", outdated).replace('\t', ' ')
-          + "\nThis release lacks these versions, or reads their samples differently. If that is expected, pass --drop-outdated.");
+          + "\nThis release lacks these versions, or encodes them differently. If that is expected, pass --drop-outdated.");
     }
     int nextId = samples.isEmpty() ? 0 : samples.get(samples.size() - 1).id() + 1;
     samples.removeIf(sample -> outdated.contains(sample.label()));
     for (String label : outdated) System.out.println("dropped " + label.replace('\t', ' '));
+
+    Set<String> renamed = new TreeSet<>();
+    samples.replaceAll(sample -> {
+      Sample current = subjects.get(sample.label()).withCurrentNames(sample);
+      if (!current.equals(sample)) renamed.add(sample.label());
+      return current;
+    });
+    for (String label : renamed) System.out.println("renamed fields of " + label.replace('\t', ' '));
 
     Set<String> present = new HashSet<>();
     for (Sample sample : samples) present.add(sample.label());
@@ -226,11 +234,16 @@ public class Samples {
     /** Kafka may change a version while it is unstable. */
     boolean reproduces(Sample sample) {
       try {
-        Message message = decode(sample.bytes());
-        return Arrays.equals(encode(message), sample.bytes()) && sample.json().endsWith("\"body\":" + body(message) + "}");
+        return Arrays.equals(encode(decode(sample.bytes())), sample.bytes());
       } catch (RuntimeException unreadable) {
         return false;
       }
+    }
+
+    /** Kafka may rename a field in all versions, which changes the JSON but not the bytes. */
+    Sample withCurrentNames(Sample sample) {
+      String start = sample.json().substring(0, sample.json().indexOf("\"body\":"));
+      return new Sample(sample.columns(), start + "\"body\":" + body(decode(sample.bytes())) + "}");
     }
 
     byte[] encode(Message message) {

@@ -162,6 +162,15 @@ class Updates(WithFolder):
         self.assert_succeeded(update(folder))
         self.assertTrue(contents(folder) == written)
 
+    def test_a_renamed_field_changes_only_the_json_of_its_samples(self):
+        folder = self.copy_of(GOLDEN)
+        write_lines(folder / SAMPLES[1], [line.replace('"generationId":', '"formerName":') for line in lines_of(GOLDEN / SAMPLES[1])])
+        done = update(folder)
+        self.assert_succeeded(done)
+        self.assertIn("renamed fields of request Heartbeat 12 0\n", done.stdout)
+        for name in SAMPLES:
+            self.assertTrue(lines_of(folder / name) == lines_of(GOLDEN / name), name)
+
     def test_samples_that_kafka_does_not_reproduce_are_dropped_only_on_request(self):
         folder = self.copy_of(GOLDEN)
         removed, changed = "request\tProduce\t0\t2\t", "request\tHeartbeat\t12\t0\t"
