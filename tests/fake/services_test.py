@@ -69,6 +69,10 @@ class ServiceTest(unittest.TestCase):
         service.terminate()
         self.assertEqual(service.wait(PATIENCE), 0, service.stderr.read())
 
+    def expire(self, before):
+        """Deletes the oldest records of partition 0, as retention does."""
+        self.cli("records", "delete", f"{self.topic}:0", "--before", str(before), "--yes")
+
 
 class Client:
     """Sends numbered lines as fast as the gateway takes them, and collects the answers."""
@@ -206,6 +210,17 @@ class HttpService(ServiceTest):
         self.assertEqual([found[line] for line in answers[-1][1].splitlines()], ["a", "b", "c"])
         self.end(self.service)
 
+    def test_a_line_that_was_answered_as_failed_is_not_written_when_the_nodes_return(self):
+        self.until_response(200, "written", "POST", "/events", "before")
+        self.tell("stop", *NODES)
+        self.until_response(503, "connect_failed", "GET", "/ready")
+        status, answer = self.ask("POST", "/events", "during")
+        self.tell("start", *NODES)
+        self.until_response(200, "written", "POST", "/events", "after")
+        self.end(self.service)
+        self.assertEqual(set(self.cli("consume", self.topic, "-e").split()), {"before", "after"})
+        self.assertEqual((status, answer.split()[0]), (503, "failed"))
+
     def test_sigterm_closes_idle_connections_and_completes_a_request_in_progress(self):
         idle, busy = self.connect(), self.connect()
         self.ask("GET", "/other", connection=busy)
@@ -299,6 +314,50 @@ class Ledger(ServiceTest):
             self.assertIn(f"not those of {log}", member.stderr.read())
         self.until_booked()
 
+    def assert_group_is_empty(self):
+        self.assertEqual(json.loads(self.cli("groups", "describe", "ledger", "--json"))["members"], 0)
+
+    def test_after_an_exception_in_a_poll_the_service_leaves_the_group_and_a_restart_books_the_rest(self):
+        member = self.start()
+        self.pay(5, "-p", "0")
+        self.until_booked()
+        self.sql("CREATE TRIGGER refuse BEFORE INSERT ON balance WHEN new.account = 'account9' BEGIN SELECT RAISE(ABORT, 'disk full'); END")
+        self.pay(17, "-p", "0")
+        self.assertEqual(member.wait(PATIENCE), 1)
+        self.assertIn("disk full", member.stderr.read())
+        self.assert_group_is_empty()
+        self.assertGreaterEqual(int(self.cli("groups", "lag", "ledger", "-s").split()[1]), 17 - 9)
+        self.sql("DROP TRIGGER refuse")
+        member = self.start()
+        self.until_booked()
+        self.end(member)
+        self.assert_group_is_empty()
+
+    def test_a_payment_of_an_aborted_transaction_is_not_booked(self):
+        writer = self.launch(CLI, "produce", self.topic, "-b", self.brokers, "-K", ":", "-p", "0", "--transactional-id", "aborted",
+                             stdin=subprocess.PIPE)
+        writer.stdin.write("account0:1000\n")
+        self.cli("consume", self.topic, "-q", "-n", "1", "-X", "isolation.level=read_uncommitted")
+        writer.send_signal(signal.SIGINT)
+        writer.wait(PATIENCE)
+        self.pay(5, "-p", "0")
+        member = self.start()
+        self.until_booked()
+        self.end(member)
+
+    def test_payments_that_expired_before_they_were_booked_end_the_service(self):
+        member = self.start()
+        self.pay(5, "-p", "0")
+        self.until_booked()
+        self.end(member)
+        self.cli("produce", self.topic, "-K", ":", "-p", "0", stdin="account0:1000\n" * 2)
+        self.expire(before=6)
+        member = self.start()
+        self.assertEqual(member.wait(PATIENCE), 1)
+        self.assertIn("no_such_offset", member.stderr.read())
+        self.assert_group_is_empty()
+        self.until_booked()
+
     def test_a_database_that_is_ahead_of_the_log_ends_the_service(self):
         member = self.start()
         self.pay(5, "-p", "0")
@@ -354,6 +413,15 @@ class Billing(ServiceTest):
         self.assertCountEqual(self.invoices(), keys)
         self.assertEqual(self.cli("groups", "lag", "billing", "-s").split(), ["billing", "0"])
         self.assert_group_is_empty()
+
+    def test_after_retention_has_passed_the_committed_offset_each_remaining_order_is_billed(self):
+        self.order(range(10), "-p", "0")
+        self.cli("groups", "reset-offsets", "billing", "-t", "orders:0", "--to-offset", "2", "--yes")
+        self.expire(before=5)
+        service = self.start()
+        self.until(lambda: len(self.invoices()) >= 5)
+        self.end(service)
+        self.assertEqual(self.invoices(), ["5", "6", "7", "8", "9"])
 
     def assert_group_is_empty(self):
         self.assertEqual(json.loads(self.cli("groups", "describe", "billing", "--json"))["members"], 0)
@@ -514,6 +582,16 @@ class HttpCalls(ServiceTest):
         self.until(lambda: set(self.recipient.accepted) == set(self.bodies))
         self.end(service)
         self.assertCountEqual(self.recipient.accepted, self.bodies)
+
+    def test_after_retention_has_passed_the_committed_offset_each_remaining_record_is_sent(self):
+        self.cli("groups", "reset-offsets", "notifier", "-t", f"{self.topic}:0", "--to-offset", "2", "--yes")
+        self.expire(before=5)
+        remaining = set(self.cli("consume", self.topic, "-eq").split())
+        self.assertEqual(len(remaining), len(self.bodies) - 5)
+        self.recipient.open()
+        service = self.start()
+        self.until(lambda: set(self.recipient.accepted) == remaining)
+        self.end(service)
 
     def test_a_call_is_repeated_while_the_server_is_unavailable(self):
         statuses = [503, 503]
