@@ -78,6 +78,7 @@ endif()
 kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     admin_groups_test.cpp
     broker_states_test.cpp
+    close_guard_test.cpp
     closed_connections_test.cpp
     common_callbacks_test.cpp
     earlier_releases_test.cpp

@@ -142,6 +142,29 @@ TEST_CASE("in a child, the calls of inherited clients fail at once, and the pare
   REQUIRE(sender.send(one).offset == 1);
 }
 
+TEST_CASE("in a child, the guards of inherited clients do nothing, and the parent's clients continue") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  const std::string servers = cluster.bootstrap_servers();
+  producer sender(producer_config{.bootstrap_servers = servers, .transactional_id = "p"});
+  consumer reader = member_of(servers, "g");
+  sender.init_transactions();
+  sender.begin();
+  sender.send({.topic = "t", .value = "before"});
+  REQUIRE(next_value(reader) == "before");
+  const std::string member = reader.group_metadata().member_id;
+
+  REQUIRE(result_in_child([&] {
+            const close_guard closing_sender(sender);
+            const close_guard closing_reader(reader);
+            return true;
+          }) == "true");
+
+  sender.commit();
+  reader.commit();
+  REQUIRE(reader.group_metadata().member_id == member);
+}
+
 TEST_CASE("a child replaces an inherited producer, and sends and reads with clients of its own") {
   fake_cluster cluster;
   cluster.create_topic("t", 1);
