@@ -10,8 +10,8 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
-/// The error codes of the Kafka protocol (Apache Kafka 4.3.1), as brokers return them. An unknown code from a newer
-/// broker keeps its number and prints as `UNKNOWN_CODE_n`.
+/// The error codes of the Kafka protocol, as brokers return them. An unknown code from a newer broker keeps its number
+/// and prints as `UNKNOWN_CODE_n`.
 enum class broker_errc : std::int16_t {
   unknown_server_error = -1,
   none = 0,
