@@ -351,6 +351,7 @@ class admin {
 
  private:
   friend class close_guard;
+  void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
 
   /// Runs a call to completion. Throws its error if `failure` is null.
   template <class Result>

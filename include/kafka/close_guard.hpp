@@ -10,35 +10,26 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
-class admin;
-class consumer;
-class producer;
-class share_consumer;
-class transactional_processor;
-
-/// Closes a blocking client at the end of a scope, whether a return or an exception ends it. It waits for at most
-/// `timeout`, and passes a failure to the client's log handler as an error. To get that failure, or to wait longer,
-/// call close() yourself; the guard then does nothing.
+/// Closes a producer, consumer, share_consumer, transactional_processor or admin at the end of a scope. It waits for at
+/// most `timeout`, and passes a failure to the client's log handler as an error. To get that failure, or to wait
+/// longer, also call close() at the end of the successful path; the guard then does nothing.
 ///
-/// Declare the guard after the client, and after everything that the client's callbacks use, because they may run while
-/// it closes. It closes the client that the variable holds at that time, so it does nothing after a move.
+/// - A consumer commits as in close(), unless an exception ends the guard's scope. The records of the last poll then do
+///   not count as processed, except those that the application has committed. They all do after a return, a break, or
+///   an exception that is caught inside that scope.
+/// - A producer aborts an open transaction, and sends the records that are still queued. A transaction whose commit has
+///   timed out cannot be aborted, and its outcome stays unknown.
+///
+/// Catch exceptions outside the guard's scope: one that nobody catches may end the program without running destructors.
+/// Declare the guard after everything that the client's callbacks use, because they may run while it closes. The client
+/// must outlive the guard. The guard closes the client that the variable holds at the end, and nothing after a move.
 class close_guard {
  public:
   static constexpr std::chrono::milliseconds default_timeout{5000};
 
-  /// Aborts an open transaction, and sends the records that are still queued.
-  [[nodiscard]] explicit close_guard(producer& client KAFKA_BORROWED,
-                                     std::chrono::milliseconds timeout = default_timeout);
-  /// If an exception ends the scope, the records of the last poll do not count as processed, except those that the
-  /// application has committed. After a return or a break, they all do, as for consumer::close.
-  [[nodiscard]] explicit close_guard(consumer& client KAFKA_BORROWED,
-                                     std::chrono::milliseconds timeout = default_timeout);
-  /// Calls the client's close().
-  [[nodiscard]] explicit close_guard(share_consumer& client KAFKA_BORROWED,
-                                     std::chrono::milliseconds timeout = default_timeout);
-  [[nodiscard]] explicit close_guard(transactional_processor& client KAFKA_BORROWED,
-                                     std::chrono::milliseconds timeout = default_timeout);
-  [[nodiscard]] explicit close_guard(admin& client KAFKA_BORROWED, std::chrono::milliseconds timeout = default_timeout);
+  template <class Client>
+  [[nodiscard]] explicit close_guard(Client& client KAFKA_BORROWED, std::chrono::milliseconds timeout = default_timeout)
+      : close_([&client, timeout](bool is_unwinding) { client.close_for_guard(timeout, is_unwinding); }) {}
   close_guard(const close_guard&) = delete;
   close_guard& operator=(const close_guard&) = delete;
   ~close_guard();

@@ -93,8 +93,8 @@ struct offset_at_time {
 /// The consumer owns one IO thread, which prefetches up to prefetch_bytes_max and sends heartbeats. The destructor ends
 /// the consumer at once, without a commit and without leaving the group: after the session timeout other members get
 /// its partitions and read all uncommitted records again. A close_guard prevents that. The consumer's own callbacks
-/// (listeners, handlers, on_error, commits) may destroy it: the call that is in progress then returns soon, without
-/// records and without an exception.
+/// (listeners, handlers, on_error, commits) may destroy it, unless it has a guard: the call that is in progress then
+/// returns soon, without records and without an exception.
 ///
 /// An overload with `error& failure` clears it, and sets it instead of throwing a kafka::error.
 class consumer {
@@ -365,6 +365,8 @@ class consumer {
 
  private:
   friend class close_guard;
+  void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
+
   std::shared_ptr<client::consumer_facade> facade_;
 };
 

@@ -250,6 +250,8 @@ class producer {
 
  private:
   friend class close_guard;
+  void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
+
   friend struct client::tool_producer;
   producer(const client::tool_producer&, producer_config config);
   void send_all(std::span<const message> records, error& failure);

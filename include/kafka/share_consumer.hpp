@@ -127,6 +127,8 @@ class share_consumer {
 
  private:
   friend class close_guard;
+  void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
+
   std::shared_ptr<client::share_engine> engine_;
 };
 

@@ -132,6 +132,8 @@ class transactional_processor {
 
  private:
   friend class close_guard;
+  void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
+
   std::shared_ptr<client::transactional_loop> loop_;
 };
 

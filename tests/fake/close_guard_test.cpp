@@ -230,6 +230,29 @@ TEST_CASE_METHOD(guarded_clients, "a producer's guard aborts an open transaction
   CHECK(close_errors.empty());
 }
 
+TEST_CASE_METHOD(guarded_clients, "a producer's guard logs that it could not end a transaction") {
+  producer sender(sending("id"));
+  {
+    const close_guard closing(sender);
+    sender.init_transactions();
+    sender.begin();
+    sender.send({.topic = "t"});
+    SECTION("because the abort is rejected") {
+      cluster.control(api_key::end_txn, [](fake_request& request) {
+        return request.fail(broker_errc::transactional_id_authorization_failed);
+      });
+    }
+    SECTION("because its commit has timed out") {
+      cluster.control(api_key::end_txn,
+                      [](fake_request& request) { return request.fail(broker_errc::coordinator_load_in_progress); });
+      error failure;
+      sender.commit(failure, 1s);
+      CHECK(failure == client_errc::timed_out);
+    }
+  }
+  CHECK(close_errors.size() == 1);
+}
+
 TEST_CASE_METHOD(guarded_clients, "a producer's guard logs nothing if no transaction is open") {
   const int steps = GENERATE(0, 1, 2, 3);
   CAPTURE(steps);

@@ -176,6 +176,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   /// The call sends nothing if `stop` is requested before the core sees it.
   operation_id transact(transaction_call::any call, steady_time deadline, result_callback done,
                         const std::stop_token& stop = {});
+  /// Whether a commit has failed with an unknown outcome, and no later call has found that outcome.
+  [[nodiscard]] bool is_commit_in_doubt() const;
   /// See transaction::cancel.
   void cancel_transaction_call(operation_id id);
   /// Accepts no more records, flushes until `deadline`, and ends the producer. A later close only waits for that end.

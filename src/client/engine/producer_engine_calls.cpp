@@ -279,6 +279,11 @@ operation_id producer_engine::transact(transaction_call::any call, steady_time d
   return id;
 }
 
+bool producer_engine::is_commit_in_doubt() const {
+  const std::lock_guard lock(mutex_);
+  return admission_.is_commit_in_doubt();
+}
+
 void producer_engine::cancel_transaction_call(operation_id id) {
   {
     const std::lock_guard lock(mutex_);

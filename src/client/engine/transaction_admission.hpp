@@ -59,6 +59,7 @@ class transaction_admission {
   /// The result to report for a commit or an abort. A commit that timed out continues in the core, so a later call that
   /// finds the producer closed cannot claim that nothing was written.
   [[nodiscard]] error with_known_outcome(error result, bool is_commit);
+  [[nodiscard]] bool is_commit_in_doubt() const noexcept { return is_commit_in_doubt_; }
   void fail(error why);
   /// Valid while has_failed().
   [[nodiscard]] const error& failure() const noexcept { return failure_; }

@@ -104,11 +104,10 @@ error admin::close(std::chrono::milliseconds timeout) {
   return may_wait ? over->get() : error();
 }
 
-close_guard::close_guard(admin& client, std::chrono::milliseconds timeout)
-    : close_([&client, timeout](bool /*is_unwinding*/) {
-        if (!client.engine_ || client.engine_->origin.is_inherited()) return;
-        const auto engine = client.engine_->shared_from_this();  // a callback may destroy the client
-        client::log_close_failure(engine->config().log, "admin client", client.close(timeout));
-      }) {}
+void admin::close_for_guard(std::chrono::milliseconds timeout, bool /*is_unwinding*/) {
+  if (!engine_ || engine_->origin.is_inherited()) return;
+  const auto engine = engine_->shared_from_this();  // a callback may destroy the client
+  client::log_close_failure(engine->config().log, "admin client", close(timeout));
+}
 
 }  // namespace kafka

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the constructors of kafka::close_guard share. Each is defined beside its client, so that a program links only
-// the clients that it uses.
+// What the clients share when a kafka::close_guard closes them.
 #pragma once
 
 #include <string_view>

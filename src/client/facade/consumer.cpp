@@ -128,13 +128,12 @@ uuid consumer::instance_id(error& failure, std::chrono::milliseconds timeout) {
 error consumer::close(std::chrono::milliseconds timeout) {
   return facade_->close(timeout);
 }
-close_guard::close_guard(consumer& client, std::chrono::milliseconds timeout)
-    : close_([&client, timeout](bool is_unwinding) {
-        if (!client.facade_ || client.facade_->origin.is_inherited()) return;
-        const auto facade = client.facade_->shared_from_this();  // a listener may destroy the consumer
-        if (is_unwinding) facade->engine().withdraw_last_poll();
-        client::log_close_failure(facade->engine().config().log, "consumer", facade->close(timeout));
-      }) {}
+void consumer::close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding) {
+  if (!facade_ || facade_->origin.is_inherited()) return;
+  const auto facade = facade_->shared_from_this();  // a listener may destroy the consumer
+  if (is_unwinding) facade->engine().withdraw_last_poll();
+  client::log_close_failure(facade->engine().config().log, "consumer", facade->close(timeout));
+}
 
 // --- groups
 

@@ -114,12 +114,7 @@ class producer_facade {
   void abort_and_close(std::chrono::milliseconds timeout) {
     if (origin_.is_inherited()) return;
     const steady_time until = after(timeout);
-    if (!engine_->config().transactional_id.empty()) {
-      error failure;
-      transact(transaction_call::end{false, 0}, timeout, failure);
-      // The other errors mean that no transaction is open, or that the application has closed the producer.
-      if (failure == client_errc::timed_out) log_close_failure(engine_->config().log, "producer", failure);
-    }
+    log_close_failure(engine_->config().log, "producer", abort_if_open(timeout));
     const auto rest = std::chrono::ceil<std::chrono::milliseconds>(until - after({}));
     log_close_failure(engine_->config().log, "producer", close(std::max(rest, {})));
   }
@@ -144,6 +139,13 @@ class producer_facade {
   /// An application may learn of its last outcome from a callback, and flush before that callback has returned.
   static constexpr std::chrono::milliseconds last_callback_time{20};
 
+  error abort_if_open(std::chrono::milliseconds timeout) {
+    if (engine_->config().transactional_id.empty()) return {};
+    error failure;
+    transact(transaction_call::end{false, 0}, timeout, failure);
+    const bool has_nothing_to_abort = failure == client_errc::invalid_state && !engine_->is_commit_in_doubt();
+    return has_nothing_to_abort || failure == client_errc::closed ? error() : failure;
+  }
   bool append(std::span<const message> records, delivery_callback* done, error& failure) {
     if (is_inherited(origin_, failure)) return false;
     if (engine_->config().on_send) return engine_->append_hooked(records, done, failure);
@@ -256,10 +258,9 @@ void producer::purge(kafka::purge what) {
 error producer::close(std::chrono::milliseconds timeout) {
   return facade_->close(timeout);
 }
-close_guard::close_guard(producer& client, std::chrono::milliseconds timeout)
-    : close_([&client, timeout](bool /*is_unwinding*/) {
-        if (const auto facade = client.facade_) facade->abort_and_close(timeout);
-      }) {}
+void producer::close_for_guard(std::chrono::milliseconds timeout, bool /*is_unwinding*/) {
+  if (const auto facade = facade_) facade->abort_and_close(timeout);
+}
 uuid producer::instance_id(std::chrono::milliseconds timeout) {
   return client::wait_for_instance_id(facade_->running(), timeout, nullptr);
 }

@@ -156,12 +156,11 @@ error share_consumer::close(std::chrono::milliseconds timeout) {
   return outcome;
 }
 
-close_guard::close_guard(share_consumer& client, std::chrono::milliseconds timeout)
-    : close_([&client, timeout](bool /*is_unwinding*/) {
-        const auto engine = client.engine_;  // a callback may destroy the consumer
-        if (!engine || engine->origin.is_inherited()) return;
-        client::log_close_failure(engine->config().log, "share consumer", client.close(timeout));
-      }) {}
+void share_consumer::close_for_guard(std::chrono::milliseconds timeout, bool /*is_unwinding*/) {
+  const auto engine = engine_;  // a callback may destroy the consumer
+  if (!engine || engine->origin.is_inherited()) return;
+  client::log_close_failure(engine->config().log, "share consumer", close(timeout));
+}
 
 // --- without exceptions
 

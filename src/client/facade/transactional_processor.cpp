@@ -43,12 +43,11 @@ error transactional_processor::close(std::chrono::milliseconds timeout) {
   const auto alive = loop_->shared_from_this();
   return alive->close(timeout);
 }
-close_guard::close_guard(transactional_processor& client, std::chrono::milliseconds timeout)
-    : close_([&client, timeout](bool /*is_unwinding*/) {
-        if (!client.loop_ || client.loop_->origin.is_inherited()) return;
-        const auto alive = client.loop_->shared_from_this();
-        client::log_close_failure(alive->engine().config().log, "processor", alive->close(timeout));
-      }) {}
+void transactional_processor::close_for_guard(std::chrono::milliseconds timeout, bool /*is_unwinding*/) {
+  if (!loop_ || loop_->origin.is_inherited()) return;
+  const auto alive = loop_->shared_from_this();
+  client::log_close_failure(alive->engine().config().log, "processor", alive->close(timeout));
+}
 
 // --- without exceptions
 
