@@ -18,7 +18,7 @@ std::mutex printing;
 void book(const kafka::record_view& payment) {
   if (payment.value().view() == "a sack of gold") throw std::runtime_error("not an amount");
   const std::lock_guard lock(printing);
-  std::cout << "booked " << payment.value().view() << '\n';
+  std::cout << "booked " << payment.value().view() << '\n' << std::flush;  // before its offset is committed
 }
 
 }  // namespace

@@ -31,7 +31,8 @@ struct woken_by_signals {
 /// Reads one partition to the end, then demonstrates metrics, offset lookup by time, and pausing.
 void look_around(const std::string& brokers, kafka::timestamp_ms since) {
   const kafka::topic_partition kitchen{"temperatures", 0};
-  kafka::consumer consumer({.bootstrap_servers = brokers, .log = kafka::log_to_stderr});
+  kafka::consumer consumer(
+      {.bootstrap_servers = brokers, .offset_reset = kafka::offset_reset::earliest, .log = kafka::log_to_stderr});
   consumer.assign({{.topic = "temperatures", .partition = 0, .from = kafka::position::oldest()}});
   while (!consumer.is_at_end(kitchen)) {
     const kafka::records records = consumer.poll(std::chrono::seconds(1));

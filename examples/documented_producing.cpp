@@ -61,6 +61,7 @@ int main(int argc, char** argv) try {
     std::this_thread::sleep_for(std::chrono::milliseconds(10));  // or do other work
   }
   if (const kafka::error failure = producer.close(std::chrono::seconds(10))) throw failure;
+  if (producer.metrics().total.records_failed > 0) return 1;  // close does not repeat what `report` has received
 
   // A record can be cancelled as long as its batch has not been sent.
   kafka::producer patient(
@@ -75,6 +76,7 @@ int main(int argc, char** argv) try {
   kafka::consumer reader({
       .bootstrap_servers = brokers,
       .unpack_on = [executor](std::function<void()> work) { boost::asio::post(executor, std::move(work)); },
+      .offset_reset = kafka::offset_reset::earliest,
       .log = kafka::log_to_stderr,
   });
   reader.assign({{.topic = "readings", .partition = 0, .from = kafka::position::oldest()}});

@@ -74,7 +74,10 @@ int main(int argc, char** argv) try {
   relay(brokers, 19);
   std::filesystem::remove(path);
 
-  kafka::consumer check({.bootstrap_servers = brokers, .read_committed = true, .log = kafka::log_to_stderr});
+  kafka::consumer check({.bootstrap_servers = brokers,
+                         .offset_reset = kafka::offset_reset::earliest,
+                         .read_committed = true,
+                         .log = kafka::log_to_stderr});
   check.assign({{.topic = "events", .partition = 0, .from = kafka::position::oldest()}});
   while (!check.is_at_end({"events", 0})) {
     const kafka::records events = check.poll(std::chrono::milliseconds(100));

@@ -2,6 +2,7 @@
 // Moves a share group record that fails on every attempt to a dead-letter topic, without blocking the other records.
 #include <iostream>
 #include <kafka/kafka.hpp>
+#include <stdexcept>
 
 int main(int argc, char** argv) try {
   const std::string brokers = argc > 1 ? argv[1] : "127.0.0.1:9092";
@@ -32,6 +33,7 @@ int main(int argc, char** argv) try {
   sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book), {}, report);
   std::cout << "booked " << total << '\n';
   if (const kafka::error failure = sums.close()) throw failure;
+  if (sums.metrics().rejected == 0) throw std::runtime_error("the dead letter was not written");
 
   kafka::consumer letters({.bootstrap_servers = brokers});
   letters.assign_topics({"dlq.sums"}, kafka::position::oldest());

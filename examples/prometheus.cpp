@@ -23,7 +23,8 @@ int main(int argc, char** argv) try {
       {.bootstrap_servers = brokers, .client_id = "shop", .connection = {.on_request = log_slow_request}});
   for (const char* fruit : {"apple", "pear", "plum"}) producer.send("orders", nullptr, fruit);
 
-  kafka::consumer consumer({.bootstrap_servers = brokers, .client_id = "billing"});
+  kafka::consumer consumer(
+      {.bootstrap_servers = brokers, .client_id = "billing", .offset_reset = kafka::offset_reset::earliest});
   consumer.assign({{.topic = "orders", .partition = 0, .from = kafka::position::oldest()}});
   while (consumer.poll(std::chrono::seconds(10)).empty()) std::cerr << "waiting for records\n";
 

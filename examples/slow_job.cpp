@@ -46,6 +46,7 @@ int main(int argc, char** argv) try {
                                                .group_id = "converters",
                                                .max_poll_interval = 1h,  // the maximum duration of a job
                                                .poll_records_max = 1,
+                                               .log = kafka::log_to_stderr,  // says why a poll waits
                                                .exact_records = true});
   films.subscribe({"films"});
   std::exception_ptr thrown;
