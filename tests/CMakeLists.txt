@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 add_compile_options(${kafka_test_options})
 file(GLOB unit_folders CONFIGURE_DEPENDS LIST_DIRECTORIES true RELATIVE "${CMAKE_CURRENT_SOURCE_DIR}" unit/*)
-set(folders support ${unit_folders} bench copy errors fake golden guarantees races random rdkafka sim fuzz tools)
+set(folders support ${unit_folders} bench copy errors examples fake golden guarantees races random rdkafka sim fuzz tools)
 if(NOT KAFKA_SANITIZE)  # these ask about the release build, or about no build at all
   list(APPEND folders behaviour chaos contract fleet guest integration readme tidy package)
 endif()
