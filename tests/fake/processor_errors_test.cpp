@@ -171,6 +171,14 @@ TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordin
   CHECK(reports == 0);
 }
 
+TEST_CASE_METHOD(failing_processor, "a processor reports a leader that rejects its output within a few seconds") {
+  reject(api_key::produce, broker_errc::not_enough_replicas);
+  launch([this](const error&) { ++reports; });
+  CHECK(until([&] { return reports > 0; }, 5s));
+  cluster.remove_all_controls();
+  CHECK(until([&] { return copier->counts().records == 1; }));
+}
+
 TEST_CASE_METHOD(failing_processor, "a processor reports a silent coordinator after ten seconds") {
   cluster.set_latency(GENERATE(api_key::init_producer_id, api_key::end_txn), 15s, 15s);
   launch([this](const error& failure) { reports += failure == client_errc::timed_out ? 1 : 0; });

@@ -22,6 +22,19 @@ constexpr auto report_after = 10s;
 constexpr auto grace = 30s;
 constexpr backoff between_failures{100ms, 1000ms};
 
+/// The responses of a healthy cluster while a coordinator starts, moves or finishes the previous transaction.
+bool is_busy_coordinator(const std::error_code& cause) {
+  return cause == broker_errc::coordinator_load_in_progress || cause == broker_errc::coordinator_not_available ||
+         cause == broker_errc::not_coordinator || cause == broker_errc::concurrent_transactions ||
+         cause == broker_errc::unstable_offset_commit;
+}
+
+/// Whether a broker keeps rejecting the records that a transaction call waits for. The call's timeout does not tell.
+bool is_rejected(const stall& output) {
+  const std::error_code& cause = output.last_error.code();
+  return cause && cause.category() == broker_category() && !is_busy_coordinator(cause);
+}
+
 error invalid(const char* why) {
   return {client_errc::invalid_config, why};
 }
@@ -573,8 +586,8 @@ void transactional_loop::report(const error& failure) {
 
 void transactional_loop::report_attempt(const error& failure) {
   const std::error_code& cause = failure.underlying_code();
-  const bool only_waits =
-      is_open_outcome(failure) && (cause == failure.code() || cause.category() == broker_category());
+  const bool only_waits = is_open_outcome(failure) && (cause == failure.code() || is_busy_coordinator(cause)) &&
+                          !(producer_ && std::ranges::any_of(producer_->metrics().stalls, is_rejected));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
   if (!is_abandoned_ && !to_throw_ && on_error_) note_retry(failure);
