@@ -135,6 +135,7 @@ kafka_sources(asio_kafka_cold GROUP common
   runtime/broker_monitor.cpp
   runtime/codec_workers.cpp
   runtime/traffic_meter.cpp
+  runtime/transaction_watch.cpp
   runtime/worker_pool.cpp)
 kafka_sources(asio_kafka_more_cold GROUP admin
   admin/access_words.cpp

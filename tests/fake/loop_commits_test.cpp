@@ -5,6 +5,8 @@
 #include <optional>
 #include <vector>
 
+#include <kafka/producer.hpp>
+
 #include "fake/group_cluster.hpp"
 
 namespace kafka {
@@ -153,6 +155,49 @@ TEST_CASE_METHOD(pacing_fixture, "a commit that is held back is made before the 
   process("act");
   CHECK(found == 0);
   CHECK(commits() >= before + 2);
+}
+
+TEST_CASE_METHOD(pacing_fixture, "a commit that is held back is made before a handler's commit without offsets") {
+  std::atomic<std::ptrdiff_t> made = -1;
+  action = [&] {
+    const std::ptrdiff_t before = commits();
+    reader->commit();
+    made = commits() - before;
+  };
+  hold_commit();
+  process("act");
+  CHECK(made == 2);
+}
+
+TEST_CASE_METHOD(pacing_fixture, "a loop holds back no commit that could overwrite the offsets of a transaction") {
+  config.loop_commit_interval = 3s;
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "id"});
+  sender.init_transactions();
+  std::atomic<int> overwritten = 0;
+  action = [&] {
+    const std::vector<group_offset> next{{where, handled + 1}};
+    sender.begin();
+    sender.send_offsets(next, reader->group_metadata());
+    sender.commit();
+    overwritten += until([&] { return stored() != next[0].offset; }, 4s) ? 1 : 0;
+  };
+  start();
+  for (int round = 0; round < 3; ++round) {
+    process();
+    (void)until([] { return false; }, 500ms);
+    process("act");
+  }
+  CHECK(overwritten == 0);
+}
+
+TEST_CASE_METHOD(pacing_fixture, "a loop still holds back commits if transactions commit offsets for another group") {
+  hold_commit();
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "id"});
+  sender.init_transactions();
+  sender.begin();
+  sender.send_offsets(std::vector<group_offset>{{where, 1}}, {.group_id = "other"});
+  sender.commit();
+  CHECK_FALSE(until([&] { return stored() != 1; }, 1s));
 }
 
 TEST_CASE_METHOD(pacing_fixture, "a seek to the committed offset repeats no record whose commit was held back") {

@@ -15,6 +15,7 @@
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
 #include "client/engine/record_loop.hpp"
+#include "client/runtime/transaction_watch.hpp"
 
 namespace kafka::client {
 
@@ -124,6 +125,7 @@ class consumer_engine final : public consumer_reader {
 
    private:
     consumer_engine& engine_;
+    const transaction_watch transactions_;
   };
   /// See partition_table::advance.
   bool advance(const topic_partition& partition, std::uint64_t seek_version, progress_report report) {
@@ -287,6 +289,8 @@ class consumer_engine final : public consumer_reader {
   void commit_or_hold(bool waits_for_choices);
   /// Also ends the interval, so that a seek is committed before the next poll removes stored progress.
   void release_held_commit() override;
+  /// For a transaction that commits offsets of this group, which a commit that is held back would overwrite.
+  void stop_holding_commits();
   /// The time between the commits that include quiet partitions.
   [[nodiscard]] std::chrono::milliseconds store_interval() const noexcept {
     return loop_commits() ? std::max(config_.auto_commit_interval, config_.loop_commit_interval)
@@ -353,6 +357,7 @@ class consumer_engine final : public consumer_reader {
   std::size_t open_loop_commits_ = 0;
   bool is_loop_commit_deferred_ = false;
   steady_time next_loop_commit_at_{};
+  bool may_hold_commits_ = true;
   error loop_failure_;
   /// Commits time out in bursts, of which a loop reports only the first.
   steady_time report_timeout_at_{};

@@ -32,6 +32,7 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
   const auto self = shared_from_this();  // the callback may destroy the consumer
   update_progress();
   if (const auto guard = lock(); !is_closed()) {
+    release_held_commit();
     return post_commit(partitions_.offsets_of(partitions_.all(), stage_of_caller()), deadline, std::move(done));
   }
   commit({}, deadline, std::move(done));  // fails with `closed`
@@ -81,7 +82,7 @@ void consumer_engine::commit_progress() {
 
 void consumer_engine::commit_or_hold(bool waits_for_choices) {
   if (!loop_commits()) return;
-  if (after({}) < next_loop_commit_at_) {
+  if (may_hold_commits_ && after({}) < next_loop_commit_at_) {
     if (partitions_.has_uncommitted() && held_until_.exchange(next_loop_commit_at_) > next_loop_commit_at_)
       runtime_->wake_by(next_loop_commit_at_);
     return;
@@ -94,6 +95,11 @@ void consumer_engine::commit_or_hold(bool waits_for_choices) {
 void consumer_engine::release_held_commit() {
   if (held_until_.exchange(never) != never) post_loop_commit(partitions_.take_uncommitted());
   next_loop_commit_at_ = {};
+}
+
+void consumer_engine::stop_holding_commits() {
+  const auto guard = lock();
+  if (std::exchange(may_hold_commits_, false)) release_held_commit();
 }
 
 void consumer_engine::commit_held() {

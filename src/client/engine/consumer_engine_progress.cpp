@@ -9,7 +9,7 @@
 namespace kafka::client {
 
 consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style)
-    : engine_(engine) {
+    : engine_(engine), transactions_(engine.config_.group_id, [&engine] { engine.stop_holding_commits(); }) {
   const std::lock_guard attaching(engine_.loop_mutex_);
   const auto guard = engine_.lock();
   KAFKA_ASSERT(!engine_.loop_, "a consumer runs one loop at a time");

@@ -8,6 +8,7 @@
 #include "client/admin/readiness.hpp"
 #include "client/engine/member_fence.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/runtime/transaction_watch.hpp"
 
 namespace kafka::client {
 
@@ -241,14 +242,16 @@ void producer_engine::on_end_result(error& failure, bool is_commit) {
 
 operation_id producer_engine::transact(transaction_call::any call, steady_time deadline, result_callback done,
                                        const std::stop_token& stop) {
+  if (auto* const offsets = std::get_if<transaction_call::send_offsets>(&call)) {
+    offsets->is_fenced = member_fence::rejects;
+    transaction_watch::announce_offsets(offsets->group.group_id);
+  }
   lock_type lock(mutex_);
   if (std::holds_alternative<transaction_call::init>(call) && !choose_transactions()) {
     lock.unlock();
     done({client_errc::invalid_state, "init_transactions was called after a non-transactional send"});
     return 0;
   }
-  if (auto* const offsets = std::get_if<transaction_call::send_offsets>(&call))
-    offsets->is_fenced = member_fence::rejects;
   const bool begins = std::holds_alternative<transaction_call::begin>(call);
   const auto* const end = admission_.uses_transactions() ? std::get_if<transaction_call::end>(&call) : nullptr;
   const operation_id id = calls_.add(
