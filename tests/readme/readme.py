@@ -60,7 +60,7 @@ def anchors(page):
 
 def links():
     pages = [ROOT / name for name in ("README.md", "CHANGELOG.md", "CONTRIBUTING.md", "SECURITY.md")]
-    for folder in ("docs", "examples", "bench", "src", "tests"):
+    for folder in ("docs", "examples", "bench", "cli", "cmake", "src", "tests"):
         pages += sorted((ROOT / folder).rglob("*.md"))
     faults, linked = [], set()
     for page in pages:
