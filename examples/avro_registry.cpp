@@ -175,7 +175,7 @@ int main(int argc, char** argv) try {
   if (const kafka::error failure = producer.close()) throw failure;
 
   product_deserializer deserializer(schemas, *own);
-  kafka::consumer consumer({.bootstrap_servers = argv[1]});
+  kafka::consumer consumer({.bootstrap_servers = argv[1], .offset_reset = kafka::offset_reset::earliest});
   const kafka::close_guard closing_consumer(consumer);
   const auto partitions = consumer.partitions_of(topic);
   consumer.assign_topics({topic}, kafka::position::oldest());

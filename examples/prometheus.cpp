@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
-// Prints the metrics of two clients for Prometheus. A service returns this text from its /metrics endpoint.
+// Prints the metrics of two clients for Prometheus. A service returns this text from its /metrics endpoint, and
+// answers a readiness probe with is_ready.
 #include <iostream>
 #include <kafka/kafka.hpp>
 #include <string>
@@ -9,6 +10,11 @@ std::string scrape(const kafka::producer& producer, const kafka::consumer& consu
   writer.add(producer.metrics(), {{"region", "north"}});
   writer.add(consumer.metrics(), {{"region", "north"}});
   return writer.text();
+}
+
+bool is_ready(const kafka::consumer& consumer) {
+  const kafka::consumer_metrics now = consumer.metrics();
+  return !now.brokers.empty() && now.stalls.empty();
 }
 
 void log_slow_request(const kafka::request_observation& request) {
@@ -26,7 +32,9 @@ int main(int argc, char** argv) try {
   kafka::consumer consumer(
       {.bootstrap_servers = brokers, .client_id = "billing", .offset_reset = kafka::offset_reset::earliest});
   consumer.assign({{.topic = "orders", .partition = 0, .from = kafka::position::oldest()}});
-  while (consumer.poll(std::chrono::seconds(10)).empty()) std::cerr << "waiting for records\n";
+  while (consumer.poll(std::chrono::seconds(1)).empty()) {
+    std::cerr << (is_ready(consumer) ? "waiting for records\n" : "not ready\n");
+  }
 
   std::cout << scrape(producer, consumer);
   return 0;

@@ -19,7 +19,7 @@ int main(int argc, char** argv) try {
   kafka::registry::protobuf_serde<shop::Order> orders(schemas, {.subject = "orders-value", .auto_register = true});
   const kafka::delivery sent = producer.send("orders", nullptr, orders.serialize(order));
 
-  kafka::consumer consumer({.bootstrap_servers = argv[1]});
+  kafka::consumer consumer({.bootstrap_servers = argv[1], .offset_reset = kafka::offset_reset::earliest});
   const kafka::close_guard closing_consumer(consumer);
   consumer.assign({{.topic = "orders", .partition = sent.partition, .from = kafka::position::oldest()}});
   for (std::int64_t offset = -1; offset < sent.offset;) {

@@ -300,6 +300,14 @@ TEST_CASE("count_per_minute exits with 1 and leaves its group if its handler thr
   CHECK(one.cluster.committed_offset("counting", "clicks", 0).value_or(0) == 0);
 }
 
+TEST_CASE("prometheus reports that it is not ready while it cannot fetch") {
+  trial one(row_of("prometheus"));
+  const example_process& process = one.start_until_fetch();
+  CHECK(wait_until([&] { return process.errors().find("not ready") != std::string::npos; }));
+  one.resume_fetches();
+  one.check_completion(one.end());
+}
+
 TEST_CASE("each example that creates a consumer has a row, a service test or a reason") {
   const std::filesystem::path folder = source_folder() + "/examples";
   const std::string targets = text_of(folder / "CMakeLists.txt");
