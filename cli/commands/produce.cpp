@@ -381,7 +381,10 @@ class production {
       if (!record) return;
       // One topic at a time: a request that a broker has queued after another topic's could be appended long after a
       // kill, and the next restore would see no sign of it in this topic.
-      if (options_.is_restore && std::exchange(topic, record->topic) != record->topic && !flush()) return;
+      if (options_.is_restore && std::exchange(topic, record->topic) != record->topic) {
+        if (!flush()) return;
+        window_.restart();
+      }
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
       if (!send(*record)) {

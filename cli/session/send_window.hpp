@@ -40,6 +40,13 @@ class send_window {
     throttled_for_ = total;
   }
 
+  /// Returns to the first size, for records that may compress less than the earlier ones. All of those have an outcome.
+  void restart() noexcept {
+    marks_.clear();
+    proven_ = 0;
+    due_at_ = finished_bytes_ = bytes_;
+  }
+
   /// Whether has_room() must be called before the next record.
   [[nodiscard]] bool is_due() const noexcept { return bytes_ >= due_at_; }
 
