@@ -42,20 +42,24 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
   });
   // The time so far shows how long this cluster takes to connect and to respond.
   cluster_options soon = cluster_;
-  if (!options.waits_for_groups)
-    soon.timeout = std::min(options.cluster.timeout,
-                            1500ms + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
+  if (!options.waits_for_groups) {
+    soon.timeout = std::min(make_admin_config(options.cluster).api_timeout,
+                            1s + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
+    // The user's value of this property would override the timeout.
+    soon.properties.push_back("default.api.timeout.ms=" + std::to_string(soon.timeout.count()));
+  }
   brief_.emplace(soon, interrupted);
   std::vector<topic_partition> partitions;
   partitions.reserve(open_.size());
   for (const auto& [where, rest] : open_) partitions.push_back(where);
   auto stable = std::async(std::launch::async, [this] { return ends_of(open_, true); });
   // In this order, the backup has whatever an application had written when it committed these offsets.
-  groups = fetch_groups(*brief_, partitions);
+  groups = fetch_groups(*brief_, partitions, make_admin_config(soon).api_timeout);
   const partition_offsets before = stable.get();
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
-  ends_in_pause_ = std::ranges::all_of(
-      open_, [&](const auto& each) { return before.contains(each.first) && before.at(each.first) == each.second.end; });
+  for (const auto& [where, rest] : open_) {
+    if (!before.contains(where) || before.at(where) != rest.end) unsettled_[where] = rest.end;
+  }
   start();
 }
 
@@ -114,7 +118,10 @@ void backup_reading::run(backup_writer& writer) {
   for (int round = 1; !open_.empty(); ++round) {
     read(writer, meter);
     std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
-    if (std::exchange(needs_pause_, false) && !ends_in_pause_) find_pause(clock::now() + 2s, round < rounds_max);
+    if (!std::exchange(needs_pause_, false)) continue;
+    std::erase_if(unsettled_, [this](const auto& each) { return !finished_.contains(each.first); });
+    if (round == 1) keep_transactional(unsettled_);
+    if (round > 1 || !unsettled_.empty()) find_pause(clock::now() + 2s, round < rounds_max);
   }
   for (auto& [name, offsets] : groups) {
     std::erase_if(offsets, [this](const group_offset& each) {
@@ -267,7 +274,7 @@ bool backup_reading::advance(const topic_partition& where, unread& rest, std::in
     if (head > position && now < rest.extends_until) {
       offsets_total_ += static_cast<double>(head - std::exchange(rest.end, head));
       needs_pause_ = true;
-      ends_in_pause_ = false;
+      unsettled_[where] = head;
       return true;
     }
     topic.may_lack_keys = topic.may_lack_keys || head > position;

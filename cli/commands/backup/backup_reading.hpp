@@ -91,8 +91,8 @@ class backup_reading {
   std::map<topic_partition, unread> open_, finished_;
   /// Whether a transaction may have been read in part since the last call of find_pause().
   bool needs_pause_ = true;
-  /// Whether no transaction was open at the first ends, and none of them has moved.
-  bool ends_in_pause_ = false;
+  /// The partitions in which a transaction may have been open at the first end, or whose end has moved since.
+  partition_offsets unsettled_;
   const clock::time_point began_;
   /// The partitions whose position or end seems to be outside their log.
   std::set<topic_partition> doubtful_;

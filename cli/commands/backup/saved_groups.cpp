@@ -28,6 +28,54 @@ error why_groups_are_hidden(admin_session& admin) {
   return why_incomplete(admin, "__consumer_offsets", "the groups");
 }
 
+/// Adds the group's offsets in these sorted partitions. Returns why they are unknown.
+error keep_offsets(const group_offsets& group, const std::vector<topic_partition>& partitions, saved_groups& groups) {
+  error why = group.failure;
+  for (const group_offset_result& each : group.offsets) {
+    if (!std::ranges::binary_search(partitions, each.stored.partition)) continue;
+    if (!why && each.failure != broker_errc::unknown_topic_or_partition) why = each.failure;
+    if (each.stored.offset >= 0) groups[group.group_id].push_back(each.stored);
+  }
+  if (why) groups.erase(group.group_id);
+  return why == broker_errc::group_id_not_found ? error() : why;
+}
+
+/// Queries the groups in batches, so that offsets in other topics take little memory. Begins none after `timeout`.
+saved_groups fetch_offsets(admin_session& admin, const std::vector<std::string>& names,
+                           const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout) {
+  constexpr std::size_t entries_max = 20'000, warnings_max = 5;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
+  saved_groups groups;
+  std::size_t next = 0, failed = 0, entries_per_group = 16;
+  error last;
+  while (next < names.size() && std::chrono::steady_clock::now() < deadline) {
+    // A response has an entry for each named partition, also for a group that does not read it. Without names, it has
+    // all of the group's offsets, and only the previous batch suggests how many those are.
+    const bool has_names = partitions.size() <= entries_per_group;
+    const std::size_t count = has_names ? entries_max / std::max<std::size_t>(partitions.size(), 1)
+                                        : std::min<std::size_t>(entries_max / entries_per_group, next == 0 ? 100 : 500);
+    std::vector<group_query> queries;
+    while (next < names.size() && queries.size() < std::max<std::size_t>(count, 10))
+      queries.push_back({names[next++], has_names ? std::optional(partitions) : std::nullopt});
+    std::size_t entries = 0;
+    error failure;
+    // This does not wait for offsets in open transactions. With the earlier ones, a group only repeats records.
+    for (const group_offsets& group : admin->list_group_offsets(queries, false, failure)) {
+      entries += group.offsets.size();
+      if (const error why = keep_offsets(group, partitions, groups)) {
+        if (++failed <= warnings_max) warn_of_groups("group " + group.group_id + " is not saved", why);
+        last = why;
+      }
+    }
+    warn_of_groups("groups may be missing", failure);
+    if (!has_names) entries_per_group = entries / queries.size() + 1;
+  }
+  if (next < names.size()) last = error(client_errc::timed_out, "fetching the offsets of groups");
+  if (const std::size_t further = names.size() - next + failed - std::min(failed, warnings_max))
+    warn_of_groups(std::to_string(further) + " further groups may be missing", last);
+  return groups;
+}
+
 group_offset offset_in(const json_value& entry) {
   const auto raw = [&entry](const char* name) { return entry.find(name) ? entry.find(name)->raw : ""; };
   const auto partition = parse_count<std::int32_t>(raw("partition"));
@@ -92,31 +140,19 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
 
 }  // namespace
 
-saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions) {
+saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
+                          std::chrono::milliseconds timeout) {
   auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(admin));
   const std::string missing = "groups may be missing";
   error failure;
   const group_list listed = admin->list_groups({}, failure);
   warn_of_groups(missing, failure);
   for (const broker_failure& each : listed.failures) warn_of_groups(missing, each.failure);
-  std::vector<group_query> queries;
+  std::vector<std::string> names;
   for (const group_listing& each : listed.groups) {
-    // A response has an entry for each named partition, also for a group that does not read it.
-    if (each.type != group_type::share)
-      queries.push_back({each.group_id, partitions.size() <= 16 ? std::optional(partitions) : std::nullopt});
+    if (each.type != group_type::share) names.push_back(each.group_id);
   }
-  saved_groups groups;
-  // This does not wait for offsets in open transactions. With the earlier ones, a group only repeats records.
-  for (const group_offsets& group : admin->list_group_offsets(queries, false, failure)) {
-    error why = group.failure;
-    for (const group_offset_result& each : group.offsets) {
-      if (!why && each.failure != broker_errc::unknown_topic_or_partition) why = each.failure;
-      if (each.stored.offset >= 0) groups[group.group_id].push_back(each.stored);
-    }
-    if (why) groups.erase(group.group_id);
-    if (why != broker_errc::group_id_not_found) warn_of_groups("group " + group.group_id + " is not saved", why);
-  }
-  warn_of_groups(missing, failure);
+  saved_groups groups = fetch_offsets(admin, names, partitions, timeout);
   warn_of_groups(missing, hidden.get());
   return groups;
 }
