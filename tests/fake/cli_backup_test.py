@@ -537,7 +537,7 @@ class Restores(BackupTest):
         self.save(OLD_RECORD + b'{"value":"new"}\n', options=["--json"])
         self.script("restore", "t")
         self.out("records", "delete", "t", "--before", "1", "--yes")
-        self.assertIn("topic t has lost 1 of its 2 restored records", self.script("restore", code=1))
+        self.assertIn("topic t has lost 1 of its 2 saved records", self.script("restore", code=1))
         self.assertEqual(self.out("consume", "u", "-e"), b"kept\n")
 
 

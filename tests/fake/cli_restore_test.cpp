@@ -195,8 +195,8 @@ TEST_CASE_METHOD(saved_cluster, "a restore fails if a topic is recreated with ot
   });
   CHECK_THAT(try_restore(), Contains("run the command again"));
   CHECK_THAT(said, Contains("topic t was recreated meanwhile"));
-  restore({"--keep-records"});
-  CHECK(setting("retention.ms") == "-1");
+  restore();
+  CHECK_THAT(said, Contains("kafka-cli configs set t retention.ms=-1"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a restore into an emptied topic continues between two partitions") {
@@ -248,10 +248,68 @@ TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records lifts the li
   restore({"--keep-records"});
   CHECK(setting("retention.ms") == "-1");
   target.delete_records_before("t", 0, 1);
-  for (const char* option : {"--dry-run", "--keep-records"}) {
-    CHECK_THAT(try_restore({option}), Contains("1 problem"));
-    CHECK_THAT(said, Contains("t has lost 1 of its 2 restored records"));
-  }
+  restore({"--dry-run"});
+  CHECK_THAT(said, Contains("warning: topic t has lost 1 of its 2 saved records"));
+  CHECK_THAT(try_restore({"--keep-records"}), Contains("1 problem"));
+  CHECK_THAT(said, Contains("t has lost 1 of its 2 saved records") && !Contains("delete the topic"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore to the source only warns of a topic that retention has shortened") {
+  set(source, "retention.ms=5000");
+  append("ab", 1000);
+  back_up();
+  source.delete_records_before("t", 0, 1);
+  const auto [has_id, option] =
+      GENERATE(table<bool, std::string>({{true, "-q"}, {true, "--dry-run"}, {true, "--keep-records"}, {false, "-q"}}));
+  if (const std::string lines = folder.read("backup/t.cfg"); !has_id)
+    rewrite("t.cfg", lines.substr(0, lines.find('#')));
+  run(source, {"restore", folder.at("backup"), option});
+  CHECK_THAT(failure, Equals(""));
+  CHECK_THAT(said, Contains("warning: records of t are older") && !Contains("delete the topic"));
+  run(source, {"configs", "get", "t"});
+  CHECK_THAT(printed, Contains("5000"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records leaves a limit that no saved record exceeds") {
+  append("ab");
+  back_up();
+  restore({"--keep-records"});
+  set(target, "retention.ms=86400000");
+  restore({"--keep-records"});
+  CHECK(setting("retention.ms") == "86400000");
+}
+
+TEST_CASE_METHOD(saved_cluster, "an empty topic gets a saved lower size limit if no record exceeds it") {
+  set(source, "max.message.bytes=100000");
+  append("ab");
+  back_up();
+  target.create_topic("t", 1, {.configs = {{"max.message.bytes", "5000000"}}});
+  restore();
+  CHECK(setting("max.message.bytes") == "100000");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore needs no permission to alter the delays of compaction") {
+  set(source, "cleanup.policy=compact");
+  append("ab");
+  back_up();
+  target.create_topic("t", 1, {.configs = {{"cleanup.policy", "compact"}, {"retention.ms", "-1"}}});
+  target.control(api_key::incremental_alter_configs,
+                 [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  const bool keeps_less = GENERATE(false, true);
+  rewrite("t.cfg", folder.read("backup/t.cfg") + "delete.retention.ms=" + (keeps_less ? "900000000" : "1000"));
+  restore();
+  CHECK((said.find("warning: topic t keeps less than its source: delete.retention.ms") != said.npos) == keeps_less);
+  CHECK(read(target) == "ab");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a limit on timestamps that LogAppendTime would have ignored does not stop a restore") {
+  append("a", 1000);
+  back_up();
+  const fake_cluster spare({.broker_configs = {{"log.message.timestamp.type", "LogAppendTime"},
+                                               {"log.message.timestamp.before.max.ms", "3600000"}}});
+  run(spare, {"restore", folder.at("backup")});
+  REQUIRE_THAT(failure, Equals(""));
+  CHECK(spare.records("t", 0).at(0).timestamp == 1000);
 }
 
 TEST_CASE("a restored topic keeps its timestamps and its compaction lag under other defaults") {
@@ -277,15 +335,17 @@ TEST_CASE_METHOD(saved_cluster, "a restore says so if a topic replaces timestamp
   CHECK(setting("message.timestamp.type") == "LogAppendTime");
 }
 
-TEST_CASE_METHOD(saved_cluster, "an empty topic that keeps less than its source is changed only with keep-records") {
+TEST_CASE_METHOD(saved_cluster,
+                 "an empty topic that keeps less than its source is changed only if it would reject records") {
   append("ab");
+  const bool lacks_key = GENERATE(false, true);
+  if (lacks_key) source.append("t", 0, {{.value = "c"}});
   back_up();
   target.create_topic("t", 1, {.configs = {{"cleanup.policy", "compact"}}});
-  restore({"--dry-run"});
+  CHECK(try_restore({"--dry-run"}).empty() != lacks_key);
   CHECK_THAT(said, Contains("keeps less than its source: cleanup.policy is compact, and delete in the backup"));
-  const bool keeps = GENERATE(true, false);
-  restore(keeps ? words{"--keep-records"} : words{});
-  CHECK(setting("cleanup.policy") == (keeps ? "delete" : "compact"));
+  restore({"--keep-records"});
+  CHECK(setting("cleanup.policy") == (lacks_key ? "delete" : "compact"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a record above the size limit stops a restore early, and a higher limit stays") {
@@ -385,15 +445,49 @@ TEST_CASE_METHOD(saved_cluster, "a backup waits long for groups and their offset
   const api_key hanging = GENERATE(api_key::list_groups, api_key::offset_fetch);
   source.control(hanging, [](fake_request& one) { return one.swallow(); });
   const bool waits = GENERATE(false, true);
-  const auto took = time_of([&] { back_up(waits ? words{"--wait-for-groups"} : words{}); });
+  const words options = waits ? words{"--wait-for-groups"} : words{"-X", "default.api.timeout.ms=20000"};
+  const auto took = time_of([&] { back_up(options); });
   CHECK((waits ? took > 30s : took < 2s));
   CHECK_THAT(said, Contains(hanging == api_key::list_groups ? "groups may be missing" : "group readers is not saved"));
   CHECK_THAT(said, Contains("--wait-for-groups") && Contains("saved 1 records"));
 }
 
+TEST_CASE_METHOD(saved_cluster, "a backup waits once for the offsets of many groups, and warns in a few lines") {
+  for (int number = 0; number < 300; ++number) commit(source, std::to_string(number), 0);
+  source.create_topic("u", 20);
+  source.control(api_key::offset_fetch, [](fake_request& one) { return one.swallow(); });
+  CHECK(time_of([this] { back_up(); }) < 2s);
+  CHECK(std::ranges::count(said, '\n') < 15);
+  CHECK_THAT(said, Contains("295 further groups may be missing"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups, but fetches few of their offsets in other topics") {
+  source.create_topic("u", 20);
+  source.create_topic("other", 50);
+  std::vector<group_offset> offsets{{{"u", 19}, 0}};
+  for (int partition = 0; partition < 50; ++partition) offsets.push_back({{"other", partition}, 0});
+  admin client = admin_of(source);
+  for (int number = 0; number < 300; ++number)
+    REQUIRE_FALSE(client.alter_group_offsets(std::to_string(number), offsets).at(0).failure);
+  source.control(api_key::offset_fetch, [this](fake_request& one) {
+    const std::string body = one.body_json();
+    for (std::size_t at = 0; (at = body.find(R"("u")", at + 1)) != std::string::npos;) ++requests;
+    return one.pass();
+  });
+  back_up({"u"});
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 300);
+  CHECK(requests >= 200);
+}
+
 TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a transaction that begins after it") {
   producer writer = transaction("a");
   writer.commit();
+  source.create_topic("plain", 1);
+  const bool is_busy = GENERATE(false, true);
+  source.control(api_key::list_offsets, [this, is_busy](fake_request& one) {
+    if (is_busy) source.append("plain", 0, {{.value = "a"}});
+    return one.pass();
+  });
   source.set_latency(api_key::fetch, 200ms, 200ms);
   source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
   const std::jthread application([&] {
@@ -402,7 +496,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a trans
     writer.send("t", "b", "b");
   });
   CHECK(time_of([this] { back_up(); }) < 1s);
-  CHECK_THAT(said, !Contains("warning") && Contains("saved 1 records"));
+  CHECK_THAT(said, !Contains("warning") && Contains("t: saved 1 records"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a restore of several topics has one producer, and names the topic that fails") {
@@ -412,7 +506,37 @@ TEST_CASE_METHOD(saved_cluster, "a restore of several topics has one producer, a
   back_up();
   target.create_topic("u", 1, {.configs = {{"max.message.bytes", "70"}}});
   CHECK_THAT(try_restore(), Contains("kafka-cli configs set u max.message.bytes"));
+  CHECK_THAT(said, Contains("restore: u is incomplete"));
   CHECK(std::ranges::count(target.requests(), api_key::init_producer_id, &recorded_request::key) == 1);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore does not wait for a topic that a failed one has not begun") {
+  append("a");
+  source.create_topic("u", 1);
+  source.append("u", 0, {{.value = "a"}});
+  back_up();
+  // An earlier test may have left marks for a folder of the same name.
+  restore();
+  for (const char* topic : {"t", "u"}) target.delete_topic(topic);
+  target.control(api_key::produce, [](fake_request& one) { return one.fail(broker_errc::invalid_record); }, 1);
+  CHECK_THAT(try_restore(), Contains("not delivered"));
+  CHECK(time_of([this] { restore({"u"}); }) < 1s);
+  restore();
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore over a slow link does not expect a topic to compress like the one before") {
+  source.create_topic("u", 1);
+  std::mt19937 draw(1);
+  std::string noise(10'000, ' ');
+  for (int number = 0; number < 1000; ++number) source.append("t", 0, {{.value = noise}});
+  for (int number = 0; number < 200; ++number) {
+    std::ranges::generate(noise, [&draw] { return static_cast<char>('0' + draw() % 40); });
+    source.append("u", 0, {{.value = noise}});
+  }
+  back_up();
+  target.set_bandwidth(50'000);
+  restore({"-X", "delivery.timeout.ms=10000", "-X", "request.timeout.ms=5000"});
+  CHECK(target.end_offset("u", 0) == 200);
 }
 
 TEST_CASE_METHOD(saved_cluster, "restored groups continue at their next record, despite gaps and earlier records") {

@@ -63,7 +63,8 @@ void save(const backup_options& options, backup_writer& writer, context& work) {
   std::string counts;
   for (const auto& [name, topic] : reading.topics) {
     writer.join(name + ".gz", topic.first_part, topic.partitions);
-    writer.write(name + ".cfg", inherited_limits(cluster, name));
+    writer.write(name + ".cfg",
+                 inherited_limits(cluster, name) + (topic.id.is_zero() ? "" : id_line_of(topic.id) + '\n'));
     counts += name + ' ' + std::to_string(topic.records) + '\n';
   }
   const std::string yaml = settings::to_yaml(cluster.state);
@@ -112,7 +113,7 @@ void declare_backup(command_set& program) {
                   "The command waits 90 seconds, or --timeout, for an open transaction.\n");
   backups::declare_selection(backup, *options);
   backup.flag("--wait-for-groups", options->waits_for_groups,
-              "Wait as long for groups and their offsets as for records, instead of about two seconds");
+              "Wait as long for groups and their offsets as for records, instead of about a second");
   backup.runs(backups::back_up, options, client_kind::consumer, backups::check_options);
 }
 

@@ -50,6 +50,7 @@ class restoration {
     check_records();
     for (const auto& [name, why] : obstacles_of(groups_, target_.admin))
       print_warning("restore", ("group " + name + " cannot be positioned now: ").append(why));
+    if (std::ranges::any_of(topics_, [](const auto& each) { return each.second.existing_records > 0; })) note_ids();
     complete_settings(false);
     apply_settings();
     if (options_.dry_run) return show_plan();
@@ -113,6 +114,10 @@ class restoration {
     }
   }
 
+  void note_ids() {
+    for (const topic_description& each : target_.describe(names_)) topics_.at(each.name).id = each.id;
+  }
+
   void check_records() {
     for (const auto& [where, log] : replicated_logs()) {
       saved_topic& topic = topics_.at(where.topic);
@@ -167,6 +172,25 @@ class restoration {
     }
   }
 
+  /// An existing topic that this user may not alter does without the optional settings, and gets a warning instead.
+  void omit_forbidden_settings(const settings::resources& present, const copying::topic_settings& defaults) {
+    std::vector<config_alteration> trials;
+    for (const auto& [name, topic] : topics_) {
+      const target_settings target{settings_of(present, name), settings_of(wanted_, name), defaults};
+      const auto added = choose_settings(name, topic, target, options_.keep_records, wall_clock_now()).added;
+      const auto is_added = [&added](const char* key) { return added.contains(key); };
+      if (!present.topics.contains(name) || std::ranges::none_of(optional_settings, is_added)) continue;
+      trials.push_back({{config_resource::kind::topic, name}, {}});
+      for (const auto& [key, value] : added) trials.back().changes.push_back({key, value});
+    }
+    if (trials.empty()) return;
+    for (const config_result& each : target_.admin->alter_configs(trials, true)) {
+      if (each.failure != broker_errc::topic_authorization_failed && each.failure != broker_errc::policy_violation)
+        continue;
+      for (const char* key : optional_settings) topics_.at(each.resource.name).inherited.erase(key);
+    }
+  }
+
   /// Adds the inherited and lifted limits to wanted_, and returns whether the topics lack any of them.
   bool complete_settings(bool were_created) {
     settings::cluster_reader cluster = reader();
@@ -180,6 +204,7 @@ class restoration {
     if (options_.dry_run && !defaults.contains("message.timestamp.type"))
       print_warning("restore",
                     "this user cannot see the brokers' limits until the topics exist, so the plan omits them");
+    omit_forbidden_settings(cluster.state, defaults);
     bool lacks_any = false;
     for (auto& [name, topic] : topics_) {
       const target_settings target{settings_of(cluster.state, name), settings_of(wanted_, name), defaults};
@@ -201,7 +226,7 @@ class restoration {
 
   void apply_settings() {
     const auto compare = [this] {
-      for (const topic_description& each : target_.describe(names_)) topics_.at(each.name).id = each.id;
+      note_ids();
       return settings::plan_changes(wanted_, reader(), false);
     };
     const settings::change_plan plan = compare();
@@ -237,8 +262,9 @@ class restoration {
   void show_plan() {
     for (const auto& [name, topic] : topics_) work_.out.text += plan_of(name, topic) + '\n';
     for (const auto& [name, offsets] : groups_) work_.out.text += "group " + name + ": to be positioned\n";
-    for (const auto& [name, topic] : topics_) report_losses(name, topic);
-    stop_at_problems("nothing was changed");
+    for (const auto& [name, topic] : topics_) {
+      if (const std::string loss = loss_of(name, topic); !loss.empty()) print_warning("restore", loss);
+    }
     notice("dry run: nothing was changed");
   }
 
@@ -246,7 +272,6 @@ class restoration {
     produce_options sending;
     for (const auto& [name, topic] : topics_) {
       if (topic.missing == 0) continue;
-      std::filesystem::create_directory(mark_of(topic), ignored_);
       sending.topics_of_files.push_back(name);
       sending.files.push_back(topic.path + ".gz");
     }
@@ -265,7 +290,10 @@ class restoration {
     std::map<std::int32_t, std::int64_t> passed;
     sending.omits = [&](const message& record) {
       if (current == topics_.end() || current->first != record.topic) {
+        // The previous topic is acknowledged by now.
+        if (current != topics_.end()) std::filesystem::remove(mark_of(current->second), ignored_);
         current = topics_.find(std::string(record.topic));
+        std::filesystem::create_directory(mark_of(current->second), ignored_);
         notice(plan_of(current->first, current->second));
         passed.clear();
       }
@@ -275,19 +303,23 @@ class restoration {
     try {
       produce(sending, work_);
     } catch (...) {
-      print_warning("kafka-cli: restore: the restore is incomplete; resolve this error, and run the command again:");
+      print_warning("kafka-cli: restore: " + (current == topics_.end() ? sending.topic : current->first) +
+                    " is incomplete; resolve this error, and run the command again:");
       throw;
     }
     if (work_.interrupted) throw error(client_errc::closed);
   }
 
-  /// Returns whether the target has deleted records of an earlier restore. They cannot be put before the others again.
-  bool report_losses(const std::string& name, const saved_topic& topic) {
+  static bool is_overdue(const saved_topic& topic) { return wall_clock_now() - topic.earliest > topic.retention_ms; }
+
+  /// The error if the target has deleted saved records, which cannot be put before the others again. Empty otherwise.
+  [[nodiscard]] std::string loss_of(const std::string& name, const saved_topic& topic) const {
     const std::int64_t lost = topic.records - topic.missing - topic.existing_records;
-    if (topic.records == 0 || lost <= 0) return false;
-    problems_.add("topic " + name + " has lost " + std::to_string(lost) + " of its " + std::to_string(topic.records) +
-                  " restored records; to get them back, delete the topic and restore it with --keep-records");
-    return true;
+    // Retention in the saved topic itself is no failure of a restore. Without an id, only the option tells the intent.
+    const bool may_expire = topic.source_id_line.empty() ? !options_.keep_records : topic.is_original();
+    if (topic.records == 0 || lost <= 0 || (may_expire && is_overdue(topic))) return "";
+    return "topic " + name + " has lost " + std::to_string(lost) + " of its " + std::to_string(topic.records) +
+           " saved records; leave it out with --exclude, or restore it with --keep-records to a cluster that lacks it";
   }
 
   /// Each restored record has one offset. Retention lowers that count, but compaction does not.
@@ -298,13 +330,14 @@ class restoration {
       written[where.topic] += log.to - topics_.at(where.topic).partitions[where.partition].log.to;
     }
     for (const auto& [name, topic] : topics_) {
-      if (topic.records == 0 || report_losses(name, topic)) continue;
+      if (topic.records == 0) continue;
       const std::string all = std::to_string(topic.records) + " records";
       const std::string state = ("topic " + name + " has " + std::to_string(present[name]) + " of ").append(all);
-      const bool is_overdue = wall_clock_now() - topic.earliest > topic.retention_ms;
-      if (written[name] != topic.missing || (present[name] != topic.records && !is_overdue)) {
+      if (const std::string loss = loss_of(name, topic); !loss.empty()) {
+        problems_.add(loss);
+      } else if (written[name] != topic.missing || (present[name] != topic.records && !is_overdue(topic))) {
         problems_.add(state + "; check its retention and other producers");
-      } else if (is_overdue) {
+      } else if (is_overdue(topic)) {
         print_warning("restore", state + ", and its retention.ms deletes the overdue ones");
       } else {
         notice((name + ": has all ").append(all));

@@ -60,12 +60,15 @@ struct settings_chooser {
   }
 
   [[nodiscard]] bool is_empty() const { return topic.existing_records == 0; }
+  /// The saved topic itself has not been restored, so its retention applies as it always did.
+  [[nodiscard]] bool is_live() const { return topic.is_original() && !is_empty() && topic.missing == 0; }
   void set(const std::string& key, const std::string& value) { effective[key] = out.added[key] = value; }
 
   void inherit() {
     for (const auto& [key, value] : topic.inherited) {
-      if (!effective.contains(key) && target.defaults.contains(key) && target.defaults.at(key) != value)
-        set(key, value);
+      if (effective.contains(key) || !target.defaults.contains(key) || target.defaults.at(key) == value) continue;
+      const bool is_delay = key == "delete.retention.ms" || key == "min.compaction.lag.ms";
+      if (!is_delay || limit_of(target.defaults, key) < limit_of(topic.inherited, key)) set(key, value);
     }
     // If the target's default is still unknown, the topic gets this policy later.
     if (const auto policy = topic.inherited.find("cleanup.policy"); policy != topic.inherited.end())
@@ -82,27 +85,27 @@ struct settings_chooser {
     for (const copying::keeping_setting& each : copying::keeping_settings) {
       if (!copying::keeps_less(each, topic.in_source, effective)) continue;
       const std::string key = each.key, saved = topic.in_source.at(key);
-      // Another policy could delete records that the topic has.
-      const bool may_change = is_empty() || key != "cleanup.policy";
-      if (may_change && keep_records) {
-        if (!is_empty() && key == "message.timestamp.type")
-          out.warnings.push_back("topic " + name + " had LogAppendTime, so its records may lack their timestamps; " +
-                                 "to get them back, delete the topic and restore it again");
+      const bool rejects_records =
+          key == "cleanup.policy" && is_empty() && topic.has_null_key && copying::has_policy(effective, "compact");
+      if (rejects_records && keep_records) {
         set(key, saved);
         continue;
       }
-      const char* remedy =
-          may_change ? "--keep-records changes that" : "to get all records back, delete the topic and restore it again";
-      out.warnings.push_back("topic " + name + " keeps less than its source: " + key + " is " + effective[key] +
-                             ", and " + saved + " in the backup; " + remedy);
+      std::string text = "topic " + name + " keeps less than its source: " + key + " is " + effective[key] + ", and " +
+                         saved + " in the backup";
+      if (rejects_records) text += "; --keep-records changes that";
+      // Another policy could delete records that the topic has.
+      if (key != "cleanup.policy")
+        text += "; kafka-cli configs set " + name + ' ' + key + '=' + saved + " changes that";
+      out.warnings.push_back(std::move(text));
     }
   }
 
   void fit_limit(const std::string& key, std::int64_t needed) {
     const std::int64_t limit = limit_of(effective, key);
-    // The restore does not lower a limit to one that the records exceed. Whether a batch is too large shows only when
-    // it is sent, and the error then advises a higher limit.
-    if (target.present.contains(key) && limit < limit_of(target.present, key) && (limit < needed || key == size_key)) {
+    // The restore does not lower a limit to one that the records exceed. Their compressed size is only an estimate.
+    if (target.present.contains(key) && limit < limit_of(target.present, key) &&
+        limit < (key == size_key ? topic.largest_bytes : needed)) {
       out.warnings.push_back("topic " + name + " keeps its " + key + " of " + target.present.at(key) +
                              ", because its saved records may exceed " + effective[key]);
       set(key, target.present.at(key));
@@ -114,12 +117,14 @@ struct settings_chooser {
       effective[key] = setting_of(target.defaults, key);
     }
     const bool is_retention = key.starts_with("retention.");
-    if (keep_records && limit_of(effective, key) < needed)
+    // A limit on timestamps has no effect with LogAppendTime, so replacing that must not make the topic reject records.
+    const bool was_idle = key.starts_with("message.timestamp.") && out.added.contains("message.timestamp.type");
+    if (((keep_records && !is_live()) || was_idle) && limit_of(effective, key) < needed)
       set(key, is_retention ? "-1" : std::to_string(key == size_key ? topic.largest_bytes : INT64_MAX));
     if (key == "retention.ms") out.retention_ms = limit_of(effective, key);
     if (limit_of(effective, key) >= needed) return;
     (is_retention ? out.warnings : out.rejections)
-        .push_back(excess_text(name, key, effective[key]) + "; --keep-records lifts that limit");
+        .push_back(excess_text(name, key, effective[key]) + (is_live() ? "" : "; --keep-records lifts that limit"));
   }
 
   void check_records() {

@@ -10,6 +10,9 @@ inline constexpr std::array other_deciding_settings{"compression.type", "max.com
                                                     "message.timestamp.before.max.ms",
                                                     "message.timestamp.difference.max.ms"};
 
+/// Inherited settings that a restore can do without. The user may lack the permission to alter them.
+inline constexpr std::array optional_settings{"delete.retention.ms", "message.timestamp.type", "min.compaction.lag.ms"};
+
 /// What is known about a topic's settings in the target.
 struct target_settings {
   /// The topic's own settings now, and those that the restore is about to set.
@@ -28,7 +31,7 @@ struct settings_choice {
   std::int64_t retention_ms = INT64_MAX;
 };
 
-/// A topic with records gets settings only with `keep_records`, and only those that make it keep more. Pure.
+/// A topic with records gets settings only with `keep_records`, and only limits that saved records exceed. Pure.
 [[nodiscard]] settings_choice choose_settings(const std::string& name, const saved_topic& topic,
                                               const target_settings& target, bool keep_records, timestamp_ms now);
 

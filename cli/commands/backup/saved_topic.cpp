@@ -50,6 +50,7 @@ void measure(saved_topic& topic, const json_record& record) {
 /// Reads TOPIC.cfg. Every release saves these four settings either there or in cluster.yaml.
 void read_inherited(const std::string& name, saved_topic& topic, const interrupts& interrupted) {
   read_lines(topic.path + ".cfg", omit_topic, interrupted, [&](std::string_view line) {
+    if (line.starts_with(id_prefix)) topic.source_id_line = line;
     if (line.empty() || line.starts_with('#')) return;
     const std::size_t equals = line.find('=');
     if (equals == std::string_view::npos) throw std::runtime_error("expected key=value");

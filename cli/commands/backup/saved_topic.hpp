@@ -11,6 +11,12 @@ namespace kafka::cli::backups {
 /// The key in saved_topic::partitions for edited records without a partition, which the producer chooses.
 inline constexpr std::int32_t any_partition = -1;
 
+/// The line of TOPIC.cfg that identifies the saved topic. It is a comment, so that earlier releases ignore it.
+inline constexpr std::string_view id_prefix = "# topic id ";
+[[nodiscard]] inline std::string id_line_of(const uuid& id) {
+  return std::string(id_prefix) + id.str();
+}
+
 struct saved_partition {
   std::int64_t records = 0;
   std::int64_t line_bytes = 0;
@@ -57,8 +63,13 @@ struct saved_topic {
   std::int64_t missing = 0;
   /// Its id in the target when its settings were last compared.
   uuid id = {};
+  /// Its id_line_of() in the source. Empty before release 0.11.0 and Kafka 2.8.
+  std::string source_id_line = {};
   /// The age after which the target deletes records.
   std::int64_t retention_ms = INT64_MAX;
+
+  /// Whether the target is the very topic that was saved.
+  [[nodiscard]] bool is_original() const { return source_id_line == id_line_of(id); }
 };
 using saved_topics = std::map<std::string, saved_topic>;
 
