@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// Kafka accepts an uncompressed batch with any offset deltas: docs/failures.md.
+// Kafka accepts an uncompressed batch with any offset deltas.
 #include <algorithm>
 #include <mutex>
 #include <string>

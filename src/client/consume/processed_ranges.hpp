@@ -22,7 +22,7 @@ struct offset_range {
 /// The records of a partition that a group has handled beyond its committed offset, because threads handle records in
 /// parallel. They are committed as a text in that offset's metadata, so that the partition's next owner skips them.
 ///
-/// The text is a stored format: docs/stored-progress.md describes it, and every later release reads it. It holds only
+/// The text is a stored format: README.md describes it, and every later release reads it. It holds only
 /// for the very group, topic, partition and offset that it was written for: tools copy offsets together with their
 /// metadata, and topics are recreated. In all other cases the records are handled again.
 struct processed_ranges {
