@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A transactional processor throws, reports or logs each error that keeps it from committing.
+#include <algorithm>
 #include <atomic>
 #include <kafka/transactional_processor.hpp>
 #include <optional>
@@ -177,6 +178,17 @@ TEST_CASE_METHOD(failing_processor, "a processor reports a leader that rejects i
   CHECK(until([&] { return reports > 0; }, 5s));
   cluster.remove_all_controls();
   CHECK(until([&] { return copier->counts().records == 1; }));
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor that waits for a slow coordinator starts no health checks") {
+  const auto count = [&](api_key key) { return std::ranges::count(cluster.requests(), key, &recorded_request::key); };
+  cluster.control(api_key::end_txn, [](fake_request& request) { return request.delay(5s); });
+  launch();
+  REQUIRE(until([&] { return copier->counts().records == 1; }));
+  cluster.clear_requests();
+  cluster.append("t", 0, {{.value = "next"}});
+  REQUIRE(until([&] { return copier->counts().records == 2; }));
+  CHECK(count(api_key::api_versions) == 0);
 }
 
 TEST_CASE_METHOD(failing_processor, "a processor reports a silent coordinator after ten seconds") {

@@ -185,6 +185,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   void purge(kafka::purge what);
 
   [[nodiscard]] producer_metrics metrics() const;
+  [[nodiscard]] std::vector<stall> stalls() const { return metrics_.snapshot(after({})).stalls; }
 
   /// Accepts no more records, and fails those that wait for their topic or for room. Those in batches are still sent.
   void stop_accepting();

@@ -133,6 +133,7 @@ class producer_facade {
   [[nodiscard]] producer_metrics metrics() const {
     return unless_inherited(origin_, [&] { return engine_->metrics(); });
   }
+  [[nodiscard]] std::vector<stall> stalls() const { return engine_->stalls(); }
   [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:
@@ -143,8 +144,10 @@ class producer_facade {
     if (engine_->config().transactional_id.empty()) return {};
     error failure;
     transact(transaction_call::end{false, 0}, timeout, failure);
-    const bool has_nothing_to_abort = failure == client_errc::invalid_state && !engine_->is_commit_in_doubt();
-    return has_nothing_to_abort || failure == client_errc::closed ? error() : failure;
+    if (failure == client_errc::closed) return {};
+    if (failure != client_errc::invalid_state) return failure;
+    if (!engine_->is_commit_in_doubt()) return {};  // no transaction is open
+    return {client_errc::timed_out, "the outcome of the last commit is unknown"};
   }
   bool append(std::span<const message> records, delivery_callback* done, error& failure) {
     if (is_inherited(origin_, failure)) return false;
@@ -269,6 +272,10 @@ uuid producer::instance_id(error& failure, std::chrono::milliseconds timeout) {
 }
 producer_metrics producer::metrics() const {
   return facade_->metrics();
+}
+
+std::vector<stall> client::tool_producer::stalls_of(const producer& sender) {
+  return sender.facade_->stalls();
 }
 
 void producer::init_transactions(error& failure, std::chrono::milliseconds timeout) {

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <utility>
+#include <vector>
 
 #include <kafka/producer.hpp>
 
@@ -19,6 +20,8 @@ struct tool_producer {
   [[nodiscard]] static producer for_benchmark(producer_config config) {
     return {tool_producer{.recreates_topics = false}, std::move(config)};
   }
+  /// The stalls of producer::metrics(), for a processor. That call would also start the health checks of brokers.
+  [[nodiscard]] static std::vector<stall> stalls_of(const producer& sender);
 
   bool stops_partition_at_gap = false;
   bool recreates_topics = true;

@@ -6,6 +6,7 @@
 
 #include "client/engine/client_base.hpp"
 #include "client/facade/consumer_facade.hpp"
+#include "client/facade/tool_producer.hpp"
 #include "client/loops/poll_in_hand.hpp"
 
 namespace kafka::client {
@@ -587,7 +588,7 @@ void transactional_loop::report(const error& failure) {
 void transactional_loop::report_attempt(const error& failure) {
   const std::error_code& cause = failure.underlying_code();
   const bool only_waits = is_open_outcome(failure) && (cause == failure.code() || is_busy_coordinator(cause)) &&
-                          !(producer_ && std::ranges::any_of(producer_->metrics().stalls, is_rejected));
+                          !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_rejected));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
   if (!is_abandoned_ && !to_throw_ && on_error_) note_retry(failure);
