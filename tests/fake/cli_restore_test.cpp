@@ -261,8 +261,9 @@ TEST_CASE_METHOD(saved_cluster, "a restore to the source only warns of a topic t
   source.delete_records_before("t", 0, 1);
   const auto [has_id, option] =
       GENERATE(table<bool, std::string>({{true, "-q"}, {true, "--dry-run"}, {true, "--keep-records"}, {false, "-q"}}));
-  if (const std::string lines = folder.read("backup/t.cfg"); !has_id)
-    rewrite("t.cfg", lines.substr(0, lines.find('#')));
+  const std::string lines = folder.read("backup/t.cfg");
+  CHECK(lines.ends_with("\n# topic id " + source.topic_id("t").value().str() + '\n'));  // a stored format
+  if (!has_id) rewrite("t.cfg", lines.substr(0, lines.find('#')));
   run(source, {"restore", folder.at("backup"), option});
   CHECK_THAT(failure, Equals(""));
   CHECK_THAT(said, Contains("warning: records of t are older") && !Contains("delete the topic"));
