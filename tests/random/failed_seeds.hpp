@@ -63,6 +63,8 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799200000544},    // the same
     {"backup", 1799200001083},    // the same
     {"backup", 1799300000217},    // --keep-records ends LogAppendTime in a topic that already has its records
+
+    {"operations", 1799088320469},  // an abort discards the record that a flush waits for
 };
 
 }  // namespace kafka::test

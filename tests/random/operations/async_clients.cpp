@@ -86,7 +86,9 @@ class producer_client final : public async_client {
     constexpr const char* names[] = {"async_init_transactions", "async_begin", "async_send_offsets", "async_commit",
                                      "async_abort"};
     if (next_call_ == 4) {
-      for (operation* const one : site_.book.open(number())) one->is_aborted = one->name.starts_with("async_send #");
+      // A flush reports the failure of a record that the abort discards.
+      for (operation* const one : site_.book.open(number()))
+        one->is_aborted = one->name.starts_with("async_send #") || one->name.starts_with("async_flush #");
     }
     last_call_ = &start(names[next_call_], role::exclusive, next_call_ == 1 ? 1min : timeout, [&](handler done) {
       if (next_call_ == 0) return client_.async_init_transactions(timeout, std::move(done));
