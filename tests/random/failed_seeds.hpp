@@ -63,6 +63,7 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799200000544},    // the same
     {"backup", 1799200001083},    // the same
     {"backup", 1799300000217},    // --keep-records ends LogAppendTime in a topic that already has its records
+    {"backup", 1799089518640},    // without idempotence, the target's lower size limit rejects a record
 
     {"operations", 1799088320469},  // an abort discards the record that a flush waits for
 };

@@ -213,6 +213,7 @@ class restoration {
       for (const std::string& each : choice.warnings) warn_once(each);
       for (const std::string& each : choice.rejections) problems_.add(each);
       topic.retention_ms = choice.retention_ms;
+      topic.may_reject_records = choice.may_reject_records;
       // Somebody may have recreated the topic since it got the wanted settings. Other keys may never show, because some
       // services ignore them.
       copying::topic_settings effective = target.present;
@@ -281,7 +282,12 @@ class restoration {
     // Markers would count as records. A topic that is deleted meanwhile must not come back with the default settings.
     for (const char* property : {"transactional.id=", "allow.auto.create.topics=false"})
       sending.cluster.properties.emplace_back(property);
-    acks_ = make_producer_config(sending.cluster).acks;
+    const producer_config config = make_producer_config(sending.cluster);
+    acks_ = config.acks;
+    // Without idempotence, a broker appends the batches that are in flight after a rejected one, which leaves a gap.
+    const auto may_reject = [](const auto& each) { return each.second.may_reject_records; };
+    if ((acks_ != acks::all || config.idempotence == idempotence::off) && std::ranges::any_of(topics_, may_reject))
+      sending.cluster.properties.emplace_back("max.in.flight.requests.per.connection=1");
     // Without responses, the records could be counted before they arrive. acks=all could fail where acks=0 works.
     if (acks_ == acks::none) sending.cluster.properties.emplace_back("acks=1");
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;

@@ -29,6 +29,8 @@ struct settings_choice {
   std::vector<std::string> rejections;
   /// The age after which the topic deletes records.
   std::int64_t retention_ms = INT64_MAX;
+  /// Whether a record may exceed a size limit below that of the source. Only sending it shows that.
+  bool may_reject_records = false;
 };
 
 /// A topic with records gets settings only with `keep_records`, and only limits that saved records exceed. Pure.

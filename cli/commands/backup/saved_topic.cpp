@@ -213,6 +213,7 @@ void check_files(saved_topics& topics, const interrupts& interrupted) {
     const std::uint64_t size = read_lines(topic.path + ".gz", omit_topic, interrupted, [&](std::string_view line) {
       const json_record& record = json.read(line);
       add_record(topic, record, std::ssize(line));
+      topic.longest_line = std::max<std::int64_t>(topic.longest_line, std::ssize(line));
       if (std::ssize(line) > size_limit) measure(topic, record);
       done.bytes += line.size();
       if (++done.records % 1024 == 0 || done.records == done.records_total) meter.update(done);

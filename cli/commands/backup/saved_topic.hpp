@@ -52,6 +52,8 @@ struct saved_topic {
   /// The sizes of its largest batch of one record, without and with compression. 0 if the source's limit suffices.
   std::int64_t largest_bytes = 0;
   std::int64_t largest_compressed = 0;
+  /// Of all records, in bytes. No record is larger.
+  std::int64_t longest_line = 0;
   /// For each partition and each offset that a group has committed there: the number of records that are before this
   /// offset, but not before a lower one.
   std::map<std::int32_t, std::map<std::int64_t, std::int64_t>> committed = {};
@@ -67,6 +69,8 @@ struct saved_topic {
   std::string source_id_line = {};
   /// The age after which the target deletes records.
   std::int64_t retention_ms = INT64_MAX;
+  /// See settings_choice.
+  bool may_reject_records = false;
 
   /// Whether the target is the very topic that was saved.
   [[nodiscard]] bool is_original() const { return source_id_line == id_line_of(id); }
