@@ -138,7 +138,8 @@ class restore_program {
     if (positioned_groups_.size() == group_names.size()) options.emplace_back("--groups");
     if (positioned_groups_.size() == 1) options.push_back("--groups=" + positioned_groups_.front());
     // Nothing could protect a run from a request that its predecessor has sent many seconds ago.
-    follows_kill_ = !is_quiet() && last_ && last_->exit_code != 0;
+    // Those requests can also outlast a short run for other topics.
+    follows_kill_ = !is_quiet() && last_ && (last_->exit_code != 0 || follows_kill_);
     if (follows_kill_) faults_.heal(1300ms);
     last_ = run_ = &judge_.start(topics, positioned_groups_, std::move(options));
   }

@@ -64,6 +64,7 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799200001083},    // the same
     {"backup", 1799300000217},    // --keep-records ends LogAppendTime in a topic that already has its records
     {"backup", 1799089518640},    // without idempotence, the target's lower size limit rejects a record
+    {"backup", 1799090474437},    // a killed run's requests arrive after the next run, which omits their topic
 
     {"operations", 1799088320469},  // an abort discards the record that a flush waits for
 };
