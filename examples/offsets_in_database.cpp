@@ -67,7 +67,7 @@ bool book(database& ledger, const kafka::consumer& consumer, const kafka::record
   if (payments.empty()) return true;
   ledger.run("BEGIN IMMEDIATE");
   for (const kafka::record_view& payment : payments) {
-    const std::string topic = consumer.topic_id_of(payment.topic_partition()).str();
+    const std::string topic = consumer.topic_id_of(payment.to_topic_partition()).str();
     ledger.run("INSERT INTO progress VALUES (?1, ?2, ?3 + 1) ON CONFLICT DO UPDATE SET next = ?3 + 1 WHERE next <= ?3",
                topic, payment.partition(), payment.offset());
     if (ledger.changed() == 0) {

@@ -92,7 +92,7 @@ int main(int argc, char** argv) try {
   std::vector<kafka::group_offset> processed;
   while (!stopping) {
     const kafka::records polled = consumer.poll(processed.empty() ? 100ms : 0ms);
-    for (const kafka::record_view& payment : polled) kept[payment.topic_partition()].push_back(payment.retain());
+    for (const kafka::record_view& payment : polled) kept[payment.to_topic_partition()].push_back(payment.retain());
 
     processed.clear();
     for (auto& [partition, payments] : kept) {

@@ -15,7 +15,7 @@ namespace {
 
 std::vector<kafka::group_offset> offsets_after(const kafka::records& orders) {
   std::map<kafka::topic_partition, std::int64_t> next;
-  for (const kafka::record_view& order : orders) next[order.topic_partition()] = order.offset() + 1;
+  for (const kafka::record_view& order : orders) next[order.to_topic_partition()] = order.offset() + 1;
   std::vector<kafka::group_offset> offsets;
   for (const auto& [partition, offset] : next) offsets.push_back({.partition = partition, .offset = offset});
   return offsets;
@@ -25,8 +25,8 @@ std::vector<kafka::group_offset> offsets_after(const kafka::records& orders) {
 void seek_back(kafka::consumer& reader, const kafka::records& orders) {
   std::set<kafka::topic_partition> seen;
   for (const kafka::record_view& order : orders) {
-    const bool is_first = seen.insert(order.topic_partition()).second;
-    if (is_first) reader.seek(order.topic_partition(), kafka::position::at(order.offset()));
+    const bool is_first = seen.insert(order.to_topic_partition()).second;
+    if (is_first) reader.seek(order.to_topic_partition(), kafka::position::at(order.offset()));
   }
 }
 

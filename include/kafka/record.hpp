@@ -141,7 +141,7 @@ struct record {
   std::int32_t leader_epoch = -1;
 
   /// Where it was read, as seek and pause take it: topic_to_commit() and `partition`.
-  [[nodiscard]] kafka::topic_partition topic_partition() const { return {topic_to_commit(), partition}; }
+  [[nodiscard]] topic_partition to_topic_partition() const { return {topic_to_commit(), partition}; }
   /// The leader epoch that a commit of this record has: none if `offset` was changed.
   [[nodiscard]] std::int32_t epoch_to_commit() const noexcept { return source.second == offset ? leader_epoch : -1; }
   /// The topic that a commit of this record goes to: that of its source, even if `topic` was changed to forward it.
@@ -211,7 +211,7 @@ class record_view {
   [[nodiscard]] std::string_view topic() const noexcept { return topic_; }
   [[nodiscard]] std::int32_t partition() const noexcept { return partition_; }
   /// Both together, as seek and pause take them. Copies the topic's name.
-  [[nodiscard]] kafka::topic_partition topic_partition() const { return {std::string(topic_), partition_}; }
+  [[nodiscard]] topic_partition to_topic_partition() const { return {std::string(topic_), partition_}; }
   [[nodiscard]] std::int64_t offset() const noexcept { return offset_; }
   [[nodiscard]] timestamp_ms timestamp() const noexcept { return timestamp_; }
   [[nodiscard]] kafka::timestamp_type timestamp_type() const noexcept { return timestamp_type_; }

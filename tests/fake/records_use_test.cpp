@@ -182,9 +182,16 @@ TEST_CASE_METHOD(six_records, "a retained record that was readdressed for forwar
 TEST_CASE_METHOD(six_records, "a record gives the partition that it was read from, also after it was readdressed") {
   record kept = fifth();
   kept.topic = "copy";
-  CHECK(kept.topic_partition() == topic_partition{"t", 1});
-  reader.seek(polled.begin()->topic_partition(), position::at(2));
+  CHECK(kept.to_topic_partition() == topic_partition{"t", 1});
+  reader.seek(polled.begin()->to_topic_partition(), position::at(2));
   CHECK(reader.position_of({"t", 1}) == 2);
+}
+
+TEST_CASE_METHOD(six_records, "a struct that derives from a record can name the type topic_partition") {
+  struct job : record {
+    topic_partition where = to_topic_partition();
+  };
+  CHECK(job{fifth()}.where == topic_partition{"t", 1});
 }
 
 TEST_CASE_METHOD(six_records, "the headers of a record fill a vector, in order and with null values") {

@@ -150,7 +150,7 @@ void read_concurrently(round& play) {
     const std::size_t number = ++begun;
     asio::steady_timer timer(threads, std::chrono::microseconds(number % 7 * 500));
     co_await timer.async_wait(asio::use_awaitable);
-    if (number == 300) co_return client.seek(record.topic_partition(), position::at(record.offset()));
+    if (number == 300) co_return client.seek(record.to_topic_partition(), position::at(record.offset()));
     if (number % 100 == 50) client.async_commit(asio::detached);
     if (number % 3 == 0) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
     play.receive(record.key(), record.value());

@@ -65,8 +65,8 @@ void run_operation::interrupt(error why, bool cancels_handlers, std::function<vo
 void run_operation::end_with(const std::exception_ptr& thrown, const record_view* record) {
   error why = client::error_of_handler(thrown);
   if (record)
-    why =
-        why.with_context("offset " + std::to_string(record->offset()) + " of " + to_string(record->topic_partition()));
+    why = why.with_context("offset " + std::to_string(record->offset()) + " of " +
+                           to_string(record->to_topic_partition()));
   end_with(engine_->is_abandoned() ? closed() : std::move(why));
 }
 
