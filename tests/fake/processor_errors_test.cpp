@@ -160,12 +160,12 @@ TEST_CASE_METHOD(failing_processor, "a stopped processor throws if its last comm
 }
 
 TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordinator is busy for some seconds") {
-  const api_key slow = GENERATE(api_key::init_producer_id, api_key::end_txn);
   SECTION("a late response") {
-    cluster.set_latency(slow, 4s, 4s);
+    cluster.set_latency(GENERATE(api_key::init_producer_id, api_key::end_txn), 4s, 4s);
   }
-  SECTION("rejections") {
-    cluster.control(slow, [](fake_request& one) { return one.fail(broker_errc::coordinator_load_in_progress); }, 6);
+  SECTION("rejections at the start") {
+    const auto loading = [](fake_request& one) { return one.fail(broker_errc::coordinator_load_in_progress); };
+    cluster.control(api_key::init_producer_id, loading, 6);
   }
   launch([this](const error&) { ++reports; });
   REQUIRE(until([&] { return copier->counts().records == 1; }));
@@ -189,6 +189,14 @@ TEST_CASE_METHOD(failing_processor, "a processor that waits for a slow coordinat
   cluster.append("t", 0, {{.value = "next"}});
   REQUIRE(until([&] { return copier->counts().records == 2; }));
   CHECK(count(api_key::api_versions) == 0);
+}
+
+TEST_CASE_METHOD(failing_processor, "a processor reports a coordinator that becomes unavailable within a few seconds") {
+  reject(api_key::end_txn, GENERATE(broker_errc::coordinator_not_available, broker_errc::not_coordinator));
+  launch([this](const error&) { ++reports; });
+  CHECK(until([&] { return reports > 0; }, 5s));
+  cluster.remove_all_controls();
+  CHECK(until([&] { return copier->counts().records == 1; }));
 }
 
 TEST_CASE_METHOD(failing_processor, "a processor reports a silent coordinator after ten seconds") {

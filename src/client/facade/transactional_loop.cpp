@@ -23,17 +23,17 @@ constexpr auto report_after = 10s;
 constexpr auto grace = 30s;
 constexpr backoff between_failures{100ms, 1000ms};
 
-/// The responses of a healthy cluster while a coordinator starts, moves or finishes the previous transaction.
-bool is_busy_coordinator(const std::error_code& cause) {
+/// What a healthy cluster responds to a new processor, while it creates the log of transactions or aborts the last
+/// transaction of a predecessor.
+bool is_starting_coordinator(const std::error_code& cause) {
   return cause == broker_errc::coordinator_load_in_progress || cause == broker_errc::coordinator_not_available ||
-         cause == broker_errc::not_coordinator || cause == broker_errc::concurrent_transactions ||
-         cause == broker_errc::unstable_offset_commit;
+         cause == broker_errc::not_coordinator || cause == broker_errc::concurrent_transactions;
 }
 
 /// Whether a broker keeps rejecting the records that a transaction call waits for. The call's timeout does not tell.
 bool is_rejected(const stall& output) {
   const std::error_code& cause = output.last_error.code();
-  return cause && cause.category() == broker_category() && !is_busy_coordinator(cause);
+  return cause && cause.category() == broker_category();
 }
 
 error invalid(const char* why) {
@@ -587,8 +587,9 @@ void transactional_loop::report(const error& failure) {
 
 void transactional_loop::report_attempt(const error& failure) {
   const std::error_code& cause = failure.underlying_code();
-  const bool only_waits = is_open_outcome(failure) && (cause == failure.code() || is_busy_coordinator(cause)) &&
-                          !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_rejected));
+  const bool is_silent =
+      cause == failure.code() && !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_rejected));
+  const bool only_waits = is_open_outcome(failure) && (is_silent || (!was_accepted_ && is_starting_coordinator(cause)));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
   if (!is_abandoned_ && !to_throw_ && on_error_) note_retry(failure);

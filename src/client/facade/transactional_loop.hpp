@@ -120,7 +120,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Also passes it to on_error.
   void report(const error& failure);
   /// The same for an attempt that is repeated. Its timeout is only the loop's own, so on_error gets it only if a
-  /// connection has failed, or if the loop has made no progress for long.
+  /// connection has failed, a broker has rejected a request after the start, or the loop has made no progress for long.
   void report_attempt(const error& failure);
   /// Keeps an exception of on_error for check_callbacks(), so that it interrupts no change of state.
   void call_on_error(const error& failure);
