@@ -46,6 +46,7 @@ kafka_sources(asio_kafka_rdkafka_objects GROUP system
   system/cancellation.cpp
   system/descriptors.cpp
   system/plugin.cpp
+  system/scheduling.cpp
   system/system_log.cpp)
 kafka_sources(asio_kafka_rdkafka_objects GROUP rare LEVEL COLD
   absent.cpp

@@ -183,9 +183,7 @@ TEST_CASE("each tick of a timer gets about queued.max.messages.kbytes of a compr
   // A loop also gets what the IO thread adds meanwhile, which depends on the order of the threads.
   std::optional<blocked_io_thread> blocked(std::in_place, self.client.get());
   std::function<void()> tick;
-  std::chrono::milliseconds pause{1};
   SECTION("one batch") {
-    pause = std::chrono::milliseconds(20);  // no empty result ends its tick
     blocked.reset();
     tick = [&] { (void)self.take(compressed_backlog::total); };
   }
@@ -212,15 +210,16 @@ TEST_CASE("each tick of a timer gets about queued.max.messages.kbytes of a compr
     const std::int64_t before = std::exchange(position, position_in(self.client.get()));
     CHECK(position - before > compressed_backlog::limit * 9 / 10);
     CHECK(position - before < compressed_backlog::limit * 5 / 4);
-    pass(pause);
+    pass(std::chrono::milliseconds(1));
   }
 }
 
 TEST_CASE("a timer that takes less than queued.max.messages.kbytes in each tick always gets a full batch") {
   const compressed_backlog self(false);
+  const std::chrono::milliseconds pause(GENERATE(20, 200));
   for (int tick = 0; tick < 5; ++tick) {
     CHECK(self.take(4500) == 4500);
-    pass(std::chrono::milliseconds(200));
+    pass(pause);
   }
 }
 

@@ -11,6 +11,7 @@
 #include "rdkafka/base/deferred_calls.hpp"
 #include "rdkafka/system/cancellation.hpp"
 #include "rdkafka/system/descriptors.hpp"
+#include "rdkafka/system/scheduling.hpp"
 
 namespace kafka::rdkafka {
 
@@ -20,6 +21,8 @@ namespace {
 /// refill, the short pause only has to tell the next tick of a timer from the next call of a loop.
 constexpr std::chrono::milliseconds drain_pause{100};
 constexpr std::chrono::milliseconds refused_drain_pause{10};
+/// The same if the thread has slept, as it does between the ticks of a fast timer. It outlasts a wait for a lock.
+constexpr std::chrono::microseconds sleeping_drain_pause{500};
 
 }  // namespace
 
@@ -106,7 +109,11 @@ void queue::report_room() {
 
 void queue::drain::add(std::size_t taken) {
   const steady_time now = std::chrono::steady_clock::now();
-  if (now - active_at >= (was_refused ? refused_drain_pause : drain_pause)) *this = {};
+  if (const auto pause = now - active_at; pause >= sleeping_drain_pause) {
+    const std::int64_t sleeps_now = sleeps_of_thread();
+    if (sleeps_now != sleeps || pause >= (was_refused ? refused_drain_pause : drain_pause)) *this = {};
+    sleeps = sleeps_now;
+  }
   active_at = now;
   weight += taken;
 }
@@ -124,7 +131,9 @@ bool queue::refill(std::size_t max, std::unique_lock<std::mutex>& lock) {
   const bool may_have_more = (*call)(*this);
   lock.lock();
   wanted_by_refills_ -= max;
-  drain_.active_at = std::chrono::steady_clock::now();  // decompressing is no pause
+  // Decompressing is no pause, and neither is waiting for the threads that do it.
+  drain_.active_at = std::chrono::steady_clock::now();
+  drain_.sleeps = sleeps_of_thread();
   if (may_have_more) refill_ = std::move(call);
   may_have_some_.store(refill_ || forward_ || interrupted_ || !ops_.empty(), std::memory_order_release);
   return true;

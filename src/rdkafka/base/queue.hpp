@@ -180,6 +180,8 @@ class queue : public std::enable_shared_from_this<queue> {
 
     std::size_t weight = 0;
     steady_time active_at{};
+    /// sleeps_of_thread() after the last pause or refill.
+    std::int64_t sleeps = 0;
     bool was_refused = false;
   };
   class listener;

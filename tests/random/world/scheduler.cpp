@@ -26,6 +26,7 @@ struct task {
   std::int64_t deadline = never;
   bool was_woken = false;
   bool may_stall = false;
+  long waits = 0;
   process* owner = nullptr;
   pthread_t handle{};
   void* (*function)(void*) = nullptr;
@@ -187,6 +188,7 @@ bool wait(const void* object, int descriptor, short events, std::int64_t deadlin
     self->events = events;
     self->deadline = deadline;
     self->was_woken = false;
+    ++self->waits;
     start_next();
   }
   await_turn(*self);
@@ -311,6 +313,10 @@ std::int64_t elapsed_ns() {
   return __atomic_load_n(&clock_ns, __ATOMIC_RELAXED);
 }
 
+long count_waits() {
+  return self->waits;
+}
+
 std::int64_t read_clock() {
   if (!runs_in_parallel || may_drift()) return advance_clock(1000);
   const tasks_lock lock;
@@ -332,8 +338,8 @@ void pass_ns(std::int64_t duration) {
 void maybe_preempt() {
   if (runs_in_parallel && draw_below(16) == 0) start_company();
   if (preempt_one_in == 0 || draw() % preempt_one_in != 0) return;
-  if (draw_below(16) == 0) return pass_ns(draw_below(2'000'000));
-  pass_ns(0);
+  pass_ns(draw_below(16) == 0 ? draw_below(2'000'000) : 0);
+  --self->waits;  // it was not voluntary
 }
 
 void allow_stalls(std::int64_t longest_ns) {

@@ -30,6 +30,8 @@ constexpr std::int64_t never = INT64_MAX;
 /// Like elapsed_ns(), but takes a microsecond, so that a loop that watches the clock ends.
 [[nodiscard]] std::int64_t read_clock();
 [[nodiscard]] std::uint64_t draw();
+/// How often the calling thread has waited, other than in maybe_preempt().
+[[nodiscard]] long count_waits();
 
 /// Sometimes lets other threads run, and sometimes for a few milliseconds.
 void maybe_preempt();

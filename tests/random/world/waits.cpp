@@ -7,6 +7,7 @@
 #include <poll.h>
 #include <sched.h>
 #include <sys/epoll.h>
+#include <sys/resource.h>
 #include <sys/syscall.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
@@ -100,6 +101,13 @@ int clock_gettime(clockid_t clock, timespec* out) noexcept {
   out->tv_sec = (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE ? wall_start : steady_start) + now / second;
   out->tv_nsec = now % second;
   return 0;
+}
+
+/// The system would also count each hand-over between threads as a voluntary context switch.
+int getrusage(int who, rusage* out) noexcept {
+  const int result = KAFKA_REPLACED(getrusage)(who, out);
+  if (result == 0 && who == RUSAGE_THREAD && is_inside()) out->ru_nvcsw = count_waits();
+  return result;
 }
 
 int pthread_create(pthread_t* handle, const pthread_attr_t* attributes, void* (*function)(void*),
