@@ -158,6 +158,7 @@ kafka_sources(kafka_cli_parts GROUP backup
   commands/backup/backup_reading.cpp
   commands/backup/backup_writer.cpp
   commands/backup/deleted_topics.cpp
+  commands/backup/group_lookup.cpp
   commands/backup/restore_command.cpp
   commands/backup/restore_settings.cpp
   commands/backup/saved_groups.cpp

@@ -56,6 +56,16 @@ struct saved_cluster : two_clusters {
   void rewrite(const std::string& file, const std::string& text) {
     std::ofstream(folder.at("backup/" + file), std::ios::binary) << text;
   }
+  /// Waits until a backup has its ends, which is just after the first of the Fetch requests that `requests` counts.
+  void await_start() const {
+    test::wait_until([this] { return requests > 0; });
+    test::wait_until([] { return false; }, 50ms);
+  }
+  /// Makes the backup look like one of release 0.10.0.
+  void remove_id() {
+    const std::string lines = folder.read("backup/t.cfg");
+    rewrite("t.cfg", lines.substr(0, lines.find('#')));
+  }
   /// Before each of the source's first `fetches` Fetch requests, adds a key, updates the key z, and compacts.
   void keep_compacting(int fetches) {
     set(source, "cleanup.policy=compact");
@@ -117,14 +127,12 @@ TEST_CASE("a backup has the rest of a transaction that was open at its start, al
 TEST_CASE_METHOD(saved_cluster, "a backup names a topic that always has an open transaction, but no other busy one") {
   source.create_topic("u", 1);
   producer writer = transaction("a");
-  source.control(api_key::fetch, [this](fake_request& one) {
-    if (++requests == 1) source.append("u", 0, {{.value = "after the start"}});
-    return one.pass();
-  });
+  source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
   producer other({.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "other"});
   other.init_transactions();
   const std::jthread application([&] {
-    test::wait_until([&] { return requests > 0; });
+    await_start();
+    source.append("u", 0, {{.value = "after the start"}});
     other.begin();
     other.send("t", "b", "b");
     writer.commit();
@@ -259,16 +267,30 @@ TEST_CASE_METHOD(saved_cluster, "a restore to the source only warns of a topic t
   append("ab", 1000);
   back_up();
   source.delete_records_before("t", 0, 1);
-  const auto [has_id, option] =
-      GENERATE(table<bool, std::string>({{true, "-q"}, {true, "--dry-run"}, {true, "--keep-records"}, {false, "-q"}}));
+  const bool has_id = GENERATE(true, false);
+  const std::string option = GENERATE("-q", "--dry-run", "--keep-records");
   const std::string lines = folder.read("backup/t.cfg");
   CHECK(lines.ends_with("\n# topic id " + source.topic_id("t").value().str() + '\n'));  // a stored format
-  if (!has_id) rewrite("t.cfg", lines.substr(0, lines.find('#')));
+  if (!has_id) remove_id();
   run(source, {"restore", folder.at("backup"), option});
   CHECK_THAT(failure, Equals(""));
-  CHECK_THAT(said, Contains("warning: records of t are older") && !Contains("delete the topic"));
+  CHECK_THAT(said, Contains("warning: records of t are older") && Contains("configs set t retention.ms=-1 lifts"));
   run(source, {"configs", "get", "t"});
   CHECK_THAT(printed, Contains("5000"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a second restore without topic ids knows a restored topic by its lower offsets") {
+  set(source, "retention.ms=5000");
+  append("abc", 1000);
+  source.delete_records_before("t", 0, 1);
+  back_up();
+  remove_id();
+  restore();
+  target.delete_records_before("t", 0, 1);
+  CHECK_THAT(try_restore(), Contains("1 problem"));
+  CHECK_THAT(try_restore({"--keep-records"}), Contains("1 problem"));
+  CHECK_THAT(said, Contains("t has lost 1 of its 2 saved records"));
+  CHECK(setting("retention.ms") == "-1");
 }
 
 TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records leaves a limit that no saved record exceeds") {
@@ -453,6 +475,40 @@ TEST_CASE_METHOD(saved_cluster, "a backup waits long for groups and their offset
   CHECK_THAT(said, Contains("--wait-for-groups") && Contains("saved 1 records"));
 }
 
+TEST_CASE_METHOD(saved_cluster, "a backup over a slow link looks up the groups while it reads the settings") {
+  append("a");
+  commit(source, "readers", 1);
+  source.set_latency(200ms, 200ms);
+  CHECK(time_of([this] { back_up(); }) < 13 * 200ms);  // without groups, it needs 12 round trips
+  CHECK_THAT(folder.read("backup/groups"), Contains("readers"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup has the records that were written before it saved a group's offset") {
+  source.create_topic("empty", 1);
+  append("a");
+  commit(source, "readers", 1);
+  const bool may_look_up = GENERATE(true, false);
+  source.set_latency(api_key::list_groups, 300ms, 300ms);
+  source.control(api_key::offset_fetch, [this](fake_request& one) {
+    for (const char* topic : {"t", "empty"}) source.append(topic, 0, {{.value = "b"}});
+    return ++requests, one.pass();
+  });
+  source.control(api_key::list_offsets, [this, may_look_up](fake_request& one) {
+    return !may_look_up && requests == 1 && ++requests == 2 ? one.swallow() : one.pass();
+  });
+  back_up();
+  CHECK_THAT(said, Contains("t: saved 2 records") && Contains("empty: saved 1 records") && !Contains("warning"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup that fails does not wait for groups") {
+  append("a");
+  source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
+  source.control(GENERATE(api_key::list_offsets, api_key::describe_configs),
+                 [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  CHECK(time_of([this] { run(source, {"backup", folder.at("backup"), "--wait-for-groups"}); }) < 1s);
+  CHECK_THAT(failure, Contains("TOPIC_AUTHORIZATION_FAILED"));
+}
+
 TEST_CASE_METHOD(saved_cluster, "a backup waits once for the offsets of many groups, and warns in a few lines") {
   for (int number = 0; number < 300; ++number) commit(source, std::to_string(number), 0);
   source.create_topic("u", 20);
@@ -492,7 +548,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a trans
   source.set_latency(api_key::fetch, 200ms, 200ms);
   source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
   const std::jthread application([&] {
-    test::wait_until([&] { return requests > 0; });
+    await_start();
     writer.begin();
     writer.send("t", "b", "b");
   });

@@ -21,6 +21,14 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
   return config;
 }
 
+template <class Value>
+std::vector<topic_partition> keys_of(const std::map<topic_partition, Value>& partitions) {
+  std::vector<topic_partition> keys;
+  keys.reserve(partitions.size());
+  for (const auto& [where, value] : partitions) keys.push_back(where);
+  return keys;
+}
+
 }  // namespace
 
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
@@ -44,23 +52,42 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
   cluster_options soon = cluster_;
   if (!options.waits_for_groups) {
     soon.timeout = std::min(make_admin_config(options.cluster).api_timeout,
-                            1s + 4 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
+                            1s + 2 * std::chrono::ceil<std::chrono::milliseconds>(clock::now() - began));
     // The user's value of this property would override the timeout.
     soon.properties.push_back("default.api.timeout.ms=" + std::to_string(soon.timeout.count()));
   }
   brief_.emplace(soon, interrupted);
-  std::vector<topic_partition> partitions;
-  partitions.reserve(open_.size());
-  for (const auto& [where, rest] : open_) partitions.push_back(where);
-  auto stable = std::async(std::launch::async, [this] { return ends_of(open_, true); });
-  // In this order, the backup has whatever an application had written when it committed these offsets.
-  groups = fetch_groups(*brief_, partitions, make_admin_config(soon).api_timeout);
-  const partition_offsets before = stable.get();
+  lookup_.emplace(*brief_, keys_of(open_), make_admin_config(soon).api_timeout);
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
-  for (const auto& [where, rest] : open_) {
-    if (!before.contains(where) || before.at(where) != rest.end) unsettled_[where] = rest.end;
-  }
   start();
+}
+
+void backup_reading::await_groups() {
+  group_lookup::result found = lookup_->take();
+  groups = std::move(found.groups);
+  std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
+  std::set<std::string> lacking;
+  for (auto* const partitions : {&open_, &finished_}) {
+    for (auto& [where, rest] : *partitions) {
+      if (!found.ends.contains(where)) {
+        lacking.insert(where.topic);
+      } else if (const std::int64_t end = found.ends.at(where); end > rest.end) {
+        offsets_total_ += static_cast<double>(end - std::exchange(rest.end, end));
+      }
+    }
+  }
+  // Starting again discards what was fetched, so it is only done if necessary.
+  const auto has_grown = [](const auto& each) { return each.second.next < each.second.end; };
+  if (!lacking.empty() || std::ranges::any_of(finished_, has_grown)) {
+    open_.merge(finished_);
+    for_live_topics({lacking.begin(), lacking.end()}, std::bind_front(&backup_reading::find_ends, this));
+    start();
+  }
+  for (const auto* const partitions : {&open_, &finished_}) {
+    for (const auto& [where, rest] : *partitions) {
+      if (!found.stable.contains(where) || found.stable.at(where) != rest.end) unsettled_[where] = rest.end;
+    }
+  }
 }
 
 void backup_reading::start() {
@@ -68,15 +95,14 @@ void backup_reading::start() {
     if (const auto current = each++; current->second.next >= current->second.end)
       finished_.insert(open_.extract(current));
   }
-  std::vector<topic_partition> partitions;
   std::vector<assignment> starts;
+  offsets_total_ = offsets_read_;
   for (const auto& [where, rest] : open_) {
-    partitions.push_back(where);
     starts.push_back({where.topic, where.partition, position::at(rest.next)});
     offsets_total_ += static_cast<double>(rest.end - rest.next);
   }
   reader_.assign(std::move(starts));
-  reader_.resume(partitions);
+  reader_.resume(keys_of(open_));
 }
 
 // The ends are high watermarks. A last stable offset would omit the committed records after an open transaction.
@@ -114,6 +140,7 @@ void backup_reading::for_live_topics(std::vector<std::string> names, const topic
 
 void backup_reading::run(backup_writer& writer) {
   constexpr int rounds_max = 4;
+  await_groups();
   progress_meter meter(!open_.empty());
   for (int round = 1; !open_.empty(); ++round) {
     read(writer, meter);
@@ -142,8 +169,8 @@ void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
   const auto is_busy = [&](const auto& each) {
     return finished_.at(each.first).is_transactional && stable[each.first] != each.second;
   };
-  for (;; stable = ends_of(finished_, true)) {
-    grown = ends_of(finished_, false);
+  for (;; stable = ends_of(*brief_, keys_of(finished_), true)) {
+    grown = ends_of(*brief_, keys_of(finished_), false);
     // All records are read, so a failed lookup is no reason to fail.
     for (const auto& [where, rest] : finished_) topics.at(where.topic).may_cut_transactions |= !grown.contains(where);
     std::erase_if(grown, [this](const auto& each) { return each.second <= finished_.at(each.first).next; });
@@ -159,19 +186,6 @@ void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
   if (grown.empty()) return;
   for (const auto& [where, end] : grown) open_.insert(finished_.extract(where)).position->second.end = end;
   start();
-}
-
-backup_reading::partition_offsets backup_reading::ends_of(const std::map<topic_partition, unread>& partitions,
-                                                          bool read_committed) {
-  std::vector<assignment> queries;
-  queries.reserve(partitions.size());
-  for (const auto& [where, rest] : partitions) queries.push_back({where.topic, where.partition, position::newest()});
-  partition_offsets ends;
-  error ignored;
-  for (const offset_result& each : (*brief_)->list_offsets(queries, read_committed, ignored)) {
-    if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
-  }
-  return ends;
 }
 
 void backup_reading::keep_transactional(partition_offsets& partitions) {

@@ -3,7 +3,7 @@
 
 #include "cli/commands/backup/backup_options.hpp"
 #include "cli/commands/backup/backup_writer.hpp"
-#include "cli/commands/backup/saved_groups.hpp"
+#include "cli/commands/backup/group_lookup.hpp"
 #include "cli/commands/settings/cluster_reader.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/progress.hpp"
@@ -31,7 +31,7 @@ class backup_reading {
   /// Does something for these topics, and reports each one for which that fails.
   using topic_step = std::function<void(const std::vector<std::string>&, const topic_failure&)>;
 
-  /// Looks up the groups' offsets and then the ends, and starts fetching. Like run(), throws kafka::error.
+  /// Looks up the ends, and starts to fetch records and the groups' offsets. Like run(), throws kafka::error.
   /// `began`: when `admin` was created.
   backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names,
                  std::chrono::steady_clock::time_point began, interrupts& interrupted);
@@ -46,7 +46,6 @@ class backup_reading {
 
  private:
   using clock = std::chrono::steady_clock;
-  using partition_offsets = std::map<topic_partition, std::int64_t>;
   struct unread {
     std::int64_t next = 0;
     std::int64_t end = 0;
@@ -58,14 +57,14 @@ class backup_reading {
     bool is_transactional = false;
   };
   void find_ends(const std::vector<std::string>& names, const topic_failure& failed);
+  /// Waits for the groups' offsets, and moves the ends to a later moment than these.
+  void await_groups();
   /// Assigns the partitions in open_, except those that are finished.
   void start();
   void read(backup_writer& writer, progress_meter& meter);
   /// Reopens the transactional partitions that have grown, up to a moment in which none had an open transaction. If
   /// there is no such moment by `deadline`, or `may_reopen` is false, marks their topics instead.
   void find_pause(clock::time_point deadline, bool may_reopen);
-  /// The present ends of these partitions. Omits those that cannot be looked up.
-  partition_offsets ends_of(const std::map<topic_partition, unread>& partitions, bool read_committed);
   /// Sets `is_transactional` in these partitions, and removes those that surely are not.
   void keep_transactional(partition_offsets& partitions);
   void take(const records& batch, backup_writer& writer);
@@ -85,6 +84,7 @@ class backup_reading {
   admin_session& admin_;
   /// For the lookups that a backup can do without. A broker that has none of its unread records must not delay it.
   std::optional<admin_session> brief_;
+  std::optional<group_lookup> lookup_;
   const interrupts& interrupted_;
   warning_log warnings_;
   consumer reader_;

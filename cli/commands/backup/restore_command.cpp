@@ -319,11 +319,10 @@ class restoration {
   static bool is_overdue(const saved_topic& topic) { return wall_clock_now() - topic.earliest > topic.retention_ms; }
 
   /// The error if the target has deleted saved records, which cannot be put before the others again. Empty otherwise.
-  [[nodiscard]] std::string loss_of(const std::string& name, const saved_topic& topic) const {
+  static std::string loss_of(const std::string& name, const saved_topic& topic) {
     const std::int64_t lost = topic.records - topic.missing - topic.existing_records;
-    // Retention in the saved topic itself is no failure of a restore. Without an id, only the option tells the intent.
-    const bool may_expire = topic.source_id_line.empty() ? !options_.keep_records : topic.is_original();
-    if (topic.records == 0 || lost <= 0 || (may_expire && is_overdue(topic))) return "";
+    // Retention in the saved topic itself is no failure of a restore.
+    if (topic.records == 0 || lost <= 0 || (topic.may_be_original() && is_overdue(topic))) return "";
     return "topic " + name + " has lost " + std::to_string(lost) + " of its " + std::to_string(topic.records) +
            " saved records; leave it out with --exclude, or restore it with --keep-records to a cluster that lacks it";
   }

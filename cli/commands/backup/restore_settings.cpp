@@ -61,7 +61,7 @@ struct settings_chooser {
 
   [[nodiscard]] bool is_empty() const { return topic.existing_records == 0; }
   /// The saved topic itself has not been restored, so its retention applies as it always did.
-  [[nodiscard]] bool is_live() const { return topic.is_original() && !is_empty() && topic.missing == 0; }
+  [[nodiscard]] bool is_live() const { return topic.may_be_original() && !is_empty() && topic.missing == 0; }
   void set(const std::string& key, const std::string& value) { effective[key] = out.added[key] = value; }
 
   void inherit() {
@@ -125,8 +125,9 @@ struct settings_chooser {
     if (key == size_key)
       out.may_reject_records = limit_of(effective, key) < std::min(topic.longest_line, limit_of(topic.in_source, key));
     if (limit_of(effective, key) >= needed) return;
+    const std::string remedy = is_live() ? "kafka-cli configs set " + name + ' ' + key + "=-1" : "--keep-records";
     (is_retention ? out.warnings : out.rejections)
-        .push_back(excess_text(name, key, effective[key]) + (is_live() ? "" : "; --keep-records lifts that limit"));
+        .push_back(excess_text(name, key, effective[key]) + "; " + remedy + " lifts that limit");
   }
 
   void check_records() {

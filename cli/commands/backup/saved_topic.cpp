@@ -124,6 +124,13 @@ bool fits_restore(saved_topic& topic, bool from_zero) {
 
 }  // namespace
 
+bool saved_topic::may_be_original() const {
+  if (!source_id_line.empty()) return source_id_line == id_line_of(id);
+  return std::ranges::all_of(partitions, [](const auto& each) {
+    return each.second.log.to > each.second.last_offset || each.second.last_offset == INT64_MAX;
+  });
+}
+
 std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
                          const std::function<void(std::string_view)>& take) try {
   input_file file(path, interrupted.stop());

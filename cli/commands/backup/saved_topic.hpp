@@ -72,8 +72,9 @@ struct saved_topic {
   /// See settings_choice.
   bool may_reject_records = false;
 
-  /// Whether the target is the very topic that was saved.
-  [[nodiscard]] bool is_original() const { return source_id_line == id_line_of(id); }
+  /// Whether the target is the very topic that was saved. Without an id: whether its logs reach the saved offsets,
+  /// which restored logs only do if these began at 0 and had no gaps.
+  [[nodiscard]] bool may_be_original() const;
 };
 using saved_topics = std::map<std::string, saved_topic>;
 

@@ -1,0 +1,42 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "cli/commands/backup/group_lookup.hpp"
+
+namespace kafka::cli::backups {
+namespace {
+
+group_lookup::result look_up(admin_session& admin, std::vector<topic_partition> partitions,
+                             std::chrono::milliseconds timeout) {
+  group_lookup::result found;
+  auto stable = std::async(std::launch::async, [&] { return ends_of(admin, partitions, true); });
+  found.groups = fetch_groups(admin, partitions, timeout);
+  found.stable = stable.get();
+  // The others would only time out again.
+  std::erase_if(partitions, [&](const topic_partition& where) { return !found.stable.contains(where); });
+  found.ends = ends_of(admin, partitions, false);
+  return found;
+}
+
+}  // namespace
+
+partition_offsets ends_of(admin_session& admin, const std::vector<topic_partition>& partitions, bool read_committed) {
+  std::vector<assignment> queries;
+  queries.reserve(partitions.size());
+  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, position::newest()});
+  partition_offsets ends;
+  error ignored;
+  for (const offset_result& each : admin->list_offsets(queries, read_committed, ignored)) {
+    if (!each.failure) ends[{each.topic, each.partition}] = each.offset;
+  }
+  return ends;
+}
+
+group_lookup::group_lookup(admin_session& admin, std::vector<topic_partition> partitions,
+                           std::chrono::milliseconds timeout)
+    : admin_(admin),
+      result_(std::async(std::launch::async, look_up, std::ref(admin), std::move(partitions), timeout)) {}
+
+group_lookup::~group_lookup() {
+  if (result_.valid()) (void)admin_->close(std::chrono::milliseconds(0));
+}
+
+}  // namespace kafka::cli::backups
