@@ -172,8 +172,13 @@ TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordin
   CHECK(reports == 0);
 }
 
-TEST_CASE_METHOD(failing_processor, "a processor reports a leader that rejects its output within a few seconds") {
-  reject(api_key::produce, broker_errc::not_enough_replicas);
+TEST_CASE_METHOD(failing_processor, "a processor reports a leader that fails its output within a few seconds") {
+  SECTION("a rejection") {
+    reject(api_key::produce, broker_errc::not_enough_replicas);
+  }
+  SECTION("a lost connection") {
+    cluster.control(api_key::produce, [](fake_request& one) { return one.drop_connection(); });
+  }
   launch([this](const error&) { ++reports; });
   CHECK(until([&] { return reports > 0; }, 5s));
   cluster.remove_all_controls();

@@ -30,10 +30,11 @@ bool is_starting_coordinator(const std::error_code& cause) {
          cause == broker_errc::not_coordinator || cause == broker_errc::concurrent_transactions;
 }
 
-/// Whether a broker keeps rejecting the records that a transaction call waits for. The call's timeout does not tell.
-bool is_rejected(const stall& output) {
-  const std::error_code& cause = output.last_error.code();
-  return cause && cause.category() == broker_category();
+/// Whether the records that a transaction call waits for are rejected, or their connection fails. The call's timeout
+/// does not tell.
+bool is_failing(const stall& output) {
+  const error& cause = output.last_error;
+  return cause && cause != client_errc::timed_out;
 }
 
 error invalid(const char* why) {
@@ -588,7 +589,7 @@ void transactional_loop::report(const error& failure) {
 void transactional_loop::report_attempt(const error& failure) {
   const std::error_code& cause = failure.underlying_code();
   const bool is_silent =
-      cause == failure.code() && !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_rejected));
+      cause == failure.code() && !(producer_ && std::ranges::any_of(tool_producer::stalls_of(*producer_), is_failing));
   const bool only_waits = is_open_outcome(failure) && (is_silent || (!was_accepted_ && is_starting_coordinator(cause)));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
