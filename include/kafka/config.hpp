@@ -364,9 +364,10 @@ struct consumer_config {
   /// poll_wait_max after the first of them has arrived. At most poll_records_max. Not for share consumers.
   std::size_t poll_records_min = 1;
   std::chrono::milliseconds poll_wait_max = std::chrono::milliseconds(500);
-  /// The loops commit at most this often. They also commit when they end, at a rebalance or a seek, and before commit()
-  /// or committed(). A longer interval spares the brokers, but a crash repeats more records. With 0, or after this
-  /// process has called send_offsets for the group, they commit after each poll, and parallel loops every 100 ms.
+  /// The loops commit at most this often. They also commit when they end, at a rebalance or a seek, and before
+  /// commit(), committed() or group_metadata(). A longer interval spares the brokers, but a crash repeats more records.
+  /// With 0, they commit after each poll, and parallel loops every 100 ms. They also do once a kafka::producer of this
+  /// process calls send_offsets for the group while the loop runs.
   std::chrono::milliseconds loop_commit_interval = std::chrono::milliseconds(100);
   /// What stays in order in run_parallel(), and in async_run() with a concurrency.
   kafka::processing_order processing_order = kafka::processing_order::key;

@@ -190,6 +190,17 @@ TEST_CASE_METHOD(pacing_fixture, "a loop holds back no commit that could overwri
   CHECK(overwritten == 0);
 }
 
+TEST_CASE_METHOD(pacing_fixture, "a commit that is held back is made when a handler gets the group's metadata") {
+  std::atomic<bool> was_committed = false;
+  action = [&] {
+    (void)reader->group_metadata();
+    was_committed = until([&] { return stored() == 2; }, 50ms);
+  };
+  hold_commit();
+  process("act");
+  CHECK(was_committed);
+}
+
 TEST_CASE_METHOD(pacing_fixture, "a loop still holds back commits if transactions commit offsets for another group") {
   hold_commit();
   producer sender({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "id"});

@@ -199,7 +199,7 @@ class consumer_engine final : public consumer_reader {
 
   /// The generation that the polling thread knows, not the newest one. The member may have joined again before a poll
   /// reports its loss. With the newer generation, a transaction with records of the lost partitions would be accepted.
-  [[nodiscard]] group_metadata metadata_of_group() const;
+  [[nodiscard]] group_metadata metadata_of_group();
   /// Whether the group refuses this member. Unless that is final, the client keeps trying.
   [[nodiscard]] bool is_refused() const {
     return locked([&] { return inbox_.refusal() && !partitions_.is_chosen_by_application(); });
@@ -337,7 +337,7 @@ class consumer_engine final : public consumer_reader {
   [[nodiscard]] std::set<topic_partition> skipped_by_restart(const std::vector<action::change_group>& unapplied) const;
 
   /// The application has taken the group's metadata, so it may commit offsets in transactions.
-  mutable std::atomic<bool> may_send_offsets_{false};
+  std::atomic<bool> may_send_offsets_{false};
   bool is_of_processor_ = false;
   pending_poll async_poll_;
   /// Keeps the loop alive while another thread asks for its progress. Taken before the loop's lock and the waiter's.

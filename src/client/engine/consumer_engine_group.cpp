@@ -32,9 +32,11 @@ error consumer_engine::end_of_membership() const {
   return inbox_.has_ended() && !partitions_.is_chosen_by_application() ? inbox_.refusal() : error();
 }
 
-group_metadata consumer_engine::metadata_of_group() const {
+group_metadata consumer_engine::metadata_of_group() {
   may_send_offsets_ = true;
-  return locked([&] { return metadata_of(inbox_.generation(), inbox_.member_id()); });
+  const auto guard = lock();
+  release_held_commit();  // it could overwrite the offsets of a producer that no transaction_watch sees
+  return metadata_of(inbox_.generation(), inbox_.member_id());
 }
 
 // --- the polling thread
