@@ -214,6 +214,7 @@ class restoration {
       for (const std::string& each : choice.rejections) problems_.add(each);
       topic.retention_ms = choice.retention_ms;
       topic.may_reject_records = choice.may_reject_records;
+      topic.batch_bytes_max = choice.batch_bytes_max;
       // Somebody may have recreated the topic since it got the wanted settings. Other keys may never show, because some
       // services ignore them.
       copying::topic_settings effective = target.present;
@@ -269,27 +270,45 @@ class restoration {
     notice("dry run: nothing was changed");
   }
 
+  /// Without idempotence, a broker appends the batches that are in flight after one that is too large, which changes
+  /// the order or leaves a gap. So topics with a low limit get a producer of their own, with these properties.
+  static std::vector<std::string> properties_for(const saved_topic& topic, const producer_config& config) {
+    std::vector<std::string> properties;
+    if (config.acks == acks::all && config.idempotence != idempotence::off) return properties;
+    // Compression can make a batch a little larger.
+    const std::int64_t size = std::max<std::int64_t>(topic.batch_bytes_max - topic.batch_bytes_max / 32 - 128, 1);
+    if (std::cmp_less(size, config.batch_bytes_max)) properties.push_back("batch.size=" + std::to_string(size));
+    if (topic.may_reject_records) properties.emplace_back("max.in.flight.requests.per.connection=1");
+    return properties;
+  }
+
   void send() {
-    produce_options sending;
-    for (const auto& [name, topic] : topics_) {
-      if (topic.missing == 0) continue;
-      sending.topics_of_files.push_back(name);
-      sending.files.push_back(topic.path + ".gz");
-    }
-    if (sending.files.empty()) return;
-    sending.topic = sending.topics_of_files.front();
-    sending.cluster = options_.cluster;
+    if (std::ranges::all_of(topics_, [](const auto& each) { return each.second.missing == 0; })) return;
+    cluster_options cluster = options_.cluster;
     // Markers would count as records. A topic that is deleted meanwhile must not come back with the default settings.
     for (const char* property : {"transactional.id=", "allow.auto.create.topics=false"})
-      sending.cluster.properties.emplace_back(property);
-    const producer_config config = make_producer_config(sending.cluster);
+      cluster.properties.emplace_back(property);
+    const producer_config config = make_producer_config(cluster);
     acks_ = config.acks;
-    // Without idempotence, a broker appends the batches that are in flight after a rejected one, which leaves a gap.
-    const auto may_reject = [](const auto& each) { return each.second.may_reject_records; };
-    if ((acks_ != acks::all || config.idempotence == idempotence::off) && std::ranges::any_of(topics_, may_reject))
-      sending.cluster.properties.emplace_back("max.in.flight.requests.per.connection=1");
     // Without responses, the records could be counted before they arrive. acks=all could fail where acks=0 works.
-    if (acks_ == acks::none) sending.cluster.properties.emplace_back("acks=1");
+    if (acks_ == acks::none) cluster.properties.emplace_back("acks=1");
+    std::map<std::vector<std::string>, std::vector<std::string>> by_properties;
+    for (const auto& [name, topic] : topics_) {
+      if (topic.missing > 0) by_properties[properties_for(topic, config)].push_back(name);
+    }
+    for (const auto& [properties, names] : by_properties) {
+      cluster_options own = cluster;
+      own.properties.insert(own.properties.end(), properties.begin(), properties.end());
+      send(names, std::move(own));
+    }
+  }
+
+  void send(const std::vector<std::string>& names, cluster_options cluster) {
+    produce_options sending;
+    sending.cluster = std::move(cluster);
+    sending.topic = names.front();
+    sending.topics_of_files = names;
+    for (const std::string& name : names) sending.files.push_back(topics_.at(name).path + ".gz");
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
     sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
     auto current = topics_.end();

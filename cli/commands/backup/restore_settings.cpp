@@ -122,8 +122,10 @@ struct settings_chooser {
     if (((keep_records && !is_live()) || was_idle) && limit_of(effective, key) < needed)
       set(key, is_retention ? "-1" : std::to_string(key == size_key ? topic.largest_bytes : INT64_MAX));
     if (key == "retention.ms") out.retention_ms = limit_of(effective, key);
-    if (key == size_key)
-      out.may_reject_records = limit_of(effective, key) < std::min(topic.longest_line, limit_of(topic.in_source, key));
+    if (key == size_key) {
+      out.batch_bytes_max = limit_of(effective, key);
+      out.may_reject_records = out.batch_bytes_max < std::min(topic.longest_line, limit_of(topic.in_source, key));
+    }
     if (limit_of(effective, key) >= needed) return;
     const std::string remedy = is_live() ? "kafka-cli configs set " + name + ' ' + key + "=-1" : "--keep-records";
     (is_retention ? out.warnings : out.rejections)

@@ -31,6 +31,8 @@ struct settings_choice {
   std::int64_t retention_ms = INT64_MAX;
   /// Whether a record may exceed a size limit below that of the source. Only sending it shows that.
   bool may_reject_records = false;
+  /// The largest batch that the topic accepts.
+  std::int64_t batch_bytes_max = INT64_MAX;
 };
 
 /// A topic with records gets settings only with `keep_records`, and only limits that saved records exceed. Pure.

@@ -71,6 +71,7 @@ struct saved_topic {
   std::int64_t retention_ms = INT64_MAX;
   /// See settings_choice.
   bool may_reject_records = false;
+  std::int64_t batch_bytes_max = INT64_MAX;
 
   /// Whether the target is the very topic that was saved. Without an id: whether its logs reach the saved offsets,
   /// which restored logs only do if these began at 0 and had no gaps.
