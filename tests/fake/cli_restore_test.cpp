@@ -56,11 +56,6 @@ struct saved_cluster : two_clusters {
   void rewrite(const std::string& file, const std::string& text) {
     std::ofstream(folder.at("backup/" + file), std::ios::binary) << text;
   }
-  /// Waits until a backup has its ends, which is just after the first of the Fetch requests that `requests` counts.
-  void await_start() const {
-    test::wait_until([this] { return requests > 0; });
-    test::wait_until([] { return false; }, 50ms);
-  }
   /// Makes the backup look like one of release 0.10.0.
   void remove_id() {
     const std::string lines = folder.read("backup/t.cfg");
@@ -127,12 +122,14 @@ TEST_CASE("a backup has the rest of a transaction that was open at its start, al
 TEST_CASE_METHOD(saved_cluster, "a backup names a topic that always has an open transaction, but no other busy one") {
   source.create_topic("u", 1);
   producer writer = transaction("a");
-  source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
+  source.control(api_key::fetch, [this](fake_request& one) {
+    if (++requests == 1) source.append("u", 0, {{.value = "after the start"}});
+    return one.pass();
+  });
   producer other({.bootstrap_servers = source.bootstrap_servers(), .transactional_id = "other"});
   other.init_transactions();
   const std::jthread application([&] {
-    await_start();
-    source.append("u", 0, {{.value = "after the start"}});
+    test::wait_until([&] { return requests > 0; });
     other.begin();
     other.send("t", "b", "b");
     writer.commit();
@@ -245,6 +242,24 @@ TEST_CASE_METHOD(saved_cluster, "a restore without acks=all needs no idempotence
   run(spare, {"restore", folder.at("backup"), "-X", GENERATE("acks=0", "acks=1")});
   CHECK_THAT(failure, Equals(""));
   CHECK(read(spare) == "ab");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore without idempotence keeps the order under a size limit below its batches") {
+  std::mt19937 draw(1);
+  std::string noise(200, ' ');
+  for (int number = 0; number < 12'000; ++number) {
+    std::ranges::generate(noise, [&draw] { return static_cast<char>('0' + draw() % 40); });
+    source.append("t", 0, {{.key = std::to_string(number), .value = noise}});
+  }
+  source.create_topic("u", 1);
+  source.append("u", 0, {{.value = "a"}});
+  set(source, "max.message.bytes=5000");
+  back_up();
+  restore({"-X", GENERATE("acks=1", "enable.idempotence=false")});
+  const bool is_in_order =
+      std::ranges::equal(target.records("t", 0), source.records("t", 0), {}, &fake_record::key, &fake_record::key);
+  CHECK(is_in_order);
+  CHECK(target.end_offset("u", 0) == 1);
 }
 
 TEST_CASE_METHOD(saved_cluster, "a second restore with keep-records lifts the limit that the first one warned of") {
@@ -500,6 +515,53 @@ TEST_CASE_METHOD(saved_cluster, "a backup has the records that were written befo
   CHECK_THAT(said, Contains("t: saved 2 records") && Contains("empty: saved 1 records") && !Contains("warning"));
 }
 
+TEST_CASE_METHOD(saved_cluster, "a backup reads its records while it waits for groups") {
+  for (int number = 0; number < 10; ++number) source.append("t", 0, {{.value = std::string(1000, '.')}});
+  source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
+  source.set_service_time(api_key::fetch, 200ms);
+  const words options{"-X", "max.partition.fetch.bytes=1200", "-X", "prefetch.max.bytes=1"};
+  CHECK(time_of([&] { back_up(options); }) < 2500ms);
+  CHECK_THAT(said, Contains("saved 10 records"));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup omits a topic that is recreated before its groups' offsets are read") {
+  append("abc");
+  source.create_topic("u", 1);
+  source.control(api_key::list_groups, [](fake_request& one) { return one.delay(3s); });
+  source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
+  const std::jthread application([&] {
+    test::wait_until([&] { return requests > 1; });  // the records are read
+    source.delete_topic("t");
+    source.create_topic("t", 1);
+    append("xy");
+    commit(source, "readers", 2);
+  });
+  back_up({"--wait-for-groups"});
+  CHECK_THAT(said, Contains("topic t was deleted meanwhile"));
+  CHECK(folder.read("backup/counts") == "u 0\n");
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups if each batch of offsets arrives in time") {
+  source.create_topic("u", 20);
+  for (int number = 0; number < 1200; ++number) commit(source, std::to_string(number), 0);
+  source.set_latency(api_key::offset_fetch, 600ms, 600ms);
+  back_up();
+  CHECK_THAT(said, !Contains("warning"));
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup warns if it cannot look up a topic's end after the groups' offsets") {
+  append("a");
+  commit(source, "readers", 1);
+  source.set_latency(api_key::list_groups, 300ms, 300ms);
+  source.control(api_key::offset_fetch, [this](fake_request& one) { return ++requests, one.pass(); });
+  source.control(api_key::list_offsets,
+                 [this](fake_request& one) { return requests > 0 ? one.swallow() : one.pass(); });
+  back_up();
+  CHECK_THAT(said, Contains("warning: t may lack records that were written before the groups' offsets"));
+  CHECK_THAT(said, Contains("saved 1 records"));
+}
+
 TEST_CASE_METHOD(saved_cluster, "a backup that fails does not wait for groups") {
   append("a");
   source.control(api_key::list_groups, [](fake_request& one) { return one.swallow(); });
@@ -548,7 +610,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup neither waits for nor warns of a trans
   source.set_latency(api_key::fetch, 200ms, 200ms);
   source.control(api_key::fetch, [this](fake_request& one) { return ++requests, one.pass(); });
   const std::jthread application([&] {
-    await_start();
+    test::wait_until([&] { return requests > 0; });
     writer.begin();
     writer.send("t", "b", "b");
   });

@@ -82,6 +82,9 @@ void save(const backup_options& options, backup_writer& writer, context& work) {
     if (topic.may_lack_keys)
       print_warning("backup", "keys of " + name +
                                   " may be missing, because it was written and compacted faster than it was read");
+    if (topic.may_precede_groups)
+      print_warning("backup", name + " may lack records that were written before the groups' offsets were committed, " +
+                                  "because its ends could not be looked up again");
     if (topic.may_cut_transactions)
       print_warning("backup",
                     "transactions in " + name +

@@ -21,6 +21,11 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
   return config;
 }
 
+/// Whether a broker reports the topic as unknown, or with another id.
+bool seems_deleted(const topic_description& now, const source_topic& saved) {
+  return now.failure == broker_errc::unknown_topic_or_partition || copying::ids_differ(now.id, saved.id);
+}
+
 template <class Value>
 std::vector<topic_partition> keys_of(const std::map<topic_partition, Value>& partitions) {
   std::vector<topic_partition> keys;
@@ -57,37 +62,39 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
     soon.properties.push_back("default.api.timeout.ms=" + std::to_string(soon.timeout.count()));
   }
   brief_.emplace(soon, interrupted);
-  lookup_.emplace(*brief_, keys_of(open_), make_admin_config(soon).api_timeout);
+  lookup_.emplace(*brief_, keys_of(open_));
   for_live_topics(names, std::bind_front(&backup_reading::find_ends, this));
   start();
 }
 
 void backup_reading::await_groups() {
+  if (!lookup_) return;
   group_lookup::result found = lookup_->take();
+  lookup_.reset();
   groups = std::move(found.groups);
+  std::set<std::string> suspects;
+  for (const topic_description& now : found.topics) {
+    if (topics.contains(now.name) && seems_deleted(now, topics.at(now.name))) suspects.insert(now.name);
+  }
+  for (const std::string& name : drop_if_deleted(suspects)) topics.at(name).may_precede_groups = true;
   std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
-  std::set<std::string> lacking;
+  std::vector<topic_partition> lacking = keys_of(open_);
+  std::ranges::move(keys_of(finished_), std::back_inserter(lacking));
+  std::erase_if(lacking, [&](const topic_partition& where) { return found.ends.contains(where); });
+  if (!lacking.empty() && !groups.empty()) found.ends.merge(ends_of(*brief_, lacking, false));
   for (auto* const partitions : {&open_, &finished_}) {
     for (auto& [where, rest] : *partitions) {
-      if (!found.ends.contains(where)) {
-        lacking.insert(where.topic);
-      } else if (const std::int64_t end = found.ends.at(where); end > rest.end) {
-        offsets_total_ += static_cast<double>(end - std::exchange(rest.end, end));
-      }
-    }
-  }
-  // Starting again discards what was fetched, so it is only done if necessary.
-  const auto has_grown = [](const auto& each) { return each.second.next < each.second.end; };
-  if (!lacking.empty() || std::ranges::any_of(finished_, has_grown)) {
-    open_.merge(finished_);
-    for_live_topics({lacking.begin(), lacking.end()}, std::bind_front(&backup_reading::find_ends, this));
-    start();
-  }
-  for (const auto* const partitions : {&open_, &finished_}) {
-    for (const auto& [where, rest] : *partitions) {
+      source_topic& topic = topics.at(where.topic);
+      topic.may_precede_groups |= !found.ends.contains(where) && !groups.empty();
+      const std::int64_t end = found.ends.contains(where) && !suspects.contains(where.topic) ? found.ends.at(where) : 0;
+      if (end > rest.end) offsets_total_ += static_cast<double>(end - std::exchange(rest.end, end));
       if (!found.stable.contains(where) || found.stable.at(where) != rest.end) unsettled_[where] = rest.end;
     }
   }
+  // Starting again discards what was fetched, so it is only done if necessary.
+  if (std::ranges::none_of(finished_, [](const auto& each) { return each.second.next < each.second.end; })) return;
+  open_.merge(finished_);
+  start();
 }
 
 void backup_reading::start() {
@@ -140,9 +147,11 @@ void backup_reading::for_live_topics(std::vector<std::string> names, const topic
 
 void backup_reading::run(backup_writer& writer) {
   constexpr int rounds_max = 4;
-  await_groups();
+  if (lookup_->is_ready()) await_groups();
   progress_meter meter(!open_.empty());
-  for (int round = 1; !open_.empty(); ++round) {
+  read(writer, meter);
+  await_groups();
+  for (int round = 1; round == 1 || !open_.empty(); ++round) {
     read(writer, meter);
     std::erase_if(finished_, [this](const auto& each) { return !topics.contains(each.first.topic); });
     if (!std::exchange(needs_pause_, false)) continue;
@@ -208,6 +217,7 @@ void backup_reading::keep_transactional(partition_offsets& partitions) {
 }
 
 void backup_reading::read(backup_writer& writer, progress_meter& meter) {
+  if (open_.empty()) return;
   std::atomic<bool> is_waiting = true;
   std::atomic<clock::time_point> last_read = clock::now();
   const broker_watch watch(cluster_, warnings_,
@@ -337,8 +347,7 @@ std::set<std::string> backup_reading::suspected_topics() {
   std::set<std::string> names;
   for (const auto& [where, rest] : open_) names.insert(where.topic);
   for (const topic_description& now : admin_->describe_topics(std::vector(names.begin(), names.end()))) {
-    if (now.failure != broker_errc::unknown_topic_or_partition && !copying::ids_differ(now.id, topics.at(now.name).id))
-      names.erase(now.name);
+    if (!seems_deleted(now, topics.at(now.name))) names.erase(now.name);
   }
   return names;
 }

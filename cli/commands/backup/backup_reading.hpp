@@ -21,6 +21,8 @@ struct source_topic {
   std::int64_t missed = 0;
   bool may_lack_keys = false;
   bool may_cut_transactions = false;
+  /// Whether its ends may be from before the groups' offsets.
+  bool may_precede_groups = false;
 };
 
 /// Reads the committed records of topics up to their present ends, while records and topics may be deleted.
@@ -57,7 +59,7 @@ class backup_reading {
     bool is_transactional = false;
   };
   void find_ends(const std::vector<std::string>& names, const topic_failure& failed);
-  /// Waits for the groups' offsets, and moves the ends to a later moment than these.
+  /// Waits for the groups' offsets, and moves the ends to a later moment than these. Only the first call does so.
   void await_groups();
   /// Assigns the partitions in open_, except those that are finished.
   void start();

@@ -4,15 +4,26 @@
 namespace kafka::cli::backups {
 namespace {
 
-group_lookup::result look_up(admin_session& admin, std::vector<topic_partition> partitions,
-                             std::chrono::milliseconds timeout) {
+std::vector<topic_description> describe(admin_session& admin, const std::vector<topic_partition>& partitions) {
+  std::vector<std::string> names;
+  for (const topic_partition& where : partitions) {
+    if (names.empty() || names.back() != where.topic) names.push_back(where.topic);
+  }
+  error ignored;
+  return admin->describe_topics(names, ignored);
+}
+
+group_lookup::result look_up(admin_session& admin, const std::vector<topic_partition>& partitions) {
   group_lookup::result found;
   auto stable = std::async(std::launch::async, [&] { return ends_of(admin, partitions, true); });
-  found.groups = fetch_groups(admin, partitions, timeout);
+  found.groups = fetch_groups(admin, partitions);
   found.stable = stable.get();
-  // The others would only time out again.
-  std::erase_if(partitions, [&](const topic_partition& where) { return !found.stable.contains(where); });
-  found.ends = ends_of(admin, partitions, false);
+  if (found.groups.empty()) return found;
+  std::vector<topic_partition> answered = partitions;  // the others would only time out again
+  std::erase_if(answered, [&](const topic_partition& where) { return !found.stable.contains(where); });
+  auto ends = std::async(std::launch::async, [&] { return ends_of(admin, answered, false); });
+  found.topics = describe(admin, partitions);
+  found.ends = ends.get();
   return found;
 }
 
@@ -30,10 +41,8 @@ partition_offsets ends_of(admin_session& admin, const std::vector<topic_partitio
   return ends;
 }
 
-group_lookup::group_lookup(admin_session& admin, std::vector<topic_partition> partitions,
-                           std::chrono::milliseconds timeout)
-    : admin_(admin),
-      result_(std::async(std::launch::async, look_up, std::ref(admin), std::move(partitions), timeout)) {}
+group_lookup::group_lookup(admin_session& admin, std::vector<topic_partition> partitions)
+    : admin_(admin), result_(std::async(std::launch::async, look_up, std::ref(admin), std::move(partitions))) {}
 
 group_lookup::~group_lookup() {
   if (result_.valid()) (void)admin_->close(std::chrono::milliseconds(0));

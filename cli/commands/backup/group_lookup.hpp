@@ -19,18 +19,22 @@ class group_lookup {
  public:
   struct result {
     saved_groups groups;
-    /// The last stable offsets, and the later high watermarks. Both omit the partitions that cannot be looked up.
+    /// The last stable offsets. Like `ends`, this omits the partitions that cannot be looked up.
     partition_offsets stable;
+    /// The high watermarks and the topics after both. The groups' offsets may be those of a recreated topic. Empty
+    /// without groups.
     partition_offsets ends;
+    std::vector<topic_description> topics;
   };
 
   /// The arguments are those of fetch_groups(). `admin` must outlive this.
-  group_lookup(admin_session& admin, std::vector<topic_partition> partitions, std::chrono::milliseconds timeout);
+  group_lookup(admin_session& admin, std::vector<topic_partition> partitions);
   group_lookup(const group_lookup&) = delete;
   group_lookup& operator=(const group_lookup&) = delete;
   /// Closes `admin` unless take() was called, so that a backup that has failed does not wait.
   ~group_lookup();
 
+  [[nodiscard]] bool is_ready() const { return result_.wait_for(std::chrono::seconds(0)) == std::future_status::ready; }
   /// Waits for the result. Call it once. Throws only after a signal.
   [[nodiscard]] result take() { return result_.get(); }
 

@@ -40,15 +40,15 @@ error keep_offsets(const group_offsets& group, const std::vector<topic_partition
   return why == broker_errc::group_id_not_found ? error() : why;
 }
 
-/// Queries the groups in batches, so that offsets in other topics take little memory. Begins none after `timeout`.
+/// Queries the groups in batches, so that offsets in other topics take little memory. Begins none after one has timed
+/// out, because each would wait for the same broker.
 saved_groups fetch_offsets(admin_session& admin, const std::vector<std::string>& names,
-                           const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout) {
+                           const std::vector<topic_partition>& partitions) {
   constexpr std::size_t entries_max = 20'000, warnings_max = 5;
-  const auto deadline = std::chrono::steady_clock::now() + timeout;
   saved_groups groups;
   std::size_t next = 0, failed = 0, entries_per_group = 16;
   error last;
-  while (next < names.size() && std::chrono::steady_clock::now() < deadline) {
+  for (bool has_timed_out = false; next < names.size() && !has_timed_out;) {
     // A response has an entry for each named partition, also for a group that does not read it. Without names, it has
     // all of the group's offsets, and only the previous batch suggests how many those are.
     const bool has_names = partitions.size() <= entries_per_group;
@@ -65,9 +65,11 @@ saved_groups fetch_offsets(admin_session& admin, const std::vector<std::string>&
       if (const error why = keep_offsets(group, partitions, groups)) {
         if (++failed <= warnings_max) warn_of_groups("group " + group.group_id + " is not saved", why);
         last = why;
+        has_timed_out = has_timed_out || why == client_errc::timed_out;
       }
     }
     warn_of_groups("groups may be missing", failure);
+    has_timed_out = has_timed_out || failure == client_errc::timed_out;
     if (!has_names) entries_per_group = entries / queries.size() + 1;
   }
   if (next < names.size()) last = error(client_errc::timed_out, "fetching the offsets of groups");
@@ -140,8 +142,7 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
 
 }  // namespace
 
-saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
-                          std::chrono::milliseconds timeout) {
+saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions) {
   auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(admin));
   const std::string missing = "groups may be missing";
   error failure;
@@ -152,7 +153,7 @@ saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partitio
   for (const group_listing& each : listed.groups) {
     if (each.type != group_type::share) names.push_back(each.group_id);
   }
-  saved_groups groups = fetch_offsets(admin, names, partitions, timeout);
+  saved_groups groups = fetch_offsets(admin, names, partitions);
   warn_of_groups(missing, hidden.get());
   return groups;
 }

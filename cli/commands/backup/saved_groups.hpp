@@ -12,9 +12,8 @@ inline constexpr const char* groups_file = "groups";
 using saved_groups = std::map<std::string, std::vector<group_offset>>;
 
 /// The offsets of all groups in these sorted partitions. Warns about those that cannot be read, and throws only after a
-/// signal. `timeout` is that of `admin`. It applies once to the list of groups, and again to their offsets.
-[[nodiscard]] saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
-                                        std::chrono::milliseconds timeout);
+/// signal.
+[[nodiscard]] saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions);
 /// The text of the file. It omits groups without offsets.
 [[nodiscard]] std::string to_lines(const saved_groups& groups);
 
