@@ -65,6 +65,8 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799300000217},    // --keep-records ends LogAppendTime in a topic that already has its records
     {"backup", 1799089518640},    // without idempotence, the target's lower size limit rejects a record
     {"backup", 1799090474437},    // a killed run's requests arrive after the next run, which omits their topic
+    {"backup", 1799101576455},    // records are deleted between a restore's last check and its exit
+    {"backup", 1799101580311},    // a topic is recreated while the deletion of another is confirmed
 
     {"operations", 1799088320469},  // an abort discards the record that a flush waits for
 };

@@ -357,7 +357,10 @@ void backup_reading::skip_deleted_records() {
   for (const auto& [where, log] : look_up_bounds(admin_, doubtful_)) {
     if (log.failure) throw error(log.failure);
     unread& rest = open_.at(where);
-    if (log.newest < rest.end) throw std::runtime_error(to_string(where) + " was truncated while it was read");
+    if (log.newest < rest.end) {
+      if (drop_if_deleted({where.topic}).empty()) return;  // it was recreated since the last check
+      throw std::runtime_error(to_string(where) + " was truncated while it was read");
+    }
     const std::int64_t next = std::max(rest.next, log.oldest);
     topics.at(where.topic).missed += std::min(next, rest.end) - rest.next;
     if (skip_to(where, rest, next)) reader_.seek(where, position::at(next));
