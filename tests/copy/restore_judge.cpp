@@ -79,6 +79,7 @@ void restore_judge::delete_before(const topic_partition& where, std::int64_t off
   note({"the target ", to_string(where), " now starts at offset ", offset});
   both_.target.delete_records_before(where.topic, where.partition, offset);
   state.start = offset;
+  if (state.deleted.empty() && run_ && run_->said(where.topic + ": has all")) state.deleted_after = run_;
   while (!state.written.empty() && state.written.begin()->first < offset) {
     const int number = number_of(state.written.extract(state.written.begin()).mapped());
     if (!foreign_.contains(number)) state.deleted[number] = now();
@@ -287,6 +288,7 @@ void restore_judge::judge_records(const topic_partition& where, const config_val
     }
     if (may_be_compacted && last_of_key.contains(original.key) && last_of_key.at(original.key) > number) continue;
     if (!deleted.contains(number)) return broken("lost-record", {record, " is missing"});
+    if (known(where).deleted_after == run_) continue;
     // A warning does not excuse the option that is meant to keep them.
     const bool must_fail = deleted.at(number) < run_->began && run_->has("--keep-records");
     if (must_fail || !(run_->warned(where.topic, "retention") || run_->warned(where.topic, "deleted")))

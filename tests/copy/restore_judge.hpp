@@ -49,6 +49,8 @@ class restore_judge {
     std::int64_t start = 0;
     /// The saved records that were deleted, and when.
     std::map<int, millis> deleted;
+    /// The run that had already confirmed this topic when records were first deleted, if any.
+    const cli_process* deleted_after = nullptr;
     std::map<std::string, std::int64_t> groups;
   };
   struct target_topic {

@@ -385,6 +385,7 @@ void recreate_topic_after_seek(stage& on) {
 
 /// The group's offset arrives while the application is busy, and waits for its next poll.
 void recreate_topic_before_first_poll(stage& on) {
+  if (!on.has(subscribes) && on.has(is_parallel)) allow_repeats_of_turn(on);
   on.catch_up();
   on.in_turn([&] { on.read({"orders"}); });
   pass(2s);
