@@ -290,6 +290,7 @@ TEST_CASE_METHOD(saved_cluster, "a restore to the source only warns of a topic t
   run(source, {"restore", folder.at("backup"), option});
   CHECK_THAT(failure, Equals(""));
   CHECK_THAT(said, Contains("warning: records of t are older") && Contains("configs set t retention.ms=-1 lifts"));
+  CHECK_THAT(said, !Contains("delete the topic"));
   run(source, {"configs", "get", "t"});
   CHECK_THAT(printed, Contains("5000"));
 }
@@ -545,9 +546,25 @@ TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups if each batch
   source.create_topic("u", 20);
   for (int number = 0; number < 1200; ++number) commit(source, std::to_string(number), 0);
   source.set_latency(api_key::offset_fetch, 600ms, 600ms);
-  back_up();
+  words options;
+  SECTION("while it reads records") {
+    append("a");
+    source.set_latency(api_key::fetch, 3s, 3s);
+  }
+  SECTION("with wait-for-groups") {
+    options = {"--wait-for-groups"};
+  }
+  back_up(options);
   CHECK_THAT(said, !Contains("warning"));
   CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200);
+}
+
+TEST_CASE_METHOD(saved_cluster, "a backup that has read its records warns of many groups instead of waiting") {
+  source.create_topic("u", 20);
+  for (int number = 0; number < 1200; ++number) commit(source, std::to_string(number), 0);
+  source.set_latency(api_key::offset_fetch, 600ms, 600ms);
+  CHECK(time_of([this] { back_up(); }) < 1s);
+  CHECK_THAT(said, Contains("1100 further groups may be missing") && Contains("--wait-for-groups"));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup warns if it cannot look up a topic's end after the groups' offsets") {

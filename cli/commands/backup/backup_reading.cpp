@@ -39,6 +39,7 @@ std::vector<topic_partition> keys_of(const std::map<topic_partition, Value>& par
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
                                const std::vector<std::string>& names, clock::time_point began, interrupts& interrupted)
     : cluster_(with_long_timeout(options.cluster)),
+      patience_for_groups_(options.waits_for_groups ? cluster_.timeout : 500ms),
       admin_(admin),
       interrupted_(interrupted),
       reader_(reader_config(cluster_, warnings_)),
@@ -69,7 +70,7 @@ backup_reading::backup_reading(const backup_options& options, admin_session& adm
 
 void backup_reading::await_groups() {
   if (!lookup_) return;
-  group_lookup::result found = lookup_->take();
+  group_lookup::result found = lookup_->take(patience_for_groups_);
   lookup_.reset();
   groups = std::move(found.groups);
   std::set<std::string> suspects;

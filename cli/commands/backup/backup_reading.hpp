@@ -83,6 +83,8 @@ class backup_reading {
   void skip_deleted_records();
 
   cluster_options cluster_;
+  /// How long further batches of groups may begin after the records are read.
+  const std::chrono::milliseconds patience_for_groups_;
   admin_session& admin_;
   /// For the lookups that a backup can do without. A broker that has none of its unread records must not delay it.
   std::optional<admin_session> brief_;

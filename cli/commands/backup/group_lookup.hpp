@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <future>
 
 #include "cli/commands/backup/saved_groups.hpp"
@@ -27,7 +29,7 @@ class group_lookup {
     std::vector<topic_description> topics;
   };
 
-  /// The arguments are those of fetch_groups(). `admin` must outlive this.
+  /// `partitions` are sorted. `admin` must outlive this.
   group_lookup(admin_session& admin, std::vector<topic_partition> partitions);
   group_lookup(const group_lookup&) = delete;
   group_lookup& operator=(const group_lookup&) = delete;
@@ -35,11 +37,13 @@ class group_lookup {
   ~group_lookup();
 
   [[nodiscard]] bool is_ready() const { return result_.wait_for(std::chrono::seconds(0)) == std::future_status::ready; }
-  /// Waits for the result. Call it once. Throws only after a signal.
-  [[nodiscard]] result take() { return result_.get(); }
+  /// Waits for the result. Call it once. After `patience`, no further batch of groups is begun. Throws only after a
+  /// signal.
+  [[nodiscard]] result take(std::chrono::milliseconds patience);
 
  private:
   admin_session& admin_;
+  std::atomic<bool> is_late_ = false;
   std::future<result> result_;
 };
 

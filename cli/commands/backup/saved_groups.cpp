@@ -41,14 +41,14 @@ error keep_offsets(const group_offsets& group, const std::vector<topic_partition
 }
 
 /// Queries the groups in batches, so that offsets in other topics take little memory. Begins none after one has timed
-/// out, because each would wait for the same broker.
+/// out, because each would wait for the same broker, nor once `is_late` returns true.
 saved_groups fetch_offsets(admin_session& admin, const std::vector<std::string>& names,
-                           const std::vector<topic_partition>& partitions) {
+                           const std::vector<topic_partition>& partitions, const std::function<bool()>& is_late) {
   constexpr std::size_t entries_max = 20'000, warnings_max = 5;
   saved_groups groups;
   std::size_t next = 0, failed = 0, entries_per_group = 16;
   error last;
-  for (bool has_timed_out = false; next < names.size() && !has_timed_out;) {
+  for (bool has_timed_out = false; next < names.size() && !has_timed_out && (next == 0 || !is_late());) {
     // A response has an entry for each named partition, also for a group that does not read it. Without names, it has
     // all of the group's offsets, and only the previous batch suggests how many those are.
     const bool has_names = partitions.size() <= entries_per_group;
@@ -142,7 +142,8 @@ error position_group(const group_offsets& present, std::map<topic_partition, gro
 
 }  // namespace
 
-saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions) {
+saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
+                          const std::function<bool()>& is_late) {
   auto hidden = std::async(std::launch::async, why_groups_are_hidden, std::ref(admin));
   const std::string missing = "groups may be missing";
   error failure;
@@ -153,7 +154,7 @@ saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partitio
   for (const group_listing& each : listed.groups) {
     if (each.type != group_type::share) names.push_back(each.group_id);
   }
-  saved_groups groups = fetch_offsets(admin, names, partitions);
+  saved_groups groups = fetch_offsets(admin, names, partitions, is_late);
   warn_of_groups(missing, hidden.get());
   return groups;
 }

@@ -12,8 +12,9 @@ inline constexpr const char* groups_file = "groups";
 using saved_groups = std::map<std::string, std::vector<group_offset>>;
 
 /// The offsets of all groups in these sorted partitions. Warns about those that cannot be read, and throws only after a
-/// signal.
-[[nodiscard]] saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions);
+/// signal. Once `is_late` returns true, it omits the groups after the current batch.
+[[nodiscard]] saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
+                                        const std::function<bool()>& is_late);
 /// The text of the file. It omits groups without offsets.
 [[nodiscard]] std::string to_lines(const saved_groups& groups);
 
