@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-// The commit timer covers a message only after the next poll.
+// A commit in the background covers a message only after the next poll.
+#include <chrono>
+#include <future>
 #include <string>
 #include <thread>
 #include <utility>
@@ -125,6 +127,71 @@ TEST_CASE("the polls of other threads do not commit a message that a thread has 
   CHECK(at.settles_at(1));
   slow.reset();
   CHECK(at.settles_at(5));
+}
+
+TEST_CASE("the polls of other threads do not at once commit a message that a thread has copied and destroyed") {
+  const timed_committer at;
+  at.assign();
+  std::thread([&] { (void)at.poll(); }).join();
+  for (int count = 0; count < 4; ++count) REQUIRE(at.poll());
+  rd_kafka_poll(at.client.get(), 1000);
+  CHECK(committed_offset(at.brokers) <= 0);
+  CHECK(at.settles_at(4));
+}
+
+TEST_CASE("once polls have overlapped, a destroyed message is committed only after its own thread's next poll") {
+  const timed_committer at;
+  std::promise<void> has_message, is_done;
+  std::thread worker([&] {
+    (void)at.poll();
+    has_message.set_value();
+    is_done.get_future().wait();
+    (void)at.poll();
+  });
+  rd_kafka_poll(at.client.get(), 200);
+  CHECK_FALSE(rd_kafka_consumer_poll(at.client.get(), 10));
+  at.assign();
+  has_message.get_future().wait();
+  for (int count = 0; count < 4; ++count) CHECK(at.poll());
+  rd_kafka_poll(at.client.get(), 8000);
+  CHECK(committed_offset(at.brokers) <= 0);
+  is_done.set_value();
+  worker.join();
+  CHECK(at.settles_at(4));
+}
+
+TEST_CASE("a rebalance without a callback commits no unfinished message, and repeats no finished one") {
+  const auto [key, value] =
+      GENERATE(table<std::string, std::string>({{"partition.assignment.strategy", "range"},
+                                                {"partition.assignment.strategy", "cooperative-sticky"},
+                                                {"group.protocol", "consumer"}}));
+  const std::string next = GENERATE("poll", "commit", "close", "nothing");
+  CAPTURE(value, next);
+  properties settings{{key, value}};
+  if (key != "group.protocol") settings.emplace_back("heartbeat.interval.ms", "50");
+  const timed_committer at(2, settings);
+  rd_kafka_mock_set_group_consumer_heartbeat_interval_ms(at.brokers.brokers.get(), 50);
+  const auto topics = list_of({{RD_KAFKA_PARTITION_UA, 0}});
+  REQUIRE(rd_kafka_subscribe(at.client.get(), topics.get()) == 0);
+  std::vector<rd_kafka_message_t*> batch(20);
+  REQUIRE(rd_kafka_consume_batch_queue(at.queue.get(), 30'000, batch.data(), batch.size()) == 20);
+  for (rd_kafka_message_t* const one : batch) rd_kafka_message_destroy(one);
+
+  const auto second = quiet_consumer(at.brokers, settings);
+  REQUIRE(rd_kafka_subscribe(second.get(), topics.get()) == 0);
+  rd_kafka_poll(second.get(), 1500);
+  CHECK(assignment_size(second.get()) == 0);
+  if (next == "poll") CHECK_FALSE(rd_kafka_consumer_poll(at.client.get(), 0));
+  if (next == "commit") CHECK(rd_kafka_commit(at.client.get(), nullptr, 0) == 0);
+  if (next == "close") CHECK(rd_kafka_consumer_close(at.client.get()) == 0);
+  const auto began = std::chrono::steady_clock::now();
+  REQUIRE(wait_until([&] { return assignment_size(second.get()) > 0; }));
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(next == "nothing" ? 6 : 2));
+
+  const owned<rd_kafka_message_t> repeated(rd_kafka_consumer_poll(second.get(), 1000));
+  CHECK((repeated ? repeated->offset : -1) == (next == "nothing" ? 0 : -1));
+  if (next != "nothing") return;
+  for (const int partition : {0, 1}) CHECK(committed_offset(at.brokers, partition) <= 0);
 }
 
 TEST_CASE("the commit timer follows a loop that moves to another thread") {

@@ -32,6 +32,8 @@ class poll_history : public std::enable_shared_from_this<poll_history> {
     [[nodiscard]] bool is_followed_by_its_thread() const noexcept {
       return to->last_poll.load(std::memory_order_relaxed) > poll;
     }
+    /// Whether two polls have ever overlapped, which one loop cannot cause even if it moves between threads.
+    [[nodiscard]] bool has_rivals() const noexcept { return in->has_overlapped_.load(std::memory_order_relaxed); }
     friend bool operator==(const delivery&, const delivery&) = default;
 
     const poll_history* in = nullptr;
@@ -42,8 +44,9 @@ class poll_history : public std::enable_shared_from_this<poll_history> {
   /// False if on_poll() would change nothing that matters.
   [[nodiscard]] bool awaits_poll() const noexcept { return awaited_.load(std::memory_order_relaxed) > 0; }
 
-  /// The calling thread begins a poll.
-  void on_poll() noexcept {
+  /// The calling thread begins a poll. `overlaps`: another thread is in one.
+  void on_poll(bool overlaps) noexcept {
+    if (overlaps) has_overlapped_.store(true, std::memory_order_relaxed);
     const std::uint64_t number = polls_.load(std::memory_order_relaxed) + 1;
     polls_.store(number, std::memory_order_relaxed);
     const auto own = std::ranges::find(pollers_, std::this_thread::get_id(), &poller::thread);
@@ -70,6 +73,7 @@ class poll_history : public std::enable_shared_from_this<poll_history> {
 
   std::atomic<std::uint64_t> polls_{0};
   std::atomic<std::size_t> awaited_{0};
+  std::atomic<bool> has_overlapped_{false};
   std::forward_list<poller> pollers_;
 };
 

@@ -215,7 +215,7 @@ std::size_t queue::take(rd_kafka_message_t** to, std::size_t max, call_timeout& 
   was_polled_.store(true, std::memory_order_relaxed);
   if (wait.is_none() && !may_have_some_.load(std::memory_order_acquire) && !history_->awaits_poll()) return 0;
   target at(*this);
-  if (max > 0) at->history_->on_poll();
+  if (max > 0) at->history_->on_poll(at->wanted_ + at->wanted_by_refills_ > 0);
   for (bool is_late = false;; at.follow()) {
     if (wait.is_none() && (max == 0 || !at->refill_)) is_late = true;
     at->was_polled_.store(true, std::memory_order_relaxed);

@@ -56,6 +56,13 @@ read_offset offset_for(const consumed_partition& of, committer::occasion why) no
   return why == committer::occasion::timer ? of.buffer->finished() : of.buffer->stored();
 }
 
+/// Also counts the messages in hand that the application has committed itself.
+read_offset finished_or_committed(const consumed_partition& of) noexcept {
+  const read_offset finished = of.buffer->finished();
+  const read_offset& last = of.commits.last;
+  return last.offset > finished.offset && last.offset <= of.buffer->stored().offset ? last : finished;
+}
+
 }  // namespace
 
 committer::committer(consumer_context& context, assignment& partitions)
@@ -86,6 +93,14 @@ list_ptr committer::stored_offsets(const assignment::partitions& which, occasion
     out.push_back({one->where, counts ? offset : RD_KAFKA_OFFSET_INVALID, epoch, one->commits.stored_metadata, {}});
   }
   return list_of(out);
+}
+
+bool committer::has_unfinished(const consumed_partition& of) noexcept {
+  return of.commits.is_automatic && finished_or_committed(of).offset < of.buffer->stored().offset;
+}
+
+void committer::leave_out_unfinished(const consumed_partition& of) noexcept {
+  if (has_unfinished(of)) of.buffer->store(finished_or_committed(of));
 }
 
 void committer::release(const assignment::partitions& which) {

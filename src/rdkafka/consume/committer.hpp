@@ -36,6 +36,10 @@ class committer {
   rd_kafka_resp_err_t write_file(consumed_partition& of, occasion why = occasion::call);
   [[nodiscard]] bool has_open_commits() const noexcept { return open_commits_ > 0; }
 
+  /// Whether release() would commit a message of this partition that the application may still be processing.
+  [[nodiscard]] static bool has_unfinished(const consumed_partition& of) noexcept;
+  /// Keeps such messages out of the commit of release(). The partition must be halted.
+  static void leave_out_unfinished(const consumed_partition& of) noexcept;
   /// Removes these from the assignment. With automatic commits, their next reader starts at what is stored, also after
   /// a seek back.
   void release(const assignment::partitions& which);

@@ -24,14 +24,19 @@ struct read_offset {
   std::int32_t epoch = -1;
 };
 
-/// A message is in hand until the thread that got it polls the same queue again. If that thread has no message of the
-/// partition left to destroy, a poll of any thread is enough: Go, Node and other runtimes move one loop between
-/// threads, and the first thread may never poll again. It is also enough after max.poll.interval.ms, because that
-/// thread may keep its message for ever.
+/// A message is in hand until the thread that got it polls the same queue again. Destroying it is not enough, because
+/// most bindings copy and destroy a message before their caller sees it.
+///
+/// That thread may never poll again: Go, Node and other runtimes move one loop between threads. So while others poll,
+/// it gets a limited time. That is max.poll.interval.ms if it is known to work beside them, because polls have
+/// overlapped or it has not destroyed its message, and otherwise `handover_time`.
 ///
 /// Guarded by the lock of its partition_buffer. Messages keep it alive.
 class messages_in_hand {
  public:
+  /// Less than the default auto.commit.interval.ms, so that a loop that has moved misses only one commit.
+  static constexpr std::chrono::milliseconds handover_time{3000};
+
   /// What one thread has of the partition.
   class hand {
    public:
@@ -53,7 +58,7 @@ class messages_in_hand {
     read_offset first_;  // of `last_`; invalid: nothing is in hand
     std::size_t taken_ = 0;
     std::atomic<std::size_t> destroyed_{0};
-    /// When finished_up_to() first found that only an undestroyed message of `last_` holds the commit back.
+    /// When finished_up_to() first found that only other threads have polled after `last_`.
     steady_time kept_since_ = never;
   };
 
@@ -90,9 +95,9 @@ class messages_in_hand {
     // The partition may have been forwarded to another queue since.
     const bool is_followed = one.last_.is_followed() || one.last_.in != latest_history_;
     if (!is_followed) return true;
-    if (one.destroyed_.load(std::memory_order_relaxed) == one.taken_) return false;
+    const bool works_beside = one.last_.has_rivals() || one.destroyed_.load(std::memory_order_relaxed) != one.taken_;
     one.kept_since_ = std::min(one.kept_since_, now);
-    return now - one.kept_since_ < patience;
+    return now - one.kept_since_ < (works_beside ? patience : handover_time);
   }
 
   std::forward_list<hand> hands_;

@@ -48,7 +48,8 @@ class partition_buffer : public std::enable_shared_from_this<partition_buffer> {
   [[nodiscard]] read_offset position() const noexcept;
   /// What a commit without offsets writes, and the last one before the partition is released.
   [[nodiscard]] read_offset stored() const noexcept;
-  /// What the commit timer writes: stored(), but not beyond a message that the application may still be processing.
+  /// What a commit in the background writes: stored(), but not beyond a message that the application may still be
+  /// processing.
   [[nodiscard]] read_offset finished() const noexcept;
   struct contents {
     std::size_t messages = 0, bytes = 0;

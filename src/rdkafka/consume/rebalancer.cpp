@@ -19,6 +19,10 @@ using namespace std::chrono_literals;
 using offer_kind = group::membership_news::kind;
 constexpr rd_kafka_resp_err_t assigning = RD_KAFKA_RESP_ERR__ASSIGN_PARTITIONS;
 constexpr rd_kafka_resp_err_t revoking = RD_KAFKA_RESP_ERR__REVOKE_PARTITIONS;
+/// Programs without a rebalance callback may count on a rebalance that needs no poll of theirs.
+constexpr std::chrono::milliseconds message_wait_max = messages_in_hand::handover_time + 2s;
+/// Polls report to nobody, so that they stay cheap.
+constexpr std::chrono::milliseconds message_check_period = 5ms;
 
 }  // namespace
 
@@ -123,6 +127,7 @@ void rebalancer::advance() {
   while (!question_ && !is_closing()) {
     if (revoke_unsubscribed()) continue;
     if (next_offer_ || (next_offer_ = engine.next_offer())) {
+      if (awaits_messages(*next_offer_)) return;
       // Each eager assignment ends with a revocation, also an empty one.
       if (next_offer_->what == offer_kind::assigned && !is_cooperative_ && revoke_all()) continue;
       take(*std::exchange(next_offer_, std::nullopt));
@@ -157,6 +162,35 @@ bool rebalancer::assign_again() {
   has_joined_ = true;
   ask(assigning, std::move(kept));
   return true;
+}
+
+bool rebalancer::has_listener() const {
+  return context_.client.conf->on_rebalance || context_.client.wants(RD_KAFKA_EVENT_REBALANCE);
+}
+
+assignment::partitions rebalancer::replaced_by(const std::vector<topic_partition>& named) {
+  assignment::partitions out = partitions_.read(consumed_partition::use::assigned);
+  const std::set sorted(named.begin(), named.end());
+  std::erase_if(out, [&](const consumed_partition* one) { return is_cooperative_ && !sorted.contains(one->where); });
+  return out;
+}
+
+bool rebalancer::awaits_messages(const client::assignment_change& offer) {
+  if (has_listener() || offer.what == offer_kind::failed || offer.what == offer_kind::lost) return false;
+  const assignment::partitions going = replaced_by(offer.partitions);
+  if (!going.empty()) partitions_.set_halted(true);  // first, so that no poll takes a message after the check
+  const steady_time now = std::chrono::steady_clock::now();
+  if (awaits_messages_until_ == never) {
+    // The group waits for this member only for max.poll.interval.ms.
+    awaits_messages_until_ = now + std::min(message_wait_max, context_.engine().config().max_poll_interval / 2);
+    context_.client.tick_soon();
+  }
+  const auto is_unfinished = [](const consumed_partition* one) { return committer::has_unfinished(*one); };
+  if (now < awaits_messages_until_ && std::ranges::any_of(going, is_unfinished)) return true;
+  for (const consumed_partition* const one : going) committer::leave_out_unfinished(*one);
+  awaits_messages_until_ = never;
+  partitions_.set_halted(false);  // messages are offered again only in a later turn
+  return false;
 }
 
 void rebalancer::take(client::assignment_change offer) {
@@ -198,7 +232,7 @@ void rebalancer::ask(rd_kafka_resp_err_t what, std::vector<topic_partition> whic
   rebalances_.last_at = std::chrono::steady_clock::now();
   for (const topic_partition& where : question_->partitions)
     (void)partitions_.named(where);  // so that it can be paused
-  if (!context_.client.conf->on_rebalance && !context_.client.wants(RD_KAFKA_EVENT_REBALANCE)) return apply();
+  if (!has_listener()) return apply();
   partitions_.set_halted(true);  // the question must not wait behind records
   context_.messages->push(std::make_unique<question_op>(*this));
 }
@@ -232,9 +266,7 @@ void rebalancer::follow(assignment::partitions going, assignment::entries which)
 }
 
 void rebalancer::apply() {
-  assignment::partitions going = partitions_.read(consumed_partition::use::assigned);
-  const std::set named(question_->partitions.begin(), question_->partitions.end());
-  std::erase_if(going, [&](const consumed_partition* one) { return is_cooperative_ && !named.contains(one->where); });
+  assignment::partitions going = replaced_by(question_->partitions);
   if (question_->what == assigning && !is_closing()) {
     follow(std::move(going), entries_of(list_of(question_->partitions).get()));
   } else {
@@ -333,12 +365,15 @@ steady_time rebalancer::tick(steady_time now) {
   } else if (now >= stage_ends_at_) {
     finish_close();
   }
-  if (is_closing() || topics_.is_empty()) return std::min(stage_ends_at_, is_parting ? now + polls_.period() : never);
+  if (awaits_messages_until_ != never) advance();
+  const steady_time check_at = awaits_messages_until_ == never || is_closing() ? never : now + message_check_period;
+  if (is_closing() || topics_.is_empty())
+    return std::min({stage_ends_at_, check_at, is_parting ? now + polls_.period() : never});
   if (now >= rejoin_at_) {
     rejoin_at_ = never;
     (void)subscribe(topics_.names());
   }
-  return polls_.check(now);
+  return std::min(check_at, polls_.check(now));
 }
 
 // --- closing

@@ -18,7 +18,7 @@
 namespace kafka::rdkafka {
 
 /// At most one question is open. Meanwhile the assignment is halted, and the group waits. Without a rebalance callback
-/// or event, each is answered at once.
+/// or event, each is answered at once, but is asked only when the messages that its commit would cover are finished.
 class rebalancer {
  public:
   rebalancer(consumer_context& context, assignment& partitions, committer& commits, subscription& topics,
@@ -76,6 +76,12 @@ class rebalancer {
 
   [[nodiscard]] bool revoke_unsubscribed();
   [[nodiscard]] bool assign_again();
+  [[nodiscard]] bool has_listener() const;
+  /// The assigned partitions that are released when the group revokes or assigns `named`.
+  [[nodiscard]] assignment::partitions replaced_by(const std::vector<topic_partition>& named);
+  /// Whether the offer must wait for the application to finish its messages; the assignment is halted meanwhile. After
+  /// a limited time, those messages are left to the next owner.
+  [[nodiscard]] bool awaits_messages(const client::assignment_change& offer);
   void take(client::assignment_change offer);
   void ask(rd_kafka_resp_err_t what, std::vector<topic_partition> which);
   /// False if there is nothing to revoke.
@@ -112,8 +118,9 @@ class rebalancer {
   std::shared_ptr<const question> to_follow_;
   /// What the application has assigned by itself since it subscribed, and the group has not assigned since.
   std::set<topic_partition> self_assigned_;
-  /// An eager assignment that waits for the revocation of the last one.
+  /// An offer that waits for unfinished messages, or an eager assignment that waits for the revocation of the last one.
   std::optional<client::assignment_change> next_offer_;
+  steady_time awaits_messages_until_ = never;
   /// Subscriptions whose effects the engine has not offered yet.
   int unconfirmed_subscriptions_ = 0;
   bool has_joined_ = false;
