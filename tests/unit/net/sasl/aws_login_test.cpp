@@ -105,6 +105,9 @@ TEST_CASE("the region of a token is that in the broker's name") {
       {"b-1.orders.abc.c2.kafka.eusc-de-east-1.amazonaws.eu", "eusc-de-east-1"},
       {"b-1.us-east-1-mirror.abc.c2.kafka.xx-new-9.amazonaws.com", "xx-new-9"},
       {"us-east-1-mirror.kafka-eu-west-2a.example.com", "eu-west-2"},
+      {"kafka.sa-west-1.example.com", "sa-west-1"},
+      {"kafka.me-west-1.example.com", "me-west-1"},
+      {"abc.gr7.eu-west-1.eks.amazonaws.com", "eu-west-1"},
       {"visa-east-1.us-central-1.example.com", ""},
   }));
   CHECK(net::aws_region_of(host) == region);
