@@ -150,8 +150,6 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
   const std::string plain = "bootstrap.servers=a:1\n";
   const std::string quarkus = "kafka.bootstrap.servers=a:1\n";
   const std::string spring = "spring.kafka.bootstrap-servers=a:1\n";
-  const std::string channels =
-      "mp.messaging.incoming.b.bootstrap.servers=b:1\nmp.messaging.incoming.c.bootstrap.servers=c:1\n";
   // The file, the prefix of a login for the skipped servers, and that of a login for the remaining ones.
   const std::vector<std::array<std::string, 3>> files{
       {plain + "consumer.bootstrap.servers" + unset, "consumer.", ""},
@@ -159,8 +157,6 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
       {plain + "consumer.overide.bootstrap.servers=b:1\n", "consumer.override.", ""},
       {quarkus + "%prod.kafka.bootstrap.servers" + unset, "%prod.kafka.", "kafka."},
       {quarkus + "%prod.mp.messaging.incoming.b.bootstrap.servers" + unset, "%prod.kafka.", "kafka."},
-      {quarkus + channels, "mp.messaging.incoming.b.", "kafka."},
-      {"%prod." + quarkus + channels, "mp.messaging.incoming.c.", "%prod.kafka."},
       {spring + "spring.kafka.consumer.bootstrapServers" + unset, "spring.kafka.consumer.properties.",
        "spring.kafka.properties."},
       {spring + "spring.kafka.consumer.bootstrap-servers[0]" + unset, "spring.kafka.consumer.properties.",
@@ -173,8 +169,7 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
     CAPTURE(text);
     auto config = logging<consumer_config>();
     const error failure = load(text + login_after(own), config);
-    // Where channels differ, their credentials are skipped together with their servers.
-    CHECK((text.find("incoming.c.") == std::string::npos ? failure == client_errc::invalid_config : !failure));
+    CHECK(failure == client_errc::invalid_config);
     CHECK(config.connection.security.username.empty());
     warnings.clear();
     CHECK(loaded<consumer_config>(text).bootstrap_servers == "a:1");
@@ -186,54 +181,12 @@ TEST_CASE_METHOD(old_file, "a server list is skipped only if its credentials wou
         client_errc::invalid_config);
 }
 
-TEST_CASE_METHOD(old_file,
-                 "a file with servers in one channel and a login in another loads with TLS and without the login") {
-  const std::string text = "mp.messaging.incoming.b.bootstrap.servers=b:1\n" + login_after("mp.messaging.incoming.c.");
-  const auto config = loaded<consumer_config>(GENERATE("", "kafka.bootstrap.servers=a:1\n") + text);
-  CHECK(config.bootstrap_servers == "b:1");
-  CHECK(config.connection.security.protocol == security_protocol::ssl);
-  CHECK(config.connection.security.password.empty());
-  REQUIRE(warnings.size() == 1);
-  CHECK_THAT(warnings[0], Contains("c.sasl.password: belongs to a different channel"));
-}
-
 TEST_CASE_METHOD(old_file, "the login of a channel applies if another channel only repeats the shared servers") {
   const auto config = loaded<consumer_config>(
       "kafka.bootstrap.servers=a:1\nmp.messaging.incoming.b.bootstrap.servers=${kafka.bootstrap.servers}\n" +
       login_after("mp.messaging.incoming.c."));
   CHECK(config.connection.security.username == "a");
   CHECK(warnings.empty());
-}
-
-TEST_CASE_METHOD(old_file,
-                 "channels with different logins or servers yield to the shared connection unless that drops its TLS") {
-  const std::string text =
-      std::string(
-          "kafka.bootstrap.servers=a:1\nmp.messaging.incoming.b.bootstrap.servers=b:1\n"
-          "mp.messaging.incoming.b.security.protocol=SASL_SSL\nmp.messaging.incoming.b.sasl.username=b\n") +
-      GENERATE("mp.messaging.incoming.c.sasl.username=c\n", "mp.messaging.incoming.c.bootstrap.servers=c:1\n");
-  auto config = logging<consumer_config>();
-  CHECK_THAT(load(text + "kafka.bootstrap.servers=b:1\n", config).message(), Contains("plaintext"));
-  config = loaded<consumer_config>(text);
-  CHECK(config.bootstrap_servers == "a:1");
-  CHECK(config.connection.security.username.empty());
-  warnings.clear();
-  config = loaded<consumer_config>(text + login_after("kafka."));
-  CHECK(config.bootstrap_servers == "a:1");
-  CHECK(config.connection.security.username == "a");
-  CHECK(warnings.size() == 1);
-}
-
-TEST_CASE("overriding the servers with those of secure channels does not connect to them in plaintext") {
-  std::map<std::string, std::string> texts{{"file", "kafka.bootstrap.servers=a:1\n"}};
-  for (const std::string name : {"b", "c"}) {
-    for (const std::string line : {"bootstrap.servers=b:1", "security.protocol=SASL_SSL"})
-      texts["file"] += "mp.messaging.incoming." + name + "." + line + "\n";
-    texts["file"] += "mp.messaging.incoming." + name + ".sasl.username=" + name + "\n";
-  }
-  consumer_config config;
-  const load_options options{.texts = &texts, .winning = {{"bootstrap.servers", "b:1"}}};
-  CHECK_THAT(load_properties("file", config, options).message(), Contains("plaintext"));
 }
 
 TEST_CASE_METHOD(old_file, "the switch for pushing metrics accepts the words of librdkafka") {

@@ -83,10 +83,8 @@ void layout_sorter::refuse(const property& one, std::string cause) {
   if (!skipped_.contains(one.line)) mistakes_.push_back({one.line, std::move(cause)});
 }
 
-void layout_sorter::skip(const property& one, std::string cause) {
-  optional_.insert(one.line);
-  servers_ranks_.erase(one.line);
-  refuse(one, std::move(cause));
+void layout_sorter::mark_required(const property& one) {
+  optional_.erase(one.line);
 }
 
 std::string layout_sorter::value_of(std::string_view key) const {

@@ -43,8 +43,8 @@ class layout_sorter {
   void refuse_name(const property& one, std::string_view shown, std::string_view searched);
   /// Reports a mistake in the property's line.
   void refuse(const property& one, std::string cause);
-  /// Like refuse(), but the file still loads, with a warning.
-  void skip(const property& one, std::string cause);
+  /// Undoes mark_optional().
+  void mark_required(const property& one);
 
   /// Whether take() has added a property with this key or one of its aliases.
   [[nodiscard]] bool has(std::string_view key) const;

@@ -172,14 +172,15 @@ class channel_settings {
   }
 
   void give(const std::vector<property>& winning, layout_sorter& sorter) {
-    if (have_different_connections(winning) && sorter.has(servers_key)) skip_connections(winning, sorter);
-    if (!is_decided(servers_key, winning)) skip_logins_for_other_servers(sorter);
+    if (!is_decided(servers_key, winning)) reject_logins_for_other_servers(winning, sorter);
     for (auto& [key, channels] : settings_) {
       setting& first = channels.begin()->second;
       const auto other = find_different(channels);
       if (other == channels.end() || is_decided(key, winning)) {
         sorter.take(std::move(first.what), 2 * place_rank);
       } else if (!names_one_client(key)) {
+        // The shared value instead would mean another user or another cluster.
+        if (is_of_connection(key)) sorter.mark_required(other->second.what);
         sorter.refuse(other->second.what, other->second.shown + ": differs from " + first.shown + " on line " +
                                               std::to_string(first.what.line) + ", but a client can have only one " +
                                               key);
@@ -205,57 +206,21 @@ class channel_settings {
     return std::ranges::any_of(winning, [key](const property& each) { return each.key == key; });
   }
 
-  /// Whether the channels differ in TLS or SASL, or have credentials and differ in their servers.
-  [[nodiscard]] bool have_different_connections(const std::vector<property>& winning) const {
-    const bool has_login =
-        std::ranges::any_of(settings_, [](const auto& each) { return is_of_login(each.second.begin()->second.what); });
-    return std::ranges::any_of(settings_, [&](const auto& each) {
-      return is_of_connection(each.first) && (has_login || concerns_security(each.first)) &&
-             !is_decided(each.first, winning) && find_different(each.second) != each.second.end();
-    });
-  }
-
-  /// Skips the servers and the TLS and SASL settings of all channels, with a warning. The client then uses the shared
-  /// bootstrap.servers, and the shared TLS and SASL settings that belong to those servers.
-  void skip_connections(const std::vector<property>& winning, layout_sorter& sorter) {
-    const auto overridden = std::ranges::find(winning, servers_key, &property::key);
-    const std::string servers = overridden == winning.end() ? sorter.value_of(servers_key) : overridden->value;
-    for (const auto& [key, channels] : settings_) {
-      if (!is_of_connection(key)) continue;
-      for (const auto& [channel, each] : channels) {
-        sorter.skip(each.what, each.shown + ": the channels connect in different ways, so the shared settings apply");
-        // Recording the setting with leave() makes loading fail if a channel selects TLS or SASL, but the client would
-        // connect to the same servers in plaintext. That check exempts channels with servers of their own, so a
-        // channel's bootstrap.servers is not recorded if it equals the client's.
-        if (key != servers_key || each.what.value != servers)
-          sorter.leave({each.shown, each.what.value, each.what.line}, channel);
-      }
-    }
-    std::erase_if(settings_, [](const auto& each) { return is_of_connection(each.first); });
-  }
-
-  /// Skips credentials that only channels without their own bootstrap.servers have, if the client is going to use the
+  /// Rejects credentials that only channels without their own bootstrap.servers have, if the client is going to use the
   /// servers of another channel. Otherwise the credentials would be sent to the wrong cluster.
-  void skip_logins_for_other_servers(layout_sorter& sorter) {
+  void reject_logins_for_other_servers(const std::vector<property>& winning, layout_sorter& sorter) const {
     const auto found = settings_.find(std::string(servers_key));
     if (found == settings_.end() || find_different(found->second) != found->second.end()) return;
     const by_channel& servers = found->second;
     const setting& first = servers.begin()->second;
     if (first.what.value == sorter.value_of(servers_key)) return;
-    const auto is_misdirected = [&](const auto& one) {
-      return is_of_login(one.second.begin()->second.what) && find_different(one.second) == one.second.end() &&
-             std::ranges::none_of(one.second, [&](const auto& each) { return servers.contains(each.first); });
-    };
-    for (const auto& each : settings_) {
-      if (!is_misdirected(each)) continue;
-      const setting& login = each.second.begin()->second;
-      sorter.skip(login.what, login.shown + ": belongs to a different channel than " + first.shown);
-      // If the skipped security.protocol selects TLS with SASL, keep TLS, but without SASL. The low rank lets a
-      // security.protocol for all clients override this value.
-      if (each.first == "security.protocol" && letters_of(login.what.value) != "saslplaintext")
-        sorter.take({each.first, "SSL"}, -1);
+    for (const auto& [key, channels] : settings_) {
+      const setting& login = channels.begin()->second;
+      const bool has_servers =
+          std::ranges::any_of(channels, [&](const auto& each) { return servers.contains(each.first); });
+      if (has_servers || !is_of_login(login.what) || is_decided(key, winning)) continue;
+      sorter.refuse(login.what, login.shown + ": belongs to a different channel than " + first.shown);
     }
-    std::erase_if(settings_, is_misdirected);
   }
 
   std::map<std::string, by_channel> settings_;

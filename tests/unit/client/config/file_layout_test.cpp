@@ -179,6 +179,37 @@ TEST_CASE("only Spring Boot documents for active profiles apply") {
   }
 }
 
+TEST_CASE(
+    "Quarkus channels that differ in their servers, TLS or login are an error unless that setting is overridden") {
+  const auto [key, first, second] =
+      GENERATE(table<std::string, std::string, std::string>({{"bootstrap.servers", "b:1", "c:1"},
+                                                             {"security.protocol", "SASL_SSL", "PLAINTEXT"},
+                                                             {"sasl.username", "b", "c"},
+                                                             {"sasl.password", "hunter2", "hunter3"}}));
+  const std::string b = "mp.messaging.incoming.b." + key;
+  const std::string c = "mp.messaging.incoming.c." + key;
+  const std::string shared = GENERATE("", "kafka.security.protocol=SASL_SSL\nkafka.sasl.username=shared\n");
+  const scratch_file file("kafka.bootstrap.servers=a:1\n" + shared + b + "=" + first + "\n" + c + "=" + second + "\n");
+  consumer_config config;
+  const error refused = load_properties(file.path(), config);
+  CHECK(refused == client_errc::invalid_config);
+  CHECK_THAT(refused.cause(),
+             Catch::Matchers::Contains(c + ": differs from " + b) && !Catch::Matchers::Contains("hunter"));
+  CHECK(load_properties(file.path(), config, {.winning = {{key, first}}}).cause().empty());
+}
+
+TEST_CASE("the login of one Quarkus channel is an error beside the servers of another, unless they are overridden") {
+  const scratch_file file(
+      std::string(GENERATE("", "kafka.bootstrap.servers=a:1\n")) +
+      "mp.messaging.incoming.b.bootstrap.servers=b:1\n"
+      "mp.messaging.incoming.c.security.protocol=SASL_SSL\nmp.messaging.incoming.c.sasl.username=c\n");
+  consumer_config config;
+  CHECK_THAT(load_properties(file.path(), config).cause(),
+             Catch::Matchers::Contains("c.sasl.username: belongs to a different channel"));
+  REQUIRE_FALSE(load_properties(file.path(), config, {.winning = {{"bootstrap.servers", "a:1"}}}));
+  CHECK(config.connection.security.username == "c");
+}
+
 TEST_CASE("Quarkus channels apply to consumers or producers, and must agree on per-client settings") {
   const std::string text =
       "kafka.bootstrap.servers=a:1\nmp.messaging.connector.smallrye-kafka.linger.ms=3\n"
