@@ -5,8 +5,10 @@
 #include <array>
 #include <cstddef>
 #include <cstdint>
+#include <cstdlib>
 #include <utility>
 #include <variant>
+#include <vector>
 
 #include "base/secret_text.hpp"
 #include "base/text.hpp"
@@ -162,6 +164,25 @@ std::string strimzi_name(std::string_view name) {
   return std::string(name);
 }
 
+/// The options of Strimzi's client that decide who logs in, where, and which provider is trusted.
+constexpr auto strimzi_login_options = std::to_array<std::string_view>(
+    {"oauth.access.token", "oauth.access.token.location", "oauth.audience", "oauth.client.assertion",
+     "oauth.client.assertion.location", "oauth.client.assertion.type", "oauth.client.credentials.grant.type",
+     "oauth.client.id", "oauth.client.secret", "oauth.password.grant.username", "oauth.refresh.token",
+     "oauth.refresh.token.location", "oauth.scope", "oauth.ssl.endpoint.identification.algorithm",
+     "oauth.ssl.truststore.certificates", "oauth.ssl.truststore.location", "oauth.ssl.truststore.password",
+     "oauth.token.endpoint.uri"});
+
+std::string strimzi_variable(std::string option) {
+  for (char& one : option) one = one == '.' || one == '-' ? '_' : to_upper(one);
+  return option;
+}
+
+/// Adds an option of Strimzi's with its default value. It only names Strimzi's metrics.
+void mark_for_strimzi(jaas_entry& entry) {
+  entry.options.emplace("oauth.config.id", "client");
+}
+
 /// Builds the error for a syntax error at the scanner's last token, which is of the kind `instead`. The message is
 /// `expected`, unless that token is itself malformed.
 error fault(const jaas_scanner& scanner, jaas_token instead, std::string_view expected) {
@@ -233,6 +254,33 @@ secret text_of(const jaas_entry& entry) {
 
 }  // namespace
 
+option_variables apply_strimzi_variables(jaas_entry& entry) {
+  std::vector<std::string> names(strimzi_login_options.begin(), strimzi_login_options.end());
+  for (const auto& [name, value] : entry.options) {
+    if (name.starts_with("extension_")) names.push_back(strimzi_name(name));  // variables add no extensions
+  }
+  option_variables out;
+  for (const std::string& name : names) {
+    for (const std::string& variable : {strimzi_variable(name), name}) {
+      const char* const value = std::getenv(variable.c_str());
+      if (!value) continue;
+      entry.options.insert_or_assign(option_name(name), secret(value));
+      out.emplace(option_name(name), variable);
+      break;
+    }
+  }
+  return out;
+}
+
+void admit_strimzi_variables(security_config& config) {
+  jaas_entry entry{.module = std::string(module_of("OAUTHBEARER")), .options = {}};
+  if (config.mechanism != "OAUTHBEARER") return;
+  if (!config.jaas_config.empty() && (parse_jaas(config.jaas_config.reveal(), entry) || entry.is_for_strimzi)) return;
+  if (jaas_entry changed = entry; apply_strimzi_variables(changed).empty()) return;
+  mark_for_strimzi(entry);
+  config.jaas_config = text_of(entry);
+}
+
 bool uses_kerberos(const security_config& config) {
   if (!config.mechanism.empty()) return config.mechanism == "GSSAPI";
   if (jaas_entry entry; !config.jaas_config.empty())
@@ -255,6 +303,7 @@ void yield_login(security_config& config, std::string_view key, std::string_view
   for (const shared_setting& each : shared_settings) {
     if (each.key == key) entry.options.erase(std::string(each.option));
   }
+  if (entry.is_for_strimzi && entry.options.empty()) mark_for_strimzi(entry);
   const std::string_view module = key == "sasl.mechanism" ? module_of(value) : std::string_view();
   if (!entry.module.ends_with(module)) entry.module = module;
   config.jaas_config = text_of(entry);

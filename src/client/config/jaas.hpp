@@ -14,6 +14,7 @@
 namespace kafka::client {
 
 inline constexpr std::string_view kerberos_module = "com.sun.security.auth.module.Krb5LoginModule";
+inline constexpr std::string_view strimzi_handler = "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler";
 
 /// A login module and its options. Options of Strimzi's OAuth library are stored under Kafka's name for the same
 /// option, if there is one: `oauth.client.id` becomes `clientId`.
@@ -28,6 +29,17 @@ struct jaas_entry {
 /// a typographic quote, and accepts no-break spaces and unquoted values that begin with a digit. Errors
 /// (invalid_config) say what is wrong and where, but never quote the text, which may contain a password.
 [[nodiscard]] error parse_jaas(std::string_view text, jaas_entry& out);
+
+/// The names of environment variables, by the options that they have set.
+using option_variables = std::map<std::string, std::string, std::less<>>;
+
+/// Sets or replaces options from the environment, as Strimzi's OAuth library does: `oauth.client.id` comes from the
+/// variable OAUTH_CLIENT_ID, or else from the variable `oauth.client.id`. An empty variable counts.
+[[nodiscard]] option_variables apply_strimzi_variables(jaas_entry& entry);
+
+/// Lets Strimzi's variables apply to a login that has none of Strimzi's options. Call it if Strimzi's callback handler
+/// is configured, of which `config` has no other record.
+void admit_strimzi_variables(security_config& config);
 
 /// Whether the SASL mechanism is GSSAPI. It is Java's default, so it also applies if no mechanism is set and either
 /// sasl.jaas.config names Krb5LoginModule, or there are Kerberos settings but no sasl.jaas.config and no user name.

@@ -24,11 +24,6 @@ error wrong_setting(std::string why) {
   return {client_errc::invalid_config, std::move(why)};
 }
 
-error unsupported_option(std::string_view option, std::string_view feature) {
-  return wrong_setting(std::string(option) + " in sasl.jaas.config: this client does not support " +
-                       std::string(feature));
-}
-
 std::string_view text_of(const std::string& value) noexcept {
   return value;
 }
@@ -99,6 +94,7 @@ class login_reader {
       jaas_entry entry;
       if (error why = parse_jaas(config_.jaas_config.reveal(), entry)) return why;
       if (error why = find_module(entry.module, module_)) return why;
+      if (entry.is_for_strimzi && module_ == login_module::oauthbearer) variables_ = apply_strimzi_variables(entry);
       options_ = std::move(entry.options);
       is_for_strimzi_ = entry.is_for_strimzi;
     }
@@ -124,6 +120,17 @@ class login_reader {
                          ", but the login module in sasl.jaas.config is for " + std::string(mechanisms_of(module_)));
   }
 
+  /// Where an option is set, or would be, for an error message.
+  std::string place_of(std::string_view option) const {
+    const auto found = variables_.find(option);
+    return found == variables_.end() ? std::string(option) + " in sasl.jaas.config"
+                                     : "the environment variable " + found->second;
+  }
+
+  error unsupported_option(std::string_view option, std::string_view feature) const {
+    return wrong_setting(place_of(option) + ": this client does not support " + std::string(feature));
+  }
+
   /// The value of an option of sasl.jaas.config; empty if it is missing.
   std::string_view value_of(std::string_view option) const {
     const auto found = options_.find(option);
@@ -145,8 +152,7 @@ class login_reader {
     if (found == options_.end()) return {};
     const std::string_view text = found->second.reveal();
     if (!text_of(setting).empty() && text != text_of(setting)) {
-      return wrong_setting(std::string(property) + " and " + std::string(option) +
-                           " in sasl.jaas.config differ: remove one");
+      return wrong_setting(std::string(property) + " and " + place_of(option) + " differ: remove one");
     }
     out = Text(text);
     return {};
@@ -157,8 +163,8 @@ class login_reader {
   error require(std::string_view property, const Text& setting, std::string_view option, Text& out) const {
     if (error why = merge(property, setting, option, out)) return why;
     if (text_of(out).empty()) {
-      return wrong_setting(std::string(property) + " is missing, and so is " + std::string(option) +
-                           " in sasl.jaas.config: " + config_.mechanism + " needs one of them");
+      return wrong_setting(std::string(property) + " is missing, and so is " + place_of(option) + ": " +
+                           config_.mechanism + " needs one of them");
     }
     if (text_of(out).find('\0') == std::string_view::npos) return {};
     return wrong_setting(std::string(property) + " must not contain a NUL character");
@@ -283,11 +289,18 @@ class login_reader {
     if (error why = check_strimzi_grant()) return why;
     constexpr std::string_view property = "sasl.oauthbearer.token.endpoint.url";
     std::string address;
-    if (error why = merge(property, config_.token_endpoint_url, "oauth.token.endpoint.uri", address)) return why;
+    constexpr std::string_view option = "oauth.token.endpoint.uri";
+    if (error why = merge(property, config_.token_endpoint_url, option, address)) return why;
     if (error why = net::complete_metadata_url(config_, address)) return why;
     if (address.empty()) {
       if (constexpr std::string_view subject = "unsecuredLoginStringClaim_sub"; options_.contains(subject))
         return unsupported_option(subject, "unsigned tokens; set " + std::string(property));
+      if (variables_.contains(option)) return wrong_setting(place_of(option) + " is empty");
+      if (jaas_entry unused; !is_for_strimzi_ && apply_strimzi_variables(unused).contains(option)) {
+        return wrong_setting(
+            "OAUTH_TOKEN_ENDPOINT_URI and Strimzi's other environment variables apply only if sasl.jaas.config has an "
+            "oauth.* option, or a properties file names Strimzi's callback handler");
+      }
       return wrong_setting(
           "OAUTHBEARER needs tokens: set sasl.oauthbearer.token.endpoint.url for an OpenID provider, or "
           "security_config::token_provider");
@@ -302,8 +315,8 @@ class login_reader {
     const auto url = parse_token_url(address);
     if (!url) {
       return wrong_setting(
-          "sasl.oauthbearer.token.endpoint.url must be an https:// URL without a user name, or a file URL such as "
-          "file:///run/secrets/token");
+          (variables_.contains(option) ? place_of(option) : std::string(property)) +
+          " must be an https:// URL without a user name, or a file URL such as file:///run/secrets/token");
     }
     endpoint.client.url = *url;
     net::oidc_client& client = endpoint.client;
@@ -395,6 +408,7 @@ class login_reader {
   const security_config& config_;
   login_module module_ = login_module::none;
   std::map<std::string, secret, std::less<>> options_;
+  option_variables variables_;
   bool is_for_strimzi_ = false;
 };
 

@@ -210,6 +210,7 @@ bool replaces(std::string_view winning, std::string_view other) noexcept {
 }
 
 constexpr std::string_view protocol_key = "security.protocol";
+constexpr std::string_view handler_key = "sasl.login.callback.handler.class";
 
 bool is_for_protection(std::string_view name) noexcept {
   return name.starts_with("ssl.") || name.starts_with("sasl.") || name == "security.providers";
@@ -279,6 +280,8 @@ class file_settings {
     if (const client::memberless_property* known = client::find_memberless(each.key)) {
       if (known->refusal.empty() || !known->concerns(client_name<Config>())) return {};
       if (each.key.starts_with(kerberos) && !may_use_kerberos_) return {};
+      if (std::string handler; each.key == handler_key && !references_.resolve(each.value, handler))
+        has_strimzi_handler_ = trimmed(handler, " \t") == client::strimzi_handler;
       return lacks_mechanism_ && each.key.ends_with(".callback.handler.class") ? error() : set_from(each, config_);
     }
     // A word alone may be the rest of a password, and = the padding of one in base64.
@@ -287,6 +290,7 @@ class file_settings {
   }
 
   [[nodiscard]] bool is_plain() const noexcept { return is_plain_; }
+  [[nodiscard]] bool has_strimzi_handler() const noexcept { return has_strimzi_handler_; }
 
   /// Whether the property asks for TLS or a login. One that cannot be read may do so.
   [[nodiscard]] bool asks_for_protection(const property& protocol) const {
@@ -354,6 +358,7 @@ class file_settings {
   bool lacks_mechanism_ = false;
   /// Whether the client may log in, with GSSAPI or without a mechanism. Otherwise Kerberos settings cause no errors.
   bool may_use_kerberos_ = false;
+  bool has_strimzi_handler_ = false;
   const std::vector<property>& winning_;
   /// For each key, the property that was used last, under any of its names.
   std::map<std::string, const property*> said_;
@@ -470,6 +475,7 @@ error load(const std::string& path, Config& config, const load_options& options)
     if constexpr (std::is_same_v<Config, producer_config>) offer_transactions(content, options.winning, changed);
     check_protocols_elsewhere(content, options.winning, settings, changed);
     if (settings.is_plain()) client::choose_plaintext(changed.connection.security, changed.bootstrap_servers);
+    if (settings.has_strimzi_handler()) client::admit_strimzi_variables(changed.connection.security);
     mistakes.clear();
     again = false;
     for (const client::file_content::mistake& each : content.mistakes) {

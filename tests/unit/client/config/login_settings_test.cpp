@@ -6,9 +6,12 @@
 #include <string_view>
 #include <utility>
 
+#include <kafka/properties.hpp>
+
 #include "client/config/jaas.hpp"
 #include "net/sasl/sasl.hpp"
 #include "support/catch.hpp"
+#include "support/system.hpp"
 
 using namespace kafka;
 using client::login_settings;
@@ -255,6 +258,56 @@ TEST_CASE("a login with Strimzi's options encodes its request, also after a prop
   config.jaas_config = with(oauth_module, "oauth.scope='a+b' oauth.token.endpoint.uri='https://other/token'");
   client::yield_login(config, "sasl.oauthbearer.token.endpoint.url", config.token_endpoint_url);
   CHECK(net::oidc_request(settings_of(config).endpoint->client).reveal().ends_with("&scope=a%2Bb"));
+}
+
+TEST_CASE("Strimzi's environment variables override and complete its options, and no other login") {
+  const test::scoped_variable id("OAUTH_CLIENT_ID", "variable");
+  const test::scoped_variable dotted_id("oauth.client.id", "dotted");
+  const test::scoped_variable password("oauth.client.secret", "hunter2");
+  const test::scoped_variable store("OAUTH_SSL_TRUSTSTORE_LOCATION", "/ca.p12");
+  const test::scoped_variable pool("OAUTH_SASL_EXTENSION_POOL", "q");
+  security_config config =
+      sasl("OAUTHBEARER",
+           with(oauth_module,
+                "oauth.client.id='option' oauth.token.endpoint.uri='https://sso/token' oauth.sasl.extension.pool='p'"));
+  const auto found = settings_of(config);
+  CHECK(found.endpoint->client.client_id == "variable");
+  CHECK(found.endpoint->client.client_secret == secret("hunter2"));
+  CHECK(found.endpoint->tls.ca_location == "/ca.p12");
+  CHECK(found.endpoint->extensions.at("pool") == "q");
+  config.client_secret = "own";
+  refusal_of(config, "variable oauth.client.secret differ");
+  config = oidc();
+  config.jaas_config = with(oauth_module, "");
+  CHECK(settings_of(config).endpoint->client.client_id == "client");
+}
+
+TEST_CASE("a variable of Strimzi's that cannot be used is named without its value") {
+  const char* const name = GENERATE("OAUTH_ACCESS_TOKEN", "OAUTH_REFRESH_TOKEN", "OAUTH_PASSWORD_GRANT_USERNAME",
+                                    "OAUTH_CLIENT_CREDENTIALS_GRANT_TYPE", "OAUTH_TOKEN_ENDPOINT_URI");
+  const test::scoped_variable variable(name, "hunter2");
+  refusal_of(sasl("OAUTHBEARER",
+                  with(oauth_module,
+                       "oauth.client.id='c' oauth.client.secret='s' oauth.token.endpoint.uri='https://sso/token'")),
+             name);
+}
+
+TEST_CASE("with Strimzi's handler in a file, its variables apply without any option") {
+  const test::scoped_variable endpoint("OAUTH_TOKEN_ENDPOINT_URI", "https://sso/token");
+  const test::scoped_variable id("OAUTH_CLIENT_ID", "variable");
+  const test::scoped_variable password("OAUTH_CLIENT_SECRET", "hunter2");
+  const std::string login =
+      "security.protocol=SASL_SSL\nsasl.mechanism=OAUTHBEARER\nsasl.jaas.config=" + with(oauth_module, "");
+  const std::string handler = "sasl.login.callback.handler.class=" + std::string(client::strimzi_handler) + "\n";
+  const auto loaded = [](const std::string& text) {
+    std::map<std::string, std::string> texts{{"file", text}};
+    admin_config config;
+    REQUIRE_FALSE(load_properties("file", config, {.texts = &texts}));
+    return config.connection.security;
+  };
+  CHECK(settings_of(loaded(handler + login)).endpoint->client.client_id == "variable");
+  refusal_of(loaded(handler + "sasl.oauthbearer.client.credentials.client.id=own\n" + login), "OAUTH_CLIENT_ID");
+  refusal_of(loaded(login), "OAUTH_TOKEN_ENDPOINT_URI");
 }
 
 TEST_CASE("Kafka's options for logins that are not supported are named") {
