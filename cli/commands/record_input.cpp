@@ -9,6 +9,7 @@
 #include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/line_reader.hpp"
+#include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record_reader.hpp"
 #include "cli/text/utf8.hpp"
 
@@ -89,9 +90,8 @@ const message& line_records::take(const json_record& read) {
   headers_ = read.headers;
   headers_.insert(headers_.end(), common_headers_.begin(), common_headers_.end());
   record_.headers = headers_;
-  record_.timestamp = read.timestamp;
-  if (read.is_before_1970 && !options_.is_restore)
-    throw std::runtime_error("a timestamp before 1970 cannot be sent; remove it to send the current time");
+  // The producer of a restore would write a missing timestamp as -1.
+  record_.timestamp = read.has_timestamp || !options_.is_restore ? read.timestamp : wall_clock_now();
   highest_partition_ = std::max(highest_partition_, read.partition.value_or(-1));
   record_.partition = options_.keep_partition ? read.partition : options_.partition;
   if (options_.csv) {

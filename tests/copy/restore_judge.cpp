@@ -9,6 +9,14 @@
 #include "random/frame/injection.hpp"
 
 namespace kafka::test {
+namespace {
+
+/// Brokers give a segment with only negative timestamps the age of its file.
+bool is_overdue(timestamp_ms time, const config_values& configs) {
+  return time >= 0 && wall_now() - time > retention_of(configs);
+}
+
+}  // namespace
 
 cli_process& restore_judge::start(const words& topics, const words& groups, words options) {
   options.insert(options.begin(), {"restore", saved_.directory});
@@ -90,7 +98,7 @@ void restore_judge::clean(const topic_partition& where) {
   const config_values configs = configs_of(both_.target, where.topic);
   std::int64_t start = 0;
   for (const fake_record& each : both_.target.records(where.topic, where.partition)) {
-    if (wall_now() - each.timestamp <= retention_of(configs)) break;
+    if (!is_overdue(each.timestamp, configs)) break;
     start = each.offset + 1;
   }
   delete_before(where, start);
@@ -290,11 +298,9 @@ void restore_judge::judge_records(const topic_partition& where, const config_val
   for (const auto& [number, original] : originals) {
     const std::string record = joined({"record ", number, " of the target ", to_string(where)});
     if (times.contains(number)) {
-      // No producer of this library can send a timestamp before 1970.
-      if (times.at(number) != original.timestamp && !(original.timestamp < 0 && was_warned(where.topic, "timestamp")))
+      if (times.at(number) != original.timestamp)
         return broken("replaced-timestamp", {record, " has ", times.at(number), " instead of ", original.timestamp});
-      if (wall_now() - times.at(number) > retention_of(configs) &&
-          !(was_recreated && was_warned(where.topic, "retention")))
+      if (is_overdue(times.at(number), configs) && !(was_recreated && was_warned(where.topic, "retention")))
         return broken("overdue-record", {record, " is older than its retention.ms"});
       continue;
     }

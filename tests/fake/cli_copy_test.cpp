@@ -300,26 +300,15 @@ TEST_CASE_METHOD(expiring_tombstones, "a young record lets an old copy continue,
   CHECK(read(target) == "ab");
 }
 
-TEST_CASE_METHOD(two_clusters, "produce rejects an exported timestamp before 1970") {
+TEST_CASE_METHOD(two_clusters, "produce keeps an exported timestamp before 1970") {
   append("a", -5000);
   const char* const format = GENERATE("--json", "--csv");
   run(source, {"consume", "t", "-e", format});
   const scratch_folder folder;
   target.create_topic("t");
   run(target, {"produce", "t", format, folder.write("export", printed), "-q"});
-  CHECK_THAT(failure, Contains("timestamp"));
-  CHECK(target.records("t", 0).empty());
-}
-
-TEST_CASE_METHOD(two_clusters, "copy needs force to give a record without a timestamp the present time") {
-  append("a", -5);
-  append("b", 2000);
-  CHECK_THAT(try_copy({"--dry-run"}), Contains("without a timestamp"));
-  CHECK_THAT(try_copy(), Contains("without a timestamp"));
-  CHECK(admin_of(target).list_topics().empty());
-  copy({"--dry-run", "-o", "@1000:3000"});
-  copy({"--force"});
-  CHECK(read(target) == "ab");
+  REQUIRE_THAT(failure, Catch::Matchers::Equals(""));
+  CHECK(target.records("t", 0).at(0).timestamp == -5000);
 }
 
 TEST_CASE_METHOD(two_clusters, "copy needs force if a new target cannot get a setting that keeps its records") {

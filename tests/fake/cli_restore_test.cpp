@@ -586,14 +586,46 @@ TEST_CASE_METHOD(saved_cluster, "a backup whose settings no restore could read s
   CHECK_FALSE(std::filesystem::exists(folder.at("backup")));
 }
 
-TEST_CASE_METHOD(saved_cluster, "a timestamp before 1970 becomes the present time in a restore") {
-  append("a");
+TEST_CASE_METHOD(saved_cluster, "a restore and a copy keep timestamps before 1970, and give none to a record without") {
+  append("abc");
   back_up();
-  rewrite("t.gz", R"({"partition":0,"timestamp":-62135596800000,"value":"a"})");
+  rewrite("t.gz", R"({"partition":0,"timestamp":-62135596800000,"value":"a"}
+{"partition":0,"timestamp":-1,"value":"b"}
+{"partition":0,"value":"c"})");
   restore();
-  CHECK_THAT(said, Contains("records of t without a timestamp get the time of the restore"));
-  REQUIRE(read(target) == "a");
-  for (const fake_record& each : target.records("t", 0)) CHECK(each.timestamp > 0);
+  CHECK_THAT(said, Contains("records of t whose lines have no timestamp get the time of the restore"));
+  words line{"copy", "t", "--to-topic", "u"};
+  if (GENERATE(false, true)) line.emplace_back("--no-transactions");
+  run(target, line);
+  REQUIRE_THAT(failure, Equals(""));
+  for (const char* topic : {"t", "u"}) {
+    run(target, {"consume", topic, "-e", "-f", "%T "});
+    CHECK_THAT(printed, Catch::Matchers::Matches("-62135596800000 -1 [0-9]{13} "));
+  }
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore sends a timestamp before 1970 with the codec of its topic") {
+  append("a", -5000);
+  const std::string codec = GENERATE("gzip", "uncompressed");
+  set(source, "compression.type=" + codec);
+  back_up();
+  restore();
+  consumer reader({.bootstrap_servers = target.bootstrap_servers()});
+  reader.assign({{"t", 0, position::oldest()}});
+  const records found = reader.poll(30s);
+  REQUIRE(found.size() == 1);
+  CHECK(found.begin()->timestamp() == -5000);
+  CHECK(found.begin()->batch().compression == (codec == "gzip" ? compression::gzip : compression::none));
+}
+
+TEST_CASE_METHOD(saved_cluster, "a restore compares a timestamp before 1970 with the limit before it writes") {
+  append("a");
+  append("b", -5000);
+  set(source, "message.timestamp.before.max.ms=3600000");
+  back_up();
+  CHECK_THAT(try_restore(), Contains("message.timestamp.before.max.ms") && Contains("nothing was changed"));
+  restore({"--keep-records"});
+  CHECK(target.records("t", 0).at(1).timestamp == -5000);
 }
 
 TEST_CASE_METHOD(saved_cluster, "a restore outlasts a quota on creating topics, unless it has a timeout") {

@@ -229,6 +229,7 @@ class restoration {
       topic.retention_ms = choice.retention_ms;
       topic.may_reject_records = choice.may_reject_records;
       topic.batch_bytes_max = choice.batch_bytes_max;
+      topic.required_codec = choice.required_codec;
       topic.ends_with_append_time = topic.ends_with_append_time || choice.ends_with_append_time;
       // Somebody may have recreated the topic since it got the wanted settings. Other keys may never show, because some
       // services ignore them.
@@ -316,10 +317,13 @@ class restoration {
     notice("dry run: nothing was changed");
   }
 
-  /// Without idempotence, a broker appends the batches that are in flight after one that is too large, which changes
-  /// the order or leaves a gap. So topics with a low limit get a producer of their own, with these properties.
+  /// Topics with the same properties share a producer.
   static std::vector<std::string> properties_for(const saved_topic& topic, const producer_config& config) {
-    std::vector<std::string> properties;
+    std::vector<std::string> properties{"compression.type=zstd"};  // retention.bytes applies to the compressed size
+    if (!topic.required_codec.empty())
+      properties = {"compression.type=" + topic.required_codec, "compression.level=-1"};
+    // Without idempotence, a broker appends the batches that are in flight after one that is too large, which changes
+    // the order or leaves a gap.
     if (config.acks == acks::all && config.idempotence != idempotence::off) return properties;
     // Compression can make a batch a little larger.
     const std::int64_t size = std::max<std::int64_t>(topic.batch_bytes_max - topic.batch_bytes_max / 32 - 128, 1);
@@ -356,7 +360,6 @@ class restoration {
     sending.topics_of_files = names;
     for (const std::string& name : names) sending.files.push_back(topics_.at(name).path + ".gz");
     sending.json = sending.keep_partition = sending.is_restore = sending.schemas.registry.is_off = true;
-    sending.compression = compression::zstd;  // retention.bytes applies to the compressed size
     auto current = topics_.end();
     std::map<std::int32_t, std::int64_t> passed;
     sending.omits = [&](const message& record) {

@@ -45,7 +45,8 @@ std::map<std::string, std::int64_t> needed_limits(const saved_topic& topic, cons
   if (topic.missing == 0) return needed;
   needed[size_key] = needed[segment_key] = topic.largest_compressed;
   if (has_append_time(settings)) return needed;
-  for (const auto& [key, distance] : {std::pair("message.timestamp.before.max.ms", now - topic.earliest),
+  const timestamp_ms earliest = std::max(topic.earliest_before_1970.value_or(topic.earliest), now - INT64_MAX);
+  for (const auto& [key, distance] : {std::pair("message.timestamp.before.max.ms", now - earliest),
                                       std::pair("message.timestamp.after.max.ms", topic.latest - now)}) {
     needed[key] = distance;
     // Before Kafka 4, this setting applies where the newer one has no limit, also after that was lifted.
@@ -181,7 +182,11 @@ struct settings_chooser {
 
   void check_records() {
     if (topic.lacks_timestamps)
-      out.warnings.push_back("records of " + name + " without a timestamp get the time of the restore");
+      out.warnings.push_back("records of " + name + " whose lines have no timestamp get the time of the restore");
+    // Brokers cannot build a batch with a timestamp before 1970.
+    if (const std::string codec = setting_of(effective, "compression.type");
+        topic.earliest_before_1970 && codec != "producer")
+      out.required_codec = codec == "uncompressed" ? "none" : codec;
     // A topic can have such records from before it was compacted.
     if (is_empty() && topic.has_null_key && copying::has_policy(effective, "compact")) {
       out.rejections.push_back("topic " + name + " would reject its records without a key, because it is compacted; " +

@@ -35,6 +35,8 @@ struct settings_choice {
   std::int64_t batch_bytes_max = INT64_MAX;
   /// Whether the topic has CreateTime only until its records are written.
   bool ends_with_append_time = false;
+  /// The producer's compression.type, if the topic would reject records in batches that it has to recompress.
+  std::string required_codec;
 };
 
 /// A topic that needs no records gets no settings, unless it is empty. Pure.

@@ -71,7 +71,8 @@ void read_inherited(const std::string& name, saved_topic& topic, const interrupt
 
 void add_record(saved_topic& topic, const json_record& record, std::int64_t line_bytes) {
   if (record.timestamp >= 0) topic.earliest = std::min(topic.earliest, record.timestamp);
-  topic.lacks_timestamps = topic.lacks_timestamps || record.timestamp < 0;
+  if (record.timestamp < topic.earliest_before_1970.value_or(-1)) topic.earliest_before_1970 = record.timestamp;
+  topic.lacks_timestamps = topic.lacks_timestamps || !record.has_timestamp;
   topic.latest = std::max(topic.latest, record.timestamp);
   const bytes_view key = record.key.value_or(bytes_view());
   topic.has_null_key = topic.has_null_key || key.is_null();

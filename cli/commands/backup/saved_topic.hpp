@@ -51,9 +51,12 @@ struct saved_topic {
   copying::topic_settings in_source = {};
   copying::topic_settings inherited = {};
   std::map<std::int32_t, saved_partition> partitions = {};
+  /// Retention ignores the timestamps before 1970, so they have a minimum of their own.
   timestamp_ms earliest = INT64_MAX;
+  std::optional<timestamp_ms> earliest_before_1970 = {};
   timestamp_ms latest = 0;
   bool has_null_key = false;
+  /// Whether an edit has removed the timestamp of a line.
   bool lacks_timestamps = false;
   /// The sizes of its largest batch of one record, without and with compression. They cover only the records that
   /// may exceed `measured_above`.
@@ -81,6 +84,7 @@ struct saved_topic {
   bool may_reject_records = false;
   std::int64_t batch_bytes_max = INT64_MAX;
   bool ends_with_append_time = false;
+  std::string required_codec = {};
 
   /// Whether the target is the very topic that was saved. Without an id: whether its logs reach the saved offsets,
   /// which restored logs only do if these began at 0 and had no gaps.

@@ -7,6 +7,7 @@
 
 #include "cli/commands/copy/copy_topics.hpp"
 #include "cli/commands/produce_options.hpp"
+#include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "client/facade/tool_producer.hpp"
 
@@ -108,9 +109,7 @@ producer_config writer_config(const copy_job& job, std::optional<compression> co
 void copy_writer::start(const std::string& id) {
   producer_config config = writer_config(job_, codec_, id);
   config.on_delivery = [this](const delivery_batch& batch) { note_delivery(batch); };
-  // Without a transaction to abort, records that follow a failed record would stay in the target. The gapless producer
-  // sends nothing more to such a partition.
-  producer_ = codec_ && id.empty() ? client::tool_producer::gapless(std::move(config)) : producer(std::move(config));
+  producer_ = codec_ ? client::tool_producer::for_copies(std::move(config)) : producer(std::move(config));
 }
 
 bool copy_writer::init_transactions() {
@@ -172,8 +171,9 @@ void copy_writer::send(std::span<const message> records, std::uint64_t bytes) {
 void copy_writer::send_progress(const std::string& key, bytes_view value) {
   begin();
   error failure;
-  producer_->send({.topic = job_.options.progress_topic, .key = key, .value = value, .partition = 0}, detached,
-                  failure);
+  producer_->send(
+      {.topic = job_.options.progress_topic, .key = key, .value = value, .timestamp = wall_clock_now(), .partition = 0},
+      detached, failure);
   check(failure);
 }
 

@@ -27,10 +27,6 @@ void topic_copy::check_record(const record_view& record) {
                          " has another partition count than its source, so records would not be in the partitions of "
                          "their keys; kafka-cli consume --json | kafka-cli produce --json places them by key"});
   }
-  if (record.timestamp() < 0 && !std::exchange(has_noted_timestamps, true)) {
-    found.push_back(
-        {finding::needs::force, "records of " + source.name + " without a timestamp would get the time of the copy"});
-  }
 }
 
 void topic_copy::doubt_tombstones() {

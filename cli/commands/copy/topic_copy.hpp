@@ -125,9 +125,8 @@ struct topic_copy {
   std::int64_t retention_bytes = INT64_MAX;
   /// Whether the target's partition count makes producers send a key to another partition than its copies.
   bool misplaces_keys = false;
-  /// Whether check_record() has already added its finding about keys, and that about timestamps.
+  /// Whether check_record() has already added its finding about keys.
   bool has_noted_keys = false;
-  bool has_noted_timestamps = false;
   /// Since when the source topic, and the target topic, have been missing from the metadata.
   std::optional<std::chrono::steady_clock::time_point> source_missing_since = {};
   std::optional<std::chrono::steady_clock::time_point> target_missing_since = {};
@@ -142,12 +141,12 @@ struct topic_copy {
   /// The size of the keys and values that were copied since the last commit.
   std::uint64_t open_bytes = 0;
 
-  /// Adds a finding if the target would have the record in the wrong partition, or with another timestamp.
+  /// Adds a finding if the target would have the record in the wrong partition.
   void check_record(const record_view& record);
   /// Adds the finding that the copy may have missed a tombstone.
   void doubt_tombstones();
-  /// Lets check_record() add its findings again. Call it if they may have been discarded.
-  void forget_checks() noexcept { has_noted_keys = has_noted_timestamps = false; }
+  /// Lets check_record() add its finding again. Call it if that may have been discarded.
+  void forget_checks() noexcept { has_noted_keys = false; }
 
   [[nodiscard]] topic_stage stage() const noexcept { return stage_; }
   [[nodiscard]] bool has_ended() const noexcept { return stage_ >= topic_stage::failed; }

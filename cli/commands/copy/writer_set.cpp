@@ -71,7 +71,7 @@ std::uint64_t writer_set::add(topic_copy& topic, partition_copy& part, const rec
                      .key = record.key(),
                      .value = record.value(),
                      .headers = record.headers(),
-                     .timestamp = std::max<timestamp_ms>(record.timestamp(), -1),
+                     .timestamp = record.timestamp(),
                      .partition = record.partition(),
                      .opaque = static_cast<std::uint64_t>(record.offset())});
   ++part.open_read;

@@ -201,9 +201,9 @@ timestamp_ms csv_record_reader::time() const {
   if (text.empty()) return -1;
   const bool is_number = text.find_first_not_of("0123456789") == std::string_view::npos;
   std::optional<timestamp_ms> read = is_number ? parse_moment(text, 0) : parse_iso_time(text);
-  // What append_csv_row writes for a time after the year 9999.
-  if (is_number && !read && text.size() > 14) read = parse_count<timestamp_ms>(text);
-  if (read && *read >= 0) return *read;
+  // What append_csv_row writes for a time before 1970, or after the year 9999.
+  if (!read && (text.starts_with('-') || (is_number && text.size() > 14))) read = parse_integer<timestamp_ms>(text);
+  if (read) return *read;
   refuse_csv("the timestamp \"" + std::string(text) +
              "\" is not a time such as 2026-11-24T08:15:00Z or a Unix timestamp" + hint_for_moment(text));
 }

@@ -37,7 +37,7 @@ struct json_record_reader::state {
   void parse(std::string_view text) {
     record.partition.reset();
     record.offset = record.timestamp = -1;
-    record.is_before_1970 = false;
+    record.has_timestamp = false;
     record.key.reset();
     record.value = {};
     record.headers.clear();
@@ -112,10 +112,9 @@ struct json_record_reader::state {
     if (const json::value* key = members.if_contains("key")) record.key = bytes_of(*key, "key");
     if (const json::value* headers = members.if_contains("headers")) read_headers(*headers);
     // For a record without a timestamp, `consume` writes -1.
-    if (const json::value* timestamp = members.if_contains("timestamp"); timestamp != nullptr && !timestamp->is_null())
-      record.timestamp = time_of(*timestamp);
-    record.is_before_1970 = record.timestamp < -1;
-    if (record.is_before_1970) record.timestamp = -1;
+    const json::value* timestamp = members.if_contains("timestamp");
+    record.has_timestamp = timestamp != nullptr && !timestamp->is_null();
+    if (record.has_timestamp) record.timestamp = time_of(*timestamp);
     if (const json::value* offset = members.if_contains("offset"); offset != nullptr && offset->is_int64())
       record.offset = offset->get_int64();
     if (const json::value* partition = members.if_contains("partition"); partition != nullptr && !partition->is_null())

@@ -17,9 +17,9 @@ struct json_record {
   std::optional<std::int32_t> partition;
   /// -1 unless the object has a valid one.
   std::int64_t offset = -1;
-  /// -1 also for a time before 1970, which a producer cannot send.
+  /// -1 for a record without one. `has_timestamp` says whether a JSON object states that, or lacks the member.
   timestamp_ms timestamp = -1;
-  bool is_before_1970 = false;
+  bool has_timestamp = false;
   /// Unset: the object has no such member, which is different from null.
   std::optional<bytes_view> key;
   bytes_view value;

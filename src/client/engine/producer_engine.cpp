@@ -134,7 +134,8 @@ error producer_engine::why_impossible(const message& record) const {
     return {client_errc::invalid_argument, "partition " + std::to_string(*record.partition) + " of topic " +
                                                std::string(record.topic) + ": the partition number is negative"};
   }
-  if (record.timestamp < -1) return why_refused({accumulator::append_status::impossible_time}, record);
+  if (record.timestamp < -1 && !records_.rules().allows_negative_timestamps)
+    return why_refused({accumulator::append_status::impossible_time}, record);
   if (records_.exceeds_limit(record)) return why_refused({accumulator::append_status::too_large}, record);
   return {};
 }

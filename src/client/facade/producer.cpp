@@ -220,7 +220,9 @@ producer::producer(producer_config config)
 producer::producer(const client::tool_producer& wanted, producer_config config)
     : facade_(bound_to_process(std::make_shared<producer_facade>(
           std::move(config), client::produce_rules{.stops_partition_at_gap = wanted.stops_partition_at_gap,
-                                                   .recreates_topics = wanted.recreates_topics}))) {}
+                                                   .recreates_topics = wanted.recreates_topics,
+                                                   .allows_negative_timestamps = wanted.allows_negative_timestamps,
+                                                   .fills_timestamps = wanted.fills_timestamps}))) {}
 std::optional<producer> producer::create(producer_config config, error& failure) {
   return construct_or_report<producer>(failure, std::move(config));
 }

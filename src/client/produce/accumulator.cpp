@@ -213,7 +213,7 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_to_ope
                                                                                   const message& record,
                                                                                   timestamp_ms now,
                                                                                   delivery_callback* done) try {
-  const timestamp_ms timestamp = record.timestamp >= 0 ? record.timestamp : now;
+  const timestamp_ms timestamp = record.timestamp == -1 && rules_.fills_timestamps ? now : record.timestamp;
   // Nothing may fail once the record is in the batch.
   if (done && *done) batch.waiters.reserve(timestamp, batch.writer.record_count());
   if (rules_.has_notes) batch.reserve_note();
@@ -252,7 +252,7 @@ KAFKA_ALWAYS_INLINE inline accumulator::append_status accumulator::append_one(qu
                                                                               timestamp_ms now, delivery_callback* done,
                                                                               std::vector<batch_ptr>& full,
                                                                               append_result& result) {
-  if (record.timestamp < -1) [[unlikely]]
+  if (record.timestamp < -1 && !rules_.allows_negative_timestamps) [[unlikely]]
     return append_status::impossible_time;
   if (to.open_ && to.open_->writer.size() < to.bytes_limit_) {
     if (const auto status = append_to_open(*to.open_, record, now, done); status != append_status::too_large)

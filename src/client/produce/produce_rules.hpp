@@ -62,6 +62,10 @@ struct produce_rules {
   bool stops_partition_at_gap = false;
   /// With allow_auto_create_topics, waiting records make the broker create a deleted topic again.
   bool recreates_topics = true;
+  /// Timestamps before 1970 are sent. Brokers accept them, unless they have to recompress the batch.
+  bool allows_negative_timestamps = false;
+  /// A timestamp of -1 stands for the current time. If not, a blocking send writes it as it is.
+  bool fills_timestamps = true;
   /// How many requests per broker may be in flight while their batches could still grow. Unset: in_flight_max, but at
   /// least five.
   std::optional<std::size_t> small_requests_max = {};

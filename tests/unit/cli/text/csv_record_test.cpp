@@ -203,11 +203,12 @@ TEST_CASE("a CSV timestamp must be a UTC time or a Unix timestamp, not a spreads
     return reader.next()->timestamp;
   };
   CHECK(time_of("") == -1);
+  CHECK(time_of("-5") == -5);
   CHECK(time_of("1795498969174") == 1'795'498'969'174);
   CHECK(time_of("1795498969") == 1'795'498'969'000);
   CHECK(time_of("1795498969174000") == 1'795'498'969'174'000);
   CHECK(time_of("2026-11-24 05:42:49") == 1'795'498'969'000);
-  for (const std::string wrong : {"1.8E+12", "24.11.2026 05:42", "11/24/2026", "20261124", "-5", "-48h"}) {
+  for (const std::string wrong : {"1.8E+12", "24.11.2026 05:42", "11/24/2026", "20261124", "-", "-48h"}) {
     CAPTURE(wrong);
     CHECK_THAT(csv_complaint("value,timestamp\nv," + wrong + "\n"), Contains("line 2: the timestamp \"" + wrong));
   }

@@ -93,13 +93,15 @@ TEST_CASE("a timestamp is milliseconds whatever its length, or a date and a time
   CHECK(reader.read(R"({"value":"v","timestamp":"2026-11-24T08:15:00Z"})").timestamp == 1'795'508'100'000);
 }
 
-TEST_CASE("a time before 1970 is read as no timestamp, and is marked") {
+TEST_CASE("a negative timestamp is read as it is, and differs from a missing one") {
   json_record_reader reader;
-  for (const std::string time : {"-1", "-2", "-62135596800000", R"("1969-12-31")"}) {
-    const json_record& read = reader.read(R"({"value":"v","timestamp":)" + time + '}');
-    CHECK(read.timestamp == -1);
-    CHECK(read.is_before_1970 == (time != "-1"));
+  for (const timestamp_ms time : {timestamp_ms{-1}, timestamp_ms{-2}, timestamp_ms{-62'135'596'800'000}}) {
+    const json_record& read = reader.read(R"({"value":"v","timestamp":)" + std::to_string(time) + '}');
+    CHECK(read.timestamp == time);
+    CHECK(read.has_timestamp);
   }
+  CHECK(reader.read(R"({"value":"v","timestamp":"1969-12-31"})").timestamp == -86'400'000);
+  CHECK_FALSE(reader.read(R"({"value":"v","timestamp":null})").has_timestamp);
 }
 
 TEST_CASE("base64 may do without its padding and use either alphabet") {
