@@ -944,18 +944,36 @@ TEST_CASE_METHOD(saved_cluster, "the metadata of an offset moves only to where i
   source.compact("t", 0);
   for (const int offset : {0, 1, 2}) commit(source, std::to_string(offset), offset, "bgABAAw=");
   commit(source, "list", 0, "done 1 2");
-  commit(source, "remark", 0, "nightly run 7");
+  commit(source, "count", 0, "skip 3");
+  commit(source, "remark", 0, "nightly run");
   SECTION("in a restore") {
     back_up();
     restore();
   }
   SECTION("in a copy") {
-    copy({"-g", "0,1,2,list,remark"});
+    copy({"-g", "0,1,2,list,count,remark"});
     CHECK_THAT(said, Contains("group 0 will repeat") && !Contains("group 2 will repeat"));
   }
-  for (const char* group : {"0", "1", "list"}) CHECK(metadata_of(group).empty());
+  for (const char* group : {"0", "1", "list", "count"}) CHECK(metadata_of(group).empty());
   CHECK(metadata_of("2") == "bgABAAw=");
-  CHECK(metadata_of("remark") == "nightly run 7");
+  CHECK(metadata_of("remark") == "nightly run");
+}
+
+TEST_CASE_METHOD(saved_cluster, "metadata may name its own offset only if that cannot be a count of records") {
+  append("abcdefgf");
+  source.compact("t", 0);
+  commit(source, "own", 5, "batch 5");
+  commit(source, "other", 5, "batch 55");
+  commit(source, "count", 4, "batch 4");
+  SECTION("in a restore") {
+    back_up();
+    restore();
+  }
+  SECTION("in a copy") {
+    copy({"-g", "own,other,count"});
+  }
+  CHECK(metadata_of("own") == "batch 5");
+  for (const char* group : {"other", "count"}) CHECK(metadata_of(group).empty());
 }
 
 TEST_CASE_METHOD(saved_cluster, "a copy omits metadata that would cover a marker of the target") {

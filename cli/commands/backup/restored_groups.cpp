@@ -24,7 +24,8 @@ std::map<topic_partition, group_offset> translated(const std::vector<group_offse
     group_offset& target = out.at(each.partition);
     target.offset = part.first_offset() + records_before(topic, each);
     const bool has_offsets = part.last_offset != INT64_MAX && !topic.partitions.contains(any_partition);
-    if (copying::is_portable(each.metadata, has_offsets && each.offset >= part.gapless_from))
+    const std::int64_t end = has_offsets ? part.last_offset + 1 : INT64_MAX;
+    if (copying::is_portable(each.metadata, each.offset, end, has_offsets && each.offset >= part.gapless_from))
       target.metadata = each.metadata;
   }
   return out;

@@ -41,17 +41,17 @@ void check_ends(const progress_page& page, const partition_logs& logs, findings&
   check("the target of " + logs.source_name, logs.target_end, page.target_end());
 }
 
-/// Whether the text is words with at most one number. A set of offsets takes several numbers, or an encoding such as
-/// base64, which has no spaces.
-bool is_remark(std::string_view text) {
-  constexpr std::string_view digits = "0123456789";
+/// Whether the text is words that cannot count from the committed `offset`. A set of offsets takes numbers, or an
+/// encoding such as base64, which has no spaces. The words may name the offset itself, unless that number could also be
+/// a count of the offsets up to `end`.
+bool is_remark(std::string_view text, std::int64_t offset, std::int64_t end) {
   const auto is_letter = [](char each) { return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z'); };
-  const auto is_plain = [&](char each) {
-    return is_letter(each) || (each >= '0' && each <= '9') || each == ' ' || each == '"';
-  };
-  const std::size_t after_number = text.find_first_not_of(digits, text.find_first_of(digits));
-  return text.find(' ') != std::string_view::npos && is_letter(text.front()) && std::ranges::all_of(text, is_plain) &&
-         text.find_first_of(digits, after_number) == std::string_view::npos;
+  const auto is_plain = [&](char each) { return is_letter(each) || each == ' ' || each == '"'; };
+  std::string words(text);
+  const std::string number = std::to_string(offset);
+  if (const std::size_t at = words.find(number); at != std::string::npos && offset > end - offset)
+    words.erase(at, number.size());
+  return text.find(' ') != std::string_view::npos && is_letter(text.front()) && std::ranges::all_of(words, is_plain);
 }
 
 }  // namespace
@@ -165,9 +165,10 @@ std::string earlier_deletion(const topic_settings& source, const topic_settings&
   return {};
 }
 
-bool is_portable(std::string_view metadata, bool keeps_distances) {
+bool is_portable(std::string_view metadata, std::int64_t offset, std::int64_t end, bool keeps_distances) {
   // The progress that run_parallel stores refers to the source's offsets.
-  return !metadata.starts_with("asio-kafka:") && (keeps_distances || metadata.empty() || is_remark(metadata));
+  return !metadata.starts_with("asio-kafka:") &&
+         (keeps_distances || metadata.empty() || is_remark(metadata, offset, end));
 }
 
 void check_complete(const progress_page& page, const std::string& source_name, findings& found) {

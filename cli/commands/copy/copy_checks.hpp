@@ -72,10 +72,10 @@ void check_settings(const std::string& target_name, const topic_settings& source
 /// target NAME". Empty if the target keeps records long enough, or if the settings are unknown.
 [[nodiscard]] std::string earlier_deletion(const topic_settings& source, const topic_settings& target);
 
-/// Whether the metadata of a committed offset may accompany it to the target. A client can store there which later
-/// records it has processed, counted from that offset. `keeps_distances`: each later record is as far from the offset
-/// as it was in the source.
-[[nodiscard]] bool is_portable(std::string_view metadata, bool keeps_distances);
+/// Whether the metadata of a committed `offset` may accompany it to the target. A client can store there which later
+/// records it has processed, counted from that offset. The source's records are before `end`. `keeps_distances`: each
+/// later record is as far from the offset as it was in the source.
+[[nodiscard]] bool is_portable(std::string_view metadata, std::int64_t offset, std::int64_t end, bool keeps_distances);
 
 /// Whether two topic ids differ. False if either id is unknown, as before Kafka 2.8.
 [[nodiscard]] inline bool ids_differ(const uuid& one, const uuid& other) noexcept {

@@ -361,7 +361,7 @@ void group_mover::commit(const std::string& group, const group_positions& positi
   std::string moves;
   for (const group_position& each : positions) {
     offsets.push_back(each.target);
-    if (is_portable(each.source.metadata, each.keeps_distances())) {
+    if (is_portable(each.source.metadata, each.source.offset, each.source_end, each.keeps_distances())) {
       offsets.back().metadata = each.source.metadata;
     } else {
       job_.warn("group " + group + " will repeat any records that it has processed beyond its committed offsets, " +
