@@ -81,6 +81,14 @@ struct saved_cluster : two_clusters {
   void rewrite(const std::string& file, const std::string& text) {
     std::ofstream(folder.at("backup/" + file), std::ios::binary) << text;
   }
+  /// Removes the first line that contains `part`.
+  void remove_line(const std::string& file, const std::string& part) {
+    std::string text = '\n' + folder.read("backup/" + file);
+    const std::size_t at = text.find(part);
+    REQUIRE(at != std::string::npos);
+    const std::size_t begin = text.rfind('\n', at);
+    rewrite(file, text.erase(begin, text.find('\n', at) - begin).substr(1));
+  }
   /// Makes the backup look like one of release 0.10.0.
   void remove_id() {
     const std::string lines = folder.read("backup/t.cfg");
@@ -568,6 +576,7 @@ TEST_CASE_METHOD(saved_cluster, "the quotas that cluster.yaml cannot express are
   CHECK_THAT(said, !Contains("warning"));
   CHECK(folder.read("backup/quotas") == R"({"entity":{"ip":null},"key":"connection_creation_rate","value":7}
 {"entity":{"user":"bob"},"key":"controller_mutation_rate","value":2.5}
+{"end":true}
 )");
   restore({"t"});
   CHECK(admin_of(target).describe_quotas().empty());
@@ -728,7 +737,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups from a slow c
   source.set_latency(api_key::offset_fetch, 15s, 15s);
   has_timeout = false;
   back_up();
-  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200);
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200 + 1);
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup fails if it cannot look up a topic's end after the groups' offsets") {
@@ -775,7 +784,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups, but fetches 
     return one.pass();
   });
   back_up({"u"});
-  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 300);
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 300 + 1);
   CHECK(requests >= 200);
 }
 
@@ -999,7 +1008,36 @@ TEST_CASE_METHOD(saved_cluster, "a backup warns of a group that it may not read,
   CHECK_THAT(said, Contains("warning: the backup has no offsets of groups"));
 }
 
-TEST_CASE_METHOD(saved_cluster, "the file of groups is written and read as in release 0.11.0") {
+TEST_CASE_METHOD(saved_cluster, "a restore notices that groups or quotas are cut off or missing, but allows edits") {
+  append("a");
+  for (const char* name : {"10.0.0.1", "10.0.0.2"}) {
+    commit(source, name, 1);
+    REQUIRE_FALSE(admin_of(source).alter_quotas({{{{"ip", name}}, {{"connection_creation_rate", 7}}}}).at(0).failure);
+  }
+  back_up();
+  const std::string file = GENERATE("groups", "quotas"), whole = folder.read("backup/" + file);
+  const auto restored = [&] {
+    return file == "groups" ? admin_of(target).list_groups().groups.size() : admin_of(target).describe_quotas().size();
+  };
+  rewrite(file, whole.substr(0, whole.find('\n') + 1));
+  CHECK_THAT(try_restore(), Contains(file + " was cut off"));
+  std::filesystem::remove(folder.at("backup/" + file));
+  CHECK_THAT(try_restore(), Contains(file + " is missing"));
+  CHECK(admin_of(target).list_topics().empty());
+  SECTION("without a line") {
+    rewrite(file, whole);
+    remove_line(file, "10.0.0.2");
+    restore();
+    CHECK(restored() == 1);
+  }
+  SECTION("without the file and its comment") {
+    remove_line("cluster.yaml", "has the file " + file);
+    restore();
+    CHECK(restored() == 0);
+  }
+}
+
+TEST_CASE_METHOD(saved_cluster, "the file of groups has the lines of release 0.11.0, whose files are read") {
   const std::string sample =
       R"({"group":"a \"b\"","offsets":[{"topic":"t","partition":0,"offset":1,"metadata":"mine"}]}
 {"group":"c","offsets":[{"topic":"t","partition":0,"offset":2,"metadata":"asio-kafka:2:"}]}
@@ -1008,7 +1046,8 @@ TEST_CASE_METHOD(saved_cluster, "the file of groups is written and read as in re
   commit(source, R"(a "b")", 1, "mine");
   commit(source, "c", 2, "asio-kafka:2:");
   back_up();
-  CHECK(folder.read("backup/groups") == sample);
+  CHECK(folder.read("backup/groups") == sample + R"({"group":"","offsets":[],"end":true})" + '\n');
+  remove_line("cluster.yaml", "# kafka-cli backup: has the file groups");
   rewrite("groups", sample.substr(0, 100));
   CHECK_THAT(try_restore(), Contains("groups: line 2") && Contains("or remove it"));
   rewrite("groups", "");

@@ -154,7 +154,7 @@ saved_groups read_groups(const backup_options& options, saved_topics& topics, co
       groups[name].push_back(each);
     }
   };
-  read_optional_file(options.directory + '/' + groups_file, interrupted, take);
+  read_optional_file(options.directory, groups_file, interrupted, take);
   for (const std::string& name : named) {
     if (!groups.contains(name))
       throw std::runtime_error("the backup has no offsets of group " + name + " for these topics");

@@ -80,10 +80,15 @@ std::vector<acl_binding> take_unknown_acls(settings::resources& state) {
 std::string to_settings_file(const settings::resources& state) {
   std::string text = std::string(opening_comment) + '\n' + settings::to_yaml(state);
   text.append(closing_comment) += '\n';
-  if (text.size() > settings::file_bytes_max)
+  constexpr std::size_t announcements_max = 128;
+  if (text.size() + announcements_max > settings::file_bytes_max)
     throw std::runtime_error(
         "cluster.yaml would exceed the 32 MiB that restore reads; save fewer topics in each backup");
   return text;
+}
+
+void announce(std::string& settings_text, const optional_file& file) {
+  settings_text.insert(opening_comment.size(), '\n' + file.comment());
 }
 
 settings::resources read_settings(const std::vector<std::string>& files, const std::string& directory,
@@ -106,7 +111,7 @@ settings::resources read_settings(const std::vector<std::string>& files, const s
       refuse(lack + ", so it may be cut off", correct_file);
     print_warning("restore", lack + ", so only its records and inherited settings are restored");
   }
-  read_optional_file(directory + '/' + quotas_file, interrupted,
+  read_optional_file(directory, quotas_file, interrupted,
                      [&declared](std::string_view line) { add_quota_line(declared, line); });
   return declared;
 }

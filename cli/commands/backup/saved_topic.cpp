@@ -166,11 +166,26 @@ std::uint64_t read_lines(const std::string& path, const char* remedy, const inte
   refuse(wrong.what(), remedy);
 }
 
-void read_optional_file(const std::string& path, const interrupts& interrupted,
+void read_optional_file(const std::string& directory, const optional_file& file, const interrupts& interrupted,
                         const std::function<void(std::string_view)>& take) {
-  constexpr const char* remedy = "; correct that file, or remove it to do without its contents";
-  if (std::filesystem::exists(path_of_text(path)) && read_lines(path, remedy, interrupted, take) == 0)
-    refuse(path + " is empty, so it may be cut off", remedy);
+  const std::string path = directory + '/' + file.name, comment = file.comment();
+  bool is_announced = false, is_complete = false;
+  read_lines(directory + "/cluster.yaml", correct_file, interrupted,
+             [&](std::string_view line) { is_announced = is_announced || line == comment; });
+  const std::string remedy = "; correct that file, or remove it" +
+                             (is_announced ? " and the line \"" + comment + "\" of cluster.yaml" : "") +
+                             " to do without its contents";
+  if (!std::filesystem::exists(path_of_text(path))) {
+    if (is_announced) refuse(path + " is missing", remedy.c_str());
+    return;
+  }
+  const std::uint64_t size = read_lines(path, remedy.c_str(), interrupted, [&](std::string_view line) {
+    is_complete = is_complete || line == file.last_line;
+    if (line != file.last_line) take(line);
+  });
+  if (size == 0) refuse(path + " is empty, so it may be cut off", remedy.c_str());
+  if (is_announced && !is_complete)
+    refuse(path + " was cut off, because it lacks the line " + std::string(file.last_line), remedy.c_str());
 }
 
 saved_topics read_counts(const std::string& directory, const interrupts& interrupted) {
