@@ -161,6 +161,14 @@ class Encoding(SchemaTest):
         self.produce(*self.url, "-k", "plain", "-v", PAY_JSON)
         self.assertEqual([each[:2] for each in self.stored()], [(b"plain", frame(value, PAY_BYTES))])
 
+    def test_no_registry_sends_one_part_as_it_is_while_the_other_is_encoded(self):
+        key, value = self.registry.add(f"{self.name}-key", '"int"'), self.registry.add(f"{self.name}-value", '"long"')
+        file = self.properties(f"schema.registry.url={self.registry.url}")
+        for options in (self.url, (*file, "--subject", f"{self.name}-value"), (*file, "--key-subject", f"{self.name}-key")):
+            self.assertIn("as it is with --no-registry", self.produce(*options, "-k", "1", "-v", "1", code=1))
+            self.produce(*options, "--no-registry", "-k", "1", "-v", "1")
+        self.assertEqual([each[:2] for each in self.stored()], [(b"1", frame(value, b"\2"))] * 2 + [(frame(key, b"\2"), b"1")])
+
     def test_the_version_latest_is_accepted_and_other_words_are_not(self):
         self.registry.add("s", '"int"')
         latest = self.registry.add(f"{self.name}-key", '"long"')

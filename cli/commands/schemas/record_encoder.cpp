@@ -19,6 +19,14 @@ const schema_options& checked(const schema_options& options) {
   return options;
 }
 
+/// --no-registry leaves the registry to the options that cannot do without it, so that a key can be plain beside an
+/// encoded value, or the reverse.
+registry_options registry_for_encoding(const schema_options& options) {
+  const auto needs_it = [](const schema_choice& choice) { return choice.is_given() && choice.files.empty(); };
+  const bool is_needed = options.registry.url || needs_it(options.key) || needs_it(options.value);
+  return {options.registry.url, options.registry.is_off && !is_needed};
+}
+
 /// A line, a cell, an argument or a whole file.
 json_value parse_cell(std::string_view text) {
   constexpr std::string_view byte_order_mark = "\xEF\xBB\xBF";
@@ -36,7 +44,8 @@ json_value parse_cell(std::string_view text) {
 record_encoder::record_encoder(const cluster_options& cluster, const schema_options& options, const std::string& topic,
                                bool has_json_lines, interrupts& interrupted)
     : id_in_header_(checked(options).id_in_header),
-      registry_(cluster, options.registry, interrupted),
+      registry_options_(registry_for_encoding(options)),
+      registry_(cluster, registry_options_, interrupted),
       adviser_(cluster, options.registry, interrupted, registry_session::need::check),
       key_{"key",
            "key_schema",

@@ -71,6 +71,7 @@ class record_encoder {
   bool is_json_cell(std::string_view text);
 
   const bool id_in_header_;
+  const registry_options registry_options_;
   registry_session registry_;
   registry_session adviser_;
   part key_;

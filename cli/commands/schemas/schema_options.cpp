@@ -22,8 +22,9 @@ void declare_schema_files(const command& of, schema_options& to, const char* pur
 
 }  // namespace
 
-void declare_registry(const command& of, registry_options& to, bool has_records, const char* doc) {
-  const option url = of.add("--registry", to.url, doc);
+void declare_registry(const command& of, registry_options& to, bool has_records) {
+  const option url =
+      of.add("--registry", to.url, "URL of the schema registry (default: schema.registry.url of the properties)");
   if (!has_records) return;
   url.under(schema_heading);
   of.flag("--no-registry", to.is_off, "Ignore schema.registry.url of the properties")
@@ -45,11 +46,17 @@ void declare_decoding(const command& consume, schema_options& to) {
 }
 
 void declare_encoding(const command& produce, schema_options& to) {
-  declare_registry(
-      produce, to.registry, true,
-      "Encode JSON values with a schema of the registry at this URL. schema.registry.url of the properties "
-      "names the registry for the other schema options, but encodes nothing by itself. With it, data without a "
-      "schema ID is rejected if the topic has a subject, unless you pass --no-registry.");
+  produce
+      .add("--registry", to.registry.url,
+           "Encode JSON values with a schema of the registry at this URL. schema.registry.url of the properties "
+           "names the registry for the other schema options, but encodes nothing by itself. With it, data without a "
+           "schema ID is rejected if the topic has a subject, unless you pass --no-registry.")
+      .under(schema_heading);
+  produce
+      .flag("--no-registry", to.registry.is_off,
+            "Send data without a schema ID even if the topic has a subject. No registry is used, unless another option "
+            "takes a schema from it.")
+      .under(schema_heading);
   const option subject =
       produce
           .add("--subject", to.value.subject,

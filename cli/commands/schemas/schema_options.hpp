@@ -39,8 +39,7 @@ struct schema_options {
 };
 
 /// Declares --registry, and for commands with records also --no-registry.
-void declare_registry(const command& of, registry_options& to, bool has_records,
-                      const char* doc = "URL of the schema registry (default: schema.registry.url of the properties)");
+void declare_registry(const command& of, registry_options& to, bool has_records);
 void declare_decoding(const command& consume, schema_options& to);
 void declare_encoding(const command& produce, schema_options& to);
 
