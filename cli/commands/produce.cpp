@@ -216,7 +216,6 @@ class production {
     }
     for (const std::string& remark : input.remarks()) notice("produce: " + remark);
     remark_on_export(input);
-    if (goes_on() && (transactional() ? committed_ : count_.delivered() > 0)) retention_.check();
     report();
   }
 
@@ -392,18 +391,29 @@ class production {
       }
       if (options_.omits && options_.omits(*record)) continue;
       if (limit && !wait_for_turn(*limit, input, meter)) return;
+      const bool is_old = !options_.is_restore && retention_.is_due(record->timestamp);
+      if (is_old && !flush()) return;
+      const bool creates_topic = is_old && !keep(*record, input);
       if (!send(*record)) {
         note_failure(input, record->opaque);
         return;
       }
       window_.add(batch_bytes_of(*record));
       if (record->timestamp < -1) has_negative_timestamp_ = true;
-      if (!options_.is_restore) retention_.note(record->timestamp);
-      // A long restore must not lose its first records before the user is told.
-      if (retention_.is_due() && count_.delivered() > 0) retention_.check();
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
+      if (creates_topic && (!flush() || !keep(*record, input))) return;
+    }
+  }
+
+  /// See retention_watch::keep.
+  bool keep(const message& record, const record_input& input) {
+    try {
+      return retention_.keep(record.timestamp, count_.delivered());
+    } catch (const std::exception& wrong) {
+      if (work_.interrupted) throw error(client_errc::closed);
+      throw std::runtime_error(input.place_of(record.opaque) + ": " + wrong.what());
     }
   }
 

@@ -4,54 +4,110 @@
 #include <algorithm>
 #include <chrono>
 #include <map>
+#include <stdexcept>
 #include <utility>
 
-#include "cli/session/admin_session.hpp"
-#include "cli/session/failures.hpp"
+#include "cli/session/topic_offsets.hpp"
 #include "cli/text/integer.hpp"
-#include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli {
 namespace {
 
-/// A pipe from a live topic has younger records, and needs no admin client.
-constexpr timestamp_ms harmless_age_ms = 60'000;
-constexpr timestamp_ms default_retention_ms = 604'800'000;
+using namespace std::chrono_literals;
+
+constexpr std::int64_t default_retention_ms = 604'800'000;
+
+/// Returns the error of `attempt`. A broker may not know a topic yet that already has records.
+template <class Attempt>
+error once_known(const Attempt& attempt, std::chrono::milliseconds patience, const interrupts& interrupted) {
+  const auto deadline = std::chrono::steady_clock::now() + patience;
+  for (;;) {
+    error failure = attempt();
+    const auto now = std::chrono::steady_clock::now();
+    if (failure != broker_errc::unknown_topic_or_partition || now >= deadline) return failure;
+    interrupted.wait_until(now + 100ms);
+  }
+}
 
 }  // namespace
 
 retention_watch::retention_watch(const cluster_options& cluster, std::string topic, interrupts& interrupted)
-    : cluster_(cluster),
-      topic_(std::move(topic)),
-      interrupted_(interrupted),
-      kept_from_(wall_clock_now() - harmless_age_ms) {}
+    : cluster_(cluster), topic_(std::move(topic)), interrupted_(interrupted) {}
 
-void retention_watch::ask() try {
-  cluster_options brief = cluster_;
-  brief.timeout = std::min<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(5));
-  const auto described = admin_session(brief, interrupted_)->describe_configs({{.name = topic_}});
-  throw_failure(described);
-  std::map<std::string, std::string> settings;
-  for (const config_entry& each : described.at(0).entries) settings[each.name] = each.value.value_or("");
-  const auto retention = parse_count(settings["retention.ms"]);
-  const bool expires = retention && settings["cleanup.policy"].find("delete") != std::string::npos &&
-                       settings["message.timestamp.type"] != "LogAppendTime";
-  kept_from_ = expires ? wall_clock_now() - *retention : 0;
-  setting_ = "its retention.ms of " + settings["retention.ms"];
-} catch (const error& failure) {
+bool retention_watch::keep(timestamp_ms timestamp, std::uint64_t written) {
+  admin_session admin(cluster_, interrupted_);
+  const error unknown =
+      once_known([&] { return read_limit(admin); }, written > 0 ? cluster_.timeout : 0ms, interrupted_);
+  const bool is_new = std::exchange(was_missing_, unknown == broker_errc::unknown_topic_or_partition && written == 0);
+  if (was_missing_) return false;
+  if (unknown == client_errc::closed || unknown == client_errc::timed_out || (unknown && unknown.retriable()))
+    throw unknown.with_context("cannot read the retention.ms of topic " + topic_);
   // A user may be allowed to write, but not to read settings.
-  kept_from_ = failure == client_errc::closed ? 0 : wall_clock_now() - default_retention_ms;
-  setting_ = "Kafka's default retention.ms of 7 days (the topic's is unknown: " + failure.message() + ")";
+  if (unknown) kept_ms_ = default_retention_ms;
+  const std::int64_t age = wall_clock_now() - timestamp;
+  if (age <= kept_ms_) return true;
+  if (unknown) {
+    throw std::runtime_error("the timestamp is older than Kafka's default retention.ms of 7 days, and that of topic " +
+                             topic_ + " is unknown: " + unknown.message() +
+                             "; allow this user to read the topic's settings, or remove the timestamps");
+  }
+  if (!margin_ms_ && std::cmp_greater(sizes(admin).held, written)) refuse("the topic has other records");
+  raise(admin, age);
+  if (is_new && sizes(admin).deleted > 0)
+    throw std::runtime_error("retention has already deleted the record from topic " + topic_ + "; send it again");
+  return true;
 }
 
-void retention_watch::check() {
-  if (is_due() && !std::exchange(has_asked_, true)) ask();
-  if (!is_due()) return;
-  kept_from_ = 0;
-  print_warning("produce", "topic " + topic_ + " may delete records within minutes, because their timestamps are " +
-                               "older than " + setting_ + "; to keep them, use kafka-cli configs set " + topic_ +
-                               " retention.ms=-1");
+error retention_watch::read_limit(admin_session& admin) {
+  error failure;
+  const std::vector<config_description> described = admin->describe_configs({{.name = topic_}}, failure);
+  if (!failure) failure = described.at(0).failure;
+  if (failure) return failure;
+  std::map<std::string, std::string> settings;
+  for (const config_entry& each : described.at(0).entries) settings[each.name] = each.value.value_or("");
+  const bool expires = settings["cleanup.policy"].find("delete") != std::string::npos &&
+                       settings["message.timestamp.type"] != "LogAppendTime";
+  kept_ms_ = expires ? parse_count(settings["retention.ms"]).value_or(INT64_MAX) : INT64_MAX;
+  return {};
+}
+
+retention_watch::log_sizes retention_watch::sizes(admin_session& admin) const {
+  std::set<topic_partition> partitions;
+  const auto describe = [&] {
+    const topic_description topic = admin->describe_topics({topic_}).at(0);
+    for (const partition_description& each : topic.partitions) partitions.insert({topic_, each.partition});
+    return topic.failure;
+  };
+  if (const error failure = once_known(describe, cluster_.timeout, interrupted_)) throw error(failure);
+  log_sizes sum;
+  for (const auto& [where, bounds] : look_up_bounds(admin, partitions)) {
+    if (bounds.failure) refuse("it is unknown whether the topic has other records: " + bounds.failure.message());
+    sum.deleted += bounds.oldest;
+    sum.held += bounds.newest - bounds.oldest;
+  }
+  return sum;
+}
+
+void retention_watch::raise(admin_session& admin, std::int64_t age) {
+  // The margin doubles, so that ever older records need few requests.
+  const std::int64_t margin = margin_ms_ ? raised_limit(*margin_ms_, *margin_ms_ + 1) : kept_ms_;
+  const std::int64_t limit = margin < 0 ? -1 : raised_limit(age, margin);
+  const std::string value = std::to_string(limit);
+  const config_alteration change{{config_resource::kind::topic, topic_}, {{"retention.ms", value}}};
+  if (const error failure = admin->alter_configs({change}).at(0).failure)
+    refuse("the limit cannot be raised: " + failure.message());
+  print_warning("produce", "topic " + topic_ + " gets retention.ms=" + value + ", because its records exceed " +
+                               std::to_string(kept_ms_) + "; lower it with configs set when they are no longer needed");
+  margin_ms_ = margin;
+  kept_ms_ = limit < 0 ? INT64_MAX : limit;
+}
+
+void retention_watch::refuse(const std::string& cause) const {
+  throw std::runtime_error("the timestamp is older than the retention.ms of " + std::to_string(kept_ms_) +
+                           " of topic " + topic_ + ", so brokers may delete the record within minutes, and " + cause +
+                           "; raise the limit with kafka-cli configs set " + topic_ +
+                           " retention.ms=..., or remove the timestamps");
 }
 
 }  // namespace kafka::cli

@@ -1,44 +1,60 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <limits>
+#include <cstdint>
+#include <optional>
 #include <string>
 
 #include <kafka/types.hpp>
 
-#include "cli/session/cluster_options.hpp"
-#include "cli/session/interrupts.hpp"
+#include "cli/session/admin_session.hpp"
+#include "cli/text/moment.hpp"
 
 namespace kafka::cli {
 
-/// Warns once if `produce` sends a record that is already older than its topic's retention.ms. Not thread-safe.
+/// The value of a retention limit that leaves `margin` beyond what records need, so that the topic stays bounded.
+[[nodiscard]] inline std::int64_t raised_limit(std::int64_t needed, std::int64_t margin) noexcept {
+  return margin >= INT64_MAX - needed ? -1 : needed + margin;
+}
+
+/// Keeps `produce` from writing records that are already older than their topic's retention.ms. It raises that limit
+/// only if the topic has no other records, because those may have to be deleted on time. Not thread-safe.
 class retention_watch {
  public:
   /// `cluster` must outlive this.
   retention_watch(const cluster_options& cluster, std::string topic, interrupts& interrupted);
 
-  /// A negative timestamp stands for the current time.
-  void note(timestamp_ms timestamp) noexcept {
-    if (timestamp >= 0 && timestamp < oldest_) oldest_ = timestamp;
+  /// Whether a record with this timestamp needs keep(). Retention ignores negative timestamps.
+  [[nodiscard]] bool is_due(timestamp_ms timestamp) const {
+    return timestamp >= 0 && wall_clock_now() - timestamp > kept_ms_;
   }
-  /// Whether check() has anything to do.
-  [[nodiscard]] bool is_due() const noexcept { return oldest_ < kept_from_; }
-  /// Call it only after a record was delivered, because that may create the topic. The first call that is due waits for
-  /// the cluster, for a few seconds at most.
-  void check();
+  /// Makes sure that the topic keeps such a record, or throws a std::exception with the remedy. `written` records of
+  /// this command were delivered, and no others are on their way. Returns false if the topic does not exist: call it
+  /// again when the record has created it.
+  [[nodiscard]] bool keep(timestamp_ms timestamp, std::uint64_t written);
 
  private:
-  void ask();
+  struct log_sizes {
+    /// The offsets before the starts of the partitions, and those between their starts and ends.
+    std::int64_t deleted = 0;
+    std::int64_t held = 0;
+  };
+
+  /// Sets `kept_ms_`. Returns why the topic's settings are unknown.
+  [[nodiscard]] error read_limit(admin_session& admin);
+  [[nodiscard]] log_sizes sizes(admin_session& admin) const;
+  void raise(admin_session& admin, std::int64_t age);
+  [[noreturn]] void refuse(const std::string& cause) const;
 
   const cluster_options& cluster_;
   std::string topic_;
   interrupts& interrupted_;
-  timestamp_ms oldest_ = std::numeric_limits<timestamp_ms>::max();
-  /// An older record is a reason to ask the cluster, and after that a reason to warn. 0: no record is.
-  timestamp_ms kept_from_;
-  bool has_asked_ = false;
-  /// What is known about retention.ms, for the warning.
-  std::string setting_;
+  /// An older record is a reason to ask the cluster. A pipe from a live topic has none, and needs no admin client.
+  std::int64_t kept_ms_ = 60'000;
+  /// What the limit was last raised by, beyond the age of a record.
+  std::optional<std::int64_t> margin_ms_;
+  /// Whether the topic was missing when keep() last returned.
+  bool was_missing_ = false;
 };
 
 }  // namespace kafka::cli

@@ -8,7 +8,6 @@ import csv
 import io
 import json
 import os
-import select
 import subprocess
 import sys
 import tempfile
@@ -18,6 +17,8 @@ from collections import Counter
 
 import cli_test
 from cli_test import PATIENCE, CliTest
+
+HOUR_MS = 3_600_000
 
 
 class Plans(CliTest):
@@ -87,22 +88,36 @@ class Plans(CliTest):
 
 
 class Precautions(CliTest):
-    def test_a_restore_warns_once_if_retention_will_delete_its_records(self):
-        topic, old = self.topic(), (int(time.time()) - 7200) * 1000
-        for settings, warnings in (("retention.ms=3h", 0), ("retention.ms=-1", 0), ("retention.ms=1h cleanup.policy=compact", 0),
-                                   ("cleanup.policy=delete message.timestamp.type=LogAppendTime", 0), ("message.timestamp.type=CreateTime", 1)):
-            self.run_cli("configs", "set", topic, *settings.split())
-            for form, lines in (("--json", b'{"value":"v","timestamp":%d}\n' % old * 3), ("--csv", b"value,timestamp\nv,%d\n" % old)):
-                told = self.run_cli("produce", topic, form, "-k", "k", "-q", stdin=lines)[1]
-                self.assertEqual(told.count("older than its retention.ms"), warnings, (settings, told))
+    def retention(self, topic):
+        return int(self.out("configs", "get", topic, "--key", "retention.ms").split(b"\t")[2])
 
-    def test_a_restore_warns_before_its_input_ends(self):
-        restore = self.start("produce", self.topic(), "--json", "-q", stdin=subprocess.PIPE)
-        deadline = time.monotonic() + PATIENCE
-        while not select.select([restore.stderr], [], [], 0.05)[0] and time.monotonic() < deadline:
-            os.write(restore.stdin.fileno(), b'{"value":"v","timestamp":1000}\n')
-        self.assertLess(time.monotonic(), deadline)
-        self.assertIn(b"retention.ms", restore.communicate(timeout=PATIENCE)[1])
+    def produce_aged(self, topic, hours, *options, code=0):
+        lines = b"".join(b'{"value":"v","timestamp":%d}\n' % (1000 * (time.time() - 3600 * each)) for each in hours)
+        return self.run_cli("produce", topic, "--json", "-k", "k", "-q", *options, stdin=lines, code=code)[1]
+
+    def test_produce_refuses_an_overdue_record_if_the_topic_has_other_records(self):
+        topic = self.topic()
+        for settings in ("retention.ms=3h", "retention.ms=-1", "retention.ms=1h cleanup.policy=compact",
+                         "cleanup.policy=delete message.timestamp.type=LogAppendTime"):
+            self.run_cli("configs", "set", topic, *settings.split())
+            self.assertEqual(self.produce_aged(topic, [2]), "")
+        self.run_cli("configs", "set", topic, "message.timestamp.type=CreateTime")
+        self.assertRegex(self.produce_aged(topic, [0, 2, 0], code=1), f"line 2: .*configs set {topic} retention.ms=.*remove the timestamps")
+        self.run_cli("produce", topic, "--csv", stdin=b"value,timestamp\nv,1000\n", code=1)
+        self.produce_aged(topic, [0, 2], "--transactional-id", "load", code=1)
+        self.assertEqual((len(self.records(topic)), self.retention(topic)), (5, HOUR_MS))
+
+    def test_produce_raises_the_retention_of_a_topic_that_it_creates(self):
+        for topic, options in (("created", ()), ("created-in-transaction", ("--transactional-id", "load"))):
+            self.assertIn(f"topic {topic} gets retention.ms=", self.produce_aged(topic, [1000, 999], *options))
+            self.assertEqual((len(self.records(topic)), self.retention(topic) // HOUR_MS), (2, 1000 + 7 * 24))
+
+    def test_produce_raises_the_retention_of_an_empty_topic_in_few_steps(self):
+        topic = self.topic()
+        self.run_cli("configs", "set", topic, "retention.ms=1h")
+        self.assertLess(self.produce_aged(topic, range(1000)).count("gets retention.ms="), 12)
+        self.assertIn(self.retention(topic) // HOUR_MS, range(1000, 2100))
+        self.assertEqual(len(self.records(topic)), 1000)
 
     def test_a_reversed_range_is_an_error_unless_that_depends_on_the_current_time(self):
         topic = self.topic()

@@ -624,7 +624,7 @@ TEST_CASE_METHOD(saved_cluster, "a restore sends a timestamp before 1970 with th
   const records found = reader.poll(30s);
   REQUIRE(found.size() == 1);
   CHECK(found.begin()->timestamp() == -5000);
-  CHECK(found.begin()->batch().compression == (codec == "gzip" ? compression::gzip : compression::none));
+  CHECK(found.begin()->batch().codec == (codec == "gzip" ? compression::gzip : compression::none));
 }
 
 TEST_CASE_METHOD(saved_cluster, "a restore compares a timestamp before 1970 with the limit before it writes") {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/restore_settings.hpp"
 
+#include "cli/session/retention_watch.hpp"
+
 namespace kafka::cli::backups {
 namespace {
 
@@ -212,7 +214,7 @@ settings_choice choose_settings(const std::string& name, const saved_topic& topi
 std::string raised_retention(const saved_topic& topic, const std::string& key, std::int64_t limit, std::int64_t needed,
                              const backup_options& options) {
   const std::int64_t saved = topic.in_source.contains(key) ? limit_of(topic.in_source, key) : limit;
-  return options.keep_records || saved >= INT64_MAX - needed ? "-1" : std::to_string(needed + saved);
+  return std::to_string(options.keep_records ? -1 : raised_limit(needed, saved));
 }
 
 }  // namespace kafka::cli::backups
