@@ -42,6 +42,11 @@ struct guarded_copy : two_clusters {
     }
     return copying::decode_page(text);
   }
+  void store_as_version_1() {
+    std::string page = copying::encode_page(stored_page("0:0"));
+    page.at(page.find('2')) = '1';
+    target.append(progress, 0, {{.key = copy_id + "/0:0", .value = page}});
+  }
   /// A run without transactions writes records, but not their page.
   void leave_unlisted(words line = {}) {
     target.control(api_key::produce, [this, end = target.end_offset("t", 0)](fake_request& one) {
@@ -169,12 +174,34 @@ TEST_CASE("copy writes nothing if it cannot fence an earlier run") {
   CHECK(both.target.end_offset("t", 0) == 0);
 }
 
-TEST_CASE("copy without transactions continues after version 0.6.0 although it may not fence") {
+TEST_CASE("copy fences the id that is named after the copy only if the stored progress calls for it") {
+  guarded_copy both(GENERATE("2.8", "4.4"));
+  both.copy();
+  const std::string stored = GENERATE("version 1", "copy_id", "neither");
+  CAPTURE(stored);
+  if (stored == "version 1") both.store_as_version_1();
+  if (stored == "copy_id") {
+    std::string claim = copying::encode_claim({.run = "killed", .has_transactions = true});
+    claim.insert(claim.size() - 1, R"(,"copy_id":true)");
+    both.target.append(guarded_copy::progress, 0,
+                       {{.key = copying::claim_key(both.copy_id, "killed"), .value = claim}});
+  }
+  producer earlier({.bootstrap_servers = both.target.bootstrap_servers(),
+                    .transactional_id = guarded_copy::progress + (':' + both.copy_id)});
+  earlier.init_transactions();
+  both.append("a");
+  both.copy();
+  CHECK(both.read(both.target) == "a");
+  earlier.begin();
+  error failure;
+  (void)earlier.send({.topic = "t"}, failure);
+  CHECK(static_cast<bool>(failure) == (stored != "neither"));
+}
+
+TEST_CASE("copy without transactions continues progress of version 1 although it may not fence") {
   guarded_copy both("2.8");
   both.copy();
-  std::string page = copying::encode_page(both.stored_page("0:0"));
-  page.at(page.find('2')) = '1';  // the version
-  both.target.append(guarded_copy::progress, 0, {{.key = both.copy_id + "/0:0", .value = page}});
+  both.store_as_version_1();
   both.append("a");
   guarded_copy::reject(both.target, api_key::find_coordinator, broker_errc::transactional_id_authorization_failed);
   both.target.clear_requests();
@@ -218,7 +245,7 @@ TEST_CASE_METHOD(guarded_copy, "a follower that has lost all topics sends heartb
 }
 
 TEST_CASE_METHOD(guarded_copy, "copy times out if an earlier run without transactions keeps writing") {
-  store({.run = "other", .has_heartbeat = true});
+  store({.run = "other"});
   const std::jthread beats([this](const std::stop_token& stop) {
     for (int beat = 0; beat < 4 && !stop.stop_requested(); ++beat) {
       target.append(progress, 0, {{.key = "heartbeat/run:other", .value = copying::encode_heartbeat(true)}});

@@ -519,19 +519,6 @@ TEST_CASE_METHOD(two_clusters, "copy gives a new target the durability of the so
   CHECK_THAT(said, Contains("min.insync.replicas is 1, and 2") && Contains("replication factor is 2, and 3"));
 }
 
-TEST_CASE("copy fences a run of version 0.6.0 that has not stored anything yet") {
-  two_clusters both(GENERATE("2.8", "4.4"));
-  both.append("ab");
-  both.target.create_topic("t", 1, {.configs = {{"retention.ms", "-1"}}});
-  producer earlier(
-      {.bootstrap_servers = both.target.bootstrap_servers(),
-       .transactional_id = "_kafka-cli-copy:" + admin_of(both.source).describe_cluster().cluster_id + ":t:t"});
-  earlier.init_transactions();
-  both.copy();
-  earlier.begin();
-  CHECK_THROWS_AS(earlier.send("t", "a", "a"), error);
-}
-
 TEST_CASE_METHOD(two_clusters, "copy with transactions needs no permission for idempotent writes") {
   target.control(api_key::init_producer_id, [](fake_request& one) {
     const bool has_id = one.body_json().find("_kafka-cli-copy") != std::string::npos;
@@ -682,20 +669,6 @@ TEST_CASE_METHOD(two_clusters, "copy stores nothing if it has nothing to copy") 
   CHECK(target.end_offset("_kafka-cli-copy", 0) == end);
 }
 
-TEST_CASE_METHOD(two_clusters, "copy uses the transactional id of version 0.6.0 if the target allows no other") {
-  target.control(api_key::init_producer_id, [](fake_request& one) {
-    const bool is_allowed = one.body_json().find(":t:t\"") != std::string::npos;
-    return is_allowed ? one.pass() : one.fail(broker_errc::transactional_id_authorization_failed);
-  });
-  for (const char* letters : {"ab", "c"}) {
-    append(letters);
-    copy();
-    CHECK_THAT(said, !Contains("no transactions") && !Contains("error"));
-  }
-  CHECK(read(target) == "abc");
-  CHECK(target.end_offset("t", 0) == 5);
-}
-
 TEST_CASE_METHOD(two_clusters, "copy keeps sending while it waits for a distant target") {
   for (int each = 0; each < 40; ++each) source.append("t", 0, {{.value = std::string(100'000, 'v')}});
   target.set_service_time(api_key::produce, std::chrono::milliseconds(200));
@@ -711,11 +684,11 @@ struct other_run : two_clusters {
       each->create_topic(progress, 1, {.configs = {{"cleanup.policy", "compact"}}});
     target.create_topic("t", 1, {.configs = {{"retention.ms", "-1"}}});
   }
-  static void claim(const fake_cluster& from, fake_cluster& to, bool has_heartbeat) {
+  static void claim(const fake_cluster& from, fake_cluster& to) {
     const std::string name = copying::copy_name(admin_of(from).describe_cluster().cluster_id, "t", "t");
     to.append(progress, 0,
               {{.key = copying::claim_key(name, "other"),
-                .value = copying::encode_claim({.run = "other", .follows = true, .has_heartbeat = has_heartbeat})}});
+                .value = copying::encode_claim({.run = "other", .follows = true})}});
   }
   /// How long a copy takes while the other run lives for so many seconds.
   double seconds_beside(fake_cluster& to, int lifetime, bool is_stalled = false) {
@@ -737,27 +710,24 @@ struct other_run : two_clusters {
 };
 
 TEST_CASE_METHOD(other_run, "copy waits for a predecessor while it lives, and longer if it was stalled") {
-  claim(source, target, true);
+  claim(source, target);
   const bool is_stalled = GENERATE(false, true);
   CHECK(seconds_beside(target, 10, is_stalled) == Approx(is_stalled ? 46 : 16).margin(2));
   CHECK(read(target) == "a");
 }
 
 TEST_CASE_METHOD(other_run, "a run in the other direction blocks a copy only while it lives") {
-  claim(target, source, true);
+  claim(target, source);
   seconds_beside(source, 3);
   CHECK_THAT(failure, Contains("would loop"));
   copy();
 }
 
-TEST_CASE_METHOD(other_run,
-                 "a run of version 0.7.0 in the other direction yields to force or to the loss of its source") {
-  claim(target, source, false);
-  CHECK_THAT(try_copy(), Contains("would loop"));
-  CHECK_THAT(try_copy({"--force", "--follow"}), Contains("would loop"));
-  copy({"--force"});
+TEST_CASE_METHOD(other_run, "a run in the other direction does not block a copy once it has lost its source") {
+  claim(target, source);
   target.delete_topic("t");
-  copy();
+  seconds_beside(source, 3);
+  CHECK(read(target) == "a");
 }
 
 TEST_CASE_METHOD(other_run,

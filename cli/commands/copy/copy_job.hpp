@@ -79,9 +79,6 @@ class copy_job {
   /// Whether records are copied in transactions. Unset until the first producer for copied records has started.
   std::optional<bool> uses_transactions;
   bool gets_producer_ids = true;
-  /// Whether this process uses the transactional id of release 0.6.0, `PROGRESS_TOPIC:COPY`, because the target's ACLs
-  /// reject the usual ids. That id names a topic, so it is tried only if a single topic is copied.
-  bool uses_copy_id = false;
   /// There is one producer for each codec. This set has the codecs whose producers may have left a transaction open, or
   /// requests without a response.
   std::set<compression> unsettled;

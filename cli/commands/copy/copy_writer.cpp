@@ -113,8 +113,7 @@ void copy_writer::start(const std::string& id) {
 }
 
 bool copy_writer::init_transactions() {
-  start(job_.uses_copy_id ? job_.options.progress_topic + ':' + job_.topics.begin()->second.name
-                          : transactional_id(job_.options, job_.run, *codec_));
+  start(transactional_id(job_.options, job_.run, *codec_));
   const auto init = [this](std::chrono::milliseconds timeout) {
     error outcome;
     producer_->init_transactions(outcome, timeout);
@@ -124,9 +123,6 @@ bool copy_writer::init_transactions() {
   const bool is_first = !job_.uses_transactions.has_value();
   if (is_first && denies_transactions(failure)) {
     job_.gets_producer_ids = failure == broker_errc::transactional_id_authorization_failed;
-    // An ACL may allow only the transactional id that release 0.6.0 used, so try that id once.
-    job_.uses_copy_id = job_.gets_producer_ids && job_.is_single() && !job_.uses_copy_id;
-    if (job_.uses_copy_id) return init_transactions();
     job_.warn("the target allows no transactions, so the copy works as with --no-transactions: " + failure.message() +
               (job_.gets_producer_ids ? "; allow the ids that begin with " + job_.options.progress_topic : ""));
     return false;

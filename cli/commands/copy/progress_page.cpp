@@ -60,10 +60,6 @@ std::string encode_runs(const progress_page& page) {
     }
     last = run;
   }
-  // If source records were skipped after the last copied one, append an `offset_run` of length 0 that begins after
-  // them. Release 0.8.0 continues after the last `offset_run`, and would otherwise copy the skipped records.
-  if (page.is_appended && page.leader_epoch < 0 && !text.empty() && page.next > page.source_end())
-    text += ' ' + std::to_string(page.next - page.source_end()) + " 0 0";
   return text;
 }
 
@@ -81,6 +77,7 @@ void decode_runs(std::string_view text, progress_page& page) {
     const std::int64_t target = page.target_end() + take(offset_max - page.target_end());
     page.runs.push_back({source, target, take(std::min(page.next - source, offset_max - target))});
   }
+  // A stored page may end with an empty sequence.
   std::erase_if(page.runs, [](const offset_run& run) { return run.count == 0; });
   if (page.runs.empty() != (page.records == 0)) reject_member("runs");
 }
@@ -212,10 +209,9 @@ std::string encode_claim(const run_claim& claim) {
                {"follows", claim.follows},
                {"transactions", claim.has_transactions},
                {"ended", claim.has_ended},
-               {"error", claim.failure}});
+               {"error", claim.failure},
+               {"heartbeat", true}});
   text.pop_back();
-  if (claim.has_heartbeat) text.insert(text.size() - 1, R"(,"heartbeat":true)");
-  if (claim.uses_copy_id) text.insert(text.size() - 1, R"(,"copy_id":true)");
   return text;
 }
 
@@ -229,7 +225,6 @@ run_claim decode_claim(std::string_view text) {
           .has_transactions = flag_in(json, "transactions"),
           .has_ended = flag_in(json, "ended"),
           .failure = std::string(json.text_of("error")),
-          .has_heartbeat = json.find("heartbeat") && flag_in(json, "heartbeat"),
           .uses_copy_id = json.find("copy_id") && flag_in(json, "copy_id")};
 }
 

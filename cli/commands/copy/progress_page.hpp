@@ -14,8 +14,7 @@
 
 namespace kafka::cli::copying {
 
-/// The version that this release writes. Release 0.6.0 rejects it, as intended: 0.6.0 does not know `run_claim`
-/// records, and would copy a topic that another process is already copying.
+/// The version that is written. Version 1 has no `run_claim` records.
 inline constexpr std::int64_t format_version = 2;
 
 /// Records that have consecutive offsets in both the source and the target.
@@ -121,9 +120,8 @@ struct run_claim {
   bool has_ended = false;
   /// The error because of which the process has stopped copying the topic. Empty if there was none.
   std::string failure = {};
-  bool has_heartbeat = false;
-  /// Whether the process uses the transactional id of release 0.6.0, `PROGRESS_TOPIC:COPY`, so that a process that
-  /// takes over must fence that id.
+  /// Whether the run had the transactional id `PROGRESS_TOPIC:COPY`, which its successor must fence. Only read from
+  /// stored claims.
   bool uses_copy_id = false;
 
   [[nodiscard]] bool outranks(const run_claim& other) const noexcept {
@@ -133,7 +131,7 @@ struct run_claim {
 };
 
 /// Takes the place of the copy's name in the key of a heartbeat record: `claim_key(heartbeats, run)`. copy_name() never
-/// returns this text, so older releases ignore heartbeats.
+/// returns this text.
 inline constexpr const char* heartbeats = "heartbeat";
 
 /// The name that identifies the copy of one source topic to one target topic. The keys of that copy's records in the

@@ -60,19 +60,12 @@ bool topic_claims::judge_loop(progress_topic& progress, topic_copy& topic, clock
     // Records loop only if the process in the opposite direction is still copying, and that process or this one has
     // --follow.
     if (claim.has_ended || claim.run == job_.run || !(claim.follows || job_.options.follows)) continue;
-    const std::string loop =
-        "another run copies " + topic.target.name + " in the other direction, so records would loop; stop it";
     life_sign& sign = opposite_runs_[claim.run];
-    if (!claim.has_heartbeat) {
-      // This `run_claim` is from release 0.7.0, which writes no heartbeats, so the other process may be alive or dead.
-      // --force is accepted without --follow, because a loop of records would then stop when this process exits.
-      if (job_.options.forces && !job_.options.follows) continue;
-      job_.end(topic, loop + ", or if it was killed, repeat it without --follow, or use --force without --follow here");
-    } else if (sign.silence(progress.heartbeat_of(claim.run).first, read_at) < 3 * run_heartbeat::interval) {
-      job_.inform("kafka-cli: copy: checking whether a run in the other direction is alive");
-      if (!sign.has_changed) return false;
-      job_.end(topic, loop);
-    }
+    if (sign.silence(progress.heartbeat_of(claim.run).first, read_at) >= 3 * run_heartbeat::interval) continue;
+    job_.inform("kafka-cli: copy: checking whether a run in the other direction is alive");
+    if (!sign.has_changed) return false;
+    job_.end(topic,
+             "another run copies " + topic.target.name + " in the other direction, so records would loop; stop it");
   }
   return true;
 }
@@ -103,22 +96,25 @@ void topic_claims::take_over() {
   refuse_loops(job_.in_stage(topic_stage::claimed));
   await_release();
 
-  std::set<std::string> ids;
+  // The run that wrote pages of version 1 has left no claim. If it was killed, its transaction may still be open.
+  const auto has_version_1 = [](const auto& each) { return each.second.stored && each.second.stored->version == 1; };
+  std::set<std::string> ids, unclaimed_ids;
   entries tombstones;
   for (topic_copy* topic : job_.active(topic_stage::claimed)) {
+    const std::string copy_id = job_.options.progress_topic + ':' + topic->name;
+    if (std::ranges::any_of(topic->partitions, has_version_1)) unclaimed_ids.insert(copy_id);
     for (const run_claim& claim : claims_in(job_.progress, topic->name, *topic)) {
       if (claim.run == job_.run) continue;
       tombstones[claim_key(topic->name, claim.run)];
-      if (!claim.has_ended && claim.has_heartbeat) tombstones[claim_key(heartbeats, claim.run)];
+      if (!claim.has_ended) tombstones[claim_key(heartbeats, claim.run)];
       if (claim.has_ended || !claim.has_transactions) continue;
       for (const compression codec :
            {compression::none, compression::gzip, compression::snappy, compression::lz4, compression::zstd})
-        ids.insert(claim.uses_copy_id ? job_.options.progress_topic + ':' + topic->name
-                                      : transactional_id(job_.options, claim.run, codec));
+        ids.insert(claim.uses_copy_id ? copy_id : transactional_id(job_.options, claim.run, codec));
     }
   }
   fence(ids, true);
-  fence(ids_of_older_release(), *job_.uses_transactions);
+  fence(unclaimed_ids, *job_.uses_transactions);
   write(tombstones);
   job_.advance(job_.in_stage(topic_stage::claimed), topic_stage::held);
 }
@@ -132,9 +128,7 @@ void topic_claims::claim_new_topics() {
     topic->claim = {.run = job_.run,
                     .turn = job_.progress.claims_end(),
                     .follows = job_.options.follows,
-                    .has_transactions = *job_.uses_transactions,
-                    .has_heartbeat = true,
-                    .uses_copy_id = job_.uses_copy_id};
+                    .has_transactions = *job_.uses_transactions};
     claims[claim_key(topic->name, job_.run)] = encode_claim(*topic->claim);
   }
   const clock::time_point began = clock::now();
@@ -178,24 +172,6 @@ void topic_claims::verify() {
 
 void topic_claims::renew(clock::duration age_max) {
   if (!*job_.uses_transactions && clock::now() - verified_at_ > age_max) verify();
-}
-
-/// The transactional ids that copy processes of release 0.6.0 may be using. Such a process writes no `run_claim`, has
-/// one id for each topic, and starts its producer before it reads the progress topic. So it either has its id by now
-/// and can be fenced, or it will fail when it reads this process's claim, whose format it rejects.
-std::set<std::string> topic_claims::ids_of_older_release() {
-  std::set<std::string> ids;
-  for (const topic_copy* topic : job_.in_stage(topic_stage::claimed)) {
-    std::int64_t version = 0;
-    for (const auto& [number, part] : topic->partitions)
-      version = std::max(version, part.stored ? part.stored->version : 0);
-    // Fence the id if the stored progress has format version 1, which release 0.6.0 writes. If there is no stored
-    // progress, fence only if this process uses transactions, because otherwise the cluster may have no transaction
-    // coordinator.
-    if (version == 1 || (version == 0 && *job_.uses_transactions))
-      ids.insert(job_.options.progress_topic + ':' + topic->name);
-  }
-  return ids;
 }
 
 void topic_claims::fence(const std::set<std::string>& ids, bool is_required) {

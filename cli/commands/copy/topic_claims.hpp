@@ -76,7 +76,6 @@ class topic_claims {
   /// false if it is too early to tell whether that process is alive.
   [[nodiscard]] bool judge_loop(progress_topic& progress, topic_copy& topic, clock::time_point read_at);
   void claim_new_topics();
-  [[nodiscard]] std::set<std::string> ids_of_older_release();
   void fence(const std::set<std::string>& ids, bool is_required);
   void await_release();
   void release(bool all);

@@ -17,7 +17,6 @@ writer_set::writer_set(copy_job& job, topic_claims& claims) : job_(job), claims_
 }
 
 copy_writer& writer_set::writer_of(const topic_copy& topic) {
-  if (job_.uses_copy_id && !writers_.contains(topic.codec)) writers_.clear();
   const auto [entry, is_new] = writers_.try_emplace(topic.codec, job_, topic.codec);
   if (is_new) {
     // If another copy process has taken over a topic, it could not fence this producer, which had not started yet. So
@@ -40,9 +39,6 @@ std::future<error> writer_set::look_up_targets(copy_writer& writer) {
 void writer_set::start() {
   lookups_.clear();
   topics_ = job_.active(topic_stage::held);
-  // With `uses_copy_id`, this process has the same transactional id as earlier copy processes. Fencing them may have
-  // fenced its own producers too, so drop those; writer_of() creates new ones.
-  if (job_.uses_copy_id) writers_.clear();
   for (topic_copy* topic : topics_) {
     topic->open_bytes = 0;
     topic->pages_codec.reset();
@@ -106,7 +102,7 @@ std::uint64_t writer_set::pending_bytes() const {
 void writer_set::flush() {
   if (writers_.size() > 1) push();
   // If another copy process takes over a topic during the flush, drop the queued records. On a slow link, that process
-  // would wait a long time until they are sent, and release 0.7.0 would not wait long enough.
+  // would wait a long time until they are sent.
   bool has_lost = false;
   const auto stop_if_taken_over = [&] {
     if (has_lost) return;

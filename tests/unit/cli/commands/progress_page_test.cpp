@@ -31,8 +31,8 @@ TEST_CASE("the progress of a copy in version 2 keeps its keys and its meaning") 
   CHECK(encode_page(page) == page_of_version_2);
   const run_claim claim{.run = "0123456789abcdef", .turn = 42, .follows = true, .has_ended = true, .failure = "why"};
   CHECK(decode_claim(claim_of_version_2) == claim);
-  CHECK(encode_claim(claim) == claim_of_version_2);
-  // 0.6.0 finds the name of its copy in this key, and therefore rejects the version.
+  CHECK(encode_claim(claim) ==
+        std::string(claim_of_version_2).insert(claim_of_version_2.size() - 1, R"(,"heartbeat":true)"));
   const std::string key = claim_key("east/1:orders:new", claim.run);
   CHECK(key == "east/1:orders:new/run:0123456789abcdef");
   CHECK(std::string(copy_name_in(key)) == "east/1:orders:new");
@@ -44,9 +44,7 @@ TEST_CASE("the optional members of a claim and a heartbeat keep their meaning") 
   constexpr std::string_view text =
       R"({"version":2,"run":"a","turn":0,"follows":false,"transactions":false,"ended":false,"error":"",)"
       R"("heartbeat":true,"copy_id":true})";
-  const run_claim claim{.run = "a", .has_heartbeat = true, .uses_copy_id = true};
-  CHECK(decode_claim(text) == claim);
-  CHECK(encode_claim(claim) == text);
+  CHECK(decode_claim(text) == run_claim{.run = "a", .uses_copy_id = true});
   CHECK(claim_key(heartbeats, "a") == "heartbeat/run:a");
   CHECK(decode_heartbeat(R"({"version":2,"stalled":true})"));
   for (const bool is_stalled : {false, true}) CHECK(decode_heartbeat(encode_heartbeat(is_stalled)) == is_stalled);
@@ -72,10 +70,11 @@ TEST_CASE("a page has the member for skipped copies only if its run skips some")
   CHECK(encode_page({.skips_from = 0, .current_at = 5}) == text);
 }
 
-TEST_CASE("a page that ends with skipped records is stored with an empty sequence after them") {
+TEST_CASE("an empty sequence at the end of a stored page is ignored") {
   const progress_page page{.next = 9, .records = 2, .is_appended = true, .runs = {{0, 0, 2}}};
-  CHECK(encode_page(page).find(R"("0 0 2 7 0 0")") != std::string::npos);
-  CHECK(decode_page(encode_page(page)) == page);
+  std::string text = encode_page(page);
+  CHECK(decode_page(text) == page);
+  CHECK(decode_page(text.replace(text.find(R"("0 0 2")"), 7, R"("0 0 2 7 0 0")")) == page);
 }
 
 TEST_CASE("of two claims for a copy the later one or else exactly one has the higher rank") {
