@@ -12,7 +12,6 @@ import signal
 import subprocess
 import sys
 import tempfile
-import time
 import unittest
 from pathlib import Path
 
@@ -375,13 +374,6 @@ class Processes(RunTest):
         waiting.kill()
         self.bench("clean", "kafka-bench-shared", code=0)
         self.assertEqual(self.names("topics"), ["kafka-bench-empty", "kafka-bench-theirs"])
-
-    def test_a_topic_without_heartbeats_is_left_only_after_the_setup_timeout(self):
-        self.cli("produce", "kafka-bench-young", "-v", "kafka-bench-step j 0 1")
-        with tempfile.NamedTemporaryFile(buffering=0) as old:
-            old.write(json.dumps({"value": "kafka-bench-step j 0 1", "timestamp": int(time.time() - 400) * 1000}).encode())
-            self.cli("produce", "kafka-bench-old", "--json", old.name)
-        self.assertEqual(self.bench("clean", code=0)[0], "kafka-bench-old\n")
 
     def test_a_missing_process_is_named(self):
         _, err = self.bench(*self.SHARED, *SHORT, "--index", "0", "--setup-timeout", "10", code=1)

@@ -53,7 +53,6 @@ std::string team::run_of(const admin_config& cluster, const std::string& topic) 
                    .log = cluster.log});
   reader.assign({{.topic = topic, .partition = 0, .from = position::oldest()}});
   std::string id;
-  bool has_heartbeat = false;
   for (const std::int64_t begun = load_time(); seconds_between(begun, load_time()) < 10;) {
     for (const record_view& record : reader.poll(std::chrono::milliseconds(100))) {
       std::istringstream line(record.value().str());
@@ -62,11 +61,7 @@ std::string team::run_of(const admin_config& cluster, const std::string& topic) 
       std::uint64_t index = 0;
       if (!(line >> start >> kind >> index) || start != line_start) return {};
       if (std::uint32_t tag = 0; static_cast<step>(kind) == step::created && line >> tag) return run_id(topic, tag);
-      // 0.8.0 waits for the other processes without heartbeats.
-      has_heartbeat = has_heartbeat || kind == heartbeat_line;
-      const std::chrono::duration<double> now = std::chrono::system_clock::now().time_since_epoch();
-      const double age = now.count() - static_cast<double>(record.timestamp()) / 1000;
-      id = has_heartbeat || age > workload().setup_seconds ? topic : "";
+      id = topic;
     }
     if (reader.is_at_end({topic, 0})) return id;
   }

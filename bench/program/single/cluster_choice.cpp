@@ -41,7 +41,7 @@ bool command_line_selects_cluster(const cli::cluster_options& options) {
 }  // namespace
 
 void cluster_choice::confirm(const std::string& servers) const {
-  // Scripts for 0.4.0 rely on KAFKA_BROKERS, and those for 0.5.0 on KAFKA_PROFILE.
+  // Either variable may be left over from other work, and a benchmark must not load the wrong cluster.
   const std::set<std::string> named = server_set(options_.default_brokers);
   if (!options_.default_profile.empty() && !named.empty() && !command_line_selects_cluster(options_) &&
       std::ranges::none_of(server_set(servers), [&named](const std::string& each) { return named.contains(each); })) {
