@@ -36,8 +36,8 @@ error check_compression(const producer_config& config) {
   const protocol::compression_levels levels = protocol::compression_level_range(config.compression);
   const bool takes_level = levels.min != 0 || levels.max != 0;
   const std::int32_t level = *config.compression_level;
-  // librdkafka takes up to 12 for each codec, and this client took Java's levels of lz4, which end at 17.
-  const std::int32_t most = config.compression == compression::lz4 ? 17 : std::max(levels.max, 12);
+  // librdkafka takes up to 12 for each codec.
+  const std::int32_t most = std::max(levels.max, 12);
   if (takes_level && level != -1 && (level < levels.min || level > most)) {
     return invalid("compression.level: " + std::to_string(level) + " is outside " + std::to_string(levels.min) +
                    " ... " + std::to_string(levels.max) + ", the range for " +

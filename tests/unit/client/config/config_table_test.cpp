@@ -278,6 +278,9 @@ TEST_CASE("a compression level must be one of the codec's") {
   CHECK_FALSE(client::validate(config));
   config.compression = compression::gzip;
   CHECK(client::validate(config).cause() == "compression.level: 20 is outside 0 ... 9, the range for gzip");
+  config.compression = compression::lz4;
+  config.compression_level = 13;
+  CHECK(client::validate(config).cause() == "compression.level: 13 is outside 0 ... 12, the range for lz4");
 }
 
 TEST_CASE("bootstrap servers are host:port") {
