@@ -7,6 +7,7 @@
 
 #include <kafka/diagnosis.hpp>
 
+#include "base/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/share_findings.hpp"
 #include "cli/system/stop_sources.hpp"
@@ -32,10 +33,8 @@ constexpr std::size_t time_width = std::string_view("12345 ms").size();
 class list {
  public:
   list(std::string& out, std::string_view servers) : out_(out) {
-    for (std::size_t end = 0; !servers.empty(); servers.remove_prefix(std::min(end + 1, servers.size()))) {
-      end = std::min(servers.find(','), servers.size());
-      subject_width_ = std::max(subject_width_, end);
-    }
+    for (const std::string_view server : split_at(servers, ','))
+      subject_width_ = std::max(subject_width_, server.size());
   }
 
   void add(const finding& found) {

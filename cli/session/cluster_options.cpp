@@ -7,6 +7,7 @@
 
 #include <kafka/properties.hpp>
 
+#include "base/words.hpp"
 #include "cli/session/plaintext.hpp"
 #include "cli/session/profiles.hpp"
 #include "cli/text/escapes.hpp"
@@ -111,9 +112,7 @@ void limit_waits(const cluster_options& options, connection_config& config) {
 
 void apply_routes(const cluster_options& options, connection_config& config) {
   if (options.socks5_proxy) config.socks5_proxy = *options.socks5_proxy;
-  if (!options.address_map.empty()) config.address_map.clear();
-  for (const std::string& each : options.address_map)
-    config.address_map += (config.address_map.empty() ? "" : ",") + each;
+  if (!options.address_map.empty()) config.address_map = join_list(options.address_map, ",");
 }
 
 template <class Config>
@@ -147,11 +146,7 @@ std::vector<property> overriding_properties(const cluster_options& options) {
 
 std::string with_ports(std::string_view brokers) {
   std::string list;
-  for (std::size_t begin = 0; begin <= brokers.size();) {
-    const std::size_t end = std::min(brokers.find(',', begin), brokers.size());
-    const std::string_view broker = brokers.substr(begin, end - begin);
-    begin = end + 1;
-    if (broker.empty()) continue;
+  for (const std::string_view broker : list_items(brokers, "")) {
     if (!list.empty()) list += ',';
     list += broker;
     const std::size_t scheme = broker.find("://");

@@ -7,6 +7,7 @@
 #include <string_view>
 #include <system_error>
 
+#include "base/words.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -14,12 +15,6 @@ namespace kafka::cli {
 namespace {
 
 constexpr std::string_view profile_ending = ".properties";
-
-std::string listed(const std::vector<std::string>& names) {
-  std::string text;
-  for (const std::string& each : names) text += (text.empty() ? "" : ", ") + each;
-  return text;
-}
 
 std::string joined(const std::string& folder, const std::string& name) {
   return text_of_path(path_of_text(folder) / path_of_text(name));
@@ -63,7 +58,7 @@ std::string existing_profile(const std::string& name) {
   if (std::filesystem::exists(path_of_text(path), failure) || failure) return path;
   const std::vector<std::string> names = profile_names();
   throw usage_error("there is no profile " + name + ": " + path + " does not exist" +
-                    (names.empty() ? "" : "; available profiles: " + listed(names)));
+                    (names.empty() ? "" : "; available profiles: " + join_list(names, ", ")));
 }
 
 }  // namespace kafka::cli

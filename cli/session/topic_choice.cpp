@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/words.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -15,12 +16,11 @@ topic_choice parse_topic_choice(std::string_view text) {
   chosen.topic = text.substr(0, colon);
   const auto complain = [&] { return usage_error("\"" + std::string(text) + "\" is not TOPIC or TOPIC:0,2"); };
   if (chosen.topic.empty() || colon + 1 == text.size()) throw complain();
-  for (std::size_t begin = colon + 1; begin <= text.size();) {
-    const std::size_t end = std::min(text.find(',', begin), text.size());
-    const auto partition = parse_count<std::int32_t>(text.substr(begin, end - begin));
+  if (colon == text.size()) return chosen;
+  for (const std::string_view item : split_at(text.substr(colon + 1), ',')) {
+    const auto partition = parse_count<std::int32_t>(item);
     if (!partition) throw complain();
     chosen.partitions.push_back(*partition);
-    begin = end + 1;
   }
   return chosen;
 }

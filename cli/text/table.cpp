@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/table.hpp"
 
+#include "base/words.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"
@@ -49,9 +50,7 @@ std::string text_of(const std::vector<topic_partition>& partitions) {
 }
 
 std::string text_of(const std::vector<std::int32_t>& ids) {
-  std::string text;
-  for (const std::int32_t id : ids) text += (text.empty() ? "" : ",") + std::to_string(id);
-  return text;
+  return join_list(ids, ",", [](std::int32_t id) { return std::to_string(id); });
 }
 
 void append_json_text(std::string& out, std::string_view name, bytes_view text) {

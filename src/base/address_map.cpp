@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka {
@@ -78,10 +79,8 @@ error address_map::add(std::string_view entries) {
   if (entries.find('@') != std::string_view::npos) {
     return {client_errc::invalid_config, "an address must not contain a user name"};
   }
-  while (!entries.empty()) {
-    const std::size_t end = std::min(entries.find(','), entries.size());
-    if (error failure = add_entry(without_blanks(entries.substr(0, end)))) return failure;
-    entries.remove_prefix(std::min(end + 1, entries.size()));
+  for (const std::string_view entry : split_at(entries, ',')) {
+    if (error failure = add_entry(without_blanks(entry))) return failure;
   }
   return {};
 }

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
+// Tables of words, and lists of them in one text.
 #pragma once
 
 #include <algorithm>
+#include <functional>
 #include <iterator>
 #include <optional>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include "base/text.hpp"
@@ -46,6 +49,34 @@ template <class Table>
     if (end > 0) out.emplace_back(text.substr(0, end));
     text.remove_prefix(std::min(end + 1, text.size()));
   }
+  return out;
+}
+
+/// The parts of `text` between separators, including empty ones, so there is at least one. They point into `text`.
+[[nodiscard]] inline std::vector<std::string_view> split_at(std::string_view text, char separator) {
+  std::vector<std::string_view> out;
+  for (;;) {
+    const std::size_t end = text.find(separator);
+    out.push_back(text.substr(0, end));
+    if (end == std::string_view::npos) return out;
+    text.remove_prefix(end + 1);
+  }
+}
+
+/// The items of a comma-separated list, without any of `blanks` at their ends; none is empty. They point into `list`.
+[[nodiscard]] inline std::vector<std::string_view> list_items(std::string_view list, std::string_view blanks) {
+  std::vector<std::string_view> out = split_at(list, ',');
+  for (std::string_view& item : out) item = trimmed(item, blanks);
+  std::erase(out, std::string_view());
+  return out;
+}
+
+/// The texts of `items`, with `separator` between them.
+template <class Range, class Text = std::identity>
+[[nodiscard]] std::string join_list(const Range& items, std::string_view separator, Text text = {}) {
+  std::string out;
+  std::string_view before;
+  for (const auto& item : items) out.append(std::exchange(before, separator)).append(std::invoke(text, item));
   return out;
 }
 

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 
+#include "base/words.hpp"
 #include "fake/share/share_settings.hpp"
 
 namespace kafka::fake {
@@ -89,14 +90,11 @@ kept_config_problem check_metrics(const config_key& key, const std::string& valu
             "Invalid value " + value + " for interval.ms, interval must be between 100 and 3600000 (1 hour)"};
   }
   if (key.name != "match" || value.empty()) return {};
-  for (std::string_view left = value;;) {
-    const std::size_t comma = left.find(',');
-    const std::string_view pattern = left.substr(0, comma);
+  for (const std::string_view pattern : split_at(value, ',')) {
     if (!is_among(client_patterns, pattern.substr(0, pattern.find('='))) || pattern.find('=') == std::string_view::npos)
       return {broker_errc::invalid_config, "Illegal client matching pattern: " + std::string(pattern)};
-    if (comma == std::string_view::npos) return {};
-    left.remove_prefix(comma + 1);
   }
+  return {};
 }
 
 }  // namespace

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "base/everlasting.hpp"
+#include "base/words.hpp"
 #include "fake/scram_server.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 
@@ -18,22 +19,12 @@ sasl_server::step refuse(std::string text) {
   return {.code = broker_errc::sasl_authentication_failed, .text = std::move(text)};
 }
 
-std::vector<std::string_view> split(std::string_view text, char separator) {
-  std::vector<std::string_view> out;
-  for (;;) {
-    const std::size_t end = text.find(separator);
-    out.push_back(text.substr(0, end));
-    if (end == std::string_view::npos) return out;
-    text.remove_prefix(end + 1);
-  }
-}
-
 class plain_server final : public sasl_server {
  public:
   explicit plain_server(const sasl_accounts& accounts) : accounts_(accounts) {}
 
   step received(std::string_view bytes) override {
-    const auto parts = split(bytes, '\0');
+    const auto parts = split_at(bytes, '\0');
     if (parts.size() != 3) {
       return refuse("Invalid SASL/PLAIN response: expected 3 tokens, got " +
                     std::to_string(std::min<std::size_t>(parts.size(), 4)));
@@ -75,7 +66,7 @@ class oauthbearer_server final : public sasl_server {
  private:
   /// `n,,^Aauth=Bearer TOKEN^AKEY=VALUE^A^A`, where ^A is a byte of value 1.
   static bool parse(std::string_view bytes, std::string& token, std::map<std::string, std::string>& extensions) {
-    const auto parts = split(bytes, '\x01');
+    const auto parts = split_at(bytes, '\x01');
     if (parts.size() < 4 || parts[0] != "n,," || !parts.back().empty() || !parts[parts.size() - 2].empty())
       return false;
     for (std::size_t at = 1; at != parts.size() - 2; ++at) {

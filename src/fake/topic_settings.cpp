@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/words.hpp"
 #include "system/number.hpp"
 
 namespace kafka::fake {
@@ -84,22 +85,7 @@ constexpr config_key keys_of_topics[] = {
 };
 
 bool among(std::string_view words, std::string_view value) {
-  while (!words.empty()) {
-    const std::size_t comma = words.find(',');
-    if (words.substr(0, comma) == value) return true;
-    words.remove_prefix(comma == std::string_view::npos ? words.size() : comma + 1);
-  }
-  return false;
-}
-
-/// `a, b` for `a,b`.
-std::string with_spaces(std::string_view words) {
-  std::string out;
-  for (const char letter : words) {
-    out += letter;
-    if (letter == ',') out += ' ';
-  }
-  return out;
+  return std::ranges::count(list_items(words, ""), value) != 0;
 }
 
 template <class Number>
@@ -162,15 +148,13 @@ std::optional<std::string> config_problem(const config_key& key, std::string_vie
       break;
   }
   if (key.words.empty()) return std::nullopt;
-  for (std::string_view left = value;;) {
-    const std::size_t comma = key.type == list ? left.find(',') : std::string_view::npos;
-    if (!among(key.words, left.substr(0, comma))) {
+  for (const std::string_view item : key.type == list ? split_at(value, ',') : std::vector{value}) {
+    if (!among(key.words, item)) {
       return "Invalid value " + std::string(value) + " for configuration " + std::string(key.name) +
-             ": String must be one of: " + with_spaces(key.words);
+             ": String must be one of: " + join_list(split_at(key.words, ','), ", ");
     }
-    if (comma == std::string_view::npos) return std::nullopt;
-    left.remove_prefix(comma + 1);
   }
+  return std::nullopt;
 }
 
 topic_settings::topic_settings(const config_map& configs) {

@@ -7,6 +7,7 @@
 
 #include <kafka/broker_errc.hpp>
 
+#include "base/words.hpp"
 #include "net/connection_event.hpp"
 #include "protocol/messages/api_versions.hpp"
 #include "protocol/messages/metadata.hpp"
@@ -49,8 +50,7 @@ std::string_view text_of(const shared_bytes& bytes) noexcept {
 }
 
 std::string mechanisms_of(const protocol::sasl_handshake_response& response) {
-  std::string offered;
-  for (const std::string& one : response.mechanisms) offered += (offered.empty() ? "" : ", ") + one;
+  const std::string offered = join_list(response.mechanisms, ", ");
   return offered.empty() ? "no mechanism" : offered;
 }
 

@@ -7,6 +7,7 @@
 
 #include "base/error_parts.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "protocol/api.hpp"
 
 namespace kafka::protocol {
@@ -25,11 +26,7 @@ std::int16_t lowest_usable(const api_spec& api) noexcept {
 }  // namespace
 
 error version_limits::add(std::string_view text) {
-  while (!text.empty()) {
-    const std::size_t end = std::min(text.find(','), text.size());
-    const std::string_view entry = trimmed(text.substr(0, end), entry_padding);
-    text.remove_prefix(std::min(end + 1, text.size()));
-    if (entry.empty()) continue;
+  for (const std::string_view entry : list_items(text, entry_padding)) {
     if (const error why = add_entry(entry)) return error_parts::about("api.max.versions", why);
   }
   return {};

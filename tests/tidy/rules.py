@@ -54,7 +54,8 @@ _LAW = (
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
 # Private headers whose inline helpers kafka-cli and kafka-bench may use.
-_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp", "base/words.hpp",
+                  "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {

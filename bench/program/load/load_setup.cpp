@@ -5,6 +5,7 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "base/words.hpp"
 #include "bench/program/load/cluster_inquiry.hpp"
 #include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/load_test.hpp"
@@ -109,9 +110,8 @@ void load_test::prepare() {
   result_.settings.emplace_back("threads", count_text(generator_->threads()));
   result_.settings.emplace_back("brokers", count_text(topics_.brokers()));
   if (!load_.existing_topics.empty()) {
-    std::string counts;
-    for (const run_topic& each : plan_.topics) counts += (counts.empty() ? "" : ", ") + count_text(each.partitions);
-    result_.settings.emplace_back("partitions per topic", counts);
+    const auto count = [](const run_topic& each) { return count_text(each.partitions); };
+    result_.settings.emplace_back("partitions per topic", join_list(plan_.topics, ", ", count));
   }
   // New topics are all alike.
   result_.cluster = ask_for_facts(

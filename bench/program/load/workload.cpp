@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/words.hpp"
 #include "bench/program/load/stamp.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
@@ -141,9 +142,7 @@ named_values describe(const workload& load) {
     all.emplace_back("replication factor", load.replication == 0 ? "brokers' default" : count_text(load.replication));
     for (const auto& [name, value] : load.topic_configs) all.emplace_back("topic: " + name, value);
   } else {
-    std::string names;
-    for (const std::string& each : load.existing_topics) names += (names.empty() ? "" : ", ") + each;
-    all.emplace_back("existing topics", names);
+    all.emplace_back("existing topics", join_list(load.existing_topics, ", "));
   }
   all.emplace_back("producers per topic", count_text(load.producers));
   all.emplace_back("groups per topic", count_text(load.groups));

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <functional>
 
+#include "base/words.hpp"
 #include "bench/program/result/bottlenecks.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
@@ -107,8 +108,7 @@ std::string summary_text(const run_result& run) {
     if (run.groups != 0) rows.push_back({"read", rate_text(run, read_rate(*main))});
     if (const auto ratio = compression_ratio(run, *main))
       rows.push_back({"compression", number_text(*ratio) + " to 1"});
-    std::string cluster;
-    for (const std::string& each : cluster_texts(run.cluster)) cluster += (cluster.empty() ? "" : ", ") + each;
+    const std::string cluster = join_list(cluster_texts(run.cluster), ", ");
     if (!cluster.empty()) rows.push_back({"measured on", cluster});
     rows.push_back(
         {"generator", cores_text(*main) + " cores, " + bytes_text(static_cast<double>(run.peak_memory_bytes))});

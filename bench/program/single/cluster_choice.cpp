@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <set>
-#include <sstream>
 #include <utility>
 
+#include "base/words.hpp"
 #include "bench/program/load/client_settings.hpp"
 #include "cli/cluster_flags.hpp"
 #include "cli/text/notice.hpp"
@@ -25,10 +25,8 @@ Config with_command_line(const cli::cluster_options& options, Config config, con
 
 std::set<std::string> server_set(std::string servers) {
   std::erase(servers, ' ');
-  std::istringstream list(cli::with_ports(servers));
-  std::set<std::string> all;
-  for (std::string each; std::getline(list, each, ',');) all.insert(each);
-  return all;
+  const std::vector<std::string> all = words_of(cli::with_ports(servers), ",");
+  return {all.begin(), all.end()};
 }
 
 bool command_line_selects_cluster(const cli::cluster_options& options) {

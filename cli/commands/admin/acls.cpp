@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
@@ -54,13 +55,10 @@ std::string principal_of(const std::string& text) {
 
 std::vector<acl_operation> acl_operations_of(const std::string& words) {
   std::vector<acl_operation> out;
-  for (std::size_t begin = 0; begin <= words.size();) {
-    const std::size_t end = std::min(words.find(',', begin), words.size());
-    const std::string word = words.substr(begin, end - begin);
-    begin = end + 1;
+  for (const std::string_view word : split_at(words, ',')) {
     const auto read = parse_acl_operation(word);
     if (!read || *read == acl_operation::any || *read == acl_operation::unknown) {
-      throw usage_error("\"" + word +
+      throw usage_error("\"" + std::string(word) +
                         "\" is not an operation; expected one of: all, read, write, create, delete, alter, describe, "
                         "cluster-action, describe-configs, alter-configs, idempotent-write");
     }

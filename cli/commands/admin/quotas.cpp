@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <charconv>
 
+#include "base/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
@@ -29,10 +30,8 @@ bool continues_subject(const std::string& name, const std::string& part) {
 quota_entity quota_entity_of(const std::string& text) {
   quota_entity out;
   std::string type;
-  for (std::size_t begin = 0; begin <= text.size();) {
-    const std::size_t end = std::min(text.find(',', begin), text.size());
-    const std::string part = text.substr(begin, end - begin);
-    begin = end + 1;
+  for (const std::string_view each : split_at(text, ',')) {
+    const std::string part(each);
     if (!out.empty() && continues_subject(out[type].value_or(""), part)) {
       *out[type] += ',' + part;
       continue;

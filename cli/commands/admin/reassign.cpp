@@ -4,6 +4,7 @@
 #include <map>
 #include <set>
 
+#include "base/words.hpp"
 #include "cli/commands/admin/down_brokers.hpp"
 #include "cli/commands/admin/plan_warnings.hpp"
 #include "cli/commands/admin/reassignment_plan.hpp"
@@ -255,9 +256,7 @@ void show_status(const reassign_status_options& options, context& work) {
 }
 
 std::string names_of(const std::vector<config_resource>& resources) {
-  std::string text;
-  for (const config_resource& each : resources) text += (text.empty() ? "" : ", ") + to_string(each);
-  return text;
+  return join_list(resources, ", ", [](const config_resource& each) { return to_string(each); });
 }
 
 /// A broker keeps its dynamic settings while it is down, and nobody else reports them.

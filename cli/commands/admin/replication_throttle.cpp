@@ -6,8 +6,8 @@
 #include <functional>
 #include <map>
 #include <set>
-#include <sstream>
 
+#include "base/words.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/text/notice.hpp"
 
@@ -58,8 +58,7 @@ throttle_changes edit_throttles(admin_session& admin, const std::vector<config_r
 std::optional<config_change> without_partitions(const config_entry& list, const std::set<std::string>& partitions) {
   std::string removed;
   bool has_others = false;
-  std::istringstream items(list.value.value_or(""));
-  for (std::string item; std::getline(items >> std::ws, item, ',');) {
+  for (const std::string& item : words_of(list.value.value_or(""), ", ")) {
     if (partitions.contains(item.substr(0, item.find(':')))) {
       removed += (removed.empty() ? "" : ",") + item;
     } else {
@@ -110,12 +109,6 @@ throttled_parts parts_to_throttle(const std::vector<replica_placement>& moves, c
   return out;
 }
 
-std::string throttle_list(const std::vector<std::string>& items) {
-  std::string list;
-  for (const std::string& each : items) list += (list.empty() ? "" : ",") + each;
-  return list;
-}
-
 /// Null if the broker or topic had no such setting of its own.
 const config_entry* own_throttle(const config_description& described, const char* key) {
   const auto found = std::ranges::find(described.entries, std::string_view(key), &config_entry::name);
@@ -140,14 +133,13 @@ std::vector<config_change> restored_replicas(const config_description& earlier, 
     const std::vector<std::string>& needed = kept.replicas[earlier.resource.name].at(side);
     std::set<std::string> staying(needed.begin(), needed.end());
     const config_entry* const list = own_throttle(earlier, replica_keys[side]);
-    std::istringstream items(list ? list->value.value_or("") : "");
-    for (std::string item; std::getline(items >> std::ws, item, ',');) staying.insert(item);
+    for (const std::string& item : words_of(list ? list->value.value_or("") : "", ", ")) staying.insert(item);
     std::vector<std::string> removed = added.replicas[earlier.resource.name].at(side);
     std::erase_if(removed, [&](const std::string& item) { return staying.contains(item); });
     if (removed.empty()) continue;
     out.push_back(staying.empty()
                       ? config_change{replica_keys[side], {}, config_change::operation::unset}
-                      : config_change{replica_keys[side], throttle_list(removed), config_change::operation::subtract});
+                      : config_change{replica_keys[side], join_list(removed, ","), config_change::operation::subtract});
   }
   return out;
 }
@@ -178,7 +170,7 @@ void move_throttle::apply(std::int64_t bytes_per_second) {
     one.resource = {config_resource::kind::topic, topic};
     for (std::size_t side = 0; side < 2; ++side) {
       if (!lists.at(side).empty())
-        one.changes.push_back({replica_keys[side], throttle_list(lists.at(side)), config_change::operation::append});
+        one.changes.push_back({replica_keys[side], join_list(lists.at(side), ","), config_change::operation::append});
     }
   }
   std::vector<config_resource> resources;

@@ -2,6 +2,7 @@
 // The commands `groups delete` and `groups delete-offsets`.
 #include <algorithm>
 
+#include "base/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
@@ -22,8 +23,7 @@ struct groups_delete_options {
 };
 
 void delete_groups(const groups_delete_options& options, context& work) {
-  std::string names;
-  for (const std::string& each : options.groups) names += (names.empty() ? "" : ", ") + each;
+  const std::string names = join_list(options.groups, ", ");
   if (!options.yes) {
     confirm("Delete " + names + " and all committed offsets?", names + " would be deleted with all committed offsets",
             work.interrupted);

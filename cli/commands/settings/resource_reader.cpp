@@ -4,6 +4,7 @@
 #include <cmath>
 
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "cli/commands/admin/setting.hpp"
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/commands/settings/report.hpp"
@@ -31,11 +32,7 @@ std::int32_t count_of(const yaml_field& field, std::int32_t most) {
 }
 
 std::string setting_value(const yaml_field& field) {
-  if (field.is_list()) {
-    std::string joined;
-    for (const yaml_field& each : field.items()) joined.append(joined.empty() ? "" : ",").append(each.name());
-    return joined;
-  }
+  if (field.is_list()) return join_list(field.items(), ",", [](const yaml_field& each) { return each.name(); });
   const std::string text = field.text();
   if (field.is_plain() && (equal_ignoring_case(text, "true") || equal_ignoring_case(text, "false")))
     return to_lower(text);

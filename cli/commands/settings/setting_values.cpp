@@ -5,6 +5,7 @@
 #include <set>
 
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "cli/system/decimal.hpp"
 #include "cli/text/integer.hpp"
 
@@ -61,19 +62,9 @@ std::string_view without_plus(std::string_view number) {
   return number.substr(number.starts_with('+') ? 1 : 0);
 }
 
-std::vector<std::string> elements_of(std::string_view list) {
-  std::vector<std::string> out;
-  for (std::size_t begin = 0; begin <= list.size();) {
-    const std::size_t end = std::min(list.find(',', begin), list.size());
-    out.emplace_back(bare(list.substr(begin, end - begin)));
-    begin = end + 1;
-  }
-  return out;
-}
-
 std::set<std::string> element_set(std::string_view list) {
   std::set<std::string> out;
-  for (const std::string& each : elements_of(list)) out.insert(each);
+  for (const std::string_view each : split_at(list, ',')) out.emplace(bare(each));
   return out;
 }
 
@@ -95,10 +86,7 @@ bool may_go(direction way, const std::optional<std::string>& before, const std::
 }  // namespace
 
 std::string normalized_list(std::string_view text) {
-  std::string out;
-  for (const std::string& each : elements_of(text)) out.append(each) += ',';
-  out.pop_back();
-  return out;
+  return join_list(split_at(text, ','), ",", bare);
 }
 
 bool is_same_value(config_value_type type, std::string_view left, std::string_view right) {

@@ -3,6 +3,7 @@
 
 #include <algorithm>
 
+#include "base/words.hpp"
 #include "cli/commands/settings/report.hpp"
 
 namespace kafka::cli::settings {
@@ -46,8 +47,7 @@ std::string yaml_field::name() const {
 void yaml_field::allow(std::initializer_list<std::string_view> keys) const {
   for (const yaml_field& each : members()) {
     if (std::ranges::find(keys, each.key_) != keys.end()) continue;
-    std::string known;
-    for (const std::string_view one : keys) known.append(known.empty() ? "" : ", ").append(one);
+    const std::string known = join_list(keys, ", ");
     settings::reject(each.where_, "unknown key \"" + each.key() + "\" in " + key() + "; expected one of: " + known);
   }
 }

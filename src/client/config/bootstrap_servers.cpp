@@ -8,6 +8,7 @@
 
 #include "base/redact.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 
 namespace kafka::client {
 
@@ -60,12 +61,7 @@ error parse_bootstrap_servers(std::string_view text, std::vector<node>& out) {
             "bootstrap.servers: contains a user name before an @; it must be host:port, with the credentials in "
             "sasl.username and sasl.password"};
   }
-  while (!text.empty()) {
-    const std::size_t comma = text.find(',');
-    std::string_view part = text.substr(0, comma);
-    text = comma == std::string_view::npos ? std::string_view() : text.substr(comma + 1);
-    part = trimmed(part, " \t\r\n");
-    if (part.empty()) continue;
+  for (const std::string_view part : list_items(text, " \t\r\n")) {
     node server;
     if (error failure = parse_server(without_scheme(part), server)) return failure;
     server.id = -1 - static_cast<std::int32_t>(out.size());

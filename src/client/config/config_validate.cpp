@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/redact.hpp"
-#include "base/text.hpp"
+#include "base/words.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/consumer_group_versions.hpp"
@@ -141,15 +141,8 @@ std::size_t response_limit(const consumer_config& config) {
 }
 
 std::vector<std::string> assignor_names(const consumer_config& config) {
-  std::vector<std::string> out;
-  for (std::size_t begin = 0; begin <= config.assignors.size();) {
-    const std::size_t end = std::min(config.assignors.find(',', begin), config.assignors.size());
-    std::string_view name(config.assignors.data() + begin, end - begin);
-    begin = end + 1;
-    name = trimmed(name, " ");
-    if (!name.empty()) out.emplace_back(name);
-  }
-  return out;
+  const std::vector<std::string_view> names = list_items(config.assignors, " ");
+  return {names.begin(), names.end()};
 }
 
 error validate(const security_config& config) {

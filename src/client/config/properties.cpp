@@ -11,6 +11,7 @@
 #include "base/error_parts.hpp"
 #include "base/redact.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/file_layout.hpp"
 #include "client/config/jaas.hpp"
@@ -436,12 +437,6 @@ void check_protocols_elsewhere(client::file_content& content, const std::vector<
   }
 }
 
-std::string joined_with_semicolons(const std::vector<std::string>& texts) {
-  std::string all;
-  for (const std::string& each : texts) all += (all.empty() ? "" : "; ") + each;
-  return all;
-}
-
 template <class Config>
 error load(const std::string& path, Config& config, const load_options& options) {
   client::file_texts own;
@@ -485,14 +480,14 @@ error load(const std::string& path, Config& config, const load_options& options)
     }
   }
   if (!mistakes.empty() && client::looks_like_yaml(text)) return refused(wrong_format("looks like YAML"));
-  if (!mistakes.empty()) return {client_errc::invalid_config, path + ": " + joined_with_semicolons(mistakes)};
+  if (!mistakes.empty()) return {client_errc::invalid_config, path + ": " + join_list(mistakes, "; ")};
   for (const property& each : options.winning)
     client::yield_login(changed.connection.security, key_of(each.key), each.value);
   config = std::move(changed);
   if (options.skipped) {
     *options.skipped = std::move(skipped);
   } else if (!skipped.empty()) {
-    client::warn_of_setting(config.log, path + ": skipped " + joined_with_semicolons(skipped));
+    client::warn_of_setting(config.log, path + ": skipped " + join_list(skipped, "; "));
   }
   return {};
 }

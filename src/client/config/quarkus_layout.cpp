@@ -9,7 +9,7 @@
 #include <set>
 #include <utility>
 
-#include "base/text.hpp"
+#include "base/words.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"
 #include "client/config/placeholders.hpp"
@@ -52,27 +52,17 @@ std::string_view take_profile_off(std::string_view& key) noexcept {
   return profile;
 }
 
-/// Calls `use` with each name in a comma-separated list.
-template <class Use>
-void for_each_name(std::string_view list, const Use& use) {
-  while (!list.empty()) {
-    const std::size_t end = std::min(list.find(','), list.size());
-    const std::string_view name = trimmed(list.substr(0, end), " ");
-    if (!name.empty()) use(name);
-    list.remove_prefix(std::min(end + 1, list.size()));
-  }
-}
-
 /// The active profiles and their parents. The profile is `prod`, unless the file or the environment selects others.
 class quarkus_profiles {
  public:
   explicit quarkus_profiles(const std::vector<property>& properties) {
-    for_each_name(
-        value_of(properties, parent_names, {"SMALLRYE_CONFIG_PROFILE_PARENT", "QUARKUS_CONFIG_PROFILE_PARENT"}),
-        [&](std::string_view name) { add(properties, name); });
+    const std::string parents =
+        value_of(properties, parent_names, {"SMALLRYE_CONFIG_PROFILE_PARENT", "QUARKUS_CONFIG_PROFILE_PARENT"});
+    for (const std::string_view name : list_items(parents, " ")) add(properties, name);
     const std::string chosen = value_of(properties, {"quarkus.profile", "smallrye.config.profile"},
                                         {"SMALLRYE_CONFIG_PROFILE", "QUARKUS_PROFILE"});
-    for_each_name(chosen.empty() ? "prod" : chosen, [&](std::string_view name) { add(properties, name); });
+    if (chosen.empty()) add(properties, "prod");
+    for (const std::string_view name : list_items(chosen, " ")) add(properties, name);
   }
 
   /// The precedence of a property for `profiles`, a comma-separated list. Profiles that were activated later rank
@@ -81,10 +71,10 @@ class quarkus_profiles {
   [[nodiscard]] std::optional<int> rank_of(std::string_view profiles) const {
     if (profiles.empty()) return 0;
     std::optional<int> rank;
-    for_each_name(profiles, [&](std::string_view name) {
+    for (const std::string_view name : list_items(profiles, " ")) {
       const auto found = std::find(active_.begin(), active_.end(), name);
       if (found != active_.end()) rank = std::max(rank.value_or(0), static_cast<int>(found - active_.begin()) + 1);
-    });
+    }
     return rank;
   }
 
@@ -113,7 +103,7 @@ class quarkus_profiles {
       std::string_view key = each.key;
       if (take_profile_off(key) == name &&
           std::find(parent_names.begin(), parent_names.end(), key) != parent_names.end())
-        for_each_name(each.value, [&](std::string_view parent) { add(properties, parent); });
+        for (const std::string_view parent : list_items(each.value, " ")) add(properties, parent);
     }
     active_.emplace_back(name);
   }

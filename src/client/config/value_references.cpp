@@ -9,6 +9,7 @@
 
 #include "base/redact.hpp"
 #include "base/text.hpp"
+#include "base/words.hpp"
 #include "system/file.hpp"
 
 namespace kafka::client {
@@ -17,9 +18,7 @@ namespace {
 constexpr std::string_view list_key = "config.providers";
 constexpr std::string_view class_end = ".class";
 
-std::string_view without_space(std::string_view text) noexcept {
-  return trimmed(text, " \t\r\n\f");
-}
+constexpr std::string_view reference_padding = " \t\r\n\f";
 
 error refused(std::string cause) {
   return {client_errc::invalid_config, std::move(cause)};
@@ -95,18 +94,14 @@ value_references::value_references(const std::vector<property>& properties, file
   for (const property& each : properties) {
     if (each.key != list_key) continue;
     declared_.clear();
-    for (std::string_view left = each.value; !left.empty();) {
-      const std::size_t end = std::min(left.find(','), left.size());
-      const std::string_view name = without_space(left.substr(0, end));
-      if (!name.empty()) declared_.emplace(name, provider_named(name));
-      left.remove_prefix(std::min(end + 1, left.size()));
-    }
+    for (const std::string_view name : list_items(each.value, reference_padding))
+      declared_.emplace(name, provider_named(name));
   }
   for (auto& [name, kind] : declared_) {
     std::string key(list_key);
     key.append(".").append(name).append(class_end);
     for (const property& each : properties) {
-      if (each.key == key) kind = provider_of_class(without_space(each.value));
+      if (each.key == key) kind = provider_of_class(trimmed(each.value, reference_padding));
     }
   }
 }
@@ -169,7 +164,7 @@ error value_references::read(provider from, std::string_view location, std::stri
 
 error value_references::resolve(std::string_view value, std::string& resolved) const {
   resolved.clear();
-  const std::string_view alone = without_space(value);
+  const std::string_view alone = trimmed(value, reference_padding);
   if (const auto only = reference_at(alone); only && length_of(*only) == alone.size()) {
     const provider from = find(only->name, true);
     if (from != provider::unknown) return read(from, only->location, resolved);

@@ -5,6 +5,7 @@
 #include <stdexcept>
 
 #include "base/name_matcher.hpp"
+#include "base/words.hpp"
 #include "fake/cluster_state.hpp"
 
 namespace kafka::fake {
@@ -105,8 +106,7 @@ refusal consumer_group::check(const heartbeat_request& request, std::int16_t ver
     if (refusal refused = check_first(request)) return refused;
   }
   if (request.server_assignor && !is_server_assignor(*request.server_assignor)) {
-    std::string names;
-    for (const auto& name : server_assignor_names()) names += (names.empty() ? "" : ", ") + name;
+    const std::string names = join_list(server_assignor_names(), ", ");
     return {broker_errc::unsupported_assignor,
             "ServerAssignor " + *request.server_assignor + " is not supported. Supported assignors: " + names + "."};
   }

@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/words.hpp"
 #include "fake/cluster_state.hpp"
 #include "fake/handlers/access.hpp"
 #include "fake/kept_configs.hpp"
@@ -224,26 +225,14 @@ constexpr std::int8_t broker_type = 4;
 
 enum class operation : std::int8_t { set = 0, remove = 1, append = 2, subtract = 3 };
 
-std::vector<std::string> parts_of(std::string_view list) {
-  std::vector<std::string> out;
-  while (!list.empty()) {
-    const std::size_t comma = std::min(list.find(','), list.size());
-    out.emplace_back(list.substr(0, comma));
-    list.remove_prefix(std::min(comma + 1, list.size()));
-  }
-  return out;
-}
-
 std::string changed_list(std::string_view before, std::string_view change, operation what) {
-  std::vector<std::string> elements = parts_of(before);
-  for (const std::string& each : parts_of(change)) {
+  std::vector<std::string> elements = words_of(before, ",");
+  for (const std::string& each : words_of(change, ",")) {
     const auto found = std::find(elements.begin(), elements.end(), each);
     if (what == operation::append && found == elements.end()) elements.push_back(each);
     if (what == operation::subtract && found != elements.end()) elements.erase(found);
   }
-  std::string out;
-  for (const std::string& each : elements) out += (out.empty() ? "" : ",") + each;
-  return out;
+  return join_list(elements, ",");
 }
 
 refusal check_request(const altered_resource& resource) {

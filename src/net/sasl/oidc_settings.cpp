@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <string_view>
 
-#include "base/text.hpp"
 #include "base/url.hpp"
+#include "base/words.hpp"
 
 namespace kafka::net {
 
@@ -18,11 +18,7 @@ constexpr std::string_view azure_imds_url = "http://169.254.169.254/metadata/ide
 /// The value of `query` in a list of `name=value`, separated by commas.
 std::string_view query_in(std::string_view list) {
   constexpr std::string_view name = "query=";
-  while (!list.empty()) {
-    const std::size_t end = std::min(list.find(','), list.size());
-    std::string_view entry = list.substr(0, end);
-    list.remove_prefix(std::min(end + 1, list.size()));
-    entry = trimmed(entry, " ");
+  for (const std::string_view entry : list_items(list, " ")) {
     if (entry.starts_with(name)) return entry.substr(name.size());
   }
   return {};

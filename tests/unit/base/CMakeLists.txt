@@ -13,4 +13,5 @@ kafka_add_test(unit_base SOURCES
   sizes_test.cpp
   text_test.cpp
   timed_list_test.cpp
-  url_test.cpp)
+  url_test.cpp
+  words_test.cpp)
