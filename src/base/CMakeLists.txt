@@ -8,7 +8,6 @@ kafka_sources(asio_kafka_fast GROUP bytes
 kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
 # kafka-cli may call these for every record.
 kafka_sources(asio_kafka_cold GROUP text
-  base64.cpp
   name_matcher.cpp
   types.cpp)
 kafka_sources(asio_kafka_small GROUP patterns pattern_program.cpp)

@@ -6,6 +6,7 @@
 
 #include "base/base64.hpp"
 #include "base/redact.hpp"
+#include "base/secret_text.hpp"
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/plaintext_settings.hpp"

@@ -9,7 +9,6 @@ kafka_sources(asio_kafka_cold GROUP system
   gssapi.cpp
   memory.cpp
   module.cpp
-  number.cpp
   processors.cpp
   thread.cpp
   thread_exit.cpp

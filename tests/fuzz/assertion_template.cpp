@@ -11,6 +11,7 @@
 
 #include "base/base64.hpp"
 #include "base/json_object.hpp"
+#include "base/secret_text.hpp"
 #include "net/sasl/jwt_assertion.hpp"
 
 namespace {

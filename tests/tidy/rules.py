@@ -24,6 +24,7 @@ _LAW = (
     (r"include/kafka/protobuf_", dict(ours=(), boost=(), system=("protobuf",))),
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
+    (r"src/base/utf8\.hpp", dict(ours=(), boost=("nowide",), system=())),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system", "version"), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "libdeflate", "lz4", "zstd", "snappy", "zdict"))),
@@ -54,7 +55,7 @@ _LAW = (
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
 # Private headers whose inline helpers kafka-cli and kafka-bench may use.
-_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/text.hpp", "base/words.hpp",
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/fnv1a.hpp", "base/text.hpp", "base/utf8.hpp", "base/words.hpp", "system/number.hpp",
                   "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {

@@ -10,50 +10,11 @@
 namespace kafka {
 namespace {
 
-/// The length of the UTF-8 character at the beginning of `text`; 0 if there is none.
-std::size_t character_length(std::string_view text) noexcept {
-  const auto byte = [text](std::size_t at) { return static_cast<unsigned char>(at < text.size() ? text[at] : 0); };
-  const unsigned first = byte(0);
-  if (first < 0x80) return 1;
-  const std::size_t length = first >= 0xF0 ? 4 : first >= 0xE0 ? 3 : 2;
-  // The first byte and the second one tell texts that are too long, surrogates, and what is beyond Unicode.
-  const unsigned least = first == 0xE0 ? 0xA0 : first == 0xF0 ? 0x90 : 0x80;
-  const unsigned most = first == 0xED ? 0x9F : first == 0xF4 ? 0x8F : 0xBF;
-  if (first < 0xC2 || first > 0xF4 || byte(1) < least || byte(1) > most) return 0;
-  for (std::size_t at = 2; at < length; ++at) {
-    if ((byte(at) & 0xC0U) != 0x80) return 0;
-  }
-  return length;
-}
-
-bool is_utf8(std::string_view text) noexcept {
-  while (!text.empty()) {
-    const std::size_t length = character_length(text);
-    if (length == 0) return false;
-    text.remove_prefix(length);
-  }
-  return true;
-}
-
 /// Text in UTF-16 behind its mark, as Windows saves it. A surrogate without its partner becomes U+FFFD.
 std::string from_utf16(std::string_view text, bool is_little_endian) {
-  const auto unit_at = [&](std::size_t at) -> std::uint32_t {
-    if (at + 1 >= text.size()) return 0;
-    const std::uint32_t first = static_cast<unsigned char>(text[at]);
-    const std::uint32_t second = static_cast<unsigned char>(text[at + 1]);
-    return is_little_endian ? second << 8U | first : first << 8U | second;
-  };
   std::string out;
-  for (std::size_t at = 0; at + 1 < text.size(); at += 2) {
-    std::uint32_t point = unit_at(at);
-    if (point >= 0xD800 && point < 0xE000) {
-      const std::uint32_t low = unit_at(at + 2);
-      const bool is_pair = point < 0xDC00 && low >= 0xDC00 && low < 0xE000;
-      point = is_pair ? 0x10000U + ((point - 0xD800U) << 10U) + (low - 0xDC00U) : 0xFFFD;
-      if (is_pair) at += 2;
-    }
-    append_utf8(out, point);
-  }
+  convert_utf16(text, is_little_endian, out);
+  if (text.size() >= 2) append_utf8(out, U'\uFFFD');
   return out;
 }
 
@@ -108,16 +69,15 @@ bool take_unit(std::string_view& text, std::uint32_t& unit) noexcept {
 /// Reads what follows `\u`: one unit of UTF-16, or two that form a pair. Fails for a lone surrogate.
 bool take_character(std::string_view& text, std::string& out) {
   std::uint32_t unit = 0;
+  std::uint32_t low = 0;
   if (!take_unit(text, unit)) return false;
-  if (unit >= 0xD800 && unit < 0xE000) {
-    std::uint32_t low = 0;
-    if (unit >= 0xDC00 || !text.starts_with("\\u")) return false;
+  if (is_surrogate(unit) && text.starts_with("\\u")) {
     text.remove_prefix(2);
-    if (!take_unit(text, low) || low < 0xDC00 || low >= 0xE000) return false;
-    unit = 0x10000U + ((unit - 0xD800U) << 10U) + (low - 0xDC00U);
+    if (!take_unit(text, low)) return false;
   }
-  append_utf8(out, unit);
-  return true;
+  const std::optional<char32_t> point = decode_utf16(unit, low);
+  if (point) append_utf8(out, *point);
+  return point.has_value();
 }
 
 bool unescape(std::string_view text, std::string& out) {

@@ -11,6 +11,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "base/secret_text.hpp"
 #include "base/text.hpp"
 #include "net/http/request_writer.hpp"
 #include "system/addresses.hpp"

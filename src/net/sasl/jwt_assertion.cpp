@@ -7,6 +7,7 @@
 
 #include "base/base64.hpp"
 #include "base/json_object.hpp"
+#include "base/secret_text.hpp"
 #include "base/text.hpp"
 #include "net/sasl/secret_file.hpp"
 #include "protocol/printer.hpp"

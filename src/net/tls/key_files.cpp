@@ -22,6 +22,7 @@
 #include "base/base64.hpp"
 #include "base/error_parts.hpp"
 #include "base/pem.hpp"
+#include "base/secret_text.hpp"
 #include "net/tls/certificates.hpp"
 #include "net/tls/java_store.hpp"
 #include "net/tls/jks.hpp"

@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "base/secret_text.hpp"
 #include "protocol/printer.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
