@@ -55,8 +55,8 @@ _LAW = (
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
 # Private headers whose inline helpers kafka-cli and kafka-bench may use.
-_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/fnv1a.hpp", "base/text.hpp", "base/utf8.hpp", "base/words.hpp", "system/number.hpp",
-                  "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/fnv1a.hpp", "base/iso_time.hpp", "base/text.hpp", "base/utf8.hpp",
+                  "base/words.hpp", "system/number.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {
