@@ -40,6 +40,14 @@ function(kafka_use_boost_subproject)
   else()
     message(FATAL_ERROR "asio-kafka: the project's Boost lacks Boost.Endian: add endian to BOOST_INCLUDE_LIBRARIES")
   endif()
+  # Only its headers, because Boost::nowide is a compiled library. The tools include them too.
+  if(TARGET Boost::nowide)
+    include_directories(SYSTEM $<TARGET_PROPERTY:Boost::nowide,INTERFACE_INCLUDE_DIRECTORIES>)
+  elseif(EXISTS "${folder}/../nowide/include")
+    include_directories(SYSTEM "${folder}/../nowide/include")
+  else()
+    message(FATAL_ERROR "asio-kafka: the project's Boost lacks Boost.Nowide: add nowide to BOOST_INCLUDE_LIBRARIES")
+  endif()
 
   set(asio Boost::asio)
   if(TARGET Boost::asio_core)  # without the compiled libraries that other parts of Asio need

@@ -55,6 +55,7 @@ endif()
 
 if(WIN32)
   add_compile_definitions(NOMINMAX WIN32_LEAN_AND_MEAN)
+  add_compile_definitions(BOOST_NOWIDE_NO_LIB)  # with MSVC, its headers would ask the linker for its compiled library
   if(BUILD_SHARED_LIBS)
     message(STATUS "asio-kafka: static libraries (DLLs are not supported)")
   endif()

@@ -3,28 +3,21 @@
 
 #include <algorithm>
 #include <array>
-#include <cstdio>
 #include <filesystem>
 
+#include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/system/user_files.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {
 
-void append_unit(std::string& out, char32_t unit) {
-  std::array<char, 12> text{};
-  std::snprintf(text.data(), text.size(), "\\u%04x", static_cast<unsigned>(unit));
-  out += text.data();
-}
-
 /// Escapes a character as UTF-16, because Java reads properties files as Latin-1.
 void append_escaped(std::string& out, std::string_view character) {
-  char32_t code = static_cast<unsigned char>(character.front()) & (0x7FU >> character.size());
-  for (const char next : character.substr(1)) code = code << 6U | (static_cast<unsigned char>(next) & 0x3FU);
-  if (code < 0x10000) return append_unit(out, code);
-  append_unit(out, 0xD800 + ((code - 0x10000) >> 10U));
-  append_unit(out, 0xDC00 + ((code - 0x10000) & 0x3FFU));
+  for (const unsigned unit : utf16_units(character)) {
+    out += "\\u";
+    for (const unsigned shift : {12U, 8U, 4U, 0U}) out += hex_digit(unit >> shift);
+  }
 }
 
 constexpr std::array<std::string_view, 4> protocol_names{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"};
@@ -66,7 +59,7 @@ std::string property_line(std::string_view key, std::string_view value) {
   for (bool is_first = true; !value.empty(); is_first = false) {
     const std::size_t length = character_length(value);
     const char c = value.front();
-    if (length > 0) {
+    if (length > 1) {
       append_escaped(out, value.substr(0, length));
     } else {
       if (c == '\\' || (is_first && c == ' ')) out += '\\';

@@ -6,12 +6,12 @@
 #include <system_error>
 #include <utility>
 
+#include "base/utf8.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record_reader.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -5,7 +5,7 @@
 #include <charconv>
 
 #include "base/text.hpp"
-#include "cli/text/utf8.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -6,7 +6,7 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
-#include "cli/text/utf8.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -6,8 +6,8 @@
 #include <charconv>
 #include <cstdlib>
 
+#include "base/utf8.hpp"
 #include "cli/system/console.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -40,15 +40,7 @@ bool has(const std::array<code_points, Count>& blocks, char32_t character) {
 
 /// Takes the next character off a text and returns its width. A byte that begins no character counts as one.
 std::size_t take_width(std::string_view& text) {
-  const std::size_t length = character_length(text);
-  if (length == 0) {
-    text.remove_prefix(1);
-    return 1;
-  }
-  char32_t character = static_cast<unsigned char>(text.front()) & (0xFFU >> (length + 1));
-  for (const char more : text.substr(1, length - 1))
-    character = character << 6U | (static_cast<unsigned char>(more) & 0x3FU);
-  text.remove_prefix(length);
+  const char32_t character = take_code_point(text);
   return has(without_width, character) ? 0 : has(with_double_width, character) ? 2 : 1;
 }
 

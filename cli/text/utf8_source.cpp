@@ -3,32 +3,13 @@
 
 #include <stdexcept>
 
+#include "base/utf8.hpp"
+
 namespace kafka::cli {
 namespace {
 
 constexpr std::size_t unit = 2;
 constexpr std::size_t read_size = 64U << 10U;
-
-bool is_surrogate(char32_t code) {
-  return code >= 0xD800 && code < 0xE000;
-}
-
-void append_character(std::string& out, char32_t code) {
-  const auto append = [&out](char32_t byte) { out += static_cast<char>(static_cast<unsigned char>(byte)); };
-  if (code < 0x80) return append(code);
-  if (code < 0x800) {
-    append(0xC0U | code >> 6U);
-  } else {
-    if (code < 0x10000) {
-      append(0xE0U | code >> 12U);
-    } else {
-      append(0xF0U | code >> 18U);
-      append(0x80U | (code >> 12U & 0x3FU));
-    }
-    append(0x80U | (code >> 6U & 0x3FU));
-  }
-  append(0x80U | (code & 0x3FU));
-}
 
 }  // namespace
 
@@ -80,7 +61,9 @@ bool utf8_source::convert() {
   text_.clear();
   given_ = 0;
   for (;;) {
-    convert_held();
+    std::string_view rest = wide_;
+    if (!convert_utf16(rest, encoding_ == encoding::utf16_little_endian, text_)) refuse();
+    wide_.erase(0, wide_.size() - rest.size());
     if (!text_.empty()) return true;
     const std::size_t held = wide_.size();
     wide_.resize(held + read_size);
@@ -90,28 +73,6 @@ bool utf8_source::convert() {
     if (!wide_.empty() && !stopped()) refuse();
     return false;
   }
-}
-
-void utf8_source::convert_held() {
-  std::size_t at = 0;
-  for (; at + unit <= wide_.size(); at += unit) {
-    char32_t code = unit_at(at);
-    if (is_surrogate(code)) {
-      if (at + 2 * unit > wide_.size()) break;
-      const char32_t second = unit_at(at + unit);
-      if (code >= 0xDC00 || second < 0xDC00 || second >= 0xE000) refuse();
-      code = 0x10000 + ((code - 0xD800) << 10U) + (second - 0xDC00);
-      at += unit;
-    }
-    append_character(text_, code);
-  }
-  wide_.erase(0, at);
-}
-
-char32_t utf8_source::unit_at(std::size_t at) const {
-  const unsigned first = static_cast<unsigned char>(wide_[at]);
-  const unsigned second = static_cast<unsigned char>(wide_[at + 1]);
-  return encoding_ == encoding::utf16_little_endian ? first | second << 8U : first << 8U | second;
 }
 
 void utf8_source::refuse() const {

@@ -26,9 +26,6 @@ class utf8_source final : public byte_source {
   void begin();
   /// Reads and converts until there is text; false at the end.
   bool convert();
-  /// Converts the whole characters in `wide_` and moves them to `text_`.
-  void convert_held();
-  [[nodiscard]] char32_t unit_at(std::size_t at) const;
   [[noreturn]] void refuse() const;
 
   byte_source& from_;

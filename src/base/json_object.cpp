@@ -142,15 +142,10 @@ class json_reader {
   bool code_point(secret_text& out) {
     const auto first = four_digits();
     if (!first) return false;
-    if (*first < 0xD800 || *first > 0xDFFF) {
-      append_utf8(out, *first);
-      return true;
-    }
-    if (*first > 0xDBFF || !take("\\u")) return false;
-    const auto second = four_digits();
-    if (!second || *second < 0xDC00 || *second > 0xDFFF) return false;
-    append_utf8(out, 0x10000 + ((*first - 0xD800) << 10U) + (*second - 0xDC00));
-    return true;
+    const auto second = is_surrogate(*first) && take("\\u") ? four_digits() : std::nullopt;
+    const auto point = decode_utf16(*first, second.value_or(0));
+    if (point) append_utf8(out, *point);
+    return point.has_value();
   }
 
   bool string(secret_text& out) {

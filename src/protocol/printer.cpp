@@ -6,6 +6,7 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::protocol {
 
@@ -19,33 +20,17 @@ struct utf8_part {
   bool well_formed;
 };
 
-/// The size of a sequence with this first byte; 0 if no sequence begins with it.
-std::size_t sequence_size(unsigned lead) noexcept {
-  if (lead < 0x80) return 1;
-  if (lead >= 0xC2 && lead <= 0xDF) return 2;
-  if (lead >= 0xE0 && lead <= 0xEF) return 3;
-  if (lead >= 0xF0 && lead <= 0xF4) return 4;
-  return 0;
-}
-
-/// Whether `second` may follow `lead` (Unicode 15, table 3-7, but with surrogates, as in Java).
-bool may_follow(unsigned lead, unsigned second) noexcept {
-  if (second < 0x80 || second > 0xBF) return false;
-  if (lead == 0xE0) return second >= 0xA0;
-  if (lead == 0xF0) return second >= 0x90;
-  if (lead == 0xF4) return second <= 0x8F;
-  return true;
-}
-
 utf8_part next_part(std::string_view text) noexcept {
-  const auto at = [&](std::size_t index) { return static_cast<unsigned>(static_cast<unsigned char>(text[index])); };
-  const std::size_t size = sequence_size(at(0));
-  if (size <= 1) return {1, size == 1};
-  std::size_t good = 1;
-  if (text.size() > 1 && may_follow(at(0), at(1))) ++good;
-  while (good > 1 && good < size && good < text.size() && (at(good) & 0xC0U) == 0x80U) ++good;
-  const bool surrogate = size == 3 && good == 3 && at(0) == 0xED && at(1) >= 0xA0;
-  return {good, good == size && !surrogate};
+  if (const std::size_t size = character_length(text)) return {size, true};
+  // Two or more bytes are the start of a character if the lowest continuation bytes complete it. Java reads ED, which
+  // also begins the surrogates, as it reads EC.
+  char completed[] = {text[0] == '\xED' ? '\xEC' : text[0], '\x80', '\x80', '\x80'};
+  std::size_t size = 1;
+  for (; size < 3 && size < text.size(); ++size) {
+    completed[size] = text[size];
+    if (character_length({completed, sizeof completed}) <= size) break;
+  }
+  return {size, false};
 }
 
 /// Escapes as Jackson does, so that lines can be compared with those of Kafka's own tools.

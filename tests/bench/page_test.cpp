@@ -6,8 +6,8 @@
 #include <sstream>
 #include <stdexcept>
 
+#include "base/utf8.hpp"
 #include "bench/program/result/verdict.hpp"
-#include "cli/text/utf8.hpp"
 #include "support/catch.hpp"
 
 using Catch::Matchers::Contains;
@@ -233,7 +233,7 @@ TEST_CASE("every text of a result stays text on the page") {
   CHECK(occurrences(page_of(run), shown) == 9);
   for (const std::string& page : {page_of(run), html_report(std::vector(2, run))}) {
     CHECK(occurrences(page, "b x=") == occurrences(page, shown));
-    CHECK(kafka::cli::is_utf8(page));
+    CHECK(kafka::is_utf8(page));
   }
 }
 

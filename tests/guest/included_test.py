@@ -89,27 +89,29 @@ class BoostSubproject(IncludingProject):
             self.assertEqual(set(re.findall(r"/boost/libs/\S*?(\w+)/include", command)), set(libraries))
 
     def test_the_library_and_the_application_use_it(self) -> None:
-        output = self.configure(self.boost("asio", "endian") + INCLUDE, "-DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON", "-DKAFKA_INSTALL=ON")
+        lines = self.boost("asio", "endian", "nowide") + INCLUDE
+        output = self.configure(lines, "-DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON", "-DKAFKA_INSTALL=ON")
         self.assertIn("Boost 1.86.0, from the including project", output)
-        self.assert_library_includes("asio", "endian")
+        self.assert_library_includes("asio", "endian", "nowide")
         self.assertIn("/boost/libs/asio/include", next(command for command in self.commands() if command.endswith("program.cpp")))
 
     def test_it_is_used_if_it_overrides_find_package(self) -> None:
-        self.boost("asio", "asio_core", "endian")
+        self.boost("asio", "asio_core", "endian", "nowide")
         self.configure(f'include(FetchContent)\nFetchContent_Declare(Boost SOURCE_DIR "{self.folder}/boost" OVERRIDE_FIND_PACKAGE)\n{INCLUDE}')
-        self.assert_library_includes("asio_core", "endian")
+        self.assert_library_includes("asio_core", "endian", "nowide")
 
-    def test_endian_need_not_be_a_target_but_must_exist(self) -> None:
+    def test_endian_and_nowide_need_not_be_targets_but_must_exist(self) -> None:
         lines = self.boost("asio") + INCLUDE
-        code, output = self.try_configure(lines)
-        self.assertNotEqual(code, 0)
-        self.assertIn("add endian to BOOST_INCLUDE_LIBRARIES", output)
-        (self.folder / "boost/libs/endian/include").mkdir(parents=True)
+        for name in ("endian", "nowide"):
+            code, output = self.try_configure(lines)
+            self.assertNotEqual(code, 0)
+            self.assertIn(f"add {name} to BOOST_INCLUDE_LIBRARIES", output)
+            (self.folder / "boost/libs" / name / "include").mkdir(parents=True)
         self.configure(lines)
-        self.assert_library_includes("asio", "endian")
+        self.assert_library_includes("asio", "endian", "nowide")
 
     def test_an_old_version_is_rejected(self) -> None:
-        code, output = self.try_configure(self.boost("asio", "endian", version="1.73.0") + INCLUDE)
+        code, output = self.try_configure(self.boost("asio", "endian", "nowide", version="1.73.0") + INCLUDE)
         self.assertNotEqual(code, 0)
         self.assertIn("the project builds Boost 1.73.0", output)
 
@@ -119,13 +121,13 @@ class BoostSubproject(IncludingProject):
 
     def test_before_1_81_only_the_blocking_clients_are_built(self) -> None:
         for version, has_async in (("1.74.0", False), ("1.81.0", True)):
-            output = self.configure(self.boost("asio", "endian", version=version) + INCLUDE)
+            output = self.configure(self.boost("asio", "endian", "nowide", version=version) + INCLUDE)
             self.assertEqual("the asynchronous clients need Boost 1.81" not in output, has_async)
             self.assertEqual(any("unity_async" in command for command in self.library_compilations()), has_async)
 
     def test_adding_it_too_late_causes_a_warning(self) -> None:
         self.assertNotIn("add Boost before asio-kafka", self.configure(INCLUDE))
-        self.assertIn("add Boost before asio-kafka", self.configure(f"{INCLUDE}\n{self.boost('asio', 'endian')}"))
+        self.assertIn("add Boost before asio-kafka", self.configure(f"{INCLUDE}\n{self.boost('asio', 'endian', 'nowide')}"))
 
 
 class UnusedCode(IncludingProject):
@@ -161,6 +163,10 @@ class OtherSystems(IncludingProject):
     def test_on_windows_boost_json_requests_no_library(self) -> None:
         self.configure(f"set(WIN32 ON)\n{INCLUDE}\ntarget_link_libraries(program PRIVATE kafka_boost_json)")
         self.assertIn("-DBOOST_ALL_NO_LIB", next(command for command in self.commands() if command.endswith("program.cpp")))
+
+    def test_on_windows_boost_nowide_requests_no_library(self) -> None:
+        self.configure(f"set(WIN32 ON)\n{INCLUDE}")
+        self.assertEqual({"-DBOOST_NOWIDE_NO_LIB" in command for command in self.library_compilations()}, {True})
 
     def test_with_msvc_only_release_builds_drop_unused_code(self) -> None:
         for build_type, drops in (("Release", True), ("RelWithDebInfo", False)):

@@ -54,6 +54,7 @@ REFUSED = {
         ("src/client/core.cpp", "#include <zstd.h>\n"),
         ("src/protocol/a.cpp", "#include <openssl/evp.h>\n"),
         ("src/base/a.cpp", "#include <boost/endian/conversion.hpp>\n"),
+        ("src/base/a.cpp", "#include <boost/nowide/utf/utf.hpp>\n"),
         ("include/kafka/producer.hpp", "#include <boost/asio/any_io_executor.hpp>\n"),
         ("include/kafka/kafka.hpp", "#include <kafka/protobuf_serde.hpp>\n"),
         ("src/registry/a.cpp", "#include <google/protobuf/descriptor.h>\n"),

@@ -2,7 +2,7 @@
 #include "bench/program/page/markup.hpp"
 
 #include "base/text.hpp"
-#include "cli/text/utf8.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::bench::html {
 
@@ -10,7 +10,7 @@ std::string escaped(std::string_view text) {
   std::string out;
   while (!text.empty()) {
     const auto byte = static_cast<unsigned char>(text.front());
-    std::size_t length = byte < 0x80 ? 1 : cli::character_length(text);
+    std::size_t length = character_length(text);
     const bool c1_control = length == 2 && byte == 0xC2 && static_cast<unsigned char>(text[1]) < 0xA0;
     if (length == 0 || byte < 0x20 || byte == 0x7F || c1_control) {
       append_hex_byte(out += "\\x", byte);

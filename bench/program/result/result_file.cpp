@@ -9,9 +9,9 @@
 #include <stdexcept>
 #include <type_traits>
 
+#include "base/utf8.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -215,7 +215,7 @@ concept is_optional = requires(Value maybe) { maybe.has_value(); };
 std::string json_string(std::string_view text) {
   std::string valid;
   while (!text.empty()) {
-    const std::size_t length = static_cast<unsigned char>(text.front()) < 0x80 ? 1 : cli::character_length(text);
+    const std::size_t length = character_length(text);
     valid += length == 0 ? "\xEF\xBF\xBD" : text.substr(0, length);
     text.remove_prefix(std::max<std::size_t>(length, 1));
   }

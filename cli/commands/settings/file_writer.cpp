@@ -5,9 +5,9 @@
 #include <algorithm>
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/text/notice.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli::settings {
 namespace {

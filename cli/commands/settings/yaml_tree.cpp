@@ -10,8 +10,8 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
+#include "base/utf8.hpp"
 #include "cli/commands/settings/report.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli::settings {
 namespace {

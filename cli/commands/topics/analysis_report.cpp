@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/utf8.hpp"
 #include "cli/commands/topics/topic_analysis.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"
@@ -10,7 +11,6 @@
 #include "cli/text/shown_time.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/terminal.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

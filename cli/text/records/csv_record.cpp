@@ -4,9 +4,9 @@
 #include <algorithm>
 
 #include "base/base64.hpp"
+#include "base/utf8.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/shown_time.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -6,12 +6,12 @@
 #include <stdexcept>
 
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/text/base64.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/iso_time.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -9,9 +9,9 @@
 
 #include <boost/json.hpp>
 
+#include "base/utf8.hpp"
 #include "cli/text/base64.hpp"
 #include "cli/text/iso_time.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -12,6 +12,7 @@
 
 #include "base/secret_text.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::client {
 
@@ -122,9 +123,7 @@ class jaas_scanner {
       value = value * 8 + static_cast<unsigned>(text_[at_ + taken] - '0');
     }
     at_ += taken - 1;
-    if (value < 0x80) return out.push_back(static_cast<char>(value));
-    out.push_back(static_cast<char>(0xC0U | value >> 6U));
-    out.push_back(static_cast<char>(0x80U | (value & 0x3FU)));
+    append_utf8(out, value);
   }
 
   std::string_view text_;

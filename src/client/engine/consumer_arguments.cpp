@@ -5,7 +5,7 @@
 #include <limits>
 #include <string_view>
 
-#include "protocol/printer.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::client {
 
@@ -19,7 +19,7 @@ error invalid(std::string why) {
 }
 
 bool is_text(std::string_view text) {
-  return text.size() <= string_bytes_max && protocol::replace_malformed_utf8(text) == text;
+  return text.size() <= string_bytes_max && is_utf8(text);
 }
 
 error check_topic(const std::string& topic) {

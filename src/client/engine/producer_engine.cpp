@@ -8,7 +8,7 @@
 #include <kafka/partitioner.hpp>
 
 #include "base/error_parts.hpp"
-#include "protocol/printer.hpp"
+#include "base/utf8.hpp"
 
 namespace kafka::client {
 
@@ -127,7 +127,7 @@ error producer_engine::why_impossible(const message& record) const {
     return {client_errc::invalid_argument, "the topic name is " + std::to_string(record.topic.size()) +
                                                " bytes long, but the limit is " + std::to_string(topic_name_max)};
   }
-  if (protocol::replace_malformed_utf8(record.topic) != record.topic) {
+  if (!is_utf8(record.topic)) {
     return {client_errc::invalid_argument, "the topic name is not valid UTF-8"};
   }
   if (record.partition && *record.partition < 0) {

@@ -7,31 +7,19 @@
 #include <cstdint>
 #include <string_view>
 
+#include "base/utf8.hpp"
+
 namespace kafka::group {
 
 /// String.hashCode() of a UTF-8 text, computed over its UTF-16 units.
-[[nodiscard]] constexpr std::uint32_t java_hash(std::string_view text) noexcept {
+[[nodiscard]] inline std::uint32_t java_hash(std::string_view text) {
   std::uint32_t hash = 0;
-  std::uint32_t point = 0;
-  for (std::size_t at = 0; at < text.size(); ++at) {
-    const auto byte = static_cast<unsigned char>(text[at]);
-    if (byte < 0x80U) {
-      point = byte;
-    } else if (byte < 0xC0U) {
-      point = point << 6U | (byte & 0x3FU);
-    } else {
-      point = byte & (byte < 0xE0U ? 0x1FU : byte < 0xF0U ? 0x0FU : 0x07U);
-    }
-    const bool goes_on = at + 1 < text.size() && (static_cast<unsigned char>(text[at + 1]) & 0xC0U) == 0x80U;
-    if (goes_on) continue;
-    if (point > 0xFFFFU) hash = hash * 31U + (0xD7C0U + (point >> 10U));
-    hash = hash * 31U + (point > 0xFFFFU ? 0xDC00U + (point & 0x3FFU) : point);
-  }
+  for (const char16_t unit : utf16_units(text)) hash = hash * 31U + unit;
   return hash;
 }
 
 /// TopicPartition.hashCode().
-[[nodiscard]] constexpr std::uint32_t java_hash(std::string_view topic, std::uint32_t partition) noexcept {
+[[nodiscard]] inline std::uint32_t java_hash(std::string_view topic, std::uint32_t partition) {
   return (partition + 31U) * 31U + java_hash(topic);
 }
 

@@ -14,4 +14,5 @@ kafka_add_test(unit_base SOURCES
   text_test.cpp
   timed_list_test.cpp
   url_test.cpp
+  utf8_test.cpp
   words_test.cpp)
