@@ -3,11 +3,12 @@
 
 #include <ostream>
 
+#include "base/base64.hpp"
+
 namespace kafka {
 
 namespace {
 
-constexpr std::string_view url_safe_base64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
 constexpr std::size_t uuid_text_size = 22;
 
 constexpr std::string_view compression_names[] = {"none", "gzip", "snappy", "lz4", "zstd"};
@@ -16,33 +17,18 @@ constexpr std::string_view compression_names[] = {"none", "gzip", "snappy", "lz4
 
 std::string uuid::str() const {
   std::string out;
-  out.reserve(uuid_text_size);
-  // Six bits per character. Only two bits are left for the last one.
-  for (std::size_t bit = 0; bit < bytes.size() * 8; bit += 6) {
-    const std::size_t at = bit / 8;
-    const unsigned next = at + 1 < bytes.size() ? bytes[at + 1] : 0U;
-    const unsigned pair = static_cast<unsigned>(bytes[at]) << 8U | next;
-    out += url_safe_base64[(pair >> (10U - bit % 8)) & 63U];
-  }
+  append_base64url(out, {reinterpret_cast<const char*>(bytes.data()), bytes.size()});
   return out;
 }
 
 std::optional<uuid> uuid::parse(std::string_view text) noexcept {
-  if (text.size() != uuid_text_size) return std::nullopt;
-  uuid out;
-  std::size_t at = 0;
-  unsigned bits = 0;
-  unsigned count = 0;
-  for (const char character : text) {
-    const std::size_t value = url_safe_base64.find(character);
-    if (value == std::string_view::npos) return std::nullopt;
-    bits = (bits << 6U | static_cast<unsigned>(value)) & 0xFFFFU;
-    count += 6;
-    if (count < 8) continue;
-    count -= 8;
-    out.bytes[at++] = static_cast<std::uint8_t>(bits >> count);
-  }
-  return out;
+  if (text.size() != uuid_text_size || text.find_first_of("+/=") != std::string_view::npos) return std::nullopt;
+  struct {  // in place of a string, which would allocate
+    uuid id;
+    std::size_t size = 0;
+    void push_back(char byte) noexcept { id.bytes[size++] = static_cast<std::uint8_t>(byte); }
+  } out;
+  return decode_any_base64(text, out) ? std::optional(out.id) : std::nullopt;
 }
 
 std::string to_string(const topic_partition& value) {

@@ -8,10 +8,10 @@
 
 #include <kafka/schema_frame.hpp>
 
+#include "base/base64.hpp"
 #include "bench/program/files.hpp"
 #include "bench/program/units.hpp"
 #include "cli/commands/schemas/original_bytes.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/usage_error.hpp"
 
@@ -102,7 +102,7 @@ class exported_line {
     if (data.is == json_kind::null) return {};
     if (data.is == json_kind::string) return storage_.emplace_back(data.text);
     const cli::json_value* const packed = data.items.size() == 1 ? data.find("base64") : nullptr;
-    if (packed && packed->is == json_kind::string && cli::decode_base64(packed->text, storage_.emplace_back()))
+    if (packed && packed->is == json_kind::string && decode_any_base64(packed->text, storage_.emplace_back()))
       return storage_.back();
     throw std::runtime_error("\"" + name + R"(" must be a string, null or {"base64":"..."})");
   }

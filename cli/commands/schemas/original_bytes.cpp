@@ -5,9 +5,9 @@
 #include <charconv>
 #include <cstdint>
 
+#include "base/base64.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {
@@ -101,7 +101,7 @@ bool read_original(const decoded_part& given, std::string& bytes) {
   const std::string_view check = given.description.text_of("check");
   check_digits digits{};
   bytes.clear();
-  return !check.empty() && decode_base64(given.description.text_of("base64"), bytes) &&
+  return !check.empty() && decode_any_base64(given.description.text_of("base64"), bytes) &&
          check == check_of(given, bytes, digits);
 }
 

@@ -5,9 +5,9 @@
 #include <optional>
 #include <stdexcept>
 
+#include "base/base64.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/iso_time.hpp"
 #include "cli/text/moment.hpp"
@@ -190,7 +190,7 @@ bytes_view csv_record_reader::bytes_of(column of, std::string& decoded) const {
   if (text == csv_null) return {};
   if (!text.starts_with(csv_base64)) return bytes_view(text);
   decoded.clear();
-  if (!decode_base64(text.substr(csv_base64.size()), decoded))
+  if (!decode_any_base64(text.substr(csv_base64.size()), decoded))
     refuse_csv("the " + std::string(column_names[of]) + " starts with " + std::string(csv_base64) +
                " but is not valid base64");
   return bytes_view(std::string_view(decoded));

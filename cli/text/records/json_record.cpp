@@ -9,8 +9,8 @@
 
 #include <boost/json.hpp>
 
+#include "base/base64.hpp"
 #include "base/utf8.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/iso_time.hpp"
 
 namespace kafka::cli {
@@ -65,7 +65,7 @@ struct json_record_reader::state {
     const json::value* packed =
         object_of != nullptr && object_of->size() == 1 ? object_of->if_contains("base64") : nullptr;
     if (packed == nullptr || !packed->is_string()) refuse(member, R"(must be a string, null or {"base64":"..."})");
-    if (!decode_base64(packed->get_string(), decoded.emplace_back())) refuse(member, "is not valid base64");
+    if (!decode_any_base64(packed->get_string(), decoded.emplace_back())) refuse(member, "is not valid base64");
     return bytes_view(std::string_view(decoded.back()));
   }
 

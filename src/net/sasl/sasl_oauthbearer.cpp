@@ -117,13 +117,10 @@ std::optional<std::chrono::sys_seconds> expiry_of(std::string_view token) {
   const std::size_t second = first == std::string_view::npos ? first : token.find('.', first + 1);
   // A signed JWT has three parts, separated by dots. An encrypted one has five, and its claims cannot be read.
   if (second == std::string_view::npos || token.find('.', second + 1) != std::string_view::npos) return std::nullopt;
-  std::string claims(token.substr(first + 1, second - first - 1));
-  std::replace(claims.begin(), claims.end(), '-', '+');
-  std::replace(claims.begin(), claims.end(), '_', '/');
-  claims.append((4 - claims.size() % 4) % 4, '=');
+  std::string claims;
+  if (!decode_any_base64(token.substr(first + 1, second - first - 1), claims)) return std::nullopt;
   std::array<json_member, 1> found{{{"exp"}}};
-  const auto text = decode_base64(claims);
-  if (!text || !read_json_object(*text, found) || found[0].is != json_member::kind::number) return std::nullopt;
+  if (!read_json_object(claims, found) || found[0].is != json_member::kind::number) return std::nullopt;
   // Some providers write `exp` with fractions of a second.
   const std::optional<double> value = system::parse_double(found[0].text.reveal());
   if (!value) return std::nullopt;

@@ -28,3 +28,15 @@ TEST_CASE("non-canonical or invalid base64 is rejected") {
     CHECK_FALSE(decode_base64(text));
   }
 }
+
+TEST_CASE("base64url has no padding, and the lenient decoder reads both alphabets") {
+  std::string out;
+  append_base64url(out, "\xFB\xEF\xFF\xFF");
+  CHECK(out == "--___w");
+  for (const char* text : {"--___w", "++///w", "-+_//w=="}) {
+    std::string bytes = "a";
+    CHECK(decode_any_base64(text, bytes));
+    CHECK(bytes == "a\xFB\xEF\xFF\xFF");
+  }
+  for (const char* text : {"Z", "Zg=", "Zg==Zg==", "Z===", "Zm9v\n"}) CHECK_FALSE(decode_any_base64(text, out));
+}
