@@ -5,6 +5,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/fnv1a.hpp"
 #include "base/sizes.hpp"
 #include "fake/log/log_cleaner.hpp"
 #include "fake/log/records.hpp"
@@ -24,13 +25,6 @@ broker_versions versions_or_throw(const std::string& name) {
 
 bool contains(const std::vector<std::int32_t>& nodes, std::int32_t node) noexcept {
   return std::find(nodes.begin(), nodes.end(), node) != nodes.end();
-}
-
-/// FNV-1a: the same on every machine, unlike std::hash.
-std::uint64_t hash_of(std::string_view text) noexcept {
-  std::uint64_t hash = 0xCBF29CE484222325U;
-  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x100000001B3U;
-  return hash;
 }
 
 sasl_accounts accounts_of(const fake_security& security) {
@@ -404,7 +398,7 @@ std::int32_t cluster_state::coordinator(coordinator_type type, std::string_view 
     if (node.serves()) running.push_back(node.id);
   }
   if (running.empty()) return -1;
-  const std::uint64_t place = hash_of(key) + static_cast<std::uint64_t>(type);
+  const std::uint64_t place = fnv1a_64(key) + static_cast<std::uint64_t>(type);
   return running[static_cast<std::size_t>(place % running.size())];
 }
 

@@ -4,15 +4,15 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/fnv1a.hpp"
+
 namespace kafka::cli::copying {
 namespace {
 
 /// FNV-1a, because std::hash has only 32 bits on some systems. The size is hashed too, to separate consecutive fields
 /// and to distinguish null from empty.
 void add_to_hash(std::uint64_t& hash, bytes_view bytes) noexcept {
-  constexpr std::uint64_t prime = 0x100000001B3;
-  hash = (hash ^ (bytes.is_null() ? 0 : bytes.size() + 1)) * prime;
-  for (const char each : bytes.view()) hash = (hash ^ static_cast<unsigned char>(each)) * prime;
+  hash = fnv1a_64(bytes.view(), fnv1a_step(hash, bytes.is_null() ? 0 : bytes.size() + 1));
 }
 
 bool is_copy_of(const record_digest& original, const record_digest& copy) noexcept {
@@ -23,7 +23,7 @@ bool is_copy_of(const record_digest& original, const record_digest& copy) noexce
 }  // namespace
 
 std::uint64_t hash_of(const record_view& record) {
-  std::uint64_t hash = 0xCBF29CE484222325;
+  std::uint64_t hash = fnv1a_start;
   add_to_hash(hash, record.key());
   add_to_hash(hash, record.value());
   for (const header& each : record.headers()) {

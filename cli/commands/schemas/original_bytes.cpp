@@ -6,19 +6,13 @@
 #include <cstdint>
 
 #include "base/base64.hpp"
+#include "base/fnv1a.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {
 namespace {
-
-/// FNV-1a.
-std::uint64_t checksum_of_text(std::string_view text) noexcept {
-  std::uint64_t sum = 0xCBF29CE484222325U;
-  for (const char byte : text) sum = (sum ^ static_cast<unsigned char>(byte)) * 0x100000001B3U;
-  return sum;
-}
 
 /// Ends with the finalizer of SplitMix64, so that changes do not cancel out when results are added.
 std::uint64_t chain_checksums(std::uint64_t first, std::uint64_t second) noexcept {
@@ -63,20 +57,20 @@ class json_checksum {
     std::size_t end = 1;
     while (end < rest_.size() && rest_[end] != '"') end += rest_[end] == '\\' ? 2U : 1U;
     const std::string_view token = take(end + 1);
-    if (token.find('\\') == std::string_view::npos) return checksum_of_text(token.substr(1, end - 1));
+    if (token.find('\\') == std::string_view::npos) return fnv1a_64(token.substr(1, end - 1));
     try {
-      return checksum_of_text(parse_json(token).text);
+      return fnv1a_64(parse_json(token).text);
     } catch (const schema_error&) {
-      return ~checksum_of_text(token);  // half of a surrogate pair
+      return ~fnv1a_64(token);  // half of a surrogate pair
     }
   }
 
   std::uint64_t next_scalar() {
     const std::string_view token = take(rest_.find_first_of(",]} \t\r\n"));
     const auto number = exact_number::parse(token);
-    if (!number) return checksum_of_text(token);
+    if (!number) return fnv1a_64(token);
     // The sign of a floating-point zero counts.
-    const std::uint64_t digits = chain_checksums(token.starts_with('-') ? 1U : 0U, checksum_of_text(number->digits));
+    const std::uint64_t digits = chain_checksums(token.starts_with('-') ? 1U : 0U, fnv1a_64(number->digits));
     return chain_checksums(digits, static_cast<std::uint64_t>(number->exponent));
   }
 
@@ -91,7 +85,7 @@ std::string_view check_of(const decoded_part& part, std::string_view bytes, chec
     const json_value* const member = part.description.find(name);
     sum = chain_checksums(sum, member ? json_checksum(member->raw).next_value() : 0);
   }
-  sum = chain_checksums(chain_checksums(sum, checksum_of_text(part.header.view())), checksum_of_text(bytes));
+  sum = chain_checksums(chain_checksums(sum, fnv1a_64(part.header.view())), fnv1a_64(bytes));
   return {digits.data(), std::to_chars(digits.data(), digits.data() + digits.size(), sum, 16).ptr};
 }
 

@@ -5,13 +5,13 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "base/fnv1a.hpp"
+
 namespace kafka::cli {
 namespace {
 
 std::int32_t fnv1a_partition(bytes_view key, std::int32_t partition_count) noexcept {
-  std::uint32_t hash = 0x811C9DC5U;
-  for (const char byte : key.view()) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x01000193U;
-  const std::int32_t rest = static_cast<std::int32_t>(hash) % partition_count;
+  const std::int32_t rest = static_cast<std::int32_t>(fnv1a_32(key.view())) % partition_count;
   return rest < 0 ? -rest : rest;
 }
 

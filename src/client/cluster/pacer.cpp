@@ -7,6 +7,8 @@
 #include <type_traits>
 #include <utility>
 
+#include "base/fnv1a.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -125,7 +127,7 @@ bool is_paced(const outgoing& request) {
 }
 
 constexpr void mix(std::uint64_t& hash, std::uint64_t value) noexcept {
-  hash = (hash ^ value) * 0x100000001B3U;
+  hash = fnv1a_step(hash, value);
   hash ^= hash >> 32U;
 }
 

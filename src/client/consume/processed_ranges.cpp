@@ -6,6 +6,7 @@
 #include <limits>
 
 #include "base/base64.hpp"
+#include "base/fnv1a.hpp"
 #include "group/own_metadata.hpp"
 #include "protocol/varint.hpp"
 
@@ -25,9 +26,7 @@ constexpr auto offset_max = static_cast<std::uint64_t>(std::numeric_limits<std::
 /// 64-bit FNV-1a.
 class checksum {
  public:
-  void add(std::string_view bytes) noexcept {
-    for (const char byte : bytes) sum_ = (sum_ ^ static_cast<unsigned char>(byte)) * 0x100000001b3U;
-  }
+  void add(std::string_view bytes) noexcept { sum_ = fnv1a_64(bytes, sum_); }
   void add(std::uint64_t value, std::size_t bytes) noexcept { add(big_endian(value, bytes)); }
   [[nodiscard]] std::string text() const { return big_endian(sum_, check_bytes); }
 
@@ -37,7 +36,7 @@ class checksum {
     while (bytes-- > 0) out += static_cast<char>(value >> (8 * bytes));
     return out;
   }
-  std::uint64_t sum_ = 0xcbf29ce484222325U;
+  std::uint64_t sum_ = fnv1a_start;
 };
 
 std::string check_of(std::string_view version, std::string_view content, const progress_place& where) {

@@ -12,6 +12,7 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "base/fnv1a.hpp"
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/sent_messages.hpp"
 #include "rdkafka/system/cancellation.hpp"
@@ -27,8 +28,7 @@ std::string_view key_of(const void* key, std::size_t size) noexcept {
 }
 
 std::uint32_t fnv1a(std::string_view text) noexcept {
-  std::uint32_t hash = 0x811C9DC5U;
-  for (const char letter : text) hash = (hash ^ static_cast<unsigned char>(letter)) * 0x01000193U;
+  const std::uint32_t hash = fnv1a_32(text);
   // The absolute value of the signed number, as other clients with this partitioner take it.
   return (hash & 0x80000000U) != 0 ? ~hash + 1 : hash;
 }

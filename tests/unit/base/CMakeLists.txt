@@ -6,6 +6,7 @@ kafka_add_test(unit_base SOURCES
   buffer_pool_test.cpp
   compact_variant_test.cpp
   deadline_test.cpp
+  fnv1a_test.cpp
   iso_duration_test.cpp
   json_object_test.cpp
   name_matcher_test.cpp
