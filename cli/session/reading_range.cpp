@@ -5,8 +5,8 @@
 #include <optional>
 #include <string>
 
+#include "base/iso_time.hpp"
 #include "cli/text/integer.hpp"
-#include "cli/text/iso_time.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"
 

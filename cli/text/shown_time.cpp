@@ -2,8 +2,8 @@
 #include "cli/text/shown_time.hpp"
 
 #include <cstdlib>
-#include <ctime>
 
+#include "base/iso_time.hpp"
 #include "cli/system/calendar.hpp"
 
 namespace kafka::cli {
@@ -12,48 +12,25 @@ namespace {
 /// The last millisecond of the year 9999.
 constexpr timestamp_ms shown_last = 253'402'300'799'999;
 
-void append_digits(std::string& out, int number, int divisor) {
-  for (; divisor > 0; divisor /= 10) out += static_cast<char>('0' + number / divisor % 10);
-}
-
-void append_date_and_clock(std::string& out, const std::tm& parts, timestamp_ms time) {
-  append_digits(out, parts.tm_year + 1900, 1000);
-  out += '-';
-  append_digits(out, parts.tm_mon + 1, 10);
-  out += '-';
-  append_digits(out, parts.tm_mday, 10);
-  out += 'T';
-  append_digits(out, parts.tm_hour, 10);
-  out += ':';
-  append_digits(out, parts.tm_min, 10);
-  out += ':';
-  append_digits(out, parts.tm_sec, 10);
-  out += '.';
-  append_digits(out, static_cast<int>(time % 1000), 100);
-}
-
 }  // namespace
 
 bool append_utc_time(std::string& out, timestamp_ms time) {
   if (time < 0 || time > shown_last) return false;
-  const std::optional<calendar_time> utc = utc_calendar_time(time / 1000);
-  if (!utc) return false;
-  append_date_and_clock(out, utc->parts, time);
+  append_iso_time(out, time);
   out += 'Z';
   return true;
 }
 
 bool append_local_time(std::string& out, timestamp_ms time) {
   if (time < 0 || time > shown_last) return false;
-  const std::optional<calendar_time> local = local_calendar_time(time / 1000);
+  const std::optional<std::int64_t> east = utc_offset_at(time / 1000);
   // In some zones the last day is one of the year 10000, and the first one of 1969.
-  if (!local || local->parts.tm_year >= 8100) return false;
-  append_date_and_clock(out, local->parts, time);
-  const int minutes = static_cast<int>(std::labs(local->utc_offset) / 60);
-  out += local->utc_offset < 0 ? '-' : '+';
-  append_digits(out, minutes / 60, 10);
-  out += ':';
-  append_digits(out, minutes % 60, 10);
+  if (!east || time + *east * 1000 > shown_last) return false;
+  append_iso_time(out, time + *east * 1000);
+  const auto digit = [minutes = std::abs(*east) / 60](int unit, int base) {
+    return static_cast<char>('0' + minutes / unit % base);
+  };
+  out += {*east < 0 ? '-' : '+', digit(600, 10), digit(60, 10), ':', digit(10, 6), digit(1, 10)};
   return true;
 }
 

@@ -1,30 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <array>
 #include <chrono>
 #include <cstdio>
 #include <string>
 
 #include <kafka/log.hpp>
 
+#include "base/iso_time.hpp"
 #include "base/text.hpp"
 
 namespace kafka {
 
 namespace {
-
-/// `2027-01-31T23:59:59.123Z`
-std::string time_text(std::chrono::sys_time<std::chrono::milliseconds> time) {
-  const auto day = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(time - day);
-  std::array<char, 64> text{};
-  const int size =
-      std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02d.%03dZ", static_cast<int>(date.year()),
-                    static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                    static_cast<int>(clock.hours().count()), static_cast<int>(clock.minutes().count()),
-                    static_cast<int>(clock.seconds().count()), static_cast<int>(clock.subseconds().count()));
-  return {text.data(), static_cast<std::size_t>(size)};
-}
 
 void append_escaped(std::string& out, std::string_view line) {
   const auto append_code = [&](unsigned char code) { append_hex_byte(out.append("\\x"), code); };
@@ -46,8 +32,10 @@ void append_escaped(std::string& out, std::string_view line) {
 
 void log_to_stderr(log_level level, std::string_view line) noexcept {
   try {
-    std::string text = time_text(std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now()));
-    text.append(" ").append(to_string(level)).append(" ");
+    const auto now = std::chrono::floor<std::chrono::milliseconds>(std::chrono::system_clock::now());
+    std::string text;
+    append_iso_time(text, now.time_since_epoch().count());
+    text.append("Z ").append(to_string(level)).append(" ");
     append_escaped(text, line);
     text += '\n';
     (void)std::fwrite(text.data(), 1, text.size(), stderr);  // in one call: other threads write, too

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "bench/program/page/page.hpp"
 
-#include <chrono>
 #include <stdexcept>
 
+#include "base/iso_time.hpp"
 #include "bench/program/page/markup.hpp"
 #include "bench/program/page/page_style.hpp"
 #include "bench/program/page/run_charts.hpp"
@@ -19,12 +19,9 @@ namespace {
 /// `2026-11-24 08:15 UTC`; empty unless it is between 1970 and 9999.
 std::string start_text(std::int64_t milliseconds) {
   if (milliseconds <= 0 || milliseconds >= 253'402'300'800'000) return {};
-  const auto minutes = static_cast<unsigned>(milliseconds / 60'000);
-  const std::chrono::year_month_day date{std::chrono::sys_days(std::chrono::days(minutes / 1440))};
-  const auto two_digits = [](unsigned number) { return std::to_string(100 + number).substr(1); };
-  return std::to_string(static_cast<int>(date.year())) + '-' + two_digits(static_cast<unsigned>(date.month())) + '-' +
-         two_digits(static_cast<unsigned>(date.day())) + ' ' + two_digits(minutes / 60 % 24) + ':' +
-         two_digits(minutes % 60) + " UTC";
+  std::string time;
+  append_iso_time(time, milliseconds);
+  return time.substr(0, 10) + ' ' + time.substr(11, 5) + " UTC";
 }
 
 std::string origin(const run_result& run) {

@@ -6,10 +6,10 @@
 #include <stdexcept>
 
 #include "base/base64.hpp"
+#include "base/iso_time.hpp"
 #include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cli/text/integer.hpp"
-#include "cli/text/iso_time.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record.hpp"
 

@@ -10,8 +10,8 @@
 #include <boost/json.hpp>
 
 #include "base/base64.hpp"
+#include "base/iso_time.hpp"
 #include "base/utf8.hpp"
-#include "cli/text/iso_time.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -2,11 +2,11 @@
 #include "net/sasl/dates.hpp"
 
 #include <algorithm>
-#include <array>
 #include <charconv>
 #include <cstddef>
-#include <cstdio>
 #include <system_error>
+
+#include "base/iso_time.hpp"
 
 namespace kafka::net {
 
@@ -38,32 +38,15 @@ std::optional<std::chrono::sys_days> date(unsigned year, unsigned month, unsigne
   return std::chrono::sys_days(out);
 }
 
-/// Parses `Z`, `+01:00` or `+0100`, and returns how far the local time is ahead of UTC.
-std::optional<std::chrono::seconds> offset(std::string_view text) noexcept {
-  if (text == "Z" || text == "z") return std::chrono::seconds(0);
-  if (text.size() < 5 || (text[0] != '+' && text[0] != '-')) return std::nullopt;
-  const auto hours = number(text.substr(1, 2));
-  const auto minutes = number(text.substr(text[3] == ':' ? 4 : 3));
-  if (!hours || !minutes || *hours > 14 || *minutes > 59) return std::nullopt;
-  const std::chrono::seconds out = std::chrono::hours(*hours) + std::chrono::minutes(*minutes);
-  return text[0] == '-' ? -out : out;
-}
-
 }  // namespace
 
 std::optional<std::chrono::sys_seconds> read_iso_time(std::string_view text) {
-  if (text.size() < 20 || text[4] != '-' || text[7] != '-' || (text[10] != 'T' && text[10] != ' ')) return std::nullopt;
-  const auto year = number(text.substr(0, 4));
-  const auto month = number(text.substr(5, 2));
-  const auto day = number(text.substr(8, 2));
-  const auto time = time_of_day(text.substr(11, 8));
-  std::string_view zone = text.substr(19);
-  if (zone.starts_with('.')) zone.remove_prefix(std::min(zone.find_first_not_of("0123456789", 1), zone.size()));
-  const auto ahead = offset(zone);
-  if (!year || !month || !day || !time || !ahead) return std::nullopt;
-  const auto midnight = date(*year, *month, *day);
-  if (!midnight) return std::nullopt;
-  return *midnight + *time - *ahead;
+  constexpr std::size_t seconds_end = 19;
+  constexpr timestamp_ms year_2201 = 7'289'654'400'000;
+  const bool has_zone = text.find_first_of("Zz+-", seconds_end) != std::string_view::npos;
+  const timestamp_ms time = parse_iso_time(text).value_or(-1);
+  if (!has_zone || time < 0 || time >= year_2201) return std::nullopt;  // the same years as in date()
+  return std::chrono::sys_seconds(std::chrono::seconds(time / 1000));
 }
 
 std::optional<std::chrono::sys_seconds> read_http_date(std::string_view text) {
@@ -95,15 +78,9 @@ std::optional<std::chrono::sys_seconds> read_http_date(std::string_view text) {
 }
 
 std::string iso_time(std::chrono::sys_seconds time) {
-  const auto midnight = std::chrono::floor<std::chrono::days>(time);
-  const std::chrono::year_month_day date(midnight);
-  const std::chrono::hh_mm_ss clock(time - midnight);
-  std::array<char, 64> text{};
-  std::snprintf(text.data(), text.size(), "%04d-%02u-%02uT%02d:%02d:%02dZ", static_cast<int>(date.year()),
-                static_cast<unsigned>(date.month()), static_cast<unsigned>(date.day()),
-                static_cast<int>(clock.hours().count()), static_cast<int>(clock.minutes().count()),
-                static_cast<int>(clock.seconds().count()));
-  return text.data();
+  std::string out;
+  append_iso_time(out, time.time_since_epoch().count() * 1000);
+  return out.replace(out.find('.'), std::string::npos, "Z");
 }
 
 }  // namespace kafka::net

@@ -8,6 +8,7 @@ kafka_add_test(unit_base SOURCES
   deadline_test.cpp
   fnv1a_test.cpp
   iso_duration_test.cpp
+  iso_time_test.cpp
   json_object_test.cpp
   name_matcher_test.cpp
   shared_bytes_test.cpp

@@ -52,7 +52,6 @@ if(TARGET kafka_cli_parts)
       text/aligned_table_test.cpp
       text/csv_record_test.cpp
       text/help_text_test.cpp
-      text/iso_time_test.cpp
       text/json_record_test.cpp
       text/json_text_test.cpp
       text/lag_filter_test.cpp

@@ -3,7 +3,7 @@
 
 #include <ctime>
 
-#include "cli/text/iso_time.hpp"
+#include "base/iso_time.hpp"
 #include "support/catch.hpp"
 #include "support/system.hpp"
 

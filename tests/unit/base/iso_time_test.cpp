@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/text/iso_time.hpp"
+#include "base/iso_time.hpp"
 
 #include "support/catch.hpp"
 
-using kafka::cli::parse_clock_time;
-using kafka::cli::parse_iso_time;
+using kafka::parse_clock_time;
+using kafka::parse_iso_time;
 
 TEST_CASE("ISO times are read in all their lengths") {
   CHECK(parse_iso_time("1970-01-01") == 0);
@@ -63,5 +63,14 @@ TEST_CASE("a time of the day is one of today, in UTC or in the zone that it name
        {"", "8:00", "08", "08:0", "24:00", "08:60", "08:00:", "08:00 ", "T08:00", "2026-12-17T08:00"}) {
     CAPTURE(bad);
     CHECK_FALSE(parse_clock_time(bad, now));
+  }
+}
+
+TEST_CASE("a time is written with all its digits, also before 1970") {
+  for (const char* text :
+       {"0000-01-01T00:00:00.000", "1969-12-31T23:59:59.999", "2024-02-29T08:05:03.007", "9999-12-31T23:59:59.999"}) {
+    std::string out;
+    kafka::append_iso_time(out, parse_iso_time(text).value());
+    CHECK(out == text);
   }
 }
