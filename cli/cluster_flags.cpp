@@ -8,9 +8,9 @@
 #include <CLI/CLI.hpp>
 
 #include "cli/session/profiles.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -79,7 +79,7 @@ cluster_options selected_cluster(const CLI::App& app, cluster_options options) {
 }
 
 std::chrono::milliseconds timeout_of(const std::string& text) {
-  const std::optional<double> seconds = parse_decimal(text);
+  const std::optional<double> seconds = system::parse_double(text);
   const auto duration = seconds ? std::chrono::milliseconds(std::llround(std::clamp(*seconds, 0.0, 1e9) * 1000))
                                 : parse_duration(text).value_or(std::chrono::milliseconds(0));
   if (duration > std::chrono::milliseconds(0) && duration <= std::chrono::seconds(1'000'000)) return duration;

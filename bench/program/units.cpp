@@ -8,8 +8,8 @@
 #include <cstdio>
 #include <initializer_list>
 
-#include "cli/system/decimal.hpp"
 #include "cli/text/moment.hpp"
+#include "system/number.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -24,7 +24,7 @@ std::optional<double> in_units(std::string_view text, std::initializer_list<unit
     if (!text.ends_with(each.name)) continue;
     std::string_view digits = text.substr(0, text.size() - each.name.size());
     if (!each.name.empty() && digits.ends_with(' ')) digits.remove_suffix(1);
-    const std::optional<double> number = cli::parse_decimal(digits);
+    const std::optional<double> number = system::parse_double(digits);
     if (number && *number >= 0 && std::isfinite(*number * each.factor)) return *number * each.factor;
   }
   return std::nullopt;

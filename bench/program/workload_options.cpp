@@ -8,8 +8,8 @@
 #include <CLI/CLI.hpp>
 
 #include "bench/program/units.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -33,10 +33,10 @@ bool add_limit(workload& to, std::string_view text) {
   const std::size_t equals = text.find('=');
   const std::string_view name = text.substr(0, equals);
   if (equals == std::string_view::npos || (name != "max" && !name.starts_with('p'))) return false;
-  const std::optional<double> percent = name == "max" ? 100 : cli::parse_decimal(name.substr(1));
+  const std::optional<double> percent = name == "max" ? 100 : system::parse_double(name.substr(1));
   // Without a unit, people would mean milliseconds here, and seconds everywhere else.
   const std::string_view time = text.substr(equals + 1);
-  if (cli::parse_decimal(time)) return false;
+  if (system::parse_double(time)) return false;
   const std::optional<double> seconds = parse_seconds(time);
   if (!percent || !(*percent > 0 && *percent <= 100) || !seconds || *seconds > workload::seconds_max) return false;
   limit.share = *percent / 100;
@@ -47,7 +47,7 @@ bool add_limit(workload& to, std::string_view text) {
 
 bool set_compressibility(workload& to, std::string_view text) {
   const bool is_percent = text.ends_with('%');
-  to.zero_share = cli::parse_decimal(text.substr(0, text.size() - (is_percent ? 1 : 0)));
+  to.zero_share = system::parse_double(text.substr(0, text.size() - (is_percent ? 1 : 0)));
   if (to.zero_share && is_percent) *to.zero_share /= 100;
   return to.zero_share >= 0 && to.zero_share <= 1;
 }
@@ -56,7 +56,7 @@ bool set_disk_budget(workload& to, std::string_view text) {
   // Without a unit, people might mean either.
   if (!text.ends_with('%'))
     return text.ends_with('B') && set_whole(to.disk_bytes, parse_bytes(text)) && to.disk_bytes != 0;
-  to.disk_share = cli::parse_decimal(text.substr(0, text.size() - 1)).value_or(0) / 100;
+  to.disk_share = system::parse_double(text.substr(0, text.size() - 1)).value_or(0) / 100;
   return to.disk_share > 0 && to.disk_share <= 1;
 }
 

@@ -7,12 +7,12 @@
 #include "cli/commands/commands.hpp"
 #include "cli/session/share_groups.hpp"
 #include "cli/system/console.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/name_filter.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -81,7 +81,7 @@ std::optional<std::chrono::milliseconds> time_limit_of(const char* option, const
   if (!text) return std::nullopt;
   using std::chrono::milliseconds;
   constexpr std::chrono::seconds longest{1'000'000'000};
-  const std::optional<double> seconds = parse_decimal(*text);
+  const std::optional<double> seconds = system::parse_double(*text);
   const milliseconds time = seconds ? milliseconds(std::llround(std::clamp(*seconds, 0.0, 1e10) * 1000))
                                     : parse_duration(*text).value_or(milliseconds(0));
   if (time > milliseconds(0) && time <= longest) return time;

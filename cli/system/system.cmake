@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # What differs between systems. These sources form groups of their own, so that the macros of system headers stay in them.
 set(here "${CMAKE_CURRENT_LIST_DIR}")
-set(system_sources calendar.cpp decimal.cpp)
+set(system_sources calendar.cpp)
 if(WIN32)
   list(APPEND system_sources
     child_program_windows.cpp

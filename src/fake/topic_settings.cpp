@@ -170,7 +170,7 @@ topic_settings::topic_settings(const config_map& configs) {
   compacted = text("cleanup.policy").find("compact") != std::string_view::npos;
   deleted = !compacted || text("cleanup.policy").find("delete") != std::string_view::npos;
   if (const auto found = configs.find("min.cleanable.dirty.ratio"); found != configs.end()) {
-    min_cleanable_dirty_ratio = std::strtod(found->second.c_str(), nullptr);
+    min_cleanable_dirty_ratio = system::parse_double(found->second).value_or(0);
   }
   delete_retention_ms = number(configs, "delete.retention.ms", delete_retention_ms);
   min_compaction_lag_ms = number(configs, "min.compaction.lag.ms", min_compaction_lag_ms);

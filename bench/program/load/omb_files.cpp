@@ -11,8 +11,8 @@
 #include "bench/program/load/yaml_file.hpp"
 #include "bench/program/units.hpp"
 #include "cli/session/plaintext.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -48,7 +48,7 @@ class omb_file {
     if (!entry) return *otherwise;
     std::string digits = *entry->value;
     std::erase(digits, '_');
-    const std::optional<double> value = cli::parse_decimal(digits);
+    const std::optional<double> value = system::parse_double(digits);
     if (!value || !(*value >= least && *value <= most))
       reject(entry->line, key + " must be a number from " + number_text(least) + " to " + number_text(most));
     return *value;

@@ -7,8 +7,8 @@
 #include <optional>
 
 #include "bench/program/units.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::bench {
 namespace {
@@ -27,7 +27,7 @@ std::string range_complaint(const std::string& text, double least, double most) 
 
 CLI::Validator quantity_validator(quantity_kind kind, double least, double most) {
   const auto convert = [=](std::string& text) -> std::string {
-    std::optional<double> value = cli::parse_decimal(text);
+    std::optional<double> value = system::parse_double(text);
     if (!value && (value = kind.parse(text))) *value *= kind.scale;
     if (!value || (kind.is_whole && std::abs(*value - std::round(*value)) > 1e-6))
       return '"' + text + "\" is not " + kind.expected;

@@ -8,11 +8,11 @@
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -102,7 +102,7 @@ struct quotas_change_options {
 };
 
 double quota_value_of(const std::string& change, std::size_t equals) {
-  const std::optional<double> value = parse_decimal(std::string_view(change).substr(equals + 1));
+  const std::optional<double> value = system::parse_double(std::string_view(change).substr(equals + 1));
   if (!value || *value <= 0)
     throw usage_error("\"" + change + "\" is not KEY=VALUE with a positive number as the value");
   return *value;

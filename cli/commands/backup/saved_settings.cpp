@@ -6,10 +6,10 @@
 #include "cli/commands/settings/file_writer.hpp"
 #include "cli/commands/settings/yaml_tree.hpp"
 #include "cli/schemas/json_value.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli::backups {
 namespace {
@@ -32,7 +32,7 @@ void append_quota_line(std::string& out, const quota_entity& entity, const std::
 void add_quota_line(settings::resources& to, std::string_view line) {
   const json_value quota = parse_json(line);
   const json_value *parts = quota.find("entity"), *number = quota.find("value");
-  const std::optional<double> value = number ? parse_decimal(number->raw) : std::nullopt;
+  const std::optional<double> value = number ? system::parse_double(number->raw) : std::nullopt;
   if (!parts || parts->items.empty() || quota.text_of("key").empty() || !value)
     throw std::runtime_error("expected an entity, a key and a value");
   quota_entity entity;

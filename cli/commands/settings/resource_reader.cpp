@@ -9,9 +9,9 @@
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/commands/settings/report.hpp"
 #include "cli/commands/settings/setting_values.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/notice.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli::settings {
 namespace {
@@ -152,7 +152,7 @@ void read_quota(const yaml_field& resource, resources& to) {
   for (const quota_key& key : quota_keys) {
     const yaml_field field = configs[key.in_file];
     if (!field) continue;  // Jikkou's exports have null for a quota that is not set
-    const double value = parse_decimal(field.text()).value_or(0);
+    const double value = system::parse_double(field.text()).value_or(0);
     if (!std::isfinite(value) || value <= 0 || (key.is_whole && value != std::floor(value)))
       field.reject_value(key.is_whole ? "a positive whole number" : "a positive number");
     quota.values[key.in_kafka] = value;

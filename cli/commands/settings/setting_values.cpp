@@ -6,8 +6,8 @@
 
 #include "base/text.hpp"
 #include "base/words.hpp"
-#include "cli/system/decimal.hpp"
 #include "cli/text/integer.hpp"
+#include "system/number.hpp"
 
 namespace kafka::cli::settings {
 namespace {
@@ -93,7 +93,7 @@ bool is_same_value(config_value_type type, std::string_view left, std::string_vi
   if (bare(left) == bare(right)) return true;
   const auto integer = parse_integer(without_plus(left));
   const auto other_integer = parse_integer(without_plus(right));
-  const auto decimal = parse_decimal(without_plus(left));
+  const auto decimal = system::parse_double(without_plus(left));
   using enum config_value_type;
   if (type == unknown) {  // before Kafka 2.6
     const bool is_flag = equal_ignoring_case(bare(left), "true") || equal_ignoring_case(bare(left), "false");
@@ -107,7 +107,7 @@ bool is_same_value(config_value_type type, std::string_view left, std::string_vi
     case int64:
       return integer && integer == other_integer;
     case float64:
-      return decimal && decimal == parse_decimal(without_plus(right));
+      return decimal && decimal == system::parse_double(without_plus(right));
     case list:  // the order has no meaning in any list of a topic
       return element_set(left) == element_set(right);
     default:

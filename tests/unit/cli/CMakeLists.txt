@@ -46,7 +46,6 @@ if(TARGET kafka_cli_parts)
       schemas/avro_test.cpp
       schemas/field_scanner_test.cpp
       schemas/json_validator_test.cpp
-      system/decimal_test.cpp
       system/extended_regex_test.cpp
       system/user_files_test.cpp
       text/aligned_table_test.cpp

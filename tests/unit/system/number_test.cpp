@@ -20,6 +20,7 @@ TEST_CASE("a double is read from all of a text, in the syntax of from_chars") {
   for (const auto parse : {&parse_double, &portable::parse_double}) {
     CHECK(parse("0.2") == 0.2);
     CHECK(parse("-.5") == -0.5);
+    CHECK(parse(std::string_view("1.25e+30").substr(0, 7)) == 1250.0);
     CHECK(parse("5.") == 5.0);
     CHECK(parse("12.5E-1") == 1.25);
     CHECK(parse("1.7976931348623157e308") == std::numeric_limits<double>::max());
