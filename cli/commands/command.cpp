@@ -8,6 +8,7 @@
 
 #include <CLI/CLI.hpp>
 
+#include "base/text.hpp"
 #include "cli/text/whole_number.hpp"
 
 namespace kafka::cli {
@@ -128,11 +129,7 @@ const option& option::one_of_any_case(std::initializer_list<const char*> words) 
 const option& option::split_at(char delimiter) const {
   of_->delimiter(delimiter);
   // `0, 2` is written as often as `0,2`.
-  of_->transform([](std::string value) {
-    value.erase(0, std::min(value.find_first_not_of(' '), value.size()));
-    value.erase(value.find_last_not_of(' ') + 1);
-    return value;
-  });
+  of_->transform([](const std::string& value) { return std::string(trimmed(value, " ")); });
   return *this;
 }
 const option& option::excludes(const option& other) const {

@@ -3,12 +3,14 @@
 
 #include <algorithm>
 
+#include "base/text.hpp"
+
 namespace kafka::cli {
 namespace {
 
 /// Takes the next word off a text. Sets `ends_line` if a line of its own ends after it.
 std::string_view take_word(std::string_view& text, bool& ends_line) {
-  text.remove_prefix(std::min(text.find_first_not_of(" \n"), text.size()));
+  text = trimmed_front(text, " \n");
   const std::size_t end = std::min(text.find_first_of(" \n"), text.size());
   const std::string_view word = text.substr(0, end);
   ends_line = end < text.size() && text[end] == '\n' && (word.ends_with('.') || word.ends_with(':'));

@@ -24,10 +24,6 @@ struct layout {
   std::size_t offset = 2;
 };
 
-void skip_spaces(std::string_view& line) {
-  line.remove_prefix(std::min(line.find_first_not_of(' '), line.size()));
-}
-
 /// Takes a quoted text off the line and appends its content to `cell`. Returns false if the closing quote is missing.
 bool take_quoted(std::string_view& line, std::string& cell) {
   for (std::size_t at = 1; at < line.size(); ++at) {
@@ -48,10 +44,10 @@ std::optional<cells> split(std::string_view line, char separator) {
   cells out;
   for (bool more = true; more;) {
     std::string cell;
-    skip_spaces(line);
+    line = trimmed_front(line, " ");
     if (line.starts_with('"')) {
       if (!take_quoted(line, cell)) return std::nullopt;
-      if (separator != ' ') skip_spaces(line);
+      if (separator != ' ') line = trimmed_front(line, " ");
       if (!line.empty() && line.front() != separator) return std::nullopt;
     } else {
       cell = line.substr(0, line.find(separator));

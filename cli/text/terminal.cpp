@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdlib>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cli/system/console.hpp"
 
@@ -48,10 +48,7 @@ std::size_t take_width(std::string_view& text) {
 
 std::optional<std::size_t> terminal_width(int descriptor) {
   if (const char* columns = std::getenv("COLUMNS")) {
-    const std::string_view text(columns);
-    std::size_t width = 0;
-    const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), width);
-    if (failure == std::errc{} && end == text.data() + text.size() && width > 0) return width;
+    if (const auto width = parse_integer<std::size_t>(columns); width > 0U) return width;
   }
   return terminal_columns(descriptor);
 }

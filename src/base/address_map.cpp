@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <utility>
 
 #include "base/text.hpp"
@@ -60,9 +59,8 @@ std::optional<host_port> parse_host_port(std::string_view text) {
   host_port out;
   const std::size_t colon = text.ends_with(']') ? std::string_view::npos : text.rfind(':');
   if (colon != std::string_view::npos) {
-    const char* const end = text.data() + text.size();
-    const auto parsed = std::from_chars(text.data() + colon + 1, end, out.port);
-    if (parsed.ec != std::errc{} || parsed.ptr != end || out.port < 1 || out.port > UINT16_MAX) return std::nullopt;
+    out.port = parse_integer<std::int32_t>(text.substr(colon + 1)).value_or(0);
+    if (out.port < 1 || out.port > UINT16_MAX) return std::nullopt;
     text = text.substr(0, colon);
   }
   const bool has_brackets = text.starts_with('[') && text.ends_with(']');

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Letter case, hexadecimal digits and trimming. Only ASCII letters have a case, whatever the locale.
+// Letter case, hexadecimal digits, trimming and integers. Only ASCII letters have a case, whatever the locale.
 #pragma once
 
+#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <optional>
@@ -82,6 +83,15 @@ void append_hex_byte(Text& out, Byte byte, letter_case letters = letter_case::lo
 /// The part of `text` without any of `characters` at either end.
 [[nodiscard]] constexpr std::string_view trimmed(std::string_view text, std::string_view characters) noexcept {
   return trimmed_back(trimmed_front(text, characters), characters);
+}
+
+/// The whole number that all of `text` represents. Nothing for any other text, and for a number that does not fit.
+template <class Number = std::int64_t>
+[[nodiscard]] std::optional<Number> parse_integer(std::string_view text, int base = 10) noexcept {
+  Number number = 0;
+  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), number, base);
+  if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
+  return number;
 }
 
 }  // namespace kafka

@@ -2,8 +2,8 @@
 #include "fake/topic_settings.hpp"
 
 #include <algorithm>
-#include <charconv>
 
+#include "base/text.hpp"
 #include "base/words.hpp"
 #include "system/number.hpp"
 
@@ -88,14 +88,6 @@ bool among(std::string_view words, std::string_view value) {
   return std::ranges::count(list_items(words, ""), value) != 0;
 }
 
-template <class Number>
-std::optional<Number> parsed(std::string_view text) {
-  Number value{};
-  const auto [end, problem] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (problem != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 std::optional<std::string> number_problem(const config_key& key, std::string_view value) {
   const auto refused = [&](std::string_view why) {
     return "Invalid value " + std::string(value) + " for configuration " + std::string(key.name) + ": " +
@@ -109,7 +101,7 @@ std::optional<std::string> number_problem(const config_key& key, std::string_vie
     return "Invalid value " + std::string(value) + (is_whole ? ".0" : "") + " for configuration " +
            std::string(key.name) + ": " + (*number < 0 ? "Value must be at least 0" : "Value must be no more than 1");
   }
-  const auto number = parsed<std::int64_t>(value);
+  const auto number = parse_integer<std::int64_t>(value);
   if (!number || (key.type == int32 && (*number > INT32_MAX || *number < INT32_MIN))) {
     return refused(key.type == int32 ? "Not a number of type INT" : "Not a number of type LONG");
   }
@@ -119,7 +111,7 @@ std::optional<std::string> number_problem(const config_key& key, std::string_vie
 
 std::int64_t number(const config_map& configs, std::string_view name, std::int64_t otherwise) {
   const auto found = configs.find(name);
-  return found == configs.end() ? otherwise : parsed<std::int64_t>(found->second).value_or(otherwise);
+  return found == configs.end() ? otherwise : parse_integer<std::int64_t>(found->second).value_or(otherwise);
 }
 
 }  // namespace

@@ -2,11 +2,11 @@
 #include "registry/rest.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <optional>
 
 #include "base/everlasting.hpp"
 #include "base/json_object.hpp"
+#include "base/text.hpp"
 #include "base/url.hpp"
 #include "protocol/printer.hpp"
 
@@ -75,11 +75,7 @@ error malformed(std::string_view expected) {
 }
 
 std::optional<std::int32_t> number_in(const json_member& member) {
-  const std::string_view text = member.text.reveal();
-  std::int32_t out = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), out);
-  if (member.is != json_kind::number || failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return out;
+  return member.is == json_kind::number ? parse_integer<std::int32_t>(member.text.reveal()) : std::nullopt;
 }
 
 /// The JSON of a member. Empty if it is missing or null.

@@ -7,6 +7,8 @@
 
 #include <kafka/partitioner.hpp>
 
+#include "base/text.hpp"
+
 namespace kafka::bench {
 namespace {
 
@@ -117,7 +119,7 @@ inline std::uint32_t sender::fill_generated(std::int64_t due) {
   const std::uint64_t keys = shared_.load.keys;
   if (keys == 0) return partition_without_key(due, shared_.values.size());
   std::uint64_t key = (shared_.load.random_keys ? random_() : key_++) % keys;
-  for (char& digit : parts.key) digit = "0123456789abcdef"[std::exchange(key, key >> 4U) & 15U];
+  for (char& digit : parts.key) digit = hex_digit(static_cast<unsigned>(std::exchange(key, key >> 4U)));
   return static_cast<std::uint32_t>(murmur2_partition(parts.key, static_cast<std::int32_t>(topic_.partitions)));
 }
 

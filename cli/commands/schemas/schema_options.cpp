@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/schemas/schema_options.hpp"
 
-#include <charconv>
-
+#include "base/text.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
@@ -99,10 +98,8 @@ registry::schema_id schema_id_of(const std::string& text) {
 
 std::int32_t schema_version_of(const std::optional<std::string>& text) {
   if (!text || *text == "latest") return registry::latest_version;
-  std::int32_t number = 0;
-  const char* const end = text->data() + text->size();
-  if (std::from_chars(text->data(), end, number).ptr != end || number < 1)
-    throw usage_error("a schema version is a whole number from 1, or latest, but not \"" + *text + '"');
+  const std::int32_t number = parse_integer<std::int32_t>(*text).value_or(0);
+  if (number < 1) throw usage_error("a schema version is a whole number from 1, or latest, but not \"" + *text + '"');
   return number;
 }
 

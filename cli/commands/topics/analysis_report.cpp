@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 #include "cli/commands/topics/topic_analysis.hpp"
 #include "cli/system/descriptors.hpp"
@@ -290,12 +291,8 @@ std::string hot_key_text(const hot_keys::entry& key) {
   if (is_utf8(prefix) && visible(prefix) == prefix) {
     text.append("\"").append(prefix) += '"';
   } else {
-    constexpr std::string_view digits = "0123456789abcdef";
     text += "0x";
-    for (const char each : prefix) {
-      const std::size_t byte = static_cast<unsigned char>(each);
-      text += {digits[byte / 16], digits[byte % 16]};
-    }
+    for (const char each : prefix) append_hex_byte(text, each);
   }
   return key.is_cut() ? text + "..." : text;
 }

@@ -25,8 +25,7 @@ constexpr std::string_view column_names[] = {"topic", "partition", "offset", "ti
 
 /// A column's name without what people add: spaces around it, and capitals.
 std::string name_of(std::string_view cell) {
-  cell.remove_prefix(std::min(cell.find_first_not_of(' '), cell.size()));
-  return to_lower(std::string(cell.substr(0, cell.find_last_not_of(' ') + 1)));
+  return to_lower(trimmed(cell, " "));
 }
 
 std::ptrdiff_t known_columns(const csv_row& row) {

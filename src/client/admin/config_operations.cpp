@@ -2,10 +2,10 @@
 // describe_configs and alter_configs. Requests about the configuration of one broker go to that broker. Requests about
 // all other resources go to any broker.
 #include <algorithm>
-#include <charconv>
 #include <map>
 #include <set>
 
+#include "base/text.hpp"
 #include "client/admin/operation.hpp"
 #include "protocol/messages/configs.hpp"
 
@@ -20,11 +20,8 @@ using resource_kind = config_resource::kind;
 std::optional<std::int32_t> broker_of(const config_resource& resource) {
   const bool is_of_broker = resource.type == resource_kind::broker || resource.type == resource_kind::broker_logger;
   if (!is_of_broker || resource.name.empty()) return any_node;
-  std::int32_t node = -1;
-  const char* end = resource.name.data() + resource.name.size();
-  const auto [last, failure] = std::from_chars(resource.name.data(), end, node);
-  if (failure != std::errc{} || last != end || node < 0) return std::nullopt;
-  return node;
+  const auto node = parse_integer<std::int32_t>(resource.name);
+  return node >= 0 ? node : std::nullopt;
 }
 
 error check(const config_resource& resource) {

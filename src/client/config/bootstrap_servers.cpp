@@ -2,7 +2,6 @@
 #include "client/config/bootstrap_servers.hpp"
 
 #include <array>
-#include <charconv>
 #include <string>
 #include <utility>
 
@@ -42,8 +41,8 @@ error parse_server(std::string_view part, node& out) {
     return bad_server(part, "is an IPv6 address without brackets");
   }
   if (host.empty()) return bad_server(part, "has no host");
-  const auto parsed = std::from_chars(digits.data(), digits.data() + digits.size(), out.port);
-  if (parsed.ec != std::errc{} || parsed.ptr != digits.data() + digits.size() || out.port < 1 || out.port > 65535) {
+  out.port = parse_integer<std::int32_t>(digits).value_or(0);
+  if (out.port < 1 || out.port > 65535) {
     return bad_server(part, "has a port that is not a number from 1 to 65535");
   }
   out.host = host;

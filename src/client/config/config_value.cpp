@@ -21,13 +21,6 @@ namespace {
 /// auto.offset.reset accepts `by_duration:PT1H`: a word and a value in one.
 constexpr std::string_view by_duration_prefix = "by_duration:";
 
-std::optional<std::int64_t> parse_number(std::string_view text) noexcept {
-  std::int64_t value = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc{} || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
-
 /// A fraction in the thousandths of the table. A value that is not a number, or is too large, becomes one outside every
 /// range.
 std::int64_t thousandths(double value) noexcept {
@@ -130,7 +123,7 @@ std::optional<std::int64_t> parse_in_range(const value_rule& rule, std::string_v
       if (!word.text.starts_with(by_duration_prefix) && equal_ignoring_case(word.text, text)) return word.value;
     }
   }
-  const std::optional<std::int64_t> number = parse_number(text);
+  const std::optional<std::int64_t> number = parse_integer(text);
   if (!takes_numbers(rule) || !number) return std::nullopt;
   const std::int64_t value = bounded(rule, *number);
   if (value < rule.min || value > rule.max) return std::nullopt;

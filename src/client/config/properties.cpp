@@ -2,7 +2,6 @@
 #include <kafka/properties.hpp>
 
 #include <algorithm>
-#include <charconv>
 #include <limits>
 #include <map>
 #include <set>
@@ -107,10 +106,8 @@ bool has(const Config& config, std::string_view name) noexcept {
 /// The value in the unit of the alias's key. If it is not a number, or too large, it stays as it is, and the row
 /// refuses it.
 std::string scaled(std::string_view value, std::int64_t factor) {
-  std::int64_t number = 0;
-  const auto [end, failure] = std::from_chars(value.data(), value.data() + value.size(), number);
-  const bool fits = number >= 0 && number <= std::numeric_limits<std::int64_t>::max() / factor;
-  if (failure != std::errc{} || end != value.data() + value.size() || !fits) return std::string(value);
+  const std::int64_t number = parse_integer(value).value_or(-1);
+  if (number < 0 || number > std::numeric_limits<std::int64_t>::max() / factor) return std::string(value);
   return std::to_string(number * factor);
 }
 

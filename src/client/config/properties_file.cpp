@@ -2,9 +2,9 @@
 // The format of java.util.Properties.load, for text in UTF-8 and in what else people save.
 #include <kafka/properties.hpp>
 
-#include <charconv>
 #include <cstdint>
 
+#include "base/text.hpp"
 #include "base/utf8.hpp"
 
 namespace kafka {
@@ -59,9 +59,9 @@ bool is_continued(std::string_view line) noexcept {
 
 /// Takes the four digits of \uXXXX off `text`.
 bool take_unit(std::string_view& text, std::uint32_t& unit) noexcept {
-  if (text.size() < 4) return false;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + 4, unit, 16);
-  if (failure != std::errc{} || end != text.data() + 4) return false;
+  const auto value = parse_integer<std::uint32_t>(text.substr(0, 4), 16);
+  if (text.size() < 4 || !value) return false;
+  unit = *value;
   text.remove_prefix(4);
   return true;
 }

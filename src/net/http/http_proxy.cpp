@@ -3,7 +3,6 @@
 
 #include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstddef>
 #include <initializer_list>
 #include <string_view>
@@ -30,9 +29,8 @@ bool includes(std::string_view network, std::string_view address) {
   if (begin.size() != address.size()) return false;
   std::size_t bits = address.size() * 8;
   if (slash != network.size()) {
-    const char* const end = network.data() + network.size();
-    const auto [stop, problem] = std::from_chars(network.data() + slash + 1, end, bits);
-    if (problem != std::errc() || stop != end || bits > address.size() * 8) return false;
+    bits = parse_integer<std::size_t>(network.substr(slash + 1)).value_or(SIZE_MAX);
+    if (bits > address.size() * 8) return false;
   }
   const std::size_t whole = bits / 8;
   if (begin.substr(0, whole) != address.substr(0, whole)) return false;

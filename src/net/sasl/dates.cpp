@@ -2,30 +2,21 @@
 #include "net/sasl/dates.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
-#include <system_error>
 
 #include "base/iso_time.hpp"
+#include "base/text.hpp"
 
 namespace kafka::net {
 
 namespace {
 
-/// All of `text` as a number of digits; nothing if it is anything else.
-std::optional<unsigned> number(std::string_view text) noexcept {
-  unsigned out = 0;
-  const auto [stop, problem] = std::from_chars(text.data(), text.data() + text.size(), out);
-  if (problem != std::errc() || stop != text.data() + text.size()) return std::nullopt;
-  return out;
-}
-
 /// Parses a time such as `09:08:07` into the seconds since midnight.
 std::optional<std::chrono::seconds> time_of_day(std::string_view text) noexcept {
   if (text.size() != 8 || text[2] != ':' || text[5] != ':') return std::nullopt;
-  const auto hour = number(text.substr(0, 2));
-  const auto minute = number(text.substr(3, 2));
-  const auto second = number(text.substr(6, 2));
+  const auto hour = parse_integer<unsigned>(text.substr(0, 2));
+  const auto minute = parse_integer<unsigned>(text.substr(3, 2));
+  const auto second = parse_integer<unsigned>(text.substr(6, 2));
   if (!hour || !minute || !second || *hour > 23 || *minute > 59 || *second > 60) return std::nullopt;
   return std::chrono::hours(*hour) + std::chrono::minutes(*minute) + std::chrono::seconds(*second);
 }
@@ -64,7 +55,7 @@ std::optional<std::chrono::sys_seconds> read_http_date(std::string_view text) {
     const std::size_t name = word.size() == 3 ? months.find(word) : std::string_view::npos;
     if (name != std::string_view::npos && name % 3 == 0) {
       month = static_cast<unsigned>(name / 3 + 1);
-    } else if (const auto value = number(word)) {
+    } else if (const auto value = parse_integer<unsigned>(word)) {
       (day ? year : day) = value;
     } else if (const auto found = time_of_day(word)) {
       time = found;

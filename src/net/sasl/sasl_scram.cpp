@@ -2,7 +2,6 @@
 #include "net/sasl/sasl_scram.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <cstddef>
 #include <cstdint>
 #include <string>
@@ -10,6 +9,7 @@
 #include <utility>
 
 #include "base/base64.hpp"
+#include "base/text.hpp"
 #include "net/sasl/scram_hash.hpp"
 
 namespace kafka::net {
@@ -93,10 +93,8 @@ class scram_login final : public sasl_login {
     }
     const auto salt = decode_base64(*salt_text);
     if (!salt || salt->empty() || salt->size() > salt_bytes_max) return fail("the broker's salt is invalid");
-    std::int32_t iterations = 0;
-    const char* end = count_text->data() + count_text->size();
-    const auto [stop, problem] = std::from_chars(count_text->data(), end, iterations);
-    if (problem != std::errc() || stop != end || iterations < iterations_min || iterations > iterations_max) {
+    const std::int32_t iterations = parse_integer<std::int32_t>(*count_text).value_or(0);
+    if (iterations < iterations_min || iterations > iterations_max) {
       return fail("the broker requested an iteration count that is not between 4096 and 1000000");
     }
 
