@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "client/cluster/lookup_timestamp.hpp"
+#include "protocol/leader_epochs.hpp"
 
 namespace kafka::client {
 
@@ -30,10 +31,7 @@ void leader_operation::on_found(reply& answer, const items& wanted) {
   const auto* response = get_if<protocol::metadata_response>(&answer.response);
   if (!response) return;
   std::map<std::string, topic_description> topics = topics_in(*response, answer.broker);
-  // Brokers before 2.4 may report outdated leader epochs during a reassignment (KAFKA-9212). The leader would reject a
-  // request with such an epoch, so the epochs in old versions of the Metadata response are ignored.
-  constexpr std::int16_t reliable_epochs_since = 9;
-  if (answer.version < reliable_epochs_since) {
+  if (!protocol::has_reliable_epochs(answer.version)) {
     for (auto& [name, topic] : topics) {
       for (auto& partition : topic.partitions) partition.leader_epoch = -1;
     }

@@ -5,14 +5,12 @@
 #include <utility>
 
 #include "protocol/cluster_id.hpp"
+#include "protocol/leader_epochs.hpp"
 
 namespace kafka::client {
 
 namespace {
 
-/// Before this version of Metadata, brokers may report old epochs with current leaders during a reassignment
-/// (KAFKA-9212). The leader would reject every request with such an epoch.
-constexpr std::int16_t reliable_epochs_since = 9;
 /// When responses have not helped for this long, their broker may lag.
 constexpr auto vain_max = std::chrono::seconds(1);
 /// In leader_disputes: the topic's id, which no leader's response confirms.
@@ -424,7 +422,7 @@ bool metadata::merge_topic(protocol::metadata_response::topic& topic, steady_tim
 
 void metadata::begin_merge(const protocol::metadata_response& response, const reply& answer) {
   answered_by_ = answer.broker;
-  has_reliable_epochs_ = answer.version >= reliable_epochs_since;
+  has_reliable_epochs_ = protocol::has_reliable_epochs(answer.version);
   leaderless_ = has_changed_leader_ = false;
   listed_brokers_.clear();
   for (const auto& broker : response.brokers) listed_brokers_.push_back(broker.node_id);

@@ -5,6 +5,7 @@
 #include <algorithm>
 
 #include "client/consume/fetch_machine.hpp"
+#include "protocol/leader_epochs.hpp"
 
 namespace kafka::client {
 
@@ -17,7 +18,6 @@ constexpr auto spare_age_max = std::chrono::seconds(30);
 /// grows with that time, so before then the response comes too soon for a new fetch session to gain anything.
 constexpr auto abandon_after = std::chrono::milliseconds(10);
 constexpr std::size_t queried_topics_max = 1000;
-constexpr std::int16_t reliable_epochs_from = 9;  // KAFKA-9212
 
 }  // namespace
 
@@ -32,7 +32,8 @@ void fetch_machine::on_query_reply(const reply& answer, steady_time now) {
       made->view.partitions.resize(topic.error_code == 0 ? topic.partitions.size() : 0);
       for (const auto& one : topic.partitions) {
         if (const auto index = static_cast<std::size_t>(one.partition_index); index < made->view.partitions.size())
-          made->view.partitions[index] = {one.leader_id, answer.version < reliable_epochs_from ? -1 : one.leader_epoch};
+          made->view.partitions[index] = {one.leader_id,
+                                          protocol::has_reliable_epochs(answer.version) ? one.leader_epoch : -1};
       }
       queried_[topic.name.value_or("")] = made;
     }

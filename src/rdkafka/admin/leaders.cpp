@@ -5,17 +5,18 @@
 #include <chrono>
 #include <utility>
 
+#include "protocol/leader_epochs.hpp"
+
 namespace kafka::rdkafka {
 
 namespace {
 
 void remember_leaders(const protocol::metadata_response& response, std::int16_t version, known_leaders& known) {
-  constexpr std::int16_t reliable_epochs_since = 9;  // KAFKA-9212
   for (const auto& topic : response.topics) {
     known_leaders::by_partition leaders;
     for (const auto& one : topic.partitions) {
       if (one.leader_id < 0) continue;
-      leaders[one.partition_index] = {one.leader_id, version < reliable_epochs_since ? -1 : one.leader_epoch};
+      leaders[one.partition_index] = {one.leader_id, protocol::has_reliable_epochs(version) ? one.leader_epoch : -1};
     }
     const std::string name = topic.name.value_or("");
     leaders.empty() ? known.forget(name) : known.set(name, std::move(leaders), std::chrono::steady_clock::now());
