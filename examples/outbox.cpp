@@ -7,7 +7,6 @@
 #include <iostream>
 #include <kafka/consumer.hpp>
 #include <kafka/producer.hpp>
-#include <random>
 #include <string>
 #include <thread>
 #include <vector>
@@ -15,7 +14,8 @@
 namespace {
 
 const std::filesystem::path path =
-    std::filesystem::temp_directory_path() / ("outbox-" + std::to_string(std::random_device()()));
+    std::filesystem::temp_directory_path() /
+    ("outbox-" + std::to_string(std::chrono::system_clock::now().time_since_epoch().count()));
 
 /// Returns up to 500 complete lines, starting at this position.
 std::vector<std::string> lines_from(std::int64_t position) {

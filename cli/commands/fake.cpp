@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <chrono>
 #include <optional>
-#include <random>
 #include <sstream>
 #include <stdexcept>
 #include <system_error>
@@ -19,6 +18,7 @@
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/random.hpp"
 
 namespace kafka::cli {
 
@@ -145,7 +145,7 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
   fake_cluster_options wanted{.nodes = options.nodes, .port = options.port, .security = security};
   // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
   wanted.cluster_id = "wVwCiewtSpGn7I5loY3rvg";
-  wanted.seed = std::random_device()();
+  wanted.seed = system::random_number<std::uint32_t>();
   wanted.delay = duration_of(options.delay, "--delay: \"" + options.delay + "\" is not a duration such as 30ms");
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");

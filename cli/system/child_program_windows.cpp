@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
 #include <cstddef>
-#include <random>
 
 #include "cli/system/child_program.hpp"
 #include "cli/system/windows_calls.hpp"
+#include "system/random.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -76,9 +76,8 @@ struct child_program::state {
 
     /// Returns the program's end.
     owned_handle open(bool is_read, const std::string& name) {
-      std::random_device random;
       const std::wstring path = to_utf16(R"(\\.\pipe\kafka-cli-)" + std::to_string(::GetCurrentProcessId()) + '-' +
-                                         std::to_string(random()) + '-' + std::to_string(random()));
+                                         std::to_string(system::random_number()));
       const DWORD direction = is_read ? PIPE_ACCESS_INBOUND : PIPE_ACCESS_OUTBOUND;
       // With a single instance, opening the other end fails if another process has created or connected to the pipe.
       pipe.reset(::CreateNamedPipeW(path.c_str(), direction | FILE_FLAG_OVERLAPPED | FILE_FLAG_FIRST_PIPE_INSTANCE,

@@ -26,4 +26,7 @@ else()
 endif()
 list(TRANSFORM system_sources PREPEND "${here}/")
 kafka_sources(kafka_tool_parts GROUP system ${system_sources})
+if(BUILD_SHARED_LIBS)  # which do not export it
+  kafka_sources(kafka_tool_parts GROUP random "${PROJECT_SOURCE_DIR}/src/system/random.cpp")
+endif()
 kafka_sources(kafka_tool_parts GROUP regex "${here}/extended_regex.cpp" "${here}/regex_search.cpp" "${here}/regex_syntax.cpp")

@@ -9,6 +9,7 @@
 #include "client/runtime/guarded.hpp"
 #include "net/sasl/secret_file.hpp"
 #include "net/tls/providers.hpp"
+#include "system/random.hpp"
 
 namespace kafka::registry {
 
@@ -64,7 +65,7 @@ transport::transport(io::executor_ptr strand, const config& settings)
     : strand_(std::move(strand)),
       log_(settings.log),
       backoff_{settings.retry_backoff, settings.retry_backoff_max},
-      random_(kafka::client::random_seed()) {
+      random_(kafka::system::random_number()) {
   if (const error why = read_endpoints(settings, endpoints_)) throw why;
   const bool is_secure = std::ranges::any_of(endpoints_.all, [](const endpoint& one) { return one.url.is_secure; });
   if (const error why = net::load_providers(settings.tls.providers))
@@ -167,8 +168,8 @@ void transport::request_token() {
   const net::oidc_client& who = endpoints_.oauth.endpoint->client;
   secret assertion;
   if (who.uses_assertion()) {
-    if (const error why = net::make_assertion(who.assertion, now,
-                                              {kafka::client::random_seed(), kafka::client::random_seed()}, assertion))
+    if (const error why = net::make_assertion(
+            who.assertion, now, {kafka::system::random_number(), kafka::system::random_number()}, assertion))
       return fail_or_take(why, {});
   }
   // `who` lives as long as this object.

@@ -20,7 +20,7 @@ int main(int count, char** words) {
         const std::uint64_t seed = count > 3 ? std::stoull(words[3]) : 1;
         world::enter(seed, world::threading::serial, 1h / 1ns, [] { std::_Exit(hangs); });
         world::forbid_preemption();
-        world::seed_random_device(seed);
+        world::seed_getrandom(seed);
         scene at(where);
         what.run(at);
         at.report();

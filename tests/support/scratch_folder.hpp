@@ -1,13 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#ifndef _WIN32
+#include <unistd.h>
+#endif
+
+#include <cerrno>
+#include <cstdlib>
 #include <filesystem>
 #include <fstream>
-#include <random>
 #include <sstream>
 #include <string>
 #include <string_view>
 #include <system_error>
+
+#include "system/random.hpp"
 
 namespace kafka {
 
@@ -16,11 +23,12 @@ namespace kafka {
 class scratch_folder {
  public:
   scratch_folder() {
-    std::random_device random;
-    do {
-      path_ = (std::filesystem::temp_directory_path() / ("kafka_test." + std::to_string(random()))).generic_string();
-    } while (!std::filesystem::create_directory(path_));
-    std::filesystem::permissions(path_, std::filesystem::perms::owner_all);
+    path_ = (std::filesystem::temp_directory_path() / "kafka_test.").generic_string();
+#ifdef _WIN32
+    std::filesystem::create_directory(path_ += std::to_string(system::random_number()));
+#else
+    if (!::mkdtemp(path_.append("XXXXXX").data())) throw std::system_error(errno, std::generic_category(), path_);
+#endif
   }
   scratch_folder(const scratch_folder&) = delete;
   scratch_folder& operator=(const scratch_folder&) = delete;

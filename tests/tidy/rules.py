@@ -54,9 +54,9 @@ _LAW = (
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
-# Private headers whose inline helpers kafka-cli and kafka-bench may use.
+# Private headers that kafka-cli and kafka-bench may use. A shared library does not export what is not inline.
 _OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/fnv1a.hpp", "base/iso_time.hpp", "base/text.hpp", "base/utf8.hpp",
-                  "base/words.hpp", "system/number.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
+                  "base/words.hpp", "system/number.hpp", "system/random.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {
@@ -201,7 +201,8 @@ _CODE_WORDS = (
     (r"tests/", r"tests/unit/system/thread_test\.cpp", r"\bwhile \(.*\)\s*\{?\s*std::this_thread::yield\b",
      "a test waits with test::wait_until"),
     (_PURE, _IMPURE, r"\b\w*clock\w*::now\s*\(|\bstd::chrono::\w+::now\s*\(", "a pure floor has no clock: time is an argument"),
-    (_PURE, _IMPURE, r"\brandom_device\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
+    (r"", None, r"\brandom_device\b", "it repeats values on some processors: use system/random.hpp"),
+    (_PURE, _IMPURE, r"\bsystem::(random_\w+|fill_random)\b|\bs?rand\s*\(|\bmt19937", "a pure floor is given its random_source"),
     (_PURE, _IMPURE, r"\b(std::(j?thread|async)|system::thread)\b", "a pure floor has no threads"),
     (r"", r"src/protocol/|bench/program/single/codec", r"\b(hton|ntoh)(s|l|ll)\b|\b__builtin_bswap\w+|\bboost::endian\b", "byte order is protocol's business"),
     (r"", None, r"\bauto\*[\w ]+= std::(find\w*|\w+_(bound|element))\([\w.]+\.c?begin\(\)", "with MSVC, no iterator is a pointer"),

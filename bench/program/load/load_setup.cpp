@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // What load_test does before the load: it meets the other processes, creates the topics and waits for the groups.
-#include <random>
 #include <utility>
 
 #include <kafka/partitioner.hpp>
@@ -12,13 +11,10 @@
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
 #include "cli/text/usage_error.hpp"
+#include "system/random.hpp"
 
 namespace kafka::bench {
 namespace {
-
-std::uint32_t random_number() {
-  return std::random_device()();
-}
 
 std::int64_t checksum_of(const workload& load, const producer_config& config) {
   std::string text = std::to_string(load.rate) + " " + std::to_string(static_cast<int>(config.acks)) + " " +
@@ -45,7 +41,7 @@ void load_test::meet() {
                ? ""
                : "process 0 has not joined the run in " + topic;
   });
-  const std::int64_t own = random_number();
+  const std::int64_t own = system::random_number<std::uint32_t>();
   team_->announce(team::step::joined, own);
   set_up([&] {
     return team_->announced(team::step::joined).contains(load_.index) ? "" : "nothing was read from " + topic;
@@ -85,7 +81,7 @@ void load_test::prepare() {
   if (load_.index == 0) mention_other_runs();
   if (load_.processes > 1) meet();
   if (load_.index == 0) {
-    plan_.tag = random_number();
+    plan_.tag = system::random_number<std::uint32_t>();
   } else {
     set_up([&] { return team_->announced(team::step::created).empty() ? "process 0 has not created the topics" : ""; });
     plan_.tag = static_cast<std::uint32_t>(team_->announced(team::step::created).begin()->second);

@@ -3,7 +3,6 @@
 
 #include <cerrno>
 #include <fstream>
-#include <random>
 #include <utility>
 
 #include "cli/system/user_files.hpp"
@@ -11,6 +10,7 @@
 #include "cli/text/input_file.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"
+#include "system/random.hpp"
 
 namespace kafka::cli::backups {
 namespace {
@@ -31,7 +31,8 @@ backup_writer::backup_writer(const std::string& directory, const interrupts& int
     : interrupted_(interrupted), final_(path_of_text(directory)) {
   if (!final_.has_filename()) final_ = final_.parent_path();
   if (fs::exists(fs::symlink_status(final_))) throw std::runtime_error(directory + " already exists");
-  partial_ = fs::path(final_) += ".partial." + std::to_string(100'000 + std::random_device()() % 900'000);
+  partial_ = fs::path(final_) +=
+      ".partial." + std::to_string(100'000 + system::random_number<std::uint32_t>() % 900'000);
   parts_ = partial_ / "parts";
   create_private_directory(text_of_path(partial_));
 }

@@ -4,12 +4,13 @@
 #include <algorithm>
 #include <chrono>
 #include <future>
-#include <random>
 #include <stdexcept>
 #include <utility>
 
 #include "base/assertion.hpp"
+#include "base/text.hpp"
 #include "cli/text/notice.hpp"
+#include "system/random.hpp"
 
 namespace kafka::cli::copying {
 namespace {
@@ -26,9 +27,8 @@ std::optional<compression> codec_given(const copy_options& options) {
 }
 
 std::string random_run() {
-  std::random_device random;
   std::string text;
-  while (text.size() < 16) text += "0123456789abcdef"[random() % 16];
+  for (const char byte : system::random_bytes(8)) append_hex_byte(text, byte);
   return text;
 }
 

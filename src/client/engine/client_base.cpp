@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/engine/client_base.hpp"
 
-#include <random>
-
 namespace kafka::client {
 
 log_handler safe_log(log_handler log) {
@@ -49,11 +47,6 @@ uuid wait_for_instance_id(runtime& running, std::chrono::milliseconds timeout, e
   if (!failure && result.failure) throw result.failure;
   if (failure) *failure = std::move(result.failure);
   return result.id;
-}
-
-std::uint64_t random_seed() {
-  std::random_device device;
-  return (std::uint64_t{device()} << 32U) ^ device();
 }
 
 }  // namespace kafka::client

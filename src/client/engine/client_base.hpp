@@ -21,6 +21,7 @@
 #include "client/config/config_table.hpp"
 #include "client/runtime/guarded.hpp"
 #include "client/runtime/runtime.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
@@ -42,9 +43,6 @@ template <class Config>
   options.connection.response_bytes_max = response_limit(config);
   return options;
 }
-
-/// A seed that differs from client to client and from run to run.
-[[nodiscard]] std::uint64_t random_seed();
 
 /// Never 0, and never the same again: the core cancels calls of all kinds by their ids.
 [[nodiscard]] operation_id next_operation_id() noexcept;
@@ -148,7 +146,7 @@ core_config checked_core_config(Config& config, bool allow_auto_create_topics) {
   out.connection = config.connection;
   out.allow_auto_create_topics = allow_auto_create_topics;
   out.wall_clock = wall_clock_ms;
-  out.seed = random_seed();
+  out.seed = system::random_number();
   return out;
 }
 

@@ -6,6 +6,7 @@
 
 #include "client/admin/operation.hpp"
 #include "protocol/version_limits.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
@@ -60,7 +61,7 @@ share_engine::share_engine(consumer_config config, decision_handler on_decided, 
           [weak = std::weak_ptr(running)] {
             if (const auto alive = weak.lock()) alive->wake();
           },
-          random_seed()),
+          system::random_number()),
       runtime_(std::move(running)),
       workers_(config_.compression_threads, config_.share_unpack_on, "share_unpack_on", config_.connection, config_.log,
                *runtime_) {

@@ -6,6 +6,7 @@
 
 #include "base/thread_kept.hpp"
 #include "client/engine/client_base.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
@@ -105,7 +106,8 @@ std::shared_ptr<const topic_route> topic_routes::make_route(const cluster_view& 
     route->chooser = std::make_unique<partition_chooser>(
         config_, static_cast<std::int32_t>(all.size()), available.empty() ? all : available,
         [queues = route->queues](std::int32_t at) { return queues[static_cast<std::size_t>(at)]->backlog(); },
-        random_seed(), partitions_in_rack(config_, view, topic), [] { return std::chrono::steady_clock::now(); },
+        system::random_number(), partitions_in_rack(config_, view, topic),
+        [] { return std::chrono::steady_clock::now(); },
         [slowness = std::move(slowness)](std::int32_t at) {
           return slowness[static_cast<std::size_t>(at)]->load(std::memory_order_relaxed);
         });

@@ -1,28 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include <array>
-#include <random>
 #include <string>
 #include <utility>
 
 #include "client/admin/salted_change.hpp"
 #include "net/sasl/sasl_scram.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
-
-namespace {
-
-/// 32 random bytes.
-std::string make_salt() {
-  std::random_device source;
-  std::string out;
-  for (int count = 0; count < 8; ++count) {
-    const std::uint32_t word = source();
-    for (int shift = 0; shift < 32; shift += 8) out += static_cast<char>(word >> shift & 0xFFU);
-  }
-  return out;
-}
-
-}  // namespace
 
 /// Hashes each password with a new random salt, on the caller's thread. The request contains the salt and the hash in
 /// place of the password.
@@ -34,7 +18,7 @@ admin_call<std::vector<user_result>> admin_calls::alter_scram_users(const std::v
     salted.change = one;
     if (one.user.empty()) salted.failure = {client_errc::invalid_argument, "the name of a user is empty"};
     if (!one.password || salted.failure) continue;
-    salted.salt = make_salt();
+    salted.salt = system::random_bytes(32);
     salted.failure = net::salt_password(to_string(one.mechanism), *one.password, salted.salt, one.iterations,
                                         salted.salted_password);
     salted.change.password = secret();

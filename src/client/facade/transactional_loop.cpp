@@ -8,6 +8,7 @@
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/tool_producer.hpp"
 #include "client/loops/poll_in_hand.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
@@ -98,7 +99,7 @@ transactional_loop::transactional_loop(transactional_processor_config config, st
       records_max_(config_.batch_records_max),
       store_again_(store_again),
       store_again_at_(clock::now() + store_again),
-      random_(random_seed()) {
+      random_(system::random_number()) {
   consumer_config reader = config_.consumer;
   reader.read_committed = true;
   reader.auto_commit = false;

@@ -7,12 +7,12 @@
 #include <map>
 #include <memory>
 #include <mutex>
-#include <random>
 #include <string>
 #include <string_view>
 #include <utility>
 #include <variant>
 
+#include "base/base64.hpp"
 #include "base/error_parts.hpp"
 #include "client/cluster/outage_log.hpp"
 #include "client/config/login_settings.hpp"
@@ -22,6 +22,7 @@
 #include "net/http/http_fetch.hpp"
 #include "net/sasl/sasl.hpp"
 #include "net/sasl/secret_file.hpp"
+#include "system/random.hpp"
 
 namespace kafka::client {
 
@@ -29,21 +30,11 @@ namespace {
 
 using login_done = std::function<void(const error&, net::login_attempt)>;
 
-/// 32 random characters, about 190 bits, that nobody can predict.
+/// 32 random characters, 192 bits, that nobody can predict.
 std::string make_nonce() {
-  constexpr std::string_view letters = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
-  std::random_device source;
   std::string out;
-  while (out.size() < 32) {
-    auto bits = static_cast<std::uint32_t>(source());
-    for (int part = 0; part != 4; ++part, bits >>= 6U) out += letters[bits & 63U];
-  }
+  append_base64(out, system::random_bytes(24));
   return out;
-}
-
-std::uint64_t random_seed() {
-  std::random_device source;
-  return (std::uint64_t{source()} << 32U) | source();
 }
 
 void answer_with(const net::credentials& who, const login_done& done) {
@@ -111,7 +102,7 @@ class token_service final : public token_supply, public std::enable_shared_from_
   using fetcher = std::function<std::shared_ptr<void>(const token_request& broker, fetched_token done)>;
 
   token_service(const security_config& config, const io::executor_ptr& strand, log_handler log)
-      : tokens_(config, random_source(random_seed())),
+      : tokens_(config, random_source(system::random_number())),
         provider_(config.token_provider),
         log_(std::move(log)),
         timer_(strand->make_timer()),
@@ -288,7 +279,7 @@ token_service::fetcher from_oidc(const security_config& config, token_endpoint f
     secret assertion;
     if (const error why = client.uses_assertion()
                               ? net::make_assertion(client.assertion, std::chrono::system_clock::now(),
-                                                    {random_seed(), random_seed()}, assertion)
+                                                    {system::random_number(), system::random_number()}, assertion)
                               : error()) {
       // The key and template were usable when the client was created, so they are probably being replaced. Make an
       // error about them retriable.
@@ -329,7 +320,7 @@ token_service::fetcher from_aws(const security_config& config, aws_access access
 
 double random_renewal_point() {
   // Between 85 and 95 % of the login's lifetime, as in Java's clients.
-  return 0.85 + 0.1 * static_cast<double>(std::random_device()() & 0xFFFFU) / 0x10000;
+  return 0.85 + 0.1 * static_cast<double>(system::random_number<std::uint32_t>() & 0xFFFFU) / 0x10000;
 }
 
 login_supply make_login_supply(const security_config& config, const io::executor_ptr& strand, const log_handler& log,

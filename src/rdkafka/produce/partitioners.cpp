@@ -16,6 +16,7 @@
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/produce/sent_messages.hpp"
 #include "rdkafka/system/cancellation.hpp"
+#include "system/random.hpp"
 
 namespace kafka::rdkafka {
 
@@ -95,7 +96,7 @@ int rd_kafka_topic_partition_available(const rd_kafka_topic_t* topic, int32_t pa
 }
 int32_t rd_kafka_msg_partitioner_random(const rd_kafka_topic_t* topic, const void*, size_t, int32_t count, void*,
                                         void*) {
-  thread_local std::minstd_rand source{std::random_device()()};
+  thread_local std::minstd_rand source{kafka::system::random_number<std::uint32_t>()};
   std::uniform_int_distribution<int32_t> any(0, std::max(count - 1, 0));
   int32_t out = any(source);
   for (int tries = 8; tries > 0 && rd_kafka_topic_partition_available(topic, out) == 0; --tries) out = any(source);

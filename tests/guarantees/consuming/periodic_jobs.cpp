@@ -12,6 +12,7 @@
 
 #include "guarantees/cell.hpp"
 #include "guarantees/promises.hpp"
+#include "system/random.hpp"
 
 namespace kafka::test {
 namespace {
@@ -122,7 +123,8 @@ class periodic_job {
   const std::vector<topic_partition> all_{{"orders", 0}, {"orders", 1}};
   std::string_view mode_;
   fake_cluster cluster_;
-  std::mt19937_64 random_{std::random_device()()};  // virtual time derives it from the cell's seed
+  std::mt19937_64 random_{
+      kafka::system::random_number<std::uint32_t>()};  // virtual time derives it from the cell's seed
   std::string group_;
   std::set<topic_partition> ended_;
   std::map<std::pair<std::int32_t, std::int64_t>, int> processed_;

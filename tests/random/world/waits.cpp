@@ -34,7 +34,7 @@ constexpr std::int64_t millisecond = 1'000'000;
 constexpr std::int64_t steady_start = 100'000;
 constinit std::int64_t wall_start = 1'800'000'000;
 
-constinit std::optional<std::mt19937_64> device_sequence;
+constinit std::optional<std::mt19937_64> system_sequence;
 
 std::int64_t deadline_at(const timespec* time) {
   if (!time || time->tv_sec > 2 * wall_start) return never;
@@ -83,14 +83,23 @@ long futex(const int* word, int operation, int value, const timespec* time) {
   return -1;
 }
 
+/// Clients seed their jitter and their choice of brokers with this. A draw gives four bytes, the highest first.
+long draw_bytes(char* to, long size) {
+  for (long left = size; left > 0;) {
+    const auto bits = static_cast<std::uint32_t>(system_sequence ? (*system_sequence)() : draw());
+    for (int shift = 24; shift >= 0 && left > 0; shift -= 8) to[--left] = static_cast<char>(bits >> shift);
+  }
+  return size;
+}
+
 }  // namespace
 
 void kafka::test::world::skip_wall_seconds(std::int64_t count) {
   wall_start += count;
 }
 
-void kafka::test::world::seed_random_device(std::uint64_t seed) {
-  device_sequence.emplace(seed);
+void kafka::test::world::seed_getrandom(std::uint64_t seed) {
+  system_sequence.emplace(seed);
 }
 
 extern "C" {
@@ -221,6 +230,7 @@ long syscall(long number, ...) noexcept {
     return futex(reinterpret_cast<const int*>(with[0]), static_cast<int>(with[1]), static_cast<int>(with[2]),
                  reinterpret_cast<const timespec*>(with[3]));
   }
+  if (number == SYS_getrandom && is_inside()) return draw_bytes(reinterpret_cast<char*>(with[0]), with[1]);
   return KAFKA_REPLACED(syscall)(number, with[0], with[1], with[2], with[3], with[4], with[5]);
 }
 
@@ -248,11 +258,3 @@ int poll(pollfd* watched, nfds_t count, int timeout) {
 }
 
 }  // extern "C"
-
-#ifdef __GLIBCXX__
-/// Clients seed their jitter and their choice of brokers with this.
-std::random_device::result_type std::random_device::_M_getval() {
-  if (result_type value = 0; !is_inside() && getentropy(&value, sizeof value) == 0) return value;
-  return static_cast<result_type>(device_sequence ? (*device_sequence)() : draw());
-}
-#endif

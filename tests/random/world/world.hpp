@@ -23,9 +23,9 @@ void ensure_preemption();
 /// After this call, each thread runs until it waits.
 void forbid_preemption();
 [[nodiscard]] bool is_parallel();
-/// From now on, std::random_device has a sequence of its own, so that clients get the same seeds however often threads
+/// From now on, getrandom(2) has a sequence of its own, so that clients get the same seeds however often threads
 /// have switched. Only for threading::serial.
-void seed_random_device(std::uint64_t seed);
+void seed_getrandom(std::uint64_t seed);
 
 /// From now on, `handler` replaces connect(2) for these ports. It returns 0, or the number of an error.
 void intercept_connects(unsigned first_port, unsigned last_port,

@@ -5,6 +5,7 @@ kafka_add_test(unit_system SOURCES
   file_test.cpp
   number_test.cpp
   processors_test.cpp
+  random_test.cpp
   socket_test.cpp
   thread_test.cpp
   wakeup_flag_test.cpp)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "system/file.hpp"
 
+#include "system/random.hpp"
+
 #ifndef _WIN32
 #include <fcntl.h>
 #endif
@@ -9,7 +11,6 @@
 #include <cstdio>
 #include <filesystem>
 #include <fstream>
-#include <random>
 #include <string>
 #include <system_error>
 
@@ -33,7 +34,7 @@ struct scratch_directory {
     return file;
   }
 
-  fs::path path = fs::temp_directory_path() / ("kafka-file-test-" + std::to_string(std::random_device()()));
+  fs::path path = fs::temp_directory_path() / ("kafka-file-test-" + std::to_string(random_number()));
 };
 
 #ifndef _WIN32
