@@ -29,7 +29,6 @@ kafka_sources(kafka_cli_parts GROUP records
   session/reading_range.cpp
   session/share_watch.cpp
   text/aligned_table.cpp
-  text/base64.cpp
   text/byte_source.cpp
   text/input_file.cpp
   text/json_text.cpp
