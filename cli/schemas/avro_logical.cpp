@@ -6,10 +6,10 @@
 #include <chrono>
 
 #include "base/base64.hpp"
+#include "base/iso_time.hpp"
 #include "base/text.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/iso_time.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {

@@ -5,9 +5,9 @@
 #include <cstdlib>
 #include <limits>
 
+#include "base/base64.hpp"
 #include "cli/schemas/avro_logical.hpp"
 #include "cli/schemas/exact_number.hpp"
-#include "cli/text/base64.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -63,7 +63,7 @@ std::optional<std::string> avro_bytes_of(const avro_type& type, const json_value
   if (type.means == avro_type::logic::uuid) return parse_avro_uuid(value.text);
   std::string out;
   // Without padding, most words would be valid base64.
-  if (!is_text || value.text.size() % 4 != 0 || !decode_base64(value.text, out)) return std::nullopt;
+  if (!is_text || value.text.size() % 4 != 0 || !decode_any_base64(value.text, out)) return std::nullopt;
   if (type.is == avro_type::kind::fixed && out.size() != type.size) return std::nullopt;
   return out;
 }

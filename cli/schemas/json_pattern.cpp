@@ -10,8 +10,8 @@
 #include <vector>
 
 #include "base/pattern_program.hpp"
+#include "base/utf8.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

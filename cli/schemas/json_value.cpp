@@ -5,8 +5,8 @@
 #include <charconv>
 #include <numeric>
 
+#include "base/utf8.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

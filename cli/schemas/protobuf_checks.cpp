@@ -11,11 +11,11 @@
 #include <unordered_set>
 #include <vector>
 
+#include "base/base64.hpp"
+#include "base/iso_time.hpp"
+#include "base/utf8.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/base64.hpp"
-#include "cli/text/iso_time.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -81,7 +81,7 @@ bool fits_scalar(const proto_field& field, const json_value& value) {
       return is_string ? field.enum_type()->FindValueByName(text) != nullptr : is_integer_of<std::int32_t>(text);
     case proto_field::CPPTYPE_STRING: {
       std::string ignored;
-      return is_string && (field.type() == proto_field::TYPE_STRING || decode_base64(text, ignored));
+      return is_string && (field.type() == proto_field::TYPE_STRING || decode_any_base64(text, ignored));
     }
     default:
       return is_real_of(value, text, field.cpp_type() == proto_field::CPPTYPE_FLOAT);

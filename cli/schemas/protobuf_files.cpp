@@ -20,7 +20,6 @@
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_known_types.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {
@@ -79,7 +78,8 @@ void check_nesting(const std::string& text) {
 
 bool parse_descriptor(const std::string& schema, pb::FileDescriptorProto& out) {
   std::string bytes;
-  return schema.find_first_of(" ;{") == std::string::npos && decode_base64(schema, bytes) && out.ParseFromString(bytes);
+  return schema.find_first_of(" ;{") == std::string::npos && decode_any_base64(schema, bytes) &&
+         out.ParseFromString(bytes);
 }
 
 constexpr std::string_view map_entry_option = "option map_entry";

@@ -15,11 +15,10 @@
 
 #include "base/base64.hpp"
 #include "base/text.hpp"
+#include "base/utf8.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/base64.hpp"
 #include "cli/text/json_text.hpp"
-#include "cli/text/utf8.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -196,7 +195,7 @@ void protobuf_json::put(pb::Message& message, const pb::FieldDescriptor& field, 
   }
   if (field.type() == pb::FieldDescriptor::TYPE_BYTES) {
     text.clear();
-    (void)decode_base64(value.text, text);
+    (void)decode_any_base64(value.text, text);
   }
   field.is_repeated() ? access.AddString(&message, &field, std::move(text))
                       : access.SetString(&message, &field, std::move(text));
