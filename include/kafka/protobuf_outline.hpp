@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// An implementation detail of protobuf_serde.hpp, which may change in any release.
+// An implementation detail of protobuf_serde.hpp and kafka-cli, which may change in any release.
 #pragma once
 
 #include <google/protobuf/descriptor.h>
@@ -8,6 +8,7 @@
 #include <algorithm>
 #include <cstddef>
 #include <cstdint>
+#include <deque>
 #include <span>
 #include <string>
 #include <string_view>
@@ -21,10 +22,66 @@
 KAFKA_BEGIN_EXPORTS
 namespace kafka::client {
 
+/// The message that these message indexes name in a file, or null. A Message has `is_map_entry`, and pointers in
+/// `parent` and `nested`. Serializers disagree on whether the generated entry type of a map field has an index.
+template <class Message>
+[[nodiscard]] const Message* message_at(const Message& file, std::span<const std::int32_t> indexes,
+                                        bool counts_entries) {
+  const Message* out = indexes.empty() ? nullptr : &file;
+  for (std::int32_t left : indexes) {
+    const auto found = std::ranges::find_if(
+        out->nested, [&](const Message* each) { return (counts_entries || !each->is_map_entry) && left-- == 0; });
+    if (found == out->nested.end() || (*found)->is_map_entry) return nullptr;
+    out = *found;
+  }
+  return out;
+}
+
+/// The message that a reader takes. Like Java, it counts entry types only if the schema shows them. Python's serializer
+/// always counts them, so if that finds no message, it tries the opposite rule.
+template <class Message>
+[[nodiscard]] const Message* message_to_read(const Message& file, std::span<const std::int32_t> indexes,
+                                             bool shows_entries) {
+  const Message* const found = message_at(file, indexes, shows_entries);
+  return found ? found : message_at(file, indexes, !shows_entries);
+}
+
+/// The inverse of message_at.
+template <class Message>
+[[nodiscard]] std::vector<std::int32_t> message_indexes_of(const Message& message, bool counts_entries) {
+  std::vector<std::int32_t> out;
+  for (const Message* each = &message; each->parent; each = each->parent) {
+    const auto& all = each->parent->nested;
+    const auto before = std::count_if(all.begin(), std::ranges::find(all, each),
+                                      [&](const Message* one) { return counts_entries || !one->is_map_entry; });
+    out.insert(out.begin(), static_cast<std::int32_t>(before));
+  }
+  return out;
+}
+
 /// The names of the messages in a registered schema, and their message indexes. It scans .proto text itself, because
 /// many installations of Protobuf lack the parser's header. The registry has already validated that text.
 class protobuf_outline {
  public:
+  /// A message, or the file.
+  struct message {
+    /// Without the names of its parents. For the file, its package.
+    std::string name = {};
+    bool is_map_entry = false;
+    const message* parent = nullptr;
+    std::vector<const message*> nested = {};
+
+    [[nodiscard]] std::string full_name() const { return in_scope() ? parent->full_name() + '.' + name : name; }
+    /// Allocates no memory.
+    [[nodiscard]] bool has_full_name(std::string_view full) const noexcept {
+      if (!in_scope() || !full.ends_with(name)) return full == name;
+      full.remove_suffix(name.size());
+      return full.ends_with('.') && parent->has_full_name(full.substr(0, full.size() - 1));
+    }
+    /// Whether its full name begins with that of its parent.
+    [[nodiscard]] bool in_scope() const noexcept { return parent && (parent->parent || !parent->name.empty()); }
+  };
+
   explicit protobuf_outline(const registry::registered_schema& source) {
     read(source.schema.text);
     // A file that has no messages and one `import public` stands for the imported file, so use that file's messages.
@@ -34,6 +91,8 @@ class protobuf_outline {
         read(each->schema.text);
     }
   }
+  protobuf_outline(const protobuf_outline&) = delete;
+  protobuf_outline& operator=(const protobuf_outline&) = delete;
 
   /// The schema as Confluent's Python serializer registers it: a FileDescriptorProto in base64.
   [[nodiscard]] static std::string text_of(const google::protobuf::FileDescriptor& file) {
@@ -50,68 +109,31 @@ class protobuf_outline {
     return out.append((4 - out.size() % 4) % 4, '=');
   }
 
-  /// Sets `name` to the full name of the message with these message indexes. Returns false if there is no such message.
-  [[nodiscard]] bool name_at(std::span<const std::int32_t> indexes, std::string& name) const {
-    // Serializers disagree on whether the generated entry type of a map field has a message index. First count entry
-    // types only if the schema declares them explicitly, as Java does. If that finds no message, try the opposite rule.
-    return follow(indexes, shows_entries_, name) || follow(indexes, !shows_entries_, name);
+  /// Null if there is no such message.
+  [[nodiscard]] const message* at(std::span<const std::int32_t> indexes) const {
+    return message_to_read(messages_.front(), indexes, shows_entries_);
   }
 
   /// The message indexes of the message with this full name. Empty if there is no such message.
   [[nodiscard]] std::vector<std::int32_t> indexes_of(std::string_view name) const {
-    if (!package_.empty() && !name.starts_with(package_ + '.')) return {};
-    name.remove_prefix(package_.empty() ? 0 : package_.size() + 1);
-    std::vector<std::int32_t> out;
-    for (std::size_t parent = file_scope; !name.empty();) {
-      const std::string_view first = name.substr(0, name.find('.'));
-      name.remove_prefix((std::min)(name.size(), first.size() + 1));
-      const std::vector<std::size_t>& nested = messages_[parent].nested;
-      const auto found = std::ranges::find_if(nested, [&](std::size_t each) { return messages_[each].name == first; });
-      if (found == nested.end()) return {};
-      const auto counts = [this](std::size_t each) { return shows_entries_ || !messages_[each].is_entry; };
-      out.push_back(static_cast<std::int32_t>(std::count_if(nested.begin(), found, counts)));
-      parent = *found;
-    }
-    return out;
+    const auto found = std::ranges::find_if(messages_, [&](const message& each) { return each.has_full_name(name); });
+    return found == messages_.end() ? std::vector<std::int32_t>() : message_indexes_of(*found, shows_entries_);
   }
 
  private:
-  struct message {
-    std::string name = {};
-    bool is_entry = false;
-    /// The nested messages, as indexes into `messages_`.
-    std::vector<std::size_t> nested = {};
-  };
-  static constexpr std::size_t file_scope = 0;
-  /// The scope of a block that is not a message, such as the body of an enum, a service or an option.
-  static constexpr std::size_t other_scope = SIZE_MAX;
   /// The tokens of a .proto statement beyond this number are dropped. The statements that this class interprets are
   /// much shorter.
   static constexpr std::size_t statement_tokens_max = 1024;
   static constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
-  bool follow(std::span<const std::int32_t> indexes, bool counts_entries, std::string& name) const {
-    name = package_;
-    const message* at = &messages_[file_scope];
-    for (std::int32_t left : indexes) {
-      auto found = at->nested.begin();
-      while (found != at->nested.end() && ((!counts_entries && messages_[*found].is_entry) || left-- > 0)) ++found;
-      if (found == at->nested.end() || messages_[*found].is_entry) return false;
-      at = &messages_[*found];
-      name.append(name.empty() ? "" : ".").append(at->name);
-    }
-    return true;
-  }
-
-  std::size_t add(std::size_t parent, std::string_view name, bool is_entry) {
-    messages_[parent].nested.push_back(messages_.size());
-    messages_.push_back({std::string(name), is_entry});
-    return messages_.size() - 1;
+  message& add(message& parent, std::string_view name, bool is_map_entry) {
+    messages_.push_back({std::string(name), is_map_entry, &parent});
+    parent.nested.push_back(&messages_.back());
+    return messages_.back();
   }
 
   void read(std::string_view text) {
     messages_.assign(1, {});
-    package_.clear();
     public_imports_.clear();
     shows_entries_ = read_descriptor(text);
     if (!shows_entries_) read_text(text);
@@ -133,53 +155,53 @@ class protobuf_outline {
     }
     google::protobuf::FileDescriptorProto file;
     if (!file.ParseFromString(bytes)) return false;
-    package_ = file.package();
+    messages_.front().name = file.package();
     for (const int at : file.public_dependency()) {
       if (at >= 0 && at < file.dependency_size()) public_imports_.emplace_back(file.dependency(at));
     }
-    for (const auto& each : file.message_type()) add_described(file_scope, each);
+    for (const auto& each : file.message_type()) add_described(messages_.front(), each);
     return true;
   }
 
   /// Adds a message and its nested messages. The recursion is bounded, because Protobuf's parser limits the depth.
-  void add_described(std::size_t parent, const google::protobuf::DescriptorProto& type) {
-    const std::size_t added = add(parent, type.name(), type.options().map_entry());
+  void add_described(message& parent, const google::protobuf::DescriptorProto& type) {
+    message& added = add(parent, type.name(), type.options().map_entry());
     for (const auto& each : type.nested_type()) add_described(added, each);
   }
 
   void read_text(std::string_view text) {
-    std::vector<std::size_t> scopes{file_scope};
+    // Null for a block that is not a message, such as the body of an enum, a service or an option.
+    std::vector<message*> scopes{&messages_.front()};
     std::vector<std::string_view> statement;
     while (!text.empty()) {
       const std::string_view token = take_token(text);
-      const std::size_t scope = scopes.back();
+      message* const scope = scopes.back();
       if (token.empty()) continue;
-      if (token == "<" && scope != other_scope && statement.size() == 1 && statement[0] == "map") add(scope, "", true);
+      if (token == "<" && scope && statement.size() == 1 && statement[0] == "map") add(*scope, "", true);
       if (token != "{" && token != "}" && token != ";") {
         if (statement.size() < statement_tokens_max) statement.push_back(token);
         continue;
       }
-      if (token == "{") scopes.push_back(scope == other_scope ? scope : open_scope(scope, statement));
+      if (token == "{") scopes.push_back(scope ? open_scope(*scope, statement) : nullptr);
       if (token == "}" && scopes.size() > 1) scopes.pop_back();
-      if (token == ";" && scope != other_scope) read_statement(scope, statement);
+      if (token == ";" && scope) read_statement(*scope, statement);
       statement.clear();
     }
   }
 
-  std::size_t open_scope(std::size_t parent, std::span<const std::string_view> words) {
+  message* open_scope(message& parent, std::span<const std::string_view> words) {
     if (words.size() > 1 && (words[0] == "export" || words[0] == "local")) words = words.subspan(1);
-    if (words.size() == 2 && words[0] == "message") return add(parent, words[1], false);
-    return other_scope;
+    return words.size() == 2 && words[0] == "message" ? &add(parent, words[1], false) : nullptr;
   }
 
-  void read_statement(std::size_t scope, const std::vector<std::string_view>& words) {
+  void read_statement(message& scope, const std::vector<std::string_view>& words) {
     if (words.size() < 2) return;
-    if (scope == file_scope && words[0] == "package") {
-      for (std::size_t at = 1; at < words.size(); ++at) package_ += words[at];
-    } else if (scope == file_scope && words.size() == 3 && words[0] == "import" && words[1] == "public") {
+    if (!scope.parent && words[0] == "package") {
+      for (std::size_t at = 1; at < words.size(); ++at) scope.name += words[at];
+    } else if (!scope.parent && words.size() == 3 && words[0] == "import" && words[1] == "public") {
       public_imports_.emplace_back(words[2].substr(1, words[2].size() - 2));
     } else if (words.size() == 4 && words[0] == "option" && words[1] == "map_entry" && words[3] == "true") {
-      messages_[scope].is_entry = shows_entries_ = true;
+      scope.is_map_entry = shows_entries_ = true;
     }
   }
 
@@ -207,9 +229,8 @@ class protobuf_outline {
     return take(size);
   }
 
-  std::string package_;
   /// All messages of the file. The first element stands for the file itself.
-  std::vector<message> messages_;
+  std::deque<message> messages_;
   std::vector<std::string> public_imports_;
   /// Whether the schema declares the entry types of map fields as nested messages. A FileDescriptorProto does, and so
   /// does .proto text that was generated from one.

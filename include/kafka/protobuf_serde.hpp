@@ -6,11 +6,10 @@
 #include <google/protobuf/descriptor.h>
 
 #include <algorithm>
+#include <array>
 #include <climits>
-#include <cstddef>
 #include <cstdint>
-#include <map>
-#include <mutex>
+#include <memory>
 #include <optional>
 #include <stop_token>
 #include <string>
@@ -24,17 +23,10 @@
 #include <kafka/record.hpp>
 #include <kafka/registry.hpp>
 #include <kafka/schema_frame.hpp>
+#include <kafka/serde_core.hpp>
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
-
-struct serde_config {
-  /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`. deserialize
-  /// needs it only to choose among schema contexts; see client::by_id_in.
-  std::string subject = {};
-  /// Whether to register the file and its imports if the registry lacks them. If false, a missing schema is an error.
-  bool auto_register = false;
-};
 
 /// Converts between the generated message type T and keys or values. Thread-safe.
 ///
@@ -49,7 +41,8 @@ class protobuf_serde {
  public:
   /// Does not connect. `schemas` must outlive this object.
   explicit protobuf_serde(client& schemas KAFKA_BORROWED, serde_config settings = {})
-      : schemas_(schemas), settings_(std::move(settings)) {}
+      : core_(schemas, std::move(settings),
+              {schema_type::protobuf, "protobuf_serde", name(), own_files, own_indexes, make_outline}) {}
 
   /// Returns the schema id, the message indexes and the payload. The schema is the .proto file that defines T. Each
   /// import has its path as its subject, except those below `google/protobuf/`, `google/type/` and `confluent/`, which
@@ -65,12 +58,12 @@ class protobuf_serde {
     failure = {};
     if (!message.IsInitialized()) {
       failure = {client_errc::invalid_argument,
-                 name_ + " lacks required fields: " + message.InitializationErrorString()};
+                 name() + " lacks required fields: " + message.InitializationErrorString()};
       return {};
     }
-    std::string out = prefix(failure, stop);
+    std::string out = core_.prefix(failure, stop);
     if (!failure && !message.AppendPartialToString(&out))
-      failure = {client_errc::record_too_large, name_ + " is larger than 2 GiB"};
+      failure = {client_errc::record_too_large, name() + " is larger than 2 GiB"};
     if (failure) out.clear();
     return out;
   }
@@ -86,11 +79,7 @@ class protobuf_serde {
   }
   [[nodiscard]] T deserialize(const record_view& record, error& failure, const std::stop_token& stop = {}) {
     T out = deserialize(record.value(), record.headers().find(value_schema_header), failure, stop);
-    if (failure) {
-      const topic_partition where{std::string(record.topic()), record.partition()};
-      failure = failure.with_context(to_string(where) + " at offset " + std::to_string(record.offset()));
-      failure = failure.with_partition(where);
-    }
+    if (failure) failure = core::at_record(failure, record);
     return out;
   }
 
@@ -105,132 +94,69 @@ class protobuf_serde {
   [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, error& failure,
                               const std::stop_token& stop = {}) {
     T out;
-    std::optional<frame> framed = read_frame(data, header);
-    failure = framed ? check_type(*framed, stop) : mismatch(data.is_null() ? "null" : "data without a schema id");
-    if (!framed || failure) return out;
-    const std::string_view payload = framed->payload;
+    failure = {};
+    core::opened read = core_.open(data, header, failure, stop);
+    if (!failure) failure = check_type(read.frame, *static_cast<const outline*>(read.compiled.get()));
+    if (failure) return out;
+    const std::string_view payload = read.frame.payload;
     if (payload.size() > INT_MAX || !out.ParsePartialFromArray(payload.data(), static_cast<int>(payload.size()))) {
-      failure = mismatch("a malformed payload");
+      failure = core_.mismatch("a malformed payload");
     } else if (!out.IsInitialized()) {
-      failure = mismatch("one without the required fields " + out.InitializationErrorString());
+      failure = core_.mismatch("one without the required fields " + out.InitializationErrorString());
     }
     if (failure) out.Clear();
     return out;
   }
 
  private:
+  using core = kafka::client::serde_core;
   using outline = kafka::client::protobuf_outline;
-  using file_descriptor = google::protobuf::FileDescriptor;
-  /// At this many schema ids, `outlines_` is cleared. The outlines are then rebuilt from the registry client's cache.
-  static constexpr std::size_t outlines_max = 1000;
 
-  [[nodiscard]] error mismatch(const std::string& found) const {
-    return {client_errc::invalid_argument, "expected " + name_ + ", but found " + found};
-  }
+  static std::string name() { return std::string(T::descriptor()->full_name()); }
 
-  [[nodiscard]] static error cannot_run(const schema_rule& rule, const schema_id& id) {
-    return {client_errc::unsupported_feature, "schema " + id.str() + " has the rule " + rule.name + " (" + rule.type +
-                                                  "), which protobuf_serde cannot run"};
-  }
-
-  schema_ptr by_id(const schema_id& id, error& failure, const std::stop_token& stop) {
-    if (settings_.subject.empty()) return schemas_.by_id(id, failure, stop);
-    return schemas_.by_id_in(settings_.subject, id, failure, stop);
-  }
-
-  /// Removes the message indexes from the frame, and returns an error unless they name T in the writer's schema.
-  error check_type(frame& framed, const std::stop_token& stop) {
-    std::unique_lock lock(mutex_);
-    auto known = outlines_.find(framed.id);
-    if (known == outlines_.end()) {
-      lock.unlock();
-      error failure;
-      const schema_ptr written = by_id(framed.id, failure, stop);
-      if (failure) return failure;
-      if (written->schema.type != schema_type::protobuf)
-        return mismatch("data of the " + std::string(to_string(written->schema.type)) + " schema " + framed.id.str());
-      for (const schema_rule& rule : written->rules) {
-        if (rule.applies_to_reading && !rule.is_condition) return cannot_run(rule, framed.id);
-      }
-      outline made(*written);
-      lock.lock();
-      if (outlines_.size() >= outlines_max) outlines_.clear();
-      known = outlines_.try_emplace(framed.id, std::move(made)).first;
-    }
-    if (!take_message_indexes(framed, indexes_)) return mismatch("malformed message indexes");
-    if (!known->second.name_at(indexes_, found_name_))
-      return mismatch("a message that schema " + framed.id.str() + " does not have");
-    return found_name_ == name_ ? error() : mismatch(found_name_ + " of schema " + framed.id.str());
-  }
-
-  /// The bytes that precede each payload: the schema id and the message indexes. Cached after the first success.
-  std::string prefix(error& failure, const std::stop_token& stop) {
-    if (const std::lock_guard lock(mutex_); !prefix_.empty()) return prefix_;
-    if (settings_.subject.empty()) {
-      failure = {client_errc::invalid_config, "serde_config::subject is needed to serialize " + name_};
-      return {};
-    }
-    std::map<const file_descriptor*, std::int32_t> versions;
-    schema_ptr own = resolve(*T::descriptor()->file(), settings_.subject, versions, failure, stop);
-    // Compute the message indexes from the schema as the registry returns it, because deserializers use that text, and
-    // the registry may have rewritten the schema that was sent.
-    if (own) own = by_id({own->id}, failure, stop);
-    if (!own) return {};
-    if (const auto rule = std::ranges::find(own->rules, true, &schema_rule::applies_to_writing);
-        rule != own->rules.end()) {
-      failure = cannot_run(*rule, {own->id});
-      return {};
-    }
-    const std::vector<std::int32_t> indexes = outline(*own).indexes_of(name_);
-    if (indexes.empty()) {
-      failure = error(errc::unexpected_response, "schema " + std::to_string(own->id) + " has no message " + name_);
-      return {};
-    }
-    std::string out;
-    append_frame(out, {own->id}, indexes);
-    const std::lock_guard lock(mutex_);
-    return prefix_ = out;
-  }
-
-  /// Finds or registers the schema of `file` in the registry, after doing the same for its imports. `versions` has the
-  /// registered versions of the imports that are already resolved.
-  schema_ptr resolve(const file_descriptor& file, const std::string& subject,
-                     std::map<const file_descriptor*, std::int32_t>& versions, error& failure,
-                     const std::stop_token& stop) {
-    schema wanted{schema_type::protobuf, outline::text_of(file)};
-    for (int at = 0; at < file.dependency_count(); ++at) {
-      const file_descriptor* const imported = file.dependency(at);
-      const std::string path(imported->name());
-      if (path.starts_with("google/protobuf/") || path.starts_with("google/type/") || path.starts_with("confluent/"))
-        continue;
-      if (!versions.contains(imported)) {
-        // The registry looks up a reference in the schema context of the subject that refers to it, so give the
-        // import's subject the same context prefix (`:.NAME:`).
-        const std::string context = subject.starts_with(":.") ? subject.substr(0, subject.find(':', 1) + 1) : "";
-        const schema_ptr found = resolve(*imported, context + path, versions, failure, stop);
-        if (!found) return nullptr;
-        versions[imported] = found->version;
-      }
-      wanted.references.push_back({path, path, versions[imported]});
-    }
-    if (settings_.auto_register) return schemas_.register_schema(subject, std::move(wanted), failure, stop);
-    schema_ptr out = schemas_.find(subject, std::move(wanted), failure, stop);
-    if (failure.code() == errc::subject_not_found || failure.code() == errc::schema_not_found)
-      failure = failure.with_context("looking up " + std::string(file.name()) + " without serde_config::auto_register");
+  static kafka::client::local_schemas own_files() {
+    kafka::client::local_schemas out;
+    add_file(*T::descriptor()->file(), out);
     return out;
   }
 
-  client& schemas_;
-  const serde_config settings_;
-  const std::string name_{T::descriptor()->full_name()};
+  /// Adds a file after its imports.
+  static void add_file(const google::protobuf::FileDescriptor& file, kafka::client::local_schemas& to) {
+    schema own{schema_type::protobuf, outline::text_of(file)};
+    for (int at = 0; at < file.dependency_count(); ++at) {
+      const std::string path(file.dependency(at)->name());
+      if (path.starts_with("google/protobuf/") || path.starts_with("google/type/") || path.starts_with("confluent/"))
+        continue;
+      if (std::ranges::none_of(to, [&](const resolved_reference& each) { return each.reference.name == path; }))
+        add_file(*file.dependency(at), to);
+      own.references.push_back({path, path});
+    }
+    to.push_back({{std::string(file.name()), std::string(file.name())}, std::move(own)});
+  }
 
-  /// Guards the members below. It is not held during requests to the registry.
-  std::mutex mutex_;
-  std::string prefix_;
-  std::map<schema_id, outline> outlines_;
-  /// Buffers that check_type() reuses for each record, to avoid allocations.
-  std::vector<std::int32_t> indexes_;
-  std::string found_name_;
+  static std::vector<std::int32_t> own_indexes(const registered_schema& own, error& failure) {
+    std::vector<std::int32_t> out = outline(own).indexes_of(name());
+    if (out.empty())
+      failure = error(errc::unexpected_response, "schema " + std::to_string(own.id) + " has no message " + name());
+    return out;
+  }
+
+  static std::shared_ptr<const void> make_outline(const registered_schema& written, error& /*failure*/) {
+    return std::make_shared<outline>(written);
+  }
+
+  /// Removes the message indexes from the frame, and returns an error unless they name T in the writer's schema.
+  error check_type(frame& framed, const outline& written) const {
+    std::array<std::int32_t, message_indexes_max> room;
+    const auto indexes = kafka::client::take_message_indexes(framed, room);
+    if (indexes.empty()) return core_.mismatch("malformed message indexes");
+    const outline::message* const found = written.at(indexes);
+    if (!found) return core_.mismatch("a message that schema " + framed.id.str() + " does not have");
+    if (found->has_full_name(core_.type_name())) return {};
+    return core_.mismatch(found->full_name() + " of schema " + framed.id.str());
+  }
+
+  core core_;
 };
 
 }  // namespace kafka::registry

@@ -3,6 +3,8 @@
 kafka_sources(asio_kafka_registry_cold GROUP frame schema_frame.cpp)
 # Alone, so that other programs link nothing that uses the application's Asio.
 kafka_sources(asio_kafka_registry_async_cold GROUP async async_client.cpp)
+# Alone, so that only a program with a serde links it.
+kafka_sources(asio_kafka_registry_cold GROUP serde serde_core.cpp)
 kafka_sources(asio_kafka_registry_cold GROUP registry
   client.cpp
   endpoints.cpp

@@ -26,12 +26,6 @@ rest_request first_request(const call& wanted) {
   return request_for_subjects();
 }
 
-/// A subject of the form `:.CONTEXT:NAME` passes its context on to references that name none.
-std::string in_context_of(const std::string& parent, const std::string& subject) {
-  if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
-  return parent.substr(0, parent.find(':', 1) + 1) + subject;
-}
-
 /// Below a URL that names a context, a registry finds an id only if the subject has it. Records of a copied topic, or
 /// with subjects that are named after their types, have other ids. The user may also lack the permission for the
 /// subject.
@@ -47,6 +41,11 @@ error too_large() {
 }
 
 }  // namespace
+
+std::string in_context_of(const std::string& parent, const std::string& subject) {
+  if (!parent.starts_with(":.") || subject.starts_with(":.")) return subject;
+  return parent.substr(0, parent.find(':', 1) + 1) + subject;
+}
 
 error check_call(const call& wanted) {
   if (wanted.what == call::kind::subjects) return {};

@@ -31,6 +31,9 @@ struct call_result {
   std::vector<std::int32_t> versions = {};
 };
 
+/// A subject of the form `:.CONTEXT:NAME` passes its context on to references that name none.
+[[nodiscard]] std::string in_context_of(const std::string& parent, const std::string& subject);
+
 /// Errors: invalid_argument, limit_exceeded.
 [[nodiscard]] error check_call(const call& wanted);
 

@@ -3,6 +3,8 @@
 
 #include <charconv>
 
+#include <kafka/serde_core.hpp>
+
 #include "base/text.hpp"
 
 namespace kafka::registry {
@@ -91,16 +93,10 @@ std::optional<frame> read_frame(bytes_view data, std::optional<bytes_view> heade
 }
 
 bool take_message_indexes(frame& from, std::vector<std::int32_t>& indexes) {
-  std::string_view& rest = from.header_rest ? *from.header_rest : from.payload;
-  std::int32_t count = 0;
-  const bool is_omitted = from.header_rest && rest.empty();
-  if (!is_omitted && (!take_index(rest, count) || static_cast<std::size_t>(count) > message_indexes_max)) return false;
-  // A count of 0 stands for the first message.
-  indexes.assign(count == 0 ? 1 : static_cast<std::size_t>(count), 0);
-  for (std::size_t at = 0; at < static_cast<std::size_t>(count); ++at) {
-    if (!take_index(rest, indexes[at])) return false;
-  }
-  return true;
+  std::array<std::int32_t, message_indexes_max> room;
+  const std::span<const std::int32_t> taken = kafka::client::take_message_indexes(from, room);
+  indexes.assign(taken.begin(), taken.end());
+  return !taken.empty();
 }
 
 void append_frame(std::string& out, const schema_id& id, std::span<const std::int32_t> message_indexes) {
@@ -119,3 +115,17 @@ void append_frame(std::string& out, const schema_id& id, std::span<const std::in
 }
 
 }  // namespace kafka::registry
+
+std::span<const std::int32_t> kafka::client::take_message_indexes(
+    registry::frame& from, std::array<std::int32_t, registry::message_indexes_max>& room) noexcept {
+  std::string_view& rest = from.header_rest ? *from.header_rest : from.payload;
+  std::int32_t count = 0;
+  const bool is_omitted = from.header_rest && rest.empty();
+  if (!is_omitted && (!registry::take_index(rest, count) || count > std::ssize(room))) return {};
+  // A count of 0 stands for the first message.
+  room[0] = 0;
+  for (std::size_t at = 0; at < static_cast<std::size_t>(count); ++at) {
+    if (!registry::take_index(rest, room[at])) return {};
+  }
+  return {room.data(), count == 0 ? 1 : static_cast<std::size_t>(count)};
+}
