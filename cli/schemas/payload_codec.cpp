@@ -6,6 +6,8 @@
 #include <set>
 #include <utility>
 
+#include <kafka/serde_core.hpp>
+
 #include "cli/schemas/avro_logical.hpp"
 #include "cli/schemas/avro_reader.hpp"
 #include "cli/schemas/avro_scalars.hpp"
@@ -107,7 +109,7 @@ std::unique_ptr<compiled_schema> compile_schema(const registry::schema_ptr& sour
 std::string transforms_of(const compiled_schema& schema) {
   std::string out;
   for (const registry::schema_rule& each : schema.rules) {
-    if (each.applies_to_writing && !each.is_condition) out.append(each.name).append("\n").append(each.type) += '\n';
+    if (client::changes_on_writing(each)) out.append(each.name).append("\n").append(each.type) += '\n';
   }
   return out;
 }

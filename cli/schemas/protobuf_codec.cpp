@@ -5,6 +5,8 @@
 #include <algorithm>
 #include <map>
 
+#include <kafka/protobuf_outline.hpp>
+
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_checks.hpp"
 #include "cli/schemas/protobuf_files.hpp"
@@ -62,53 +64,23 @@ const std::string& text_of_file(const registry::registered_schema& source, const
   return (found == source.dependencies.end() ? source.schema : found->schema).text;
 }
 
-/// Whether message indexes count the entry message of a map field.
-enum class map_entries : std::uint8_t { skipped, counted };
-
-const declared_message* message_at(const declared_message& file, std::span<const std::int32_t> indexes,
-                                   map_entries entries) {
-  const declared_message* out = indexes.empty() ? nullptr : &file;
-  for (std::int32_t left : indexes) {
-    const auto found = std::ranges::find_if(out->nested, [&](const declared_message* each) {
-      return (entries == map_entries::counted || !each->is_map_entry) && left-- == 0;
-    });
-    if (found == out->nested.end() || (*found)->is_map_entry) return nullptr;
-    out = *found;
-  }
-  return out;
-}
-
-std::vector<std::int32_t> indexes_of(const declared_message& message, map_entries entries) {
-  std::vector<std::int32_t> out;
-  for (const declared_message* each = &message; each->parent; each = each->parent) {
-    const auto& all = each->parent->nested;
-    const auto before = std::ranges::count_if(
-        all.begin(), std::ranges::find(all, each),
-        [&](const declared_message* one) { return entries == map_entries::counted || !one->is_map_entry; });
-    out.insert(out.begin(), static_cast<std::int32_t>(before));
-  }
-  return out;
-}
-
 class protobuf_schema final : public compiled_schema {
  public:
   explicit protobuf_schema(const registry::registered_schema& source)
       : file_(file_with_messages(build_proto_file(pool_, source, &nesting_))),
         declared_(nesting_.file(std::string(file_.name()))),
-        entries_(shows_map_entries(text_of_file(source, file_)) ? map_entries::counted : map_entries::skipped) {}
+        shows_entries_(shows_map_entries(text_of_file(source, file_))) {}
 
   payload_codec& at(std::span<const std::int32_t> indexes) override {
-    // Python's serializer always counts the entries of maps.
-    const declared_message* found = message_at(declared_, indexes, entries_);
-    if (!found) found = message_at(declared_, indexes, other_count());
+    const declared_message* const found = client::message_to_read(declared_, indexes, shows_entries_);
     if (!found) throw schema_error("the frame names a message that the schema does not have");
     return codec_of(*found);
   }
 
   [[nodiscard]] std::string_view other_message_at(std::span<const std::int32_t> indexes) const override {
     if (indexes.size() < 2) return {};
-    const declared_message* const chosen = message_at(declared_, indexes, entries_);
-    const declared_message* const other = message_at(declared_, indexes, other_count());
+    const declared_message* const chosen = client::message_at(declared_, indexes, shows_entries_);
+    const declared_message* const other = client::message_at(declared_, indexes, !shows_entries_);
     return chosen && other && other != chosen ? other->name : std::string_view();
   }
 
@@ -124,10 +96,6 @@ class protobuf_schema final : public compiled_schema {
   }
 
  private:
-  [[nodiscard]] map_entries other_count() const noexcept {
-    return entries_ == map_entries::counted ? map_entries::skipped : map_entries::counted;
-  }
-
   [[nodiscard]] const pb::Descriptor& type_of(const declared_message& message) const {
     return *pool_.FindMessageTypeByName(message.built_name);
   }
@@ -136,8 +104,8 @@ class protobuf_schema final : public compiled_schema {
     if (const auto known = codecs_.find(&message); known != codecs_.end()) return known->second;
     message_codec& out = codecs_.try_emplace(&message, type_of(message), factory_, json_).first->second;
     out.message = message.name;
-    out.message_indexes = indexes_of(message, entries_);
-    out.follows_map = out.message_indexes != indexes_of(message, other_count());
+    out.message_indexes = client::message_indexes_of(message, shows_entries_);
+    out.follows_map = out.message_indexes != client::message_indexes_of(message, !shows_entries_);
     return out;
   }
 
@@ -147,8 +115,7 @@ class protobuf_schema final : public compiled_schema {
   const declared_message& declared_;
   pb::DynamicMessageFactory factory_{&pool_};
   protobuf_json json_{pool_};
-  /// As in Java, message indexes count what the schema shows.
-  map_entries entries_;
+  bool shows_entries_;
   std::map<const declared_message*, message_codec> codecs_;
 };
 

@@ -3,6 +3,8 @@
 
 #include <utility>
 
+#include <kafka/serde_core.hpp>
+
 #include "cli/commands/schemas/original_bytes.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/schemas/schema_files.hpp"
@@ -104,18 +106,10 @@ part_encoder::target part_encoder::from_files() {
     if (const compiled_schema* const registered = registered_as(out.id)) out.schema->rules = registered->rules;
   }
   if (choice_.id || !(options_.registers || choice_.subject || registry_.exists())) return out;
-  std::map<std::pair<std::string, std::int32_t>, std::int32_t> versions;
-  const auto with_versions = [&versions](registry::schema& one) -> const registry::schema& {
-    for (registry::schema_reference& each : one.references) each.version = versions.at({each.name, each.version});
-    return one;
-  };
-  // The registry resolves references in the context of the subject that has them.
-  const std::string own = subject();
-  const std::string context = own.starts_with(":.") ? own.substr(0, own.find(':', 1) + 1) : "";
-  for (registry::resolved_reference& each : read.dependencies)
-    versions[{each.reference.name, each.reference.version}] =
-        find_or_register(context + each.reference.subject, with_versions(each.schema))->version;
-  const registry::schema_ptr found = find_or_register(own, with_versions(read.schema));
+  read.dependencies.push_back({.schema = std::move(read.schema)});
+  const registry::schema_ptr found = client::resolve_schemas(
+      subject(), std::move(read.dependencies),
+      [this](const registry::resolved_reference& one) { return find_or_register(one.reference.subject, one.schema); });
   out.id = {found->id, found->guid};
   out.schema->rules = found->rules;
   return out;

@@ -5,6 +5,8 @@
 #include <stdexcept>
 #include <utility>
 
+#include <kafka/serde_core.hpp>
+
 #include "cli/commands/schemas/original_bytes.hpp"
 #include "cli/schemas/schema_error.hpp"
 #include "cli/schemas/schema_files.hpp"
@@ -257,7 +259,7 @@ std::optional<record_decoder::known_schema> record_decoder::look_up(part& of, st
     });
     known = {compile_schema(source), source->schema.type == registry::schema_type::protobuf};
     for (const registry::schema_rule& rule : source->rules) {
-      if (rule.applies_to_reading && !rule.is_condition)
+      if (client::changes_on_reading(rule))
         report("rule " + id.str(),
                these + " are shown as they are stored, because kafka-cli cannot run " + describe_rule(rule));
     }
