@@ -15,13 +15,6 @@ bool is_json_space(char one) noexcept {
   return one == ' ' || one == '\n' || one == '\t' || one == '\r';
 }
 
-void append_code_point(std::string& out, std::uint32_t code) {
-  const unsigned following = code < 0x80 ? 0 : code < 0x800 ? 1 : code < 0x10000 ? 2 : 3;
-  out += static_cast<char>(following == 0 ? code : (0xFF80U >> following) | code >> (6 * following));
-  for (unsigned left = following; left > 0; --left)
-    out += static_cast<char>(0x80U | (code >> (6 * (left - 1)) & 0x3FU));
-}
-
 /// With a null `out`, its functions only check the text.
 class json_parser {
  public:
@@ -156,14 +149,12 @@ class json_parser {
       return;
     }
     if (!take('u')) fail("a string has an unknown escape");
-    std::uint32_t code = code_unit();
+    const std::uint32_t first = code_unit();
     if (!out) return;
-    if (code >= 0xD800 && code < 0xE000) {
-      const std::uint32_t low = code < 0xDC00 && take("\\u") ? code_unit() : 0;
-      if (low < 0xDC00 || low >= 0xE000) fail("a string has half of a surrogate pair");
-      code = 0x10000 + ((code - 0xD800) << 10U) + (low - 0xDC00);
-    }
-    append_code_point(*out, code);
+    const bool is_high = is_surrogate(first) && first < 0xDC00;
+    const std::optional<char32_t> point = decode_utf16(first, is_high && take("\\u") ? code_unit() : 0);
+    if (!point) fail("a string has half of a surrogate pair");
+    append_utf8(*out, *point);
   }
 
   std::uint32_t code_unit() {

@@ -8,6 +8,7 @@
 
 #include <kafka/serde_core.hpp>
 
+#include "base/fnv1a.hpp"
 #include "cli/schemas/avro_logical.hpp"
 #include "cli/schemas/avro_reader.hpp"
 #include "cli/schemas/avro_scalars.hpp"
@@ -76,16 +77,11 @@ class json_codec final : public schema_of_one_type {
 
 /// FNV-1a with 64 bits, in hexadecimal.
 std::string hash_of(const registry::registered_schema& source) {
-  std::uint64_t hash = 0xCBF29CE484222325U;
-  const auto add = [&hash](std::string_view text) {
-    for (const char byte : text) hash = (hash ^ static_cast<unsigned char>(byte)) * 0x100000001B3U;
-  };
-  add(registry::to_string(source.schema.type));
-  add(source.schema.text);
+  std::uint64_t hash = fnv1a_64(source.schema.text, fnv1a_64(registry::to_string(source.schema.type)));
   // Exported files contain this hash, and it has always covered one schema per name.
   std::set<std::string_view> names;
   for (const registry::resolved_reference& each : source.dependencies) {
-    if (names.insert(each.reference.name).second) add(each.schema.text);
+    if (names.insert(each.reference.name).second) hash = fnv1a_64(each.schema.text, hash);
   }
   char digits[16];
   return {digits, std::to_chars(digits, digits + sizeof digits, hash, 16).ptr};

@@ -9,6 +9,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <deque>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -17,7 +18,7 @@
 
 #include <kafka/language.hpp>
 #include <kafka/registry.hpp>
-#include <kafka/schema_frame.hpp>
+#include <kafka/serde_core.hpp>
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka::client {
@@ -98,15 +99,7 @@ class protobuf_outline {
   [[nodiscard]] static std::string text_of(const google::protobuf::FileDescriptor& file) {
     google::protobuf::FileDescriptorProto copy;
     file.CopyTo(&copy);
-    std::string out;
-    std::uint32_t bits = 0;
-    unsigned count = 0;
-    for (const char byte : copy.SerializeAsString()) {
-      bits = bits << 8U | static_cast<unsigned char>(byte);
-      for (count += 8; count >= 6; count -= 6) out += base64_digits[bits >> (count - 6) & 63U];
-    }
-    if (count > 0) out += base64_digits[bits << (6 - count) & 63U];
-    return out.append((4 - out.size() % 4) % 4, '=');
+    return text_of_descriptor(copy.SerializeAsString());
   }
 
   /// Null if there is no such message.
@@ -124,7 +117,6 @@ class protobuf_outline {
   /// The tokens of a .proto statement beyond this number are dropped. The statements that this class interprets are
   /// much shorter.
   static constexpr std::size_t statement_tokens_max = 1024;
-  static constexpr std::string_view base64_digits = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
 
   message& add(message& parent, std::string_view name, bool is_map_entry) {
     messages_.push_back({std::string(name), is_map_entry, &parent});
@@ -140,21 +132,9 @@ class protobuf_outline {
   }
 
   bool read_descriptor(std::string_view text) {
-    std::string bytes;
-    std::uint32_t bits = 0;
-    unsigned count = 0;
-    for (const char letter : text) {
-      if (letter == '=' || letter == '\n' || letter == '\r') continue;
-      const std::size_t digit = base64_digits.find(letter);
-      if (digit == std::string_view::npos) return false;
-      bits = bits << 6U | static_cast<std::uint32_t>(digit);
-      count += 6;
-      if (count < 8) continue;
-      count -= 8;
-      bytes += static_cast<char>(bits >> count);
-    }
+    const std::optional<std::string> bytes = descriptor_in(text);
     google::protobuf::FileDescriptorProto file;
-    if (!file.ParseFromString(bytes)) return false;
+    if (!bytes || !file.ParseFromString(*bytes)) return false;
     messages_.front().name = file.package();
     for (const int at : file.public_dependency()) {
       if (at >= 0 && at < file.dependency_size()) public_imports_.emplace_back(file.dependency(at));

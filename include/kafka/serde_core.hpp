@@ -12,6 +12,7 @@
 #include <span>
 #include <stop_token>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <kafka/error.hpp>
@@ -57,6 +58,10 @@ registry::schema_ptr resolve_schemas(
 /// Like registry::take_message_indexes, but allocates no memory. The result is a part of `room`, and empty on failure.
 [[nodiscard]] std::span<const std::int32_t> take_message_indexes(
     registry::frame& from, std::array<std::int32_t, registry::message_indexes_max>& room KAFKA_BORROWED) noexcept;
+
+/// A registry has a Protobuf descriptor in base64. descriptor_in is empty for other text, such as a .proto file.
+[[nodiscard]] std::string text_of_descriptor(std::string_view bytes);
+[[nodiscard]] std::optional<std::string> descriptor_in(std::string_view text);
 
 /// The part of a serde that does not depend on its format: frames, requests to the registry, the check of rules, and
 /// what is remembered for each schema id. Thread-safe. No failure is remembered. `failure` must be clear before a call.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/base64.hpp"
 #include "registry/lookup.hpp"
 
 namespace kafka::client {
@@ -23,6 +24,19 @@ registry::schema_ptr resolve_schemas(
     versions[{each.reference.name, each.reference.version}] = out->version;
   }
   return out;
+}
+
+std::string text_of_descriptor(std::string_view bytes) {
+  std::string out;
+  append_base64(out, bytes);
+  return out;
+}
+
+std::optional<std::string> descriptor_in(std::string_view text) {
+  std::string digits(text);
+  std::erase_if(digits, [](char one) { return one == '=' || one == '\n' || one == '\r'; });
+  std::string out;
+  return decode_any_base64(digits, out) ? std::optional(std::move(out)) : std::nullopt;
 }
 
 serde_core::serde_core(registry::client& schemas, registry::serde_config settings, format of)
