@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Everything but main, so that the tests can link it. It sees public headers only, except for name_filter.
+# Everything but main, so that the tests can link it. It sees public headers only, except for name_filter and src/schemas.
 add_library(kafka_cli_parts STATIC)
 # After it, so that the build does not end with its largest unit alone.
 include(shared.cmake)
@@ -168,9 +168,6 @@ kafka_sources(kafka_cli_parts GROUP backup
 include(${CMAKE_CURRENT_LIST_DIR}/schemas/schemas.cmake)
 # It shares the client's pattern matcher, so that a pattern selects the same topics with and without a group.
 kafka_sources(kafka_cli_parts GROUP names text/name_filter.cpp)
-if(BUILD_SHARED_LIBS)
-  kafka_sources(kafka_cli_parts GROUP names ../src/base/name_matcher.cpp ../src/base/pattern_program.cpp)
-endif()
 include(${CMAKE_CURRENT_LIST_DIR}/commands/settings/settings.cmake)
 kafka_compile_together(kafka_cli_parts)
 target_include_directories(kafka_cli_parts PUBLIC "${PROJECT_SOURCE_DIR}")

@@ -94,7 +94,7 @@ function(kafka_link_inside target)
   target_link_libraries(${target} PRIVATE $<BUILD_INTERFACE:${inside}>)
 endfunction()
 
-set(kafka_floors system base io protocol net group client)
+set(kafka_floors system base io protocol net group client schemas)
 
 # kafka_add_parts(OBJECTS PART...): an object library for each PART, whose name ends with its optimization level. Those named "async"
 # use the application's Asio, and exist only if Boost is new enough. OBJECTS becomes the list of their objects. Name the fast parts
@@ -125,7 +125,8 @@ set(KAFKA_PARTS "")
 kafka_add_parts(kafka_client_objects asio_kafka_fast asio_kafka_consumer_fast asio_kafka_more_async_fast asio_kafka_more_fast
   asio_kafka_cold asio_kafka_consumer_cold asio_kafka_more_cold asio_kafka_more_async_cold asio_kafka_small)
 kafka_add_parts(kafka_fake_objects asio_kafka_fake_cold)
-kafka_add_parts(kafka_registry_objects asio_kafka_registry_async_cold asio_kafka_registry_cold)
+kafka_add_parts(kafka_registry_objects asio_kafka_registry_async_cold asio_kafka_registry_cold
+  asio_kafka_registry_schemas_cold)
 set(KAFKA_PARTS ${KAFKA_PARTS} PARENT_SCOPE)
 
 add_library(asio_kafka_client ${kafka_client_objects})
@@ -182,8 +183,13 @@ endforeach()
 
 # kafka_blocking: all three libraries without the asynchronous clients, so that kafka-cli need not wait for those.
 if(BUILD_SHARED_LIBS)
+  # The tools link their own copy of the private code that they use, because the shared libraries do not export it. It has no state.
+  add_library(kafka_tool_inside STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:asio_kafka_registry_schemas_cold>
+    base/name_matcher.cpp base/pattern_program.cpp)
+  kafka_library(kafka_tool_inside kafka_tool_inside)
+  target_link_libraries(kafka_tool_inside PUBLIC asio_kafka_client)
   add_library(kafka_blocking INTERFACE IMPORTED GLOBAL)
-  target_link_libraries(kafka_blocking INTERFACE asio_kafka_fake asio_kafka_registry)
+  target_link_libraries(kafka_blocking INTERFACE kafka_tool_inside asio_kafka_fake asio_kafka_registry)
 else()
   set(blocking_objects ${kafka_client_objects} ${kafka_fake_objects} ${kafka_registry_objects})
   list(FILTER blocking_objects EXCLUDE REGEX "_async_")

@@ -10,7 +10,7 @@
 #include "base/text.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/json_text.hpp"
+#include "schemas/json_scalars.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -75,7 +75,7 @@ void append_magnitude(std::string& out, std::string_view bytes) {
   if (bytes.size() < sizeof(std::int64_t)) {
     std::int64_t value = has_sign_bit(bytes) ? -1 : 0;
     for (const char byte : bytes) value = value * 256 + static_cast<unsigned char>(byte);
-    return append_json(out, value < 0 ? -value : value);
+    return schemas::append_json_integer(out, value < 0 ? -value : value);
   }
   std::string rest(bytes);
   if (has_sign_bit(rest)) negate(rest);
@@ -115,7 +115,8 @@ void append_avro_time(std::string& out, const avro_type& type, std::int64_t valu
   std::int64_t days = value;
   const std::int64_t fraction = split_off(days, power_of_ten(type.scale));
   const std::int64_t second = type.means == date ? 0 : split_off(days, seconds_per_day);
-  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000) return append_json(out, value);
+  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000)
+    return schemas::append_json_integer(out, value);
   char text[40];
   char* end = text;
   if (type.means != time) {

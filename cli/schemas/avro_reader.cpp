@@ -9,7 +9,7 @@
 #include "cli/schemas/avro_logical.hpp"
 #include "cli/schemas/avro_unions.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/json_text.hpp"
+#include "schemas/json_scalars.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -78,8 +78,8 @@ class avro_reader {
       case fixed:
         return append_avro_bytes(out_, type, take(type.size));
       case enumeration:
-        return append_json(out_,
-                           bytes_view(type.symbols[take_index(type.symbols.size(), "an enum has no such symbol")]));
+        schemas::append_json_string(out_, type.symbols[take_index(type.symbols.size(), "an enum has no such symbol")]);
+        return;
       case record:
         return read_record(type, depth + 1);
       case array:
@@ -100,7 +100,7 @@ class avro_reader {
     const std::int64_t value = take_long();
     if (type.is == avro_type::kind::int32 && (value < INT32_MIN || value > INT32_MAX))
       fail("an int has more than 32 bits");
-    is_time(type) ? append_avro_time(out_, type, value) : append_json(out_, value);
+    is_time(type) ? append_avro_time(out_, type, value) : schemas::append_json_integer(out_, value);
   }
 
   template <class Real, class Bits>
@@ -122,9 +122,7 @@ class avro_reader {
   }
 
   void read_string() {
-    const std::size_t begin = out_.size();
-    append_json(out_, bytes_view(take_sized()));
-    if (out_[begin] != '"') fail("a string is not UTF-8");
+    if (!schemas::append_json_string(out_, take_sized())) fail("a string is not UTF-8");
   }
 
   void check_limits(std::size_t depth) const {
@@ -188,7 +186,8 @@ class avro_reader {
 
   static void append_wrapper(std::string& out, const avro_type& type) {
     out += '{';
-    append_json_name(out, type.name);
+    schemas::append_json_string(out, type.name);
+    out += ':';
   }
 
   std::string& out_;

@@ -9,7 +9,7 @@
 #include "cli/schemas/avro_unions.hpp"
 #include "cli/schemas/exact_number.hpp"
 #include "cli/schemas/schema_error.hpp"
-#include "cli/text/json_text.hpp"
+#include "schemas/json_scalars.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -187,7 +187,8 @@ void avro_schema::parse_fields(const json_value& json, avro_type& record) {
   for (const json_value& each : required_list(json, "fields")) {
     avro_type::field field{.name = required(each, "name").text, .default_value = each.find("default")};
     add_index(record, field.name);
-    append_json_name(field.json_name, field.name);
+    schemas::append_json_string(field.json_name, field.name);
+    field.json_name += ':';
     field.type = &parse(required(each, "type"), space);
     record.fields.push_back(std::move(field));
   }

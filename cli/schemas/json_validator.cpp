@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "cli/schemas/exact_number.hpp"
-#include "cli/text/json_text.hpp"
+#include "schemas/json_scalars.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -23,7 +23,10 @@ exact_number number_of(const json_value& value) {
 
 /// A text that is the same for equal values.
 void append_canonical(std::string& out, const json_value& value) {
-  if (value.is == json_kind::string) return append_json(out, bytes_view(value.text));
+  if (value.is == json_kind::string) {
+    schemas::append_json_string(out, value.text);
+    return;
+  }
   if (value.is == json_kind::number) {
     const exact_number number = number_of(value);
     out.append(number.is_negative ? "-" : "+")
@@ -38,7 +41,7 @@ void append_canonical(std::string& out, const json_value& value) {
   for (const json_value& each : value.items) items.push_back(&each);
   if (value.is == json_kind::object) std::ranges::sort(items, {}, &json_value::name);
   for (const json_value* const each : items) {
-    append_json(out, bytes_view(value.is == json_kind::object ? each->name : std::string_view()));
+    schemas::append_json_string(out, value.is == json_kind::object ? each->name : std::string_view());
     append_canonical(out, *each);
   }
   out += ';';

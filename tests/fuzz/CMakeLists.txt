@@ -31,7 +31,9 @@ foreach(source IN LISTS sources)
   set_tests_properties(fuzz/${name} PROPERTIES LABELS fuzz TIMEOUT 120)
 endforeach()
 
-target_link_libraries(fuzz_schema_frame PRIVATE asio_kafka_registry)
+foreach(name IN ITEMS avro json_pattern json_validator schema_frame)
+  target_link_libraries(fuzz_${name} PRIVATE asio_kafka_registry)
+endforeach()
 # The fuzz preset does not build kafka-cli.
 function(add_cli_sources target)
   list(TRANSFORM ARGN REPLACE ".+" "${PROJECT_SOURCE_DIR}/cli/\\0.cpp")

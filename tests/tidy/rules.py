@@ -39,6 +39,7 @@ _LAW = (
     (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
     (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
+    (r"src/schemas/", dict(ours=("base", "schemas"), boost=(), system=())),
     (r"src/registry/", dict(ours=("base", "io", "protocol", "client", "net", "registry"), boost=(), system=())),
     (r"src/rdkafka/launcher/", dict(ours=("rdkafka",), boost=(), system=("posix", "intrin"))),
     (r"src/rdkafka/mock/", dict(ours=("base", "protocol", "fake", "rdkafka"), boost=(), system=())),
@@ -48,7 +49,8 @@ _LAW = (
     (r"bench/program/system/cores", dict(ours=("system",), boost=(), system=())),
     (r"cli/text/(unpacking_source|gzip_member)", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
     (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
-    (r"cli/schemas/", dict(ours=(), boost=None, system=("CLI", "posix", "protobuf"))),
+    (r"cli/text/json_text", dict(ours=("schemas",), boost=(), system=())),
+    (r"cli/schemas/", dict(ours=("schemas",), boost=None, system=("CLI", "posix", "protobuf"))),
     (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),
     (r"(cli|bench)/", dict(ours=(), boost=None, system=("CLI", "posix"))),
     (r"examples/read_with_epoll", dict(ours=(), boost=(), system=("posix",))),
@@ -80,7 +82,7 @@ _ROOMS = {
 }
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")
 _PUBLIC_BY_FLOOR = (
-    (r"src/(system|base|io|protocol|group|net)/", ()),
+    (r"src/(system|base|io|protocol|group|net|schemas)/", ()),
     (r"src/client/(runtime|async|facade)/", ("admin", "async", "consumer", "producer")),
     (r"src/client/", ("admin", "consumer", "producer")),
     (r"src/fake/", ("fake_cluster",)),
@@ -188,7 +190,7 @@ def portable_code(tree):
 
 # --- words --------------------------------------------------------------------------------------------------------------
 
-_PURE = r"src/(base|protocol|group|fake|client)/"
+_PURE = r"src/(base|protocol|group|fake|client|schemas)/"
 # Drivers and facades: they own clocks and threads; everything else under src/ is told the time.
 _IMPURE = r"src/client/(engine|runtime|async|diagnosis|loops|facade)/|src/base/log_to_stderr|src/fake/(tcp_server|fake_cluster)"
 # KAFKA_ASSERT prints and aborts, but never in a user's build.
