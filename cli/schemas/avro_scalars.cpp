@@ -49,9 +49,12 @@ std::optional<double> avro_real_of(const avro_type& type, const json_value& valu
   if (value.text == "NaN") return limits::quiet_NaN();
   if (value.text == "Infinity") return limits::infinity();
   if (value.text == "-Infinity") return -limits::infinity();
-  if (value.is != json_value::kind::number) return std::nullopt;
-  // kafka-cli stays in the C locale. A float is not parsed as a double first, because that would round twice.
-  const std::string text(value.raw);
+  const auto number = exact_number::parse(value.raw);
+  if (!number) return std::nullopt;
+  // Without a decimal point, strtod does not depend on the locale. A float is not parsed as a double first, because
+  // that would round twice.
+  const std::string text =
+      (value.raw.starts_with('-') ? "-0" : "0") + number->digits + 'e' + std::to_string(number->exponent);
   const double out = type.is == avro_type::kind::float32 ? static_cast<double>(std::strtof(text.c_str(), nullptr))
                                                          : std::strtod(text.c_str(), nullptr);
   return std::isinf(out) ? std::nullopt : std::optional(out);

@@ -82,6 +82,14 @@ TEST_CASE("a JSON value that Avro would have to change is rejected") {
   CHECK_THROWS(avro_of(schema, json));
 }
 
+TEST_CASE("an Avro float is rounded once, and keeps its sign down to zero") {
+  CHECK(shown_again(R"("float")", "1.00000005960464477539062500001") == "1.0000001");
+  CHECK(shown_again(R"("float")", "-0.0") == "-0.0");
+  CHECK(shown_again(R"("float")", "-1e-999999999999999999999") == "-0.0");
+  CHECK(shown_again(R"("double")", "0.05e-322") == "5e-324");
+  CHECK(shown_again(R"("double")", "-1200.50E+1") == "-12005.0");
+}
+
 TEST_CASE("Avro times are exact at the ends of their range, and numbers beyond the calendar") {
   const std::string nanos = logical("long", "timestamp-nanos");
   CHECK(shown_again(nanos, "-9223372036854775808") == R"("1677-09-21T00:12:43.145224192Z")");
