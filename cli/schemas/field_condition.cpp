@@ -4,7 +4,7 @@
 #include <charconv>
 #include <stdexcept>
 
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {

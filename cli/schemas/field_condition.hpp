@@ -7,8 +7,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/schemas/exact_number.hpp"
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/system/extended_regex.hpp"
 
 namespace kafka::cli {

@@ -90,7 +90,7 @@ class field_events {
   std::vector<field> fields_;
   std::size_t depth_ = 0;
   /// For each depth; -1 outside arrays.
-  std::array<std::int64_t, json_depth_max + 2> next_index_{-1};
+  std::array<std::int64_t, schemas::json_depth_max + 2> next_index_{-1};
   /// Text with escapes arrives in several pieces.
   std::string pieces_;
 };
@@ -126,7 +126,7 @@ struct field_scanner::state {
 
 field_scanner::field_scanner(std::span<const field_condition> conditions) {
   boost::json::parse_options options;
-  options.max_depth = json_depth_max;
+  options.max_depth = schemas::json_depth_max;
   // A name in Latin-1 must not hide the record from a search for its id.
   options.allow_invalid_utf8 = true;
   state_ = std::make_unique<state>(options, conditions);

@@ -18,7 +18,7 @@ class field_scanner {
   explicit field_scanner(std::span<const field_condition> conditions);
   ~field_scanner();
 
-  /// Returns false if the text is not one JSON value, or is nested deeper than json_depth_max.
+  /// Returns false if the text is not one JSON value, or is nested deeper than schemas::json_depth_max.
   [[nodiscard]] bool scan(std::string_view text);
   /// Valid after a scan that has returned true.
   [[nodiscard]] field_result result(std::size_t condition) const noexcept;

@@ -9,12 +9,12 @@
 #include <kafka/serde_core.hpp>
 
 #include "base/fnv1a.hpp"
-#include "cli/schemas/avro_logical.hpp"
-#include "cli/schemas/avro_reader.hpp"
-#include "cli/schemas/avro_scalars.hpp"
-#include "cli/schemas/avro_writer.hpp"
-#include "cli/schemas/json_validator.hpp"
 #include "cli/schemas/protobuf.hpp"
+#include "schemas/avro_logical.hpp"
+#include "schemas/avro_reader.hpp"
+#include "schemas/avro_scalars.hpp"
+#include "schemas/avro_writer.hpp"
+#include "schemas/json_validator.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -37,21 +37,21 @@ class avro_codec final : public schema_of_one_type {
 
   // Confluent's serializers write a value of type bytes without its length.
   bool decode(std::string_view payload, bool is_key, std::string& out) override {
-    root_->is == avro_type::kind::bytes ? append_avro_bytes(out, *root_, payload)
-                                        : append_avro_as_json(out, *root_, payload, is_key);
+    root_->is == schemas::avro_type::kind::bytes ? schemas::append_avro_bytes(out, *root_, payload)
+                                                 : schemas::append_avro_as_json(out, *root_, payload, is_key);
     return true;
   }
 
   void encode(const json_value& value, std::string& out) override {
-    if (root_->is != avro_type::kind::bytes) return append_json_as_avro(out, *root_, value);
-    const auto bytes = avro_bytes_of(*root_, value);
-    if (!bytes) throw schema_error("expected " + describe_avro_type(*root_));
+    if (root_->is != schemas::avro_type::kind::bytes) return schemas::append_json_as_avro(out, *root_, value);
+    const auto bytes = schemas::avro_bytes_of(*root_, value);
+    if (!bytes) throw schema_error("expected " + schemas::describe_avro_type(*root_));
     out += *bytes;
   }
 
  private:
-  avro_schema types_;
-  const avro_type* root_ = nullptr;
+  schemas::avro_schema types_;
+  const schemas::avro_type* root_ = nullptr;
 };
 
 class json_codec final : public schema_of_one_type {
@@ -72,7 +72,7 @@ class json_codec final : public schema_of_one_type {
  private:
   registry::schema_ptr source_;
   /// Reading does not need the schema, so it works with any.
-  std::optional<json_validator> validator_;
+  std::optional<schemas::json_validator> validator_;
 };
 
 /// FNV-1a with 64 bits, in hexadecimal.

@@ -11,7 +11,7 @@
 
 #include <kafka/registry.hpp>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 
 namespace kafka::cli {
 

@@ -14,8 +14,7 @@
 #include "base/base64.hpp"
 #include "base/iso_time.hpp"
 #include "base/utf8.hpp"
-#include "cli/schemas/exact_number.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -9,7 +9,7 @@
 #include <string_view>
 #include <unordered_map>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 
 namespace kafka::cli {
 

@@ -7,11 +7,11 @@
 
 #include <kafka/protobuf_outline.hpp>
 
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_checks.hpp"
 #include "cli/schemas/protobuf_files.hpp"
 #include "cli/schemas/protobuf_json.hpp"
-#include "cli/schemas/schema_error.hpp"
 
 namespace kafka::cli {
 namespace {

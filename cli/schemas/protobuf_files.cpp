@@ -17,9 +17,9 @@
 #include <algorithm>
 
 #include "base/base64.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_known_types.hpp"
-#include "cli/schemas/schema_error.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {

@@ -9,7 +9,7 @@
 #include <span>
 #include <string>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf_checks.hpp"
 
 namespace kafka::cli {

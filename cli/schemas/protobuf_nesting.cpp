@@ -3,7 +3,7 @@
 
 #include <utility>
 
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 
 namespace kafka::cli {
 namespace {

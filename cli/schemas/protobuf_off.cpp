@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // For builds without the Protobuf library.
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
-#include "cli/schemas/schema_error.hpp"
 
 namespace kafka::cli {
 namespace {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli {

@@ -9,12 +9,12 @@
 #include <system_error>
 
 #include "base/text.hpp"
-#include "cli/schemas/avro_schema.hpp"
-#include "cli/schemas/json_schema_set.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
-#include "cli/schemas/schema_error.hpp"
 #include "cli/text/input_file.hpp"
 #include "cli/text/usage_error.hpp"
+#include "schemas/avro_schema.hpp"
+#include "schemas/json_schema_set.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -108,13 +108,13 @@ void read_descriptor_set(const std::string& path, const std::string& message, re
 
 /// Each file may use all those before it. `current` is the one that is being read.
 void read_avro(const std::vector<std::string>& paths, registry::registered_schema& out, std::string& current) {
-  avro_schema types;
+  schemas::avro_schema types;
   std::vector<registry::schema_reference> earlier;
   for (const std::string& path : paths) {
     current = path;
     registry::schema one{schema_type::avro, read_schema_file(path, true), earlier};
     // Not every registry and client accepts comments.
-    blank_json_comments(one.text);
+    schemas::blank_json_comments(one.text);
     // Clients resolve each name once, but all unions are named "union". The first keeps that name, because registries
     // have such subjects from earlier releases.
     std::string name = types.add(one.text).name;
@@ -133,7 +133,7 @@ void read_avro(const std::vector<std::string>& paths, registry::registered_schem
 
 /// The same for JSON Schema. A reference is named as its `$ref` is written, and its subject is the name of its file.
 void read_json(const std::vector<std::string>& paths, registry::registered_schema& out, std::string& current) {
-  json_schema_set documents;
+  schemas::json_schema_set documents;
   std::map<const json_value*, registry::resolved_reference> earlier;
   std::set<std::pair<std::string, std::int32_t>> used;
   for (const std::string& path : paths) {
@@ -142,7 +142,7 @@ void read_json(const std::vector<std::string>& paths, registry::registered_schem
     const auto root = documents.add(std::filesystem::path(path).lexically_normal().generic_string(), out.schema.text);
     if (root.schema->text_of("type") == "record")
       throw schema_error("this is an Avro schema, so its name must end with .avsc");
-    documents.for_each_reference(root, [&](const json_schema_set::place& at, const std::string& reference) {
+    documents.for_each_reference(root, [&](const schemas::json_schema_set::place& at, const std::string& reference) {
       const std::string name = reference.substr(0, reference.find('#'));
       (void)documents.resolve(at, reference);
       const auto found = earlier.find(documents.resolve(at, name).schema);

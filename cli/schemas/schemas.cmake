@@ -1,22 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# The codecs for Avro, JSON Schema and Protobuf. Only Protobuf needs a library, and only kafka-cli links it.
+# Schema files, and the codecs that src/schemas lacks: Protobuf needs a library, which only kafka-cli links.
 set(KAFKA_WITH_PROTOBUF AUTO CACHE STRING "Protobuf in kafka-cli: ON (required), OFF, or AUTO (when found)")
 set_property(CACHE KAFKA_WITH_PROTOBUF PROPERTY STRINGS AUTO ON OFF)
 
-kafka_sources(kafka_cli_parts GROUP schemas
-  schemas/avro_logical.cpp
-  schemas/avro_reader.cpp
-  schemas/avro_scalars.cpp
-  schemas/avro_schema.cpp
-  schemas/avro_unions.cpp
-  schemas/avro_writer.cpp
-  schemas/exact_number.cpp
-  schemas/json_pattern.cpp
-  schemas/json_schema_set.cpp
-  schemas/json_validator.cpp
-  schemas/json_value.cpp
-  schemas/payload_codec.cpp
-  schemas/schema_files.cpp)
+kafka_sources(kafka_cli_parts GROUP schemas schemas/payload_codec.cpp schemas/schema_files.cpp)
 
 set(KAFKA_HAVE_PROTOBUF OFF)
 set(why "KAFKA_WITH_PROTOBUF=${KAFKA_WITH_PROTOBUF}")

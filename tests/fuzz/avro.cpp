@@ -4,13 +4,13 @@
 #include <cstddef>
 #include <cstdint>
 
-#include "cli/schemas/avro_reader.hpp"
-#include "cli/schemas/avro_writer.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/avro_reader.hpp"
+#include "schemas/avro_writer.hpp"
+#include "schemas/schema_error.hpp"
 
 namespace {
 
-using namespace kafka::cli;
+using namespace kafka::schemas;
 
 constexpr const char* every_type =
     R"({"type":"record","name":"All","fields":[{"name":"a","type":["null","boolean","long","double",

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // A line with a pattern of JSON Schema, and then a text. Every search ends within its steps. The result is the same
 // with and without the table of failed paths, and equals that of the POSIX engine where the dialects agree.
-#include "cli/schemas/json_pattern.hpp"
+#include "schemas/json_pattern.hpp"
 
-#include "cli/schemas/schema_error.hpp"
 #include "cli/system/extended_regex.hpp"
 #include "fuzz/fuzz_input.hpp"
 #include "fuzz/regex_input.hpp"
+#include "schemas/schema_error.hpp"
 
 namespace {
 
@@ -17,7 +17,7 @@ constexpr std::size_t steps_max = 100'000;
 /// No result if the expression is rejected or needs too many steps.
 std::optional<bool> search(const std::string& expression, std::string_view text) {
   try {
-    const cli::json_pattern pattern(expression);
+    const schemas::json_pattern pattern(expression);
     std::size_t left = steps_max;
     const std::optional<bool> found = pattern.finds(text, left);
     fuzz::require(left < steps_max);
@@ -27,7 +27,7 @@ std::optional<bool> search(const std::string& expression, std::string_view text)
     fuzz::require(pattern.finds(text, enough) == found && enough == 0);
     fuzz::require(pattern.finds(text, half).value_or(*found) == *found && half == 0);
     return found;
-  } catch (const cli::schema_error&) {
+  } catch (const schemas::schema_error&) {
     return std::nullopt;
   }
 }

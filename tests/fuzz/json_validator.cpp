@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A line with a JSON Schema, and then a value. Every check ends within its steps, gives the same result again, and
 // obeys the laws of `not`, `oneOf`, `items` and `const` when other schemas refer to this one.
-#include "cli/schemas/json_validator.hpp"
+#include "schemas/json_validator.hpp"
 
 #include <optional>
 
@@ -10,7 +10,7 @@
 namespace {
 
 using namespace kafka;
-using namespace kafka::cli;
+using namespace kafka::schemas;
 
 constexpr std::size_t steps_max = 20'000;
 

@@ -48,7 +48,7 @@ _LAW = (
     (r"bench/program/single/codec", dict(ours=("base", "protocol"), boost=None, system=("CLI", "posix"))),
     (r"bench/program/system/cores", dict(ours=("system",), boost=(), system=())),
     (r"cli/text/(unpacking_source|gzip_member)", dict(ours=(), boost=None, system=("CLI", "posix", "zlib", "zstd"))),
-    (r"cli/(text/name_filter|schemas/json_pattern)", dict(ours=("base",), boost=(), system=())),
+    (r"cli/text/name_filter", dict(ours=("base",), boost=(), system=())),
     (r"cli/text/json_text", dict(ours=("schemas",), boost=(), system=())),
     (r"cli/schemas/", dict(ours=("schemas",), boost=None, system=("CLI", "posix", "protobuf"))),
     (r"examples/protobuf_", dict(ours=(), boost=None, system=("protobuf",))),

@@ -10,7 +10,7 @@
 #include <boost/json.hpp>
 
 #include "cli/commands/admin/replica_balance.hpp"
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"

@@ -3,7 +3,7 @@
 
 #include <future>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/json_text.hpp"

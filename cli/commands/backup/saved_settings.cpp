@@ -5,7 +5,7 @@
 #include "cli/commands/settings/file_reader.hpp"
 #include "cli/commands/settings/file_writer.hpp"
 #include "cli/commands/settings/yaml_tree.hpp"
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"

@@ -5,7 +5,7 @@
 #include <limits>
 #include <stdexcept>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/table.hpp"
 

@@ -7,8 +7,7 @@
 
 #include "base/base64.hpp"
 #include "base/fnv1a.hpp"
-#include "cli/schemas/exact_number.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {

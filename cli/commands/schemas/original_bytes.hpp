@@ -8,7 +8,7 @@
 
 #include <kafka/types.hpp>
 
-#include "cli/schemas/json_value.hpp"
+#include "cli/schemas/json.hpp"
 
 namespace kafka::cli {
 

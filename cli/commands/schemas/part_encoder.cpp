@@ -6,7 +6,7 @@
 #include <kafka/serde_core.hpp>
 
 #include "cli/commands/schemas/original_bytes.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/schemas/schema_files.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"

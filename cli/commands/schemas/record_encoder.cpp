@@ -6,7 +6,7 @@
 #include <utility>
 
 #include "cli/commands/schemas/original_bytes.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "cli/schemas/json.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 

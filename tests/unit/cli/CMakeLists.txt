@@ -43,9 +43,7 @@ if(TARGET kafka_cli_parts)
       session/send_window_test.cpp
       session/topic_choice_test.cpp
       streams_test.cpp
-      schemas/avro_test.cpp
       schemas/field_scanner_test.cpp
-      schemas/json_validator_test.cpp
       system/extended_regex_test.cpp
       system/user_files_test.cpp
       text/aligned_table_test.cpp

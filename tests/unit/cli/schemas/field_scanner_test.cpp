@@ -87,8 +87,8 @@ TEST_CASE("a field scan fails unless the text is one JSON value within the depth
   field_scanner scanner({});
   for (const char* text : {"", " ", "{} {}", "12 apples", R"({"a":1)"}) CHECK_FALSE(scanner.scan(text));
   const auto nested = [](std::size_t depth) { return std::string(depth, '[') + std::string(depth, ']'); };
-  CHECK_FALSE(scanner.scan(nested(json_depth_max + 1)));
-  CHECK(scanner.scan(nested(json_depth_max)));
+  CHECK_FALSE(scanner.scan(nested(schemas::json_depth_max + 1)));
+  CHECK(scanner.scan(nested(schemas::json_depth_max)));
 }
 
 TEST_CASE("a field condition in another syntax is a usage error") {

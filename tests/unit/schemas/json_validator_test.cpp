@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cases that the random comparison with the jsonschema package does not reach.
-#include "cli/schemas/json_validator.hpp"
+#include "schemas/json_validator.hpp"
 
 #include "support/catch.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 using Catch::Matchers::Contains;
@@ -151,4 +151,4 @@ TEST_CASE("a value is rejected if a keyword of its JSON Schema cannot be checked
 }
 
 }  // namespace
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/json_pattern.hpp"
+#include "schemas/json_pattern.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -11,9 +11,9 @@
 
 #include "base/pattern_program.hpp"
 #include "base/utf8.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 using pattern::character_ranges;
@@ -223,4 +223,4 @@ std::size_t json_pattern::size() const noexcept {
   return program_->code.size();
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_logical.hpp"
+#include "schemas/avro_logical.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -8,11 +8,11 @@
 #include "base/base64.hpp"
 #include "base/iso_time.hpp"
 #include "base/text.hpp"
-#include "cli/schemas/exact_number.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 constexpr std::int64_t seconds_per_day = 86'400;
@@ -75,7 +75,7 @@ void append_magnitude(std::string& out, std::string_view bytes) {
   if (bytes.size() < sizeof(std::int64_t)) {
     std::int64_t value = has_sign_bit(bytes) ? -1 : 0;
     for (const char byte : bytes) value = value * 256 + static_cast<unsigned char>(byte);
-    return schemas::append_json_integer(out, value < 0 ? -value : value);
+    return append_json_integer(out, value < 0 ? -value : value);
   }
   std::string rest(bytes);
   if (has_sign_bit(rest)) negate(rest);
@@ -115,8 +115,7 @@ void append_avro_time(std::string& out, const avro_type& type, std::int64_t valu
   std::int64_t days = value;
   const std::int64_t fraction = split_off(days, power_of_ten(type.scale));
   const std::int64_t second = type.means == date ? 0 : split_off(days, seconds_per_day);
-  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000)
-    return schemas::append_json_integer(out, value);
+  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000) return append_json_integer(out, value);
   char text[40];
   char* end = text;
   if (type.means != time) {
@@ -207,4 +206,4 @@ std::optional<std::string> parse_avro_uuid(std::string_view text) {
   return out;
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

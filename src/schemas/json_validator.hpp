@@ -11,11 +11,11 @@
 
 #include <kafka/registry.hpp>
 
-#include "cli/schemas/json_pattern.hpp"
-#include "cli/schemas/json_schema_set.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/json_pattern.hpp"
+#include "schemas/json_schema_set.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// Checks values against a JSON Schema of draft 4 to 2020-12. `format` is not checked. Not thread-safe.
 class json_validator {
@@ -67,4 +67,4 @@ class json_validator {
   std::size_t steps_ = 0;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -6,9 +6,9 @@
 #include <optional>
 #include <string>
 
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// For int and long: an integer in range, or a time if that is the logical type.
 [[nodiscard]] std::optional<std::int64_t> avro_integer_of(const avro_type& type, const json_value& value);
@@ -20,4 +20,4 @@ namespace kafka::cli {
 /// What the type accepts, for errors: "a string".
 [[nodiscard]] std::string describe_avro_type(const avro_type& type);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -10,9 +10,9 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/schemas/json_value.hpp"
+#include "schemas/json_value.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// How deep records, arrays and maps may be nested in a value.
 inline constexpr std::size_t avro_depth_max = 250;
@@ -108,4 +108,4 @@ class avro_schema {
   std::map<std::string, const avro_type*, std::less<>> primitives_;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/json_value.hpp"
+#include "schemas/json_value.hpp"
 
 #include <algorithm>
 #include <charconv>
 #include <numeric>
 
 #include "base/utf8.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 bool is_json_space(char one) noexcept {
@@ -225,4 +225,4 @@ void append_compact_json(std::string& out, std::string_view text) {
   out.append(text, kept);
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
 #include <cmath>
 #include <optional>
 #include <set>
 #include <utility>
 
-#include "cli/schemas/avro_unions.hpp"
-#include "cli/schemas/exact_number.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/avro_unions.hpp"
+#include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 using avro_kind = avro_type::kind;
@@ -187,11 +187,11 @@ void avro_schema::parse_fields(const json_value& json, avro_type& record) {
   for (const json_value& each : required_list(json, "fields")) {
     avro_type::field field{.name = required(each, "name").text, .default_value = each.find("default")};
     add_index(record, field.name);
-    schemas::append_json_string(field.json_name, field.name);
+    append_json_string(field.json_name, field.name);
     field.json_name += ':';
     field.type = &parse(required(each, "type"), space);
     record.fields.push_back(std::move(field));
   }
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

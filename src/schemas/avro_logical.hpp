@@ -7,9 +7,9 @@
 #include <string>
 #include <string_view>
 
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// Whether the type is a date, a time or a timestamp.
 [[nodiscard]] inline bool is_time(const avro_type& type) noexcept {
@@ -31,4 +31,4 @@ void append_avro_decimal(std::string& out, const avro_type& type, std::string_vi
 void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes);
 [[nodiscard]] std::optional<std::string> parse_avro_uuid(std::string_view text);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// A decimal number of any length: `digits` times ten to the power of `exponent`. Equal numbers have equal members.
 struct exact_number {
@@ -27,4 +27,4 @@ struct exact_number {
   [[nodiscard]] std::optional<bool> is_multiple_of(const exact_number& divisor) const;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// A schema is invalid, or a value does not fit its schema.
 class schema_error : public std::runtime_error {
@@ -51,4 +51,4 @@ class field_path {
   std::string text_;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_reader.hpp"
+#include "schemas/avro_reader.hpp"
 
 #include <algorithm>
 #include <bit>
 #include <charconv>
 #include <cmath>
 
-#include "cli/schemas/avro_logical.hpp"
-#include "cli/schemas/avro_unions.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/avro_logical.hpp"
+#include "schemas/avro_unions.hpp"
 #include "schemas/json_scalars.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 class avro_reader {
@@ -78,7 +78,7 @@ class avro_reader {
       case fixed:
         return append_avro_bytes(out_, type, take(type.size));
       case enumeration:
-        schemas::append_json_string(out_, type.symbols[take_index(type.symbols.size(), "an enum has no such symbol")]);
+        append_json_string(out_, type.symbols[take_index(type.symbols.size(), "an enum has no such symbol")]);
         return;
       case record:
         return read_record(type, depth + 1);
@@ -100,7 +100,7 @@ class avro_reader {
     const std::int64_t value = take_long();
     if (type.is == avro_type::kind::int32 && (value < INT32_MIN || value > INT32_MAX))
       fail("an int has more than 32 bits");
-    is_time(type) ? append_avro_time(out_, type, value) : schemas::append_json_integer(out_, value);
+    is_time(type) ? append_avro_time(out_, type, value) : append_json_integer(out_, value);
   }
 
   template <class Real, class Bits>
@@ -122,7 +122,7 @@ class avro_reader {
   }
 
   void read_string() {
-    if (!schemas::append_json_string(out_, take_sized())) fail("a string is not UTF-8");
+    if (!append_json_string(out_, take_sized())) fail("a string is not UTF-8");
   }
 
   void check_limits(std::size_t depth) const {
@@ -186,7 +186,7 @@ class avro_reader {
 
   static void append_wrapper(std::string& out, const avro_type& type) {
     out += '{';
-    schemas::append_json_string(out, type.name);
+    append_json_string(out, type.name);
     out += ':';
   }
 
@@ -202,4 +202,4 @@ void append_avro_as_json(std::string& out, const avro_type& type, std::string_vi
   avro_reader(out, payload, keeps_branches).read_all(type);
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_unions.hpp"
+#include "schemas/avro_unions.hpp"
 
 #include <algorithm>
 #include <map>
 #include <vector>
 
-#include "cli/schemas/avro_logical.hpp"
-#include "cli/schemas/avro_scalars.hpp"
+#include "schemas/avro_logical.hpp"
+#include "schemas/avro_scalars.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 // A rank says how well a value fits a type, and is 0 if it does not fit. Of equal ranks, the first branch wins.
@@ -172,4 +172,4 @@ bool needs_wrapping(const avro_type& choice, std::size_t index, std::string_view
   return &taken != &type && (keeps_branches || !is_equal);
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/json_validator.hpp"
+#include "schemas/json_validator.hpp"
 
 #include <algorithm>
 #include <set>
 #include <vector>
 
-#include "cli/schemas/exact_number.hpp"
+#include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 using json_kind = json_value::kind;
@@ -24,7 +24,7 @@ exact_number number_of(const json_value& value) {
 /// A text that is the same for equal values.
 void append_canonical(std::string& out, const json_value& value) {
   if (value.is == json_kind::string) {
-    schemas::append_json_string(out, value.text);
+    append_json_string(out, value.text);
     return;
   }
   if (value.is == json_kind::number) {
@@ -41,7 +41,7 @@ void append_canonical(std::string& out, const json_value& value) {
   for (const json_value& each : value.items) items.push_back(&each);
   if (value.is == json_kind::object) std::ranges::sort(items, {}, &json_value::name);
   for (const json_value* const each : items) {
-    schemas::append_json_string(out, value.is == json_kind::object ? each->name : std::string_view());
+    append_json_string(out, value.is == json_kind::object ? each->name : std::string_view());
     append_canonical(out, *each);
   }
   out += ';';
@@ -303,4 +303,4 @@ bool json_validator::fits_member(const place& at, const json_value& keyword, con
   return own || (patterns && std::ranges::any_of(patterns->items, applies)) || fits(at, keyword, member);
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

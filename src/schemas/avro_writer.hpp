@@ -3,12 +3,12 @@
 
 #include <string>
 
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// Appends a value in Avro's binary encoding. Missing fields get their defaults. Throws a schema_error that names the
 /// field if the value does not fit the type; `out` may then have gained any bytes.
 void append_json_as_avro(std::string& out, const avro_type& type, const json_value& value);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -7,9 +7,9 @@
 #include <optional>
 #include <string_view>
 
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 struct chosen_branch {
   std::size_t index = 0;
@@ -31,4 +31,4 @@ void choose_displays(avro_type& choice);
 [[nodiscard]] bool needs_wrapping(const avro_type& choice, std::size_t index, std::string_view json,
                                   bool keeps_branches);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

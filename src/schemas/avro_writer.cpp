@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_writer.hpp"
+#include "schemas/avro_writer.hpp"
 
 #include <bit>
 #include <optional>
 #include <utility>
 
-#include "cli/schemas/avro_logical.hpp"
-#include "cli/schemas/avro_scalars.hpp"
-#include "cli/schemas/avro_unions.hpp"
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/avro_logical.hpp"
+#include "schemas/avro_scalars.hpp"
+#include "schemas/avro_unions.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 /// The bytes of a default, which has one character from U+0000 to U+00FF for each.
@@ -222,4 +222,4 @@ void append_json_as_avro(std::string& out, const avro_type& type, const json_val
   avro_writer(out).write(type, value, 0);
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -10,9 +10,9 @@
 
 #include <kafka/registry.hpp>
 
-#include "cli/schemas/json_value.hpp"
+#include "schemas/json_value.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// Before 2019, `$ref` replaces the other keywords of its object.
 enum class json_draft : std::uint8_t { four, six_or_seven, from_2019 };
@@ -71,4 +71,4 @@ class json_schema_set {
   local_names anchors_;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

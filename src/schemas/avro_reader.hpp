@@ -4,9 +4,9 @@
 #include <string>
 #include <string_view>
 
-#include "cli/schemas/avro_schema.hpp"
+#include "schemas/avro_schema.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// Appends the JSON of one value in Avro's binary encoding, which must take all of `payload`. Throws schema_error if it
 /// does not fit the type, is deeper than avro_depth_max, or if its JSON would be larger than 1 MiB plus 1,000 times the
@@ -14,4 +14,4 @@ namespace kafka::cli {
 void append_avro_as_json(std::string& out, const avro_type& type, std::string_view payload,
                          bool keeps_branches = false);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/avro_scalars.hpp"
+#include "schemas/avro_scalars.hpp"
 
 #include <cmath>
 #include <cstdlib>
 #include <limits>
 
 #include "base/base64.hpp"
-#include "cli/schemas/avro_logical.hpp"
-#include "cli/schemas/exact_number.hpp"
+#include "schemas/avro_logical.hpp"
+#include "schemas/exact_number.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 std::string describe_logical_type(const avro_type& type) {
@@ -107,4 +107,4 @@ std::string describe_avro_type(const avro_type& type) {
   }
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // Cases that the random comparison with fastavro does not reach.
-#include "cli/schemas/avro_reader.hpp"
-#include "cli/schemas/avro_writer.hpp"
+#include "schemas/avro_reader.hpp"
+#include "schemas/avro_writer.hpp"
 #include "support/catch.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 using namespace std::string_literals;
@@ -127,4 +127,4 @@ TEST_CASE("a damaged Avro payload is reported") {
 }
 
 }  // namespace
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/json_schema_set.hpp"
+#include "schemas/json_schema_set.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "cli/schemas/schema_error.hpp"
+#include "schemas/schema_error.hpp"
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 /// Resolves a URI without a fragment against another (RFC 3986, 5.2).
@@ -183,4 +183,4 @@ json_schema_set::place json_schema_set::resolve(const place& from, std::string_v
   return out;
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

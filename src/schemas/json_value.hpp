@@ -9,7 +9,7 @@
 #include <string_view>
 #include <vector>
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 inline constexpr std::size_t json_depth_max = 512;
 inline constexpr std::size_t json_values_max = 1'000'000;
@@ -46,4 +46,4 @@ void blank_json_comments(std::string& text);
 /// Appends a JSON text without the white space between its tokens. Throws schema_error if it is invalid or too deep.
 void append_compact_json(std::string& out, std::string_view text);
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/schemas/exact_number.hpp"
+#include "schemas/exact_number.hpp"
 
 #include <algorithm>
 #include <charconv>
 
-namespace kafka::cli {
+namespace kafka::schemas {
 namespace {
 
 std::string_view take_decimal_digits(std::string_view& text) noexcept {
@@ -81,4 +81,4 @@ std::optional<bool> exact_number::is_multiple_of(const exact_number& divisor) co
   return rest == 0;
 }
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas

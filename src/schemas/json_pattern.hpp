@@ -10,7 +10,7 @@ namespace kafka::pattern {
 struct program;
 }
 
-namespace kafka::cli {
+namespace kafka::schemas {
 
 /// A regular expression of JSON Schema: as ECMA-262 defines it, not anchored, and for code points.
 class json_pattern {
@@ -28,4 +28,4 @@ class json_pattern {
   std::shared_ptr<const pattern::program> program_;
 };
 
-}  // namespace kafka::cli
+}  // namespace kafka::schemas
