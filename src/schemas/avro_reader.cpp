@@ -2,10 +2,10 @@
 #include "schemas/avro_reader.hpp"
 
 #include <algorithm>
-#include <bit>
 #include <charconv>
 #include <cmath>
 
+#include "schemas/avro_binary.hpp"
 #include "schemas/avro_logical.hpp"
 #include "schemas/avro_unions.hpp"
 #include "schemas/json_scalars.hpp"
@@ -18,44 +18,17 @@ class avro_reader {
  public:
   avro_reader(std::string& out, std::string_view payload, bool keeps_branches)
       : out_(out),
-        rest_(payload),
+        in_(payload),
         keeps_branches_(keeps_branches),
         // Nulls and empty records take no bytes, so the payload alone does not limit the output.
         out_max_(out.size() + (std::size_t{1} << 20U) + 1000 * std::min<std::size_t>(payload.size(), 255U << 10U)) {}
 
   void read_all(const avro_type& type) {
     read(type, 0);
-    if (!rest_.empty()) fail("the payload has more bytes after the value");
+    in_.expect_end();
   }
 
  private:
-  [[noreturn]] static void fail(const char* why) { throw schema_error(why); }
-
-  std::string_view take(std::uint64_t count) {
-    if (count > rest_.size()) fail("the payload ends inside a value");
-    const std::string_view out(rest_.data(), static_cast<std::size_t>(count));
-    rest_.remove_prefix(out.size());
-    return out;
-  }
-
-  std::int64_t take_long() {
-    std::uint64_t zigzag = 0;
-    for (unsigned shift = 0;; shift += 7) {
-      const auto byte = static_cast<unsigned char>(take(1)[0]);
-      if (shift == 63 && byte > 1) fail("a number has more than 64 bits");
-      zigzag |= std::uint64_t{byte & 0x7FU} << shift;
-      if (byte < 0x80) return static_cast<std::int64_t>(zigzag >> 1U ^ (0 - (zigzag & 1U)));
-    }
-  }
-
-  std::string_view take_sized() { return take(static_cast<std::uint64_t>(take_long())); }
-
-  std::size_t take_index(std::size_t count, const char* problem) {
-    const auto index = static_cast<std::uint64_t>(take_long());
-    if (index >= count) fail(problem);
-    return static_cast<std::size_t>(index);
-  }
-
   void read(const avro_type& type, std::size_t depth) {
     using enum avro_type::kind;
     switch (type.is) {
@@ -63,22 +36,23 @@ class avro_reader {
         out_ += "null";
         return;
       case boolean:
-        return read_boolean();
+        out_ += in_.take_boolean() ? "true" : "false";
+        return;
       case int32:
       case int64:
         return read_integer(type);
       case float32:
-        return read_real<float, std::uint32_t>();
+        return append_real(in_.take_real<float>());
       case float64:
-        return read_real<double, std::uint64_t>();
+        return append_real(in_.take_real<double>());
       case string:
         return read_string();
       case bytes:
-        return append_avro_bytes(out_, type, take_sized());
+        return append_avro_bytes(out_, type, in_.take_bytes());
       case fixed:
-        return append_avro_bytes(out_, type, take(type.size));
+        return append_avro_bytes(out_, type, in_.take_fixed(type.size));
       case enumeration:
-        append_json_string(out_, type.symbols[take_index(type.symbols.size(), "an enum has no such symbol")]);
+        append_json_string(out_, type.symbols[in_.take_symbol(type.symbols.size())]);
         return;
       case record:
         return read_record(type, depth + 1);
@@ -90,26 +64,13 @@ class avro_reader {
     }
   }
 
-  void read_boolean() {
-    const char byte = take(1)[0];
-    if (byte != 0 && byte != 1) fail("a boolean is neither 0 nor 1");
-    out_ += byte == 1 ? "true" : "false";
-  }
-
   void read_integer(const avro_type& type) {
-    const std::int64_t value = take_long();
-    if (type.is == avro_type::kind::int32 && (value < INT32_MIN || value > INT32_MAX))
-      fail("an int has more than 32 bits");
+    const std::int64_t value = type.is == avro_type::kind::int32 ? in_.take_int() : in_.take_long();
     is_time(type) ? append_avro_time(out_, type, value) : append_json_integer(out_, value);
   }
 
-  template <class Real, class Bits>
-  void read_real() {
-    const std::string_view little_endian = take(sizeof(Bits));
-    Bits bits = 0;
-    for (std::size_t at = 0; at < sizeof(Bits); ++at)
-      bits |= Bits{static_cast<unsigned char>(little_endian[at])} << (8 * at);
-    const auto value = std::bit_cast<Real>(bits);
+  template <class Real>
+  void append_real(Real value) {
     if (!std::isfinite(value)) {
       out_ += std::isnan(value) ? R"("NaN")" : value > 0 ? R"("Infinity")" : R"("-Infinity")";
       return;
@@ -122,13 +83,12 @@ class avro_reader {
   }
 
   void read_string() {
-    if (!append_json_string(out_, take_sized())) fail("a string is not UTF-8");
+    if (!append_json_string(out_, in_.take_bytes())) throw schema_error("a string is not UTF-8");
   }
 
   void check_limits(std::size_t depth) const {
-    if (depth > avro_depth_max)
-      throw schema_error("the value is nested more than " + std::to_string(avro_depth_max) + " levels deep");
-    if (out_.size() > out_max_) fail("the value's JSON is too large for the size of its payload");
+    check_avro_depth(depth);
+    if (out_.size() > out_max_) throw schema_error("the value's JSON is too large for the size of its payload");
   }
 
   /// Ends an array or object, each of whose items was followed by a comma.
@@ -151,11 +111,8 @@ class avro_reader {
   void read_blocks(const avro_type& type, std::size_t depth) {
     const bool is_map = type.is == avro_type::kind::map;
     out_ += is_map ? '{' : '[';
-    while (const std::int64_t claimed = take_long()) {
-      // A negative count is followed by the size of the block.
-      if (claimed < 0) take_long();
-      const auto count = static_cast<std::uint64_t>(claimed);
-      for (std::uint64_t left = claimed < 0 ? 0 - count : count; left > 0; --left) {
+    while (const std::uint64_t count = in_.take_block()) {
+      for (std::uint64_t left = count; left > 0; --left) {
         check_limits(depth);
         if (is_map) {
           read_string();
@@ -169,7 +126,7 @@ class avro_reader {
   }
 
   void read_union(const avro_type& type, std::size_t depth) {
-    const std::size_t index = take_index(type.branches.size(), "a union has no such branch");
+    const std::size_t index = in_.take_branch(type.branches.size());
     const avro_type::branch& branch = type.branches[index];
     const std::size_t begin = out_.size();
     if (branch.shown == avro_type::display::wrapped) append_wrapper(out_, *branch.type);
@@ -191,7 +148,7 @@ class avro_reader {
   }
 
   std::string& out_;
-  std::string_view rest_;
+  avro_input in_;
   bool keeps_branches_;
   std::size_t out_max_;
 };

@@ -14,8 +14,6 @@
 
 namespace kafka::schemas {
 
-/// How deep records, arrays and maps may be nested in a value.
-inline constexpr std::size_t avro_depth_max = 250;
 /// A decimal with a larger precision is treated as bytes.
 inline constexpr std::size_t avro_precision_max = 1000;
 

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "schemas/avro_writer.hpp"
 
-#include <bit>
 #include <optional>
 #include <utility>
 
+#include "schemas/avro_binary.hpp"
 #include "schemas/avro_logical.hpp"
 #include "schemas/avro_scalars.hpp"
 #include "schemas/avro_unions.hpp"
@@ -66,21 +66,6 @@ class avro_writer {
 
   [[noreturn]] void fail(const std::string& why) const { throw schema_error(path_.describe(why)); }
 
-  void put_long(std::int64_t value) {
-    auto zigzag = static_cast<std::uint64_t>(value) << 1U ^ (value < 0 ? UINT64_MAX : 0);
-    for (; zigzag >= 0x80; zigzag >>= 7U) out_ += static_cast<char>(zigzag | 0x80U);
-    out_ += static_cast<char>(zigzag);
-  }
-  void put_count(std::size_t count) { put_long(static_cast<std::int64_t>(count)); }
-  void put_sized(std::string_view bytes) {
-    put_count(bytes.size());
-    out_ += bytes;
-  }
-  template <class Bits>
-  void put_bits(Bits bits) {
-    for (std::size_t at = 0; at < sizeof bits; ++at) out_ += static_cast<char>(bits >> (8 * at));
-  }
-
   /// False if the value itself does not fit. Throws if a part of it does not.
   bool try_write(const avro_type& type, const json_value& value, std::size_t depth) {
     using enum avro_type::kind;
@@ -88,19 +73,19 @@ class avro_writer {
       case null:
         return value.is == json_kind::null;
       case boolean:
-        out_ += value.raw == "true" ? '\1' : '\0';
+        out_.put_boolean(value.raw == "true");
         return value.is == json_kind::boolean;
       case int32:
       case int64: {
         const auto number = avro_integer_of(type, value);
-        put_long(number.value_or(0));
+        out_.put_long(number.value_or(0));
         return number.has_value();
       }
       case float32:
       case float64:
         return write_real(type, value);
       case string:
-        put_sized(value.text);
+        out_.put_bytes(value.text);
         return value.is == json_kind::string &&
                (is_default_ || type.means != avro_type::logic::uuid || parse_avro_uuid(value.text));
       case bytes:
@@ -109,7 +94,7 @@ class avro_writer {
       case enumeration: {
         const auto found = type.indexes.find(value.text);
         if (value.is != json_kind::string || found == type.indexes.end()) return false;
-        put_count(found->second);
+        out_.put_count(found->second);
         return true;
       }
       case record:
@@ -126,16 +111,14 @@ class avro_writer {
   bool write_real(const avro_type& type, const json_value& value) {
     const auto number = avro_real_of(type, value);
     if (!number) return false;
-    type.is == avro_type::kind::float32 ? put_bits(std::bit_cast<std::uint32_t>(static_cast<float>(*number)))
-                                        : put_bits(std::bit_cast<std::uint64_t>(*number));
+    type.is == avro_type::kind::float32 ? out_.put_real(static_cast<float>(*number)) : out_.put_real(*number);
     return true;
   }
 
   bool write_bytes(const avro_type& type, const json_value& value) {
     const auto bytes = is_default_ ? bytes_of_default(type, value) : avro_bytes_of(type, value);
     if (!bytes) return false;
-    if (type.is == avro_type::kind::bytes) put_count(bytes->size());
-    out_ += *bytes;
+    type.is == avro_type::kind::bytes ? out_.put_bytes(*bytes) : out_.put_fixed(*bytes);
     return true;
   }
 
@@ -143,8 +126,7 @@ class avro_writer {
   void check_limits(std::size_t depth) {
     constexpr std::size_t values_max = 10 * json_values_max;
     constexpr std::size_t mib_max = 256;
-    if (depth > avro_depth_max)
-      throw schema_error("the value is nested more than " + std::to_string(avro_depth_max) + " levels deep");
+    check_avro_depth(depth);
     if (++values_ > values_max || out_.size() > mib_max << 20U)
       throw schema_error("the value is too large with its defaults");
   }
@@ -176,21 +158,21 @@ class avro_writer {
   bool write_items(const avro_type& type, const json_value& value, std::size_t depth) {
     const bool is_map = type.is == avro_type::kind::map;
     if (value.is != (is_map ? json_kind::object : json_kind::array)) return false;
-    if (!value.items.empty()) put_count(value.items.size());
+    if (!value.items.empty()) out_.put_count(value.items.size());
     for (std::size_t at = 0; at < value.items.size(); ++at) {
       check_limits(depth);
       const json_value& item = value.items[at];
       const field_path::step inside = is_map ? field_path::step(path_, item.name) : field_path::step(path_, at);
-      if (is_map) put_sized(item.name);
+      if (is_map) out_.put_bytes(item.name);
       write(*type.items, item, depth);
     }
-    put_count(0);
+    out_.put_count(0);
     return true;
   }
 
   bool write_union(const avro_type& type, const json_value& value, std::size_t depth) {
     const auto write_branch = [&](std::size_t index, const json_value& inner) {
-      put_count(index);
+      out_.put_count(index);
       write(*type.branches[index].type, inner, depth);
       return true;
     };
@@ -209,7 +191,7 @@ class avro_writer {
     return write_branch(chosen->index, *chosen->value);
   }
 
-  std::string& out_;
+  avro_output out_;
   field_path path_;
   /// Whether the value is from the schema, and therefore in Avro's own JSON.
   bool is_default_ = false;
