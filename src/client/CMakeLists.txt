@@ -76,8 +76,6 @@ kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   core_consumer.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP consuming
   consume/consume_metrics.cpp
-  consume/processed_ranges.cpp
-  consume/skip_filter.cpp
   engine/consumer_arguments.cpp
   engine/consumer_engine.cpp
   engine/consumer_engine_commits.cpp
@@ -87,13 +85,14 @@ kafka_sources(asio_kafka_consumer_fast GROUP consuming
   engine/consumer_reader_calls.cpp
   engine/fetched_queue.cpp
   engine/offering_engine.cpp
-  engine/partition_failover.cpp
-  engine/partition_progress.cpp
-  engine/partition_table.cpp
   engine/poll_waiter.cpp
-  engine/unpacking.cpp)
+  engine/unpacking.cpp
+  progress/partition_failover.cpp
+  progress/partition_progress.cpp
+  progress/partition_table.cpp
+  progress/processed_ranges.cpp
+  progress/skip_filter.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP loops
-  consume/key_schedule.cpp
   facade/consumer.cpp
   facade/transactional_loop.cpp
   facade/transactional_processor.cpp
@@ -103,7 +102,8 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/kept_batch.cpp
   loops/parallel_loop.cpp
   loops/parallel_loop_reading.cpp
-  loops/poll_in_hand.cpp)
+  loops/poll_in_hand.cpp
+  progress/key_schedule.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_more_async_fast GROUP async
   async/async_operation.cpp

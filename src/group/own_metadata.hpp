@@ -6,7 +6,7 @@
 namespace kafka::group {
 
 /// The prefix of the offset metadata in which this client stores which records after the committed offset are already
-/// processed; see client/consume/processed_ranges.hpp. If a broker rejects such metadata as too long, the offset is
+/// processed; see client/progress/processed_ranges.hpp. If a broker rejects such metadata as too long, the offset is
 /// committed without it.
 inline constexpr std::string_view own_metadata_mark = "asio-kafka:";
 

@@ -6,7 +6,7 @@
 #include <string>
 
 #include "base/base64.hpp"
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 #include "fuzz/fuzz_input.hpp"
 #include "protocol/varint.hpp"
 

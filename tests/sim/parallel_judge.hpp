@@ -8,7 +8,7 @@
 #include <string>
 #include <vector>
 
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 namespace kafka::test {
 

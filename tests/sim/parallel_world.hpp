@@ -14,10 +14,10 @@
 #include <vector>
 
 #include "base/backoff.hpp"
-#include "client/consume/key_schedule.hpp"
-#include "client/consume/processed_ranges.hpp"
-#include "client/engine/partition_table.hpp"
 #include "client/engine/unpacking.hpp"
+#include "client/progress/key_schedule.hpp"
+#include "client/progress/partition_table.hpp"
+#include "client/progress/processed_ranges.hpp"
 #include "fake/control.hpp"
 #include "sim/parallel_judge.hpp"
 #include "support/client_fixtures.hpp"

@@ -5,7 +5,7 @@
 #include <string>
 
 #include "base/base64.hpp"
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 namespace kafka::test {
 

@@ -64,9 +64,10 @@ _ROOMS = {
     "src/client": {
         "config": (), "cluster": ("config",), "produce": ("config", "cluster"), "consume": ("config", "cluster"),
         "admin": ("config", "cluster"), "share": ("config", "cluster"), "": ("config", "cluster", "produce", "consume", "admin"),
-        "runtime": ("config", "cluster", ""), "engine": ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime"),
-        **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime", "engine")),
-        "facade": ("config", "cluster", "produce", "consume", "admin", "share", "", "runtime", "engine", "loops", "async"),
+        "progress": ("consume",), "runtime": ("config", "cluster", ""),
+        "engine": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime"),
+        **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine")),
+        "facade": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine", "loops", "async"),
     },
     "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
                  "": ("log", "groups", "share")},

@@ -14,7 +14,7 @@
 
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
-#include "client/engine/record_loop.hpp"
+#include "client/progress/record_loop.hpp"
 #include "client/runtime/transaction_watch.hpp"
 
 namespace kafka::client {

@@ -12,8 +12,8 @@
 
 #include "base/time.hpp"
 #include "client/consume/consume_messages.hpp"
-#include "client/engine/partition_table.hpp"
 #include "client/engine/unpacking.hpp"
+#include "client/progress/partition_table.hpp"
 #include "protocol/records/record_chunk.hpp"
 
 namespace kafka::client {

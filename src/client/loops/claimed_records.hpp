@@ -7,7 +7,7 @@
 
 #include <kafka/record.hpp>
 
-#include "client/consume/key_schedule.hpp"
+#include "client/progress/key_schedule.hpp"
 
 namespace kafka::client {
 

@@ -11,10 +11,10 @@
 
 #include <kafka/record.hpp>
 
-#include "client/consume/key_schedule.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/consumer_loop.hpp"
 #include "client/loops/kept_batch.hpp"
+#include "client/progress/key_schedule.hpp"
 
 namespace kafka::client {
 

@@ -19,14 +19,14 @@ kafka_add_test(unit_client
     engine/declared_topics_test.cpp
     engine/group_inbox_test.cpp
     engine/outage_watch_test.cpp
-    engine/partition_table_test.cpp
+    progress/partition_table_test.cpp
     engine/topic_routes_test.cpp
     engine/transaction_admission_test.cpp
     loops/claimed_records_test.cpp
-    consume/key_schedule_test.cpp
+    progress/key_schedule_test.cpp
     consume/offset_lookups_test.cpp
-    consume/processed_ranges_test.cpp
-    consume/skip_filter_test.cpp
+    progress/processed_ranges_test.cpp
+    progress/skip_filter_test.cpp
     cluster/bootstrap_timeout_test.cpp
     cluster/broker_directory_test.cpp
     cluster/broker_identity_test.cpp

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 #include "base/backoff.hpp"
 #include "base/base64.hpp"

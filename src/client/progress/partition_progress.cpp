@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // The part of partition_table that tracks which records the application has received and processed.
-#include "client/engine/partition_progress.hpp"
+#include "client/progress/partition_progress.hpp"
 
 #include <algorithm>
 #include <iterator>
 #include <utility>
 
-#include "client/engine/partition_table.hpp"
+#include "client/progress/partition_table.hpp"
 #include "protocol/records/iteration_mark.hpp"
 
 namespace kafka::client {

@@ -18,9 +18,9 @@
 
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consume_messages.hpp"
-#include "client/consume/skip_filter.hpp"
-#include "client/engine/partition_failover.hpp"
-#include "client/engine/partition_progress.hpp"
+#include "client/progress/partition_failover.hpp"
+#include "client/progress/partition_progress.hpp"
+#include "client/progress/skip_filter.hpp"
 #include "protocol/records/record_chunk.hpp"
 
 namespace kafka::client {

@@ -11,7 +11,7 @@
 #include <kafka/record.hpp>
 
 #include "client/consume/epoch_probe.hpp"
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 namespace kafka::client {
 

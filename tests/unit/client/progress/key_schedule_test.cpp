@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/key_schedule.hpp"
+#include "client/progress/key_schedule.hpp"
 
 #include <algorithm>
 #include <map>

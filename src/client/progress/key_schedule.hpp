@@ -6,7 +6,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 namespace kafka::client {
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/partition_table.hpp"
+#include "client/progress/partition_table.hpp"
 
 #include <algorithm>
 #include <iterator>

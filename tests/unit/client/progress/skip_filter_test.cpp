@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/skip_filter.hpp"
+#include "client/progress/skip_filter.hpp"
 
 #include <initializer_list>
 

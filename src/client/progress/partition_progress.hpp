@@ -12,7 +12,7 @@
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
 
-#include "client/consume/processed_ranges.hpp"
+#include "client/progress/processed_ranges.hpp"
 
 namespace kafka::client {
 

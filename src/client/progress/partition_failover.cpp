@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/partition_failover.hpp"
+#include "client/progress/partition_failover.hpp"
 
 #include <algorithm>
 #include <utility>
 
-#include "client/engine/partition_table.hpp"
+#include "client/progress/partition_table.hpp"
 
 namespace kafka::client {
 
