@@ -70,9 +70,9 @@ kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   consume/group_status.cpp
   consume/group_subscription.cpp
   consume/offset_lookups.cpp
-  consume/topic_history.cpp
-  consume/topic_id_gate.cpp
-  consume/whole_topics.cpp
+  consume/topics/topic_history.cpp
+  consume/topics/topic_id_gate.cpp
+  consume/topics/whole_topics.cpp
   core_consumer.cpp)
 kafka_sources(asio_kafka_consumer_fast GROUP consuming
   consume/consume_metrics.cpp

@@ -14,7 +14,7 @@
 #include "client/consume/group_log.hpp"
 #include "client/consume/group_session.hpp"
 #include "client/consume/rebalance_timer.hpp"
-#include "client/consume/whole_topics.hpp"
+#include "client/consume/topics/whole_topics.hpp"
 #include "client/core_parts.hpp"
 
 namespace kafka::client {

@@ -15,7 +15,7 @@
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/offset_lookups.hpp"
-#include "client/consume/topic_history.hpp"
+#include "client/consume/topics/topic_history.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
 

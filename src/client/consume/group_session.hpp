@@ -26,9 +26,9 @@
 #include "client/consume/group_stalls.hpp"
 #include "client/consume/group_subscription.hpp"
 #include "client/consume/offset_lookups.hpp"
-#include "client/consume/topic_history.hpp"
-#include "client/consume/topic_id_gate.hpp"
 #include "client/consume/topic_pattern.hpp"
+#include "client/consume/topics/topic_history.hpp"
+#include "client/consume/topics/topic_id_gate.hpp"
 #include "group/membership.hpp"
 #include "group/offsets.hpp"
 

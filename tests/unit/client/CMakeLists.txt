@@ -76,8 +76,8 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     consume/fetch_budget_test.cpp
     consume/fetch_session_test.cpp
     consume/start_rule_test.cpp
-    consume/topic_history_test.cpp
-    consume/topic_id_gate_test.cpp
+    consume/topics/topic_history_test.cpp
+    consume/topics/topic_id_gate_test.cpp
     engine/fetched_queue_test.cpp
     engine/member_fence_test.cpp
     engine/unpacking_test.cpp

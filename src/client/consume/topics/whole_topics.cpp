@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/whole_topics.hpp"
+#include "client/consume/topics/whole_topics.hpp"
 
 #include <utility>
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/consume/topic_history.hpp"
+#include "client/consume/topics/topic_history.hpp"
 
 #include <utility>
 
