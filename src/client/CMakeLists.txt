@@ -19,17 +19,17 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/wire.cpp
   core.cpp
   engine/client_base.cpp
-  engine/outage_watch.cpp)
+  engine/sending/outage_watch.cpp)
 kafka_sources(asio_kafka_fast GROUP producing
   core_producer.cpp
-  engine/declared_topics.cpp
   engine/producer_engine.cpp
   engine/producer_engine_calls.cpp
   engine/producer_engine_topics.cpp
   engine/producer_engine_waiting.cpp
-  engine/topic_routes.cpp
-  engine/transaction_admission.cpp
-  engine/waiting_records.cpp
+  engine/sending/declared_topics.cpp
+  engine/sending/topic_routes.cpp
+  engine/sending/transaction_admission.cpp
+  engine/sending/waiting_records.cpp
   facade/producer.cpp
   produce/accumulator.cpp
   produce/accumulator_sealing.cpp
@@ -127,9 +127,9 @@ kafka_sources(asio_kafka_small GROUP queries
 kafka_sources(asio_kafka_cold GROUP common
   cluster/attempt_budget.cpp
   cluster/silence_rule_probes.cpp
-  engine/hooked_record.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
+  engine/sending/hooked_record.cpp
   facade/close_guard.cpp
   runtime/broker_monitor.cpp
   runtime/codec_workers.cpp

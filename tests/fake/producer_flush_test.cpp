@@ -7,7 +7,7 @@
 #include <latch>
 #include <thread>
 
-#include "client/engine/unreported_failures.hpp"
+#include "client/engine/sending/unreported_failures.hpp"
 #include "fake/producer_scene.hpp"
 
 namespace kafka {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include "client/engine/declared_topic.hpp"
+#include "client/engine/sending/declared_topic.hpp"
 #include "rdkafka/config/conf.hpp"
 
 namespace kafka::rdkafka {

@@ -16,12 +16,12 @@ kafka_add_test(unit_client
     produce/room_claims_test.cpp
     produce/waiting_calls_test.cpp
     engine/client_base_test.cpp
-    engine/declared_topics_test.cpp
+    engine/sending/declared_topics_test.cpp
     engine/group_inbox_test.cpp
-    engine/outage_watch_test.cpp
+    engine/sending/outage_watch_test.cpp
     progress/partition_table_test.cpp
-    engine/topic_routes_test.cpp
-    engine/transaction_admission_test.cpp
+    engine/sending/topic_routes_test.cpp
+    engine/sending/transaction_admission_test.cpp
     loops/claimed_records_test.cpp
     progress/key_schedule_test.cpp
     consume/offset_lookups_test.cpp

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/outage_watch.hpp"
+#include "client/engine/sending/outage_watch.hpp"
 
 #include <algorithm>
 #include <cstdint>
 
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/stall_clock.hpp"
-#include "client/engine/waiting_records.hpp"
+#include "client/engine/sending/waiting_records.hpp"
 
 namespace kafka::client {
 

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/outage_watch.hpp"
+#include "client/engine/sending/outage_watch.hpp"
 
 #include "client/cluster/broker_directory.hpp"
-#include "client/engine/waiting_records.hpp"
+#include "client/engine/sending/waiting_records.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {

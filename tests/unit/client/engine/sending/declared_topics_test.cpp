@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/declared_topics.hpp"
+#include "client/engine/sending/declared_topics.hpp"
 
 #include "producer_parts.hpp"
 

@@ -12,7 +12,7 @@
 #include <kafka/error.hpp>
 #include <kafka/record.hpp>
 
-#include "client/engine/waiting_records.hpp"
+#include "client/engine/sending/waiting_records.hpp"
 #include "client/produce/accumulator.hpp"
 
 namespace kafka::client {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/waiting_records.hpp"
+#include "client/engine/sending/waiting_records.hpp"
 
 #include <utility>
 

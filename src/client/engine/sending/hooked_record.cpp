@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/hooked_record.hpp"
+#include "client/engine/sending/hooked_record.hpp"
 
 #include "client/runtime/guarded.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <mutex>
 
-#include "client/engine/topic_routes.hpp"
+#include "client/engine/sending/topic_routes.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {

@@ -8,8 +8,8 @@
 #include <string>
 #include <vector>
 
-#include "client/engine/declared_topic.hpp"
-#include "client/engine/topic_routes.hpp"
+#include "client/engine/sending/declared_topic.hpp"
+#include "client/engine/sending/topic_routes.hpp"
 #include "client/produce/produce_messages.hpp"
 
 namespace kafka::client {

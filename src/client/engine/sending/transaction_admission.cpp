@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/transaction_admission.hpp"
+#include "client/engine/sending/transaction_admission.hpp"
 
 #include <utility>
 

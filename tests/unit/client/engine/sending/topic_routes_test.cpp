@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/engine/topic_routes.hpp"
+#include "client/engine/sending/topic_routes.hpp"
 
 #include "producer_parts.hpp"
 
