@@ -138,7 +138,7 @@ class sequential_run final : public run_operation {
   /// Starts the handler on the remaining records of the last poll, or polls for more. An exception ends the loop.
   void work() try {
     if (!steps_) {
-      steps_.emplace(*engine_, options_.on_error, [this] { return strand_.running_in_this_thread(); });
+      steps_.emplace(*engine_, options_, [this] { return strand_.running_in_this_thread(); });
       is_attached_ = true;
     }
     if (next_ == std::default_sentinel || must_stop()) return poll();
@@ -227,7 +227,8 @@ void consumer::start_run(const engine_ptr& engine, plain_handler done, run_optio
   if (!handler) return void(operation->fail({client_errc::invalid_argument, "async_run requires a handler"}));
   if (options.concurrency == 0)
     return void(operation->fail({client_errc::invalid_argument, "async_run requires a concurrency of at least 1"}));
-  run_operation::arguments given{engine, operation, std::move(options), std::move(handler)};
+  run_operation::arguments given{
+      engine, operation, {std::move(options.on_error), options.concurrency}, std::move(handler)};
   const auto loop = given.options.concurrency > 1 ? make_concurrent_run(std::move(given))
                                                   : std::make_shared<sequential_run>(std::move(given));
   if (error refusal = loop->start()) operation->fail(std::move(refusal));

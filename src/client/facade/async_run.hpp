@@ -12,6 +12,7 @@
 
 #include "client/async/async_operation.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "client/progress/loop_options.hpp"
 
 namespace kafka::async {
 
@@ -23,7 +24,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   struct arguments {
     std::shared_ptr<client::consumer_engine> engine;
     std::shared_ptr<client::async_operation<>> done;
-    consumer::run_options options;
+    client::loop_options options;
     consumer::record_handler handler;
   };
 
@@ -65,7 +66,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   void complete();
 
   const std::shared_ptr<client::consumer_engine> engine_;
-  consumer::run_options options_;
+  client::loop_options options_;
   consumer::record_handler handler_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
   /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the

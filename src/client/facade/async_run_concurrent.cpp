@@ -25,10 +25,10 @@ namespace {
 /// the progress or the metrics.
 class concurrent_run final : public run_operation, private client::parallel_loop {
  public:
-  concurrent_run(arguments&& given, std::size_t handlers)
+  explicit concurrent_run(arguments&& given)
       : run_operation(std::move(given)),
-        parallel_loop(*run_operation::engine_, options_.on_error, handlers,
-                      records_max_of(handlers, run_operation::engine_->config())),
+        parallel_loop(*run_operation::engine_, options_,
+                      records_max_of(options_.concurrency, run_operation::engine_->config())),
         turn_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
                          std::chrono::milliseconds(100))) {
     idle_.emplace_back().place = &idle_;
@@ -352,8 +352,8 @@ class concurrent_run final : public run_operation, private client::parallel_loop
 
 std::shared_ptr<run_operation> make_concurrent_run(run_operation::arguments&& given) {
   // More would overflow the tickets, long after memory has run out.
-  const std::size_t handlers = std::min<std::size_t>(given.options.concurrency, 1U << 20U);
-  return std::make_shared<concurrent_run>(std::move(given), handlers);
+  given.options.concurrency = std::min<std::size_t>(given.options.concurrency, 1U << 20U);
+  return std::make_shared<concurrent_run>(std::move(given));
 }
 
 }  // namespace kafka::async

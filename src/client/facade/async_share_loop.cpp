@@ -12,6 +12,7 @@
 
 #include "client/async/async_operation.hpp"
 #include "client/loops/share_loop.hpp"
+#include "client/progress/loop_options.hpp"
 #include "client/share/dead_letter.hpp"
 
 namespace kafka::async {
@@ -24,7 +25,7 @@ using loop_operation = std::shared_ptr<client::async_operation<>>;
 /// object, so it is destroyed at the latest with the execution context.
 class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  public:
-  coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, share_consumer::run_options options,
+  coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, client::loop_options options,
                  share_consumer::record_handler handler)
       : engine_(std::move(engine)),
         options_(std::move(options)),
@@ -217,7 +218,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   }
 
   const std::shared_ptr<client::share_engine> engine_;
-  share_consumer::run_options options_;
+  client::loop_options options_;
   share_consumer::record_handler handler_;
   const boost::asio::any_io_executor strand_;
   /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
@@ -249,7 +250,8 @@ void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run
   }
   const loop_operation operation = client::async_operation<>::open(*engine, std::move(done), failure);
   if (refusal) return void(operation->fail(std::move(refusal)));
-  std::make_shared<coroutine_loop>(engine, operation, std::move(options), std::move(handler))->start();
+  client::loop_options given{std::move(options.on_error), options.concurrency};
+  std::make_shared<coroutine_loop>(engine, operation, std::move(given), std::move(handler))->start();
 }
 
 void share_consumer::stop() {

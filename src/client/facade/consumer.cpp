@@ -200,17 +200,19 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
 }
 void consumer::run(const std::function<void(const record_view& record)>& handler, std::stop_token stop,
                    const std::function<void(const error& failure)>& on_error) {
-  facade_->run("run", [&](auto& engine) { client::run_records(engine, handler, stop, on_error); });
+  const auto options = client::loop_options::of_call(std::move(stop), on_error);
+  facade_->run("run", [&](auto& engine) { client::run_records(engine, handler, options); });
 }
 void consumer::run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop,
                            const std::function<void(const error& failure)>& on_error) {
-  facade_->run("run_batches", [&](auto& engine) { client::run_batches(engine, handler, stop, on_error); });
+  const auto options = client::loop_options::of_call(std::move(stop), on_error);
+  facade_->run("run_batches", [&](auto& engine) { client::run_batches(engine, handler, options); });
 }
 // NOLINTEND(performance-unnecessary-value-param)
 void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {
   if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel requires at least one thread");
-  facade_->run_parallel(threads, handler, std::move(stop), on_error);
+  facade_->run_parallel(handler, client::loop_options::of_call(std::move(stop), on_error, threads));
 }
 
 // --- without exceptions

@@ -162,8 +162,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     loop(*engine_);
   }
 
-  void run_parallel(std::size_t threads, const consumer_workers::record_handler& handler, std::stop_token stop,
-                    const loop_errors::error_handler& on_error) {
+  void run_parallel(const consumer_workers::record_handler& handler, const loop_options& options) {
     throw_if_inherited(origin);
     if (is_in_callback()) throw not_permitted("run_parallel");
     const auto self = shared_from_this();
@@ -171,7 +170,7 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     std::exception_ptr thrown;
     parallel_by_ = std::this_thread::get_id();
     try {
-      consumer_workers(*engine_, threads, handler, std::move(stop), on_error).run();
+      consumer_workers(*engine_, handler, options).run();
     } catch (...) {
       thrown = std::current_exception();
     }

@@ -119,7 +119,7 @@ void share_consumer::run_parallel(std::size_t threads, const record_handler& han
                                   const error_handler& on_error) {
   const poll_permit permit(engine_, "run", threads == 1);
   if (permit.failure()) throw permit.failure();
-  client::share_workers(permit.engine(), handler, stop, on_error).run(threads);
+  client::share_workers(permit.engine(), handler, client::loop_options::of_call(stop, on_error, threads)).run();
 }
 
 void share_consumer::set_poll_records_max(std::size_t count) noexcept {

@@ -140,7 +140,7 @@ consumer_engine& transactional_loop::engine() const noexcept {
 }
 
 bool transactional_loop::must_stop() const noexcept {
-  return stop_.stop_requested() || engine().loops_stopped() || close_then_;
+  return options_.stop.stop_requested() || engine().loops_stopped() || close_then_;
 }
 
 std::shared_ptr<transactional_loop> transactional_loop::make(transactional_processor_config config) {
@@ -177,13 +177,11 @@ void transactional_loop::forget(const std::vector<topic_partition>& partitions) 
 
 // --- the loop
 
-void transactional_loop::run(const transactional_processor::record_handler& handler, std::stop_token stop,
-                             const transactional_processor::error_handler& on_error) {
+void transactional_loop::run(const transactional_processor::record_handler& handler, loop_options options) {
   if (closed_) throw error(client_errc::closed, "the processor was closed");
   if (in_hand_) throw error(client_errc::invalid_state, "run was called from a callback of the processor");
-  stop_ = std::move(stop);
+  options_ = std::move(options);
   stopped_at_.reset();
-  on_error_ = &on_error;
   std::exception_ptr thrown;
   try {
     poll_in_hand in_hand(engine(), record_loop::style::transactional);
@@ -195,7 +193,7 @@ void transactional_loop::run(const transactional_processor::record_handler& hand
     thrown = std::current_exception();
   }
   in_hand_ = nullptr;
-  on_error_ = nullptr;
+  options_.on_error = nullptr;
   to_throw_ = nullptr;
   retries_.end();
   if (close_then_ && !is_abandoned_) {
@@ -317,7 +315,7 @@ void transactional_loop::forget_replaced() {
 }
 
 std::vector<record_chunk> transactional_loop::poll(error& failure) {
-  const std::stop_callback wake(stop_, [this] { engine().nudge(); });
+  const std::stop_callback wake(options_.stop, [this] { engine().nudge(); });
   const auto is_ending = [this] { return must_stop() || is_abandoned_ || to_throw_; };
   const steady_time until = after(poll_timeout());
   while (!is_ending()) {
@@ -338,11 +336,11 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   if (error lacking = in_hand_->begin(poll(failure))) failure = std::move(lacking);
   check_callbacks();
   if (failure) {
-    const bool is_unheard = !*on_error_ && is_permanent(failure, config_.consumer.connection);
+    const bool is_unheard = !options_.on_error && is_permanent(failure, config_.consumer.connection);
     if (failure == client_errc::closed || engine().is_refused() || is_unheard) throw error(failure);
     if (failure == client_errc::topic_recreated) forget_replaced();
     // The consumer reports each problem once, and has its own stalls.
-    *on_error_ ? call_on_error(failure) : engine().config().log(log_level::error, failure.what());
+    options_.on_error ? call_on_error(failure) : engine().config().log(log_level::error, failure.what());
     check_callbacks();
   }
   topic_partition where;
@@ -560,7 +558,7 @@ void transactional_loop::give_up(const error& why) {
     ++aborted_;
     go_back();
   }
-  if (on_error_ && !*on_error_ && is_permanent(why, config_.producer.connection))
+  if (in_hand_ && !options_.on_error && is_permanent(why, config_.producer.connection))
     to_throw_ = std::make_exception_ptr(why);
   if (why) report(why);
 }
@@ -588,14 +586,14 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
 
 void transactional_loop::note_retry(const error& failure) {
   const std::optional<log_level> level = retries_.add(failure, is_open_outcome(failure), clock::now());
-  if (level && on_error_ && !*on_error_)
+  if (level && in_hand_ && !options_.on_error)
     engine().config().log(*level, "the processor retries after " + failure.message());
 }
 
 void transactional_loop::report(const error& failure) {
-  if (is_abandoned_ || to_throw_ || !on_error_) return;
+  if (is_abandoned_ || to_throw_ || !in_hand_) return;
   note_retry(failure);
-  if (*on_error_) call_on_error(failure);
+  if (options_.on_error) call_on_error(failure);
 }
 
 void transactional_loop::report_attempt(const error& failure) {
@@ -605,12 +603,12 @@ void transactional_loop::report_attempt(const error& failure) {
   const bool only_waits = is_open_outcome(failure) && (is_silent || (!was_accepted_ && is_starting_coordinator(cause)));
   // The series begins when its first attempt has ended.
   if (!only_waits || retries_.lasts(report_after - attempt, clock::now())) return report(failure);
-  if (!is_abandoned_ && !to_throw_ && on_error_) note_retry(failure);
+  if (!is_abandoned_ && !to_throw_ && in_hand_) note_retry(failure);
 }
 
 void transactional_loop::call_on_error(const error& failure) {
   try {
-    (*on_error_)(failure);
+    options_.on_error(failure);
   } catch (...) {
     to_throw_ = std::current_exception();
   }
@@ -620,7 +618,7 @@ void transactional_loop::call_on_error(const error& failure) {
 void transactional_loop::pause() {
   check_callbacks();
   const auto length = between_failures.wait(failures_, random_);
-  (void)engine().wait_for([this] { return must_stop(); }, engine().wakeups(), after(length), stop_);
+  (void)engine().wait_for([this] { return must_stop(); }, engine().wakeups(), after(length), options_.stop);
 }
 
 transactional_processor_counts transactional_loop::counts() const noexcept {

@@ -9,7 +9,6 @@
 #include <memory>
 #include <optional>
 #include <set>
-#include <stop_token>
 #include <vector>
 
 #include <kafka/consumer.hpp>
@@ -20,6 +19,7 @@
 #include "base/process.hpp"
 #include "base/time.hpp"
 #include "client/loops/retry_series.hpp"
+#include "client/progress/loop_options.hpp"
 
 namespace kafka::client {
 
@@ -44,8 +44,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Aborts an open transaction and leaves the group, within close_guard::default_timeout.
   ~transactional_loop();
 
-  void run(const transactional_processor::record_handler& handler, std::stop_token stop,
-           const transactional_processor::error_handler& on_error);
+  void run(const transactional_processor::record_handler& handler, loop_options options);
   void send(const message& record);
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
   [[nodiscard]] consumer_metrics metrics() const;
@@ -166,9 +165,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   retry_series retries_;
   random_source random_;
 
-  std::stop_token stop_;
+  /// Of the latest run(). Its on_error is empty after that has returned.
+  loop_options options_;
   std::optional<clock::time_point> stopped_at_;
-  const transactional_processor::error_handler* on_error_ = nullptr;
   /// What on_error has thrown; without on_error, a permanent error.
   std::exception_ptr to_throw_;
   /// The timeout of a close() that a callback has called. It follows at the end of run().

@@ -27,7 +27,7 @@ transactional_processor::~transactional_processor() = default;
 void transactional_processor::run(const record_handler& handler, std::stop_token stop, const error_handler& on_error) {
   client::throw_if_inherited(loop_->origin);
   const auto alive = loop_->shared_from_this();
-  alive->run(handler, std::move(stop), on_error);
+  alive->run(handler, client::loop_options::of_call(std::move(stop), on_error));
 }
 transactional_processor_counts transactional_processor::counts() const noexcept {
   return loop_->counts();

@@ -25,11 +25,10 @@ void note(group::offsets::positions& done, group::offsets::positions::value_type
 
 /// The blocking loop. `handle` processes the records in hand, and returns how many the next poll may have.
 template <class Handle>
-void run_polls(consumer_engine& engine, const std::stop_token& stop, const loop_errors::error_handler& on_error,
-               const Handle& handle) {
-  loop_steps steps(engine, on_error);
-  const std::stop_callback wake(stop, [&] { engine.nudge(); });
-  const std::function<bool()> must_stop = [&] { return stop.stop_requested() || engine.loops_stopped(); };
+void run_polls(consumer_engine& engine, const loop_options& options, const Handle& handle) {
+  loop_steps steps(engine, options);
+  const std::stop_callback wake(options.stop, [&] { engine.nudge(); });
+  const std::function<bool()> must_stop = [&] { return options.stop.stop_requested() || engine.loops_stopped(); };
   for (std::size_t records_max = engine.config().poll_records_max; !must_stop();) {
     const loop_steps::polled result = steps.poll(records_max, must_stop);
     if (result == loop_steps::polled::nothing) (void)engine.wait(after(patience), must_stop);
@@ -65,10 +64,9 @@ void loop_errors::check(const error& failed_poll) {
   if (const log_handler& log = engine_.config().log) log(log_level::error, failed_poll.what());
 }
 
-loop_steps::loop_steps(consumer_engine& engine, const loop_errors::error_handler& on_error,
-                       std::function<bool()> is_on_strand)
+loop_steps::loop_steps(consumer_engine& engine, const loop_options& options, std::function<bool()> is_on_strand)
     : engine_(engine),
-      errors_(engine, on_error),
+      errors_(engine, options),
       in_hand_(engine, record_loop::style::sequential, std::move(is_on_strand)) {
   errors_.begin();
 }
@@ -105,11 +103,11 @@ void loop_steps::end_poll() {
 }
 
 void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
-                 const std::stop_token& stop, const loop_errors::error_handler& on_error) {
-  run_polls(engine, stop, on_error, [&](loop_steps& steps) {
+                 const loop_options& options) {
+  run_polls(engine, options, [&](loop_steps& steps) {
     poll_in_hand& in_hand = steps.in_hand();
     for (const record_view& record : in_hand.all()) {
-      if (stop.stop_requested() || engine.loops_stopped() || engine.is_closed()) break;
+      if (options.stop.stop_requested() || engine.loops_stopped() || engine.is_closed()) break;
       if (!in_hand.receive(record)) continue;
       handler(record);
       in_hand.finish();
@@ -121,10 +119,10 @@ void run_records(consumer_engine& engine, const std::function<void(const record_
 }
 
 void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
-                 const std::stop_token& stop, const loop_errors::error_handler& on_error) {
+                 const loop_options& options) {
   const auto longest = engine.config().max_poll_interval / 4;
   std::size_t size = engine.config().poll_records_max;
-  run_polls(engine, stop, on_error, [&](loop_steps& steps) {
+  run_polls(engine, options, [&](loop_steps& steps) {
     poll_in_hand& in_hand = steps.in_hand();
     const std::size_t count = in_hand.all().size();
     const steady_time begun = std::chrono::steady_clock::now();
@@ -132,7 +130,7 @@ void run_batches(consumer_engine& engine, const std::function<void(const records
     const auto iterated = in_hand.watch_iteration();
     handler(in_hand.all());
     // An iteration that ends early counts as in a poll loop: before its next poll, or before it closes.
-    const bool is_last = stop.stop_requested() || engine.loops_stopped();
+    const bool is_last = options.stop.stop_requested() || engine.loops_stopped();
     in_hand.finish_first(!iterated->has_begun() ? count : is_last ? iterated->passed() : iterated->reached());
     steps.end_poll();
     // The handler is too slow for such batches: the group would revoke the same one again and again.

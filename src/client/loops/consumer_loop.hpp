@@ -4,7 +4,6 @@
 #include <cstddef>
 #include <cstdint>
 #include <functional>
-#include <stop_token>
 
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
@@ -12,6 +11,7 @@
 
 #include "client/engine/consumer_engine.hpp"
 #include "client/loops/poll_in_hand.hpp"
+#include "client/progress/loop_options.hpp"
 #include "group/offsets.hpp"
 
 namespace kafka::client {
@@ -19,9 +19,7 @@ namespace kafka::client {
 /// Decides for the loops of consumer::run which errors are reported, and which end the loop.
 class loop_errors {
  public:
-  using error_handler = std::function<void(const error& failure)>;
-
-  loop_errors(consumer_engine& engine, const error_handler& on_error) : engine_(engine), on_error_(on_error) {}
+  loop_errors(consumer_engine& engine, const loop_options& options) : engine_(engine), on_error_(options.on_error) {}
 
   /// Throws if the membership has already ended.
   void begin() const;
@@ -32,7 +30,7 @@ class loop_errors {
 
  private:
   consumer_engine& engine_;
-  const error_handler& on_error_;
+  const loop_options::error_handler& on_error_;
 };
 
 /// The steps of a loop that passes records to its handler in order, and commits them. run, run_batches and async_run
@@ -40,8 +38,7 @@ class loop_errors {
 class loop_steps {
  public:
   /// Throws if the membership has already ended. For `is_on_strand` see poll_in_hand.
-  loop_steps(consumer_engine& engine, const loop_errors::error_handler& on_error,
-             std::function<bool()> is_on_strand = nullptr);
+  loop_steps(consumer_engine& engine, const loop_options& options, std::function<bool()> is_on_strand = nullptr);
 
   enum class polled : std::uint8_t {
     records,  ///< They are in hand.
@@ -64,9 +61,9 @@ class loop_steps {
 
 /// consumer::run and run_batches. They end when a stop is requested or the handler throws.
 void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
-                 const std::stop_token& stop, const loop_errors::error_handler& on_error);
+                 const loop_options& options);
 void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
-                 const std::stop_token& stop, const loop_errors::error_handler& on_error);
+                 const loop_options& options);
 
 /// Where the records of each partition end: the positions to store when all of them are handled.
 [[nodiscard]] group::offsets::positions ends_of(const records& handled);

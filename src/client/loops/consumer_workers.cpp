@@ -3,7 +3,6 @@
 #include "client/loops/consumer_workers.hpp"
 
 #include <algorithm>
-#include <utility>
 
 #include "client/runtime/thread_start.hpp"
 
@@ -16,14 +15,13 @@ constexpr std::chrono::milliseconds idle_interval{1000};
 
 }  // namespace
 
-consumer_workers::consumer_workers(consumer_engine& engine, std::size_t threads, const record_handler& handler,
-                                   std::stop_token stop, const loop_errors::error_handler& on_error)
-    : parallel_loop(engine, on_error, threads, 2 * unfinished_max * threads),
+consumer_workers::consumer_workers(consumer_engine& engine, const record_handler& handler, const loop_options& options)
+    : parallel_loop(engine, options, 2 * unfinished_max * options.concurrency),
       handler_(handler),
-      stop_(std::move(stop)),
+      stop_(options.stop),
       scope_(engine, *this, style::parallel) {
   const std::lock_guard lock(mutex_);  // a commit callback may already ask for the progress
-  for (std::size_t count = 0; count < threads; ++count) workers_.emplace_back();
+  for (std::size_t count = 0; count < handlers_max_; ++count) workers_.emplace_back();
   engine_.set_load(0);
 }
 

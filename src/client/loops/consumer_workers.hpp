@@ -27,8 +27,7 @@ class consumer_workers final : public parallel_loop {
  public:
   using record_handler = std::function<void(const record_view& record)>;
 
-  consumer_workers(consumer_engine& engine, std::size_t threads, const record_handler& handler, std::stop_token stop,
-                   const loop_errors::error_handler& on_error);
+  consumer_workers(consumer_engine& engine, const record_handler& handler, const loop_options& options);
   consumer_workers(const consumer_workers&) = delete;
   consumer_workers& operator=(const consumer_workers&) = delete;
   ~consumer_workers();

@@ -16,21 +16,21 @@ constexpr std::size_t share_threads_max = 4096;
 
 }  // namespace
 
-void share_workers::run(std::size_t threads) {
-  if (threads == 0 || threads > share_threads_max || !handler_)
+void share_workers::run() {
+  if (options_.concurrency == 0 || options_.concurrency > share_threads_max || !handler_)
     throw error(client_errc::invalid_argument, "a handler and 1 to 4096 threads are required");
   if (engine_.is_closed()) throw error(client_errc::closed, "the consumer was closed");
-  const std::stop_callback wake(stop_, [this] {
+  const std::stop_callback wake(options_.stop, [this] {
     engine_.stop_acquiring();
     engine_.nudge();
   });
   engine_.begin_loop(letter_attempts_of(handler_));
-  on_threads(threads, [this] { work(); });
-  const error late = finish(threads);
+  on_threads(options_.concurrency, [this] { work(); });
+  const error late = finish();
   engine_.end_loop();
   if (late && !has_failed_) report(late);
   // Take the errors one at a time, so that the next poll or close reports the rest if on_error throws.
-  while (on_error_ && !has_failed_) {
+  while (options_.on_error && !has_failed_) {
     const error problem = engine_.take_problem();
     if (!problem) break;
     report(problem);
@@ -75,8 +75,8 @@ std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& a
   const std::lock_guard lock(polling_);
   while (!is_over() && (!supply_ || supply_->is_used_up())) {
     supply_.reset();
-    auto polled = engine_.poll({appetite.demand(engine_, free_threads_), static_cast<bool>(on_error_), false}, never,
-                               [this] { return is_over(); });
+    auto polled = engine_.poll({appetite.demand(engine_, free_threads_), static_cast<bool>(options_.on_error), false},
+                               never, [this] { return is_over(); });
     supply_ = std::make_shared<share_supply>(std::move(polled.records));
     if (is_over()) break;
     if (polled.is_final) throw polled.failure;
@@ -97,14 +97,14 @@ bool share_workers::handle(const acquired_record& record) {
   return true;
 }
 
-error share_workers::finish(std::size_t threads) noexcept {
+error share_workers::finish() noexcept {
   const auto flush = [this] { return engine_.flush_and_wait(after(engine_.config().connection.request_timeout)); };
   try {
     if (supply_) supply_->put_back(engine_);
     error late = flush();
     acquired_records last = engine_.take_rest();
     if (last.empty()) return late;
-    threads = std::min(threads, last.size());
+    const std::size_t threads = std::min(options_.concurrency, last.size());
     share_supply rest(std::move(last));
     on_threads(threads, [&] {
       try {
@@ -126,7 +126,7 @@ void share_workers::report(const error& problem) {
   const std::lock_guard lock(reporting_);
   if (engine_.is_abandoned()) return;
   try {
-    on_error_ ? on_error_(problem) : engine_.config().log(log_level::error, problem.message());
+    options_.on_error ? options_.on_error(problem) : engine_.config().log(log_level::error, problem.message());
   } catch (...) {
     fail(std::current_exception());
   }

@@ -6,11 +6,11 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <stop_token>
 
 #include <kafka/share_consumer.hpp>
 
 #include "client/loops/share_loop.hpp"
+#include "client/progress/loop_options.hpp"
 
 namespace kafka::client {
 
@@ -18,11 +18,10 @@ namespace kafka::client {
 /// The first thread that finds no record left polls on behalf of all idle threads.
 class share_workers {
  public:
-  share_workers(share_engine& engine, const share_consumer::record_handler& handler, std::stop_token stop,
-                const share_consumer::error_handler& on_error)
-      : engine_(engine), handler_(handler), stop_(std::move(stop)), on_error_(on_error) {}
+  share_workers(share_engine& engine, const share_consumer::record_handler& handler, const loop_options& options)
+      : engine_(engine), handler_(handler), options_(options) {}
 
-  void run(std::size_t threads);
+  void run();
 
  private:
   /// Calls `each` on `threads` threads, including the calling thread, and waits for all of them.
@@ -35,20 +34,19 @@ class share_workers {
   bool handle(const acquired_record& record);
   /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
   /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
-  [[nodiscard]] error finish(std::size_t threads) noexcept;
+  [[nodiscard]] error finish() noexcept;
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
   void report(const error& problem);
   /// Makes all threads stop. run() rethrows the first exception that was passed here.
   void fail(std::exception_ptr thrown) noexcept;
   [[nodiscard]] bool is_over() const noexcept {
-    return has_failed_ || stop_.stop_requested() || engine_.loops_stopped() || engine_.is_closed();
+    return has_failed_ || options_.stop.stop_requested() || engine_.loops_stopped() || engine_.is_closed();
   }
 
   share_engine& engine_;
   const share_consumer::record_handler& handler_;
-  const std::stop_token stop_;
-  const share_consumer::error_handler& on_error_;
+  const loop_options& options_;
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
   std::shared_ptr<share_supply> supply_;
