@@ -13,6 +13,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/assertion.hpp"
 #include "client/async/tagged_strand.hpp"
 #include "client/facade/async_run.hpp"
 #include "client/loops/parallel_loop.hpp"
@@ -85,7 +86,8 @@ class concurrent_run final : public run_operation, private client::parallel_loop
 
   // --- what parallel_loop and the engine ask
 
-  [[nodiscard]] bool goes_on() const noexcept override { return !must_stop() && !has_failed_; }
+  [[nodiscard]] bool is_stopped() const noexcept override { return must_stop(); }
+  void on_failure(const std::exception_ptr& thrown, const record_view* record) override { end_with(thrown, record); }
   [[nodiscard]] bool is_polling_thread() const override { return strand_.running_in_this_thread(); }
   [[nodiscard]] std::size_t busy_handlers() const override {
     return std::min(handlers_max_, active_ + schedule_.ready());
@@ -131,8 +133,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   }
   [[nodiscard]] bool is_over(wind_down& waits, bool leaves_gaps) {
     const std::lock_guard lock(mutex_);
-    if (leaves_gaps) freeze(waits, spent_);
-    return is_wound_down(waits, spent_);
+    return is_wound_down(waits, leaves_gaps, spent_);
   }
 
   // --- the loop
@@ -179,9 +180,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       return result;
     }
     if (!goes_on() && !ending_) ending_ = begin_ending();
-    engine_.keep_alive();
-    heed_choices(true);
-    if (!has_lost_) store_handled();
+    serve(!has_lost_);
     if (ending_ && is_over(*ending_, is_cut_short())) detach();
     return polled::again;
   } catch (...) {
@@ -278,8 +277,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     spent_.clear();
     const std::lock_guard lock(mutex_);
     if (self->ticket != none) {
-      schedule_.finish(self->ticket);
-      release(std::exchange(self->ticket, none), spent_);
+      settle(std::exchange(self->ticket, none), nullptr, spent_);
       move(self, leaving_);
       if (has_room() || needs_look() || handover_ || ending_ || parts_) wake_once();
     }
@@ -300,14 +298,12 @@ class concurrent_run final : public run_operation, private client::parallel_loop
 
   /// The coroutine still refers to the runner's cancellation signal here, so advance() is not called directly.
   void end_runner(runner_ref self, const std::exception_ptr& thrown) {
-    if (thrown) {
-      has_failed_ = true;
-      end_with(thrown, self->ticket != none ? &self->record : nullptr);
-    }
+    KAFKA_ASSERT(thrown || self->ticket == none, "only an exception leaves a runner with a record");
+    if (thrown && self->ticket == none) fail(thrown);
     {
       const std::lock_guard lock(mutex_);
-      if (const ticket_type failed = std::exchange(self->ticket, none); failed != none && !schedule_.fail(failed))
-        release(failed, spent_);
+      if (self->ticket != none) settle(self->ticket, thrown, spent_);
+      self->ticket = none;
       move(self, idle_);
       --active_;
       if (scope_) report_load();
@@ -344,7 +340,6 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   bool had_enough_ = false;
   bool has_begun_ = false;
   bool is_woken_ = false;
-  std::atomic<bool> has_failed_{false};
   std::optional<client::consumer_engine::loop_scope> scope_;
 };
 

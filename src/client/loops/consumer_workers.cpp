@@ -59,16 +59,13 @@ void consumer_workers::await(wind_down waits, bool serves) {
     batches spent;
     {
       std::unique_lock lock(mutex_);
-      collect(spent);
-      if (is_wound_down(waits, spent)) break;
+      if (is_wound_down(waits, false, spent)) break;
       const steady_time until = waits.is_frozen ? waits.handlers_until : waits.gaps_until;
       polling_wakeup_.wait_until(lock, std::min(until, after(look_interval)));
     }
     spent.clear();
     if (!goes_on()) begin_closing();  // or nobody would close the gaps
-    if (serves) engine_.keep_alive();
-    heed_choices(serves);
-    if (serves) store_handled();
+    serves ? serve(true) : heed_choices(false);
   }
   --awaited_;
 }

@@ -55,10 +55,7 @@ class consumer_workers final : public parallel_loop {
     batches spent;
   };
 
-  [[nodiscard]] bool must_stop() const noexcept { return stop_.stop_requested() || engine_.loops_stopped(); }
-  [[nodiscard]] bool goes_on() const noexcept override {
-    return !must_stop() && !has_thrown_.load(std::memory_order_relaxed);
-  }
+  [[nodiscard]] bool is_stopped() const noexcept override { return stop_.stop_requested() || engine_.loops_stopped(); }
   [[nodiscard]] bool is_polling_thread() const override { return std::this_thread::get_id() == polling_thread_; }
 
   // --- the polling thread
@@ -84,6 +81,7 @@ class consumer_workers final : public parallel_loop {
 
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override;
   [[nodiscard]] std::size_t busy_handlers() const override { return workers_.size() - idle_ + called_; }
+  void on_failure(const std::exception_ptr& thrown, const record_view* record) override;
   void report(worker& of, batches& spent);
   void take_back(worker& of, batches& spent);
   /// Calls the polling thread if it waits for room.
@@ -113,7 +111,6 @@ class consumer_workers final : public parallel_loop {
   bool is_over_ = false;
   std::exception_ptr thrown_;
 
-  std::atomic<bool> has_thrown_{false};
   std::atomic<bool> must_look_{false};
   /// How often await() is running.
   std::atomic<std::size_t> awaited_{0};

@@ -84,13 +84,7 @@ void consumer_workers::handle(worker& self) {
 
 bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
   report(self, self.spent);
-  if (self.thrown) {
-    if (!schedule_.fail(self.failed)) release(self.failed, self.spent);
-    if (!thrown_) thrown_ = self.thrown;
-    self.thrown = nullptr;
-    has_thrown_ = true;
-    engine_.nudge();
-  }
+  if (self.thrown) settle(self.failed, std::exchange(self.thrown, nullptr), self.spent);
   take_back(self, self.spent);
   self.taken.clear();
   pace_ = self.pace;
@@ -155,11 +149,13 @@ void consumer_workers::rest(worker& self, std::unique_lock<std::mutex>& lock) {
   if (called_ > 0) --called_;
 }
 
+void consumer_workers::on_failure(const std::exception_ptr& thrown, const record_view* /*record*/) {
+  if (!thrown_) thrown_ = thrown;
+  engine_.nudge();
+}
+
 void consumer_workers::report(worker& of, batches& spent) {
-  of.taken.report([&](key_schedule::ticket one) {
-    schedule_.finish(one);
-    release(one, spent);
-  });
+  of.taken.report([&](key_schedule::ticket one) { settle(one, nullptr, spent); });
   notify_of_room();
 }
 

@@ -33,6 +33,12 @@ parallel_loop::polled parallel_loop::step() {
   return goes_on() ? poll() : polled::again;
 }
 
+void parallel_loop::serve(bool stores) {
+  engine_.keep_alive();
+  heed_choices(true);
+  if (stores) store_handled();
+}
+
 bool parallel_loop::is_busy() {
   if (parts_ || std::ranges::any_of(readings_, [](const auto& one) { return one.second.is_open; })) return true;
   const std::lock_guard lock(mutex_);
@@ -187,7 +193,9 @@ void parallel_loop::freeze(wind_down& waits, batches& spent) {
   wake_handlers();
 }
 
-bool parallel_loop::is_wound_down(wind_down& waits, batches& spent) {
+bool parallel_loop::is_wound_down(wind_down& waits, bool leaves_gaps, batches& spent) {
+  collect(spent);
+  if (leaves_gaps) freeze(waits, spent);
   const auto all_going = [&](const auto& is_true) {
     return waits.partitions && std::ranges::all_of(*waits.partitions, [&](const topic_partition& where) {
              const auto found = readings_.find(where);

@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <exception>
 #include <map>
 #include <memory>
 #include <mutex>
@@ -63,8 +64,10 @@ class parallel_loop : public record_loop {
 
   // --- what the derived class knows and does
 
-  /// Whether handlers may begin records that are not needed to close gaps.
-  [[nodiscard]] virtual bool goes_on() const noexcept = 0;
+  /// Whether the application has asked the loop to end.
+  [[nodiscard]] virtual bool is_stopped() const noexcept = 0;
+  /// Makes this exception the result of the loop, unless it has one. `record` may be null. The lock may be held.
+  virtual void on_failure(const std::exception_ptr& thrown, const record_view* record) = 0;
   [[nodiscard]] virtual bool is_polling_thread() const = 0;
   /// Whether all waiting records may be searched now, for those that keep much other memory alive.
   [[nodiscard]] virtual bool may_squeeze() { return true; }
@@ -97,7 +100,8 @@ class parallel_loop : public record_loop {
   [[nodiscard]] polled step();
   /// Whether there will be progress to store or a partition to forget, even if no records arrive.
   [[nodiscard]] bool is_busy();
-  void store_handled();
+  /// What remains of step() while partitions go or the loop ends: serves the group, and applies the user's choices.
+  void serve(bool stores);
   /// Forgets partitions that the user has moved, paused or deselected. Those of paused partitions are read again after
   /// they are resumed. `serves`: the group's changes are applied before that.
   void heed_choices(bool serves);
@@ -112,6 +116,13 @@ class parallel_loop : public record_loop {
 
   // --- for handlers
 
+  /// Whether handlers may begin records that are not needed to close gaps.
+  [[nodiscard]] bool goes_on() const noexcept { return !is_stopped() && !has_failed_.load(std::memory_order_relaxed); }
+  /// Ends the loop with this exception. That of a record's handler goes to settle() instead.
+  void fail(const std::exception_ptr& thrown, const record_view* record = nullptr) {
+    has_failed_ = true;
+    on_failure(thrown, record);
+  }
   /// Whether handlers may begin records now. Not while the user's latest choices wait to be heeded.
   [[nodiscard]] bool may_begin() const noexcept {
     return engine_.choices() == choices_.load(std::memory_order_relaxed) &&
@@ -123,10 +134,14 @@ class parallel_loop : public record_loop {
 
   // --- with the lock
 
-  /// Moves on to the next wait if it is time. Returns whether both are over.
-  [[nodiscard]] bool is_wound_down(wind_down& waits, batches& spent);
-  /// Ends the wait for the gaps.
-  void freeze(wind_down& waits, batches& spent);
+  /// Decides what becomes of a record whose handler has ended; `thrown` is null if it has returned. An exception ends
+  /// the loop. Its record stays unfinished, so that no commit passes it and later records with its key do not begin.
+  void settle(key_schedule::ticket one, const std::exception_ptr& thrown, batches& spent) {
+    if (thrown) fail(thrown, &tasks_[one].record);
+    if (schedule_.settle(one, !thrown)) release(one, spent);
+  }
+  /// Moves on to the next wait if it is time, or if `leaves_gaps`. Returns whether both are over.
+  [[nodiscard]] bool is_wound_down(wind_down& waits, bool leaves_gaps, batches& spent);
   void release(key_schedule::ticket one, batches& spent) {
     kept_batch* const of = tasks_[one].of;
     if (--of->left == 0) spent.emplace_back(of);
@@ -151,6 +166,7 @@ class parallel_loop : public record_loop {
   bool parts_ = false;
   /// consumer_engine::choices() when they were last heeded.
   std::atomic<std::uint64_t> choices_{0};
+  std::atomic<bool> has_failed_{false};
 
   std::mutex mutex_;  // "the lock"; guards the next three members
   key_schedule schedule_;
@@ -182,6 +198,9 @@ class parallel_loop : public record_loop {
   using readings = std::map<topic_partition, reading>;
 
   [[nodiscard]] polled poll();
+  void store_handled();
+  /// With the lock: ends the wait for the gaps.
+  void freeze(wind_down& waits, batches& spent);
   /// Leaves an error with next_offset() to a later poll if records before that offset are unfinished, because a seek in
   /// on_error would drop them. False: it is to be reported now.
   [[nodiscard]] bool hold_back(const error& failure);

@@ -58,6 +58,12 @@ class key_schedule {
   /// rewind() drops the failed record. Returns false, and drops the record, if close() or rewind() has already removed
   /// it from its partition's queue.
   bool fail(ticket one);
+  /// finish() or fail(). Returns whether the record has left the schedule, so that the caller may free it.
+  [[nodiscard]] bool settle(ticket one, bool is_handled) {
+    if (!is_handled) return !fail(one);
+    finish(one);
+    return true;
+  }
   /// Drops the partition's records after the last one that is handled, failed or taken by a thread. The records that
   /// remain are those needed to close the gaps between handled records.
   void drop_tail(line which, std::vector<ticket>& dropped);

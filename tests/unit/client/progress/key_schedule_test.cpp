@@ -114,6 +114,22 @@ TEST_CASE("nothing follows a record that failed until its line is closed") {
   REQUIRE(schedule.take() == later);
 }
 
+TEST_CASE("a settled record leaves the schedule, unless it has failed and its line is open") {
+  key_schedule schedule;
+  const auto one = schedule.open(0, -1);
+  for (std::int64_t offset = 0; offset < 3; ++offset)
+    (void)schedule.add(one, offset, 0, static_cast<std::uint64_t>(offset), 1);
+  CHECK(schedule.settle(schedule.take(), true));
+  const auto failed = schedule.take();
+  CHECK_FALSE(schedule.settle(failed, false));
+  CHECK(schedule.position_of(one).offset == 1);
+  const auto running = schedule.take();
+  std::vector<key_schedule::ticket> dropped;
+  schedule.close(one, dropped);
+  CHECK(dropped == std::vector{failed});
+  CHECK(schedule.settle(running, false));
+}
+
 TEST_CASE("a thread may take several records with one key, and those it does not start keep their place") {
   key_schedule schedule;
   const auto one = schedule.open(0, -1);
