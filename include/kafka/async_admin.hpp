@@ -315,17 +315,11 @@ class admin {
 
   [[nodiscard]] admin_metrics metrics() const;
   /// As kafka::admin::instance_id.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_instance_id(Next&& next, Rest&&... rest) {
-    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_instance_id([timeout], [error&], [token])` completes with `void(error_code, uuid)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_instance_id(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate<uuid>(tail.token(), engine_, start_instance_id, tail.timeout(), tail.failure());
   }
 
   /// Closes the client immediately, so that `io_context::run` can return. Pending calls fail with closed.

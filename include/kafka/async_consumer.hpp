@@ -40,7 +40,7 @@ class consumer_engine;
 KAFKA_BEGIN_EXPORTS
 namespace kafka::async {
 
-/// The types that async_commit can commit. Any other type in that position is a completion token.
+/// The types that async_commit can commit. Any other type in that position is an optional argument.
 template <class Argument>
 concept committable =
     std::convertible_to<Argument, const records&> || std::convertible_to<Argument, const record_view&> ||
@@ -113,17 +113,11 @@ class consumer {
   /// Any thread may call this.
   [[nodiscard]] consumer_metrics metrics() const;
   /// As kafka::consumer::instance_id.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_instance_id(Next&& next, Rest&&... rest) {
-    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_instance_id([timeout], [error&], [token])` completes with `void(error_code, uuid)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_instance_id(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate<uuid>(tail.token(), engine_, start_instance_id, tail.timeout(), tail.failure());
   }
   void pause(const std::vector<topic_partition>& partitions);
   void resume(const std::vector<topic_partition>& partitions);
@@ -135,21 +129,11 @@ class consumer {
   /// as returned when the handler is called, so cancelling loses none, and seek and pause apply until then. With
   /// `failure`, it also reports problems that may resolve themselves, such as brokers that do not respond: once for as
   /// long as they last.
-  template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(Token&& token = {}) {
-    return poll((std::chrono::milliseconds::max)(), nullptr, std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(error& failure, Token&& token = {}) {
-    return poll((std::chrono::milliseconds::max)(), &failure, std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(std::chrono::milliseconds timeout, Token&& token = {}) {
-    return poll(timeout, nullptr, std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return poll(timeout, &failure, std::forward<Token>(token));
+  /// `async_poll([timeout], [error&], [token])` completes with `void(error_code, records)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_poll(A&& timeout = (std::chrono::milliseconds::max)(), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail((std::chrono::milliseconds::max)(), timeout, failure, token);
+    return initiate<records>(tail.token(), engine_, start_poll, tail.timeout(), tail.failure());
   }
   /// Makes the waiting poll, or the next one, complete at once without records, so that a poll loop can exit cleanly.
   /// Thread-safe, but not async-signal-safe; wait for signals with boost::asio::signal_set.
@@ -186,13 +170,12 @@ class consumer {
   /// - A handler that never returns blocks its key and its partition's committed offset, and appears in
   ///   consumer_metrics::slow_handlers. The consumer stays in its group. A rebalance goes on without the handler after
   ///   two thirds of max_poll_interval, but stop() waits for it, so follow that with a terminal cancellation.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_run(run_options options, record_handler handler, Token&& token = {}) {
-    return run(engine_, std::move(options), std::move(handler), nullptr, std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_run(run_options options, record_handler handler, error& failure, Token&& token = {}) {
-    return run(engine_, std::move(options), std::move(handler), &failure, std::forward<Token>(token));
+  ///
+  /// `async_run([options or concurrency], handler, [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_run(run_options options, record_handler handler, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return run(engine_, std::move(options), std::move(handler), tail.failure(), tail.token());
   }
   template <std::convertible_to<record_handler> Handler, class... Rest>
   auto async_run(Handler&& handler, Rest&&... rest) {
@@ -213,172 +196,99 @@ class consumer {
   /// the given offsets. The call itself determines the positions; later polls do not change them. Commits are executed
   /// in the order of the calls. Ends with timed_out after a minute, or after the timeout that follows the offsets. A
   /// commit that timed out, or that was cancelled after its request was sent, may still be executed.
-  template <other_than<std::chrono::milliseconds> Token = boost::asio::use_awaitable_t<>>
-    requires(!committable<Token> && other_than<Token, error&>)
-  auto async_commit(Token&& token = {}) {
-    return commit(positions(), std::forward<Token>(token));
+  /// `async_commit([records, record or offsets], [timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+    requires(!committable<A>)
+  auto async_commit(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_commit, positions(), tail.timeout(), tail.failure());
   }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(error& failure, Token&& token = {}) {
-    return commit(positions(), failure, std::forward<Token>(token));
+  template <class... Token, class A = omitted, class B = omitted, class C = omitted>
+  auto async_commit(const records& processed, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_commit, ends_of(processed), tail.timeout(), tail.failure());
   }
-  template <class... Rest>
-  auto async_commit(std::chrono::milliseconds timeout, Rest&&... rest) {
-    return commit(positions(), timeout, std::forward<Rest>(rest)...);
+  template <class... Token, class A = omitted, class B = omitted, class C = omitted>
+  auto async_commit(const record_view& processed, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_commit, end_of(processed), tail.timeout(), tail.failure());
   }
-  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const records& processed, Token&& token = {}) {
-    return commit(ends_of(processed), std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const records& processed, error& failure, Token&& token = {}) {
-    return commit(ends_of(processed), failure, std::forward<Token>(token));
-  }
-  template <class Next, class... Rest>
-    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
-  auto async_commit(const records& processed, Next&& next, Rest&&... rest) {
-    return commit(ends_of(processed), std::forward<Next>(next), std::forward<Rest>(rest)...);
-  }
-  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const record_view& processed, Token&& token = {}) {
-    return commit(end_of(processed), std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(const record_view& processed, error& failure, Token&& token = {}) {
-    return commit(end_of(processed), failure, std::forward<Token>(token));
-  }
-  template <class Next, class... Rest>
-    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
-  auto async_commit(const record_view& processed, Next&& next, Rest&&... rest) {
-    return commit(end_of(processed), std::forward<Next>(next), std::forward<Rest>(rest)...);
-  }
-  template <other_than<error&> Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(std::vector<group_offset> offsets, Token&& token = {}) {
-    return commit(std::move(offsets), std::forward<Token>(token));
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(std::vector<group_offset> offsets, error& failure, Token&& token = {}) {
-    return commit(std::move(offsets), failure, std::forward<Token>(token));
-  }
-  template <class Next, class... Rest>
-    requires(sizeof...(Rest) > 0 && !std::same_as<std::decay_t<Next>, std::reference_wrapper<error>>)
-  auto async_commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
-    return commit(std::move(offsets), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  template <class... Token, class A = omitted, class B = omitted, class C = omitted>
+  auto async_commit(std::vector<group_offset> offsets, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_commit, std::move(offsets), tail.timeout(), tail.failure());
   }
   template <std::same_as<kafka::record> Record, class... Rest>
   auto async_commit(const Record& kept, Rest&&... rest) {
-    return commit({group_offset{{kept.topic_to_commit(), kept.partition}, kept.offset + 1, kept.epoch_to_commit()}},
-                  std::forward<Rest>(rest)...);
+    return async_commit(std::vector<group_offset>{{kept.to_topic_partition(), kept.offset + 1, kept.epoch_to_commit()}},
+                        std::forward<Rest>(rest)...);
   }
 
   /// The committed offsets of the group. Partitions without one are left out. Ends with timed_out after a minute, or
   /// after `timeout`.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_committed(std::vector<topic_partition> partitions, failure_target failure = {}, Token&& token = {}) {
-    return committed(std::move(partitions), std::chrono::minutes(1), failure, std::forward<Token>(token));
-  }
-  template <other_than<failure_target> Token>
-    requires other_than<Token, std::chrono::milliseconds>
-  auto async_committed(std::vector<topic_partition> partitions, Token&& token) {
-    return async_committed(std::move(partitions), nullptr, std::forward<Token>(token));
-  }
-  template <std::convertible_to<std::chrono::milliseconds> Timeout, class... Rest>
-  auto async_committed(std::vector<topic_partition> partitions, Timeout timeout, Rest&&... rest) {
-    return committed(std::move(partitions), timeout, std::forward<Rest>(rest)...);
+  /// `async_committed(partitions, [timeout], [error&], [token])` completes with
+  /// `void(error_code, std::vector<group_offset>)`.
+  template <class... Token, class A = omitted, class B = omitted, class C = omitted>
+  auto async_committed(std::vector<topic_partition> partitions, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::vector<group_offset>>(tail.token(), engine_, start_committed, std::move(partitions),
+                                               tail.timeout(), tail.failure());
   }
 
   /// The partitions that a topic has now. See kafka::consumer.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_partitions_of(std::string topic, std::chrono::milliseconds timeout = std::chrono::minutes(1),
-                           failure_target failure = {}, Token&& token = {}) {
-    return initiate<std::vector<topic_partition>>(std::forward<Token>(token), engine_, start_partitions_of,
-                                                  std::move(topic), timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_partitions_of(std::string topic, std::chrono::milliseconds timeout, Token&& token) {
-    return async_partitions_of(std::move(topic), timeout, nullptr, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_partitions_of(std::string topic, Next&& next, Rest&&... rest) {
-    return async_partitions_of(std::move(topic), std::chrono::minutes(1), std::forward<Next>(next),
-                               std::forward<Rest>(rest)...);
+  /// `async_partitions_of(topic, [timeout], [error&], [token])` completes with
+  /// `void(error_code, std::vector<topic_partition>)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_partitions_of(std::string topic, A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::vector<topic_partition>>(tail.token(), engine_, start_partitions_of, std::move(topic),
+                                                  tail.timeout(), tail.failure());
   }
 
-  /// These query the partition leaders; the partitions need not be assigned. See kafka::consumer. They end with
-  /// timed_out, or with a broker's error for one of the partitions; the result then has the other partitions, for
-  /// handlers that take both.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_offsets_for_times(std::map<topic_partition, timestamp_ms> times,
-                               std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                               Token&& token = {}) {
-    return initiate<std::map<topic_partition, offset_at_time>>(
-        std::forward<Token>(token), engine_, start_offsets_for_times, std::move(times), timeout, failure);
+  /// Queries the partition leaders; the partitions need not be assigned. See kafka::consumer. It ends with timed_out,
+  /// or with a broker's error for one of the partitions; the result then has the other partitions, for handlers that
+  /// take both.
+  /// `async_offsets_for_times(times, [timeout], [error&], [token])` completes with
+  /// `void(error_code, std::map<topic_partition, offset_at_time>)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_offsets_for_times(std::map<topic_partition, timestamp_ms> times, A&& timeout = std::chrono::minutes(1),
+                               B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::map<topic_partition, offset_at_time>>(tail.token(), engine_, start_offsets_for_times,
+                                                               std::move(times), tail.timeout(), tail.failure());
   }
-  template <other_than<failure_target> Token>
-  auto async_offsets_for_times(std::map<topic_partition, timestamp_ms> times, std::chrono::milliseconds timeout,
-                               Token&& token) {
-    return async_offsets_for_times(std::move(times), timeout, nullptr, std::forward<Token>(token));
+  /// As kafka::consumer::beginning_offsets. It fails as async_offsets_for_times does.
+  /// `async_beginning_offsets(partitions, [timeout], [error&], [token])` completes with
+  /// `void(error_code, std::map<topic_partition, std::int64_t>)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_beginning_offsets(std::vector<topic_partition> partitions, A&& timeout = std::chrono::minutes(1),
+                               B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::map<topic_partition, std::int64_t>>(tail.token(), engine_, start_offsets_at,
+                                                             std::move(partitions), position::oldest(), tail.timeout(),
+                                                             tail.failure());
   }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_offsets_for_times(std::map<topic_partition, timestamp_ms> times, Next&& next, Rest&&... rest) {
-    return async_offsets_for_times(std::move(times), std::chrono::minutes(1), std::forward<Next>(next),
-                                   std::forward<Rest>(rest)...);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_beginning_offsets(std::vector<topic_partition> partitions,
-                               std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                               Token&& token = {}) {
-    return initiate<std::map<topic_partition, std::int64_t>>(std::forward<Token>(token), engine_, start_offsets_at,
-                                                             std::move(partitions), position::oldest(), timeout,
-                                                             failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_beginning_offsets(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout,
-                               Token&& token) {
-    return async_beginning_offsets(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_beginning_offsets(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
-    return async_beginning_offsets(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
-                                   std::forward<Rest>(rest)...);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_end_offsets(std::vector<topic_partition> partitions,
-                         std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                         Token&& token = {}) {
-    return initiate<std::map<topic_partition, std::int64_t>>(std::forward<Token>(token), engine_, start_offsets_at,
-                                                             std::move(partitions), position::newest(), timeout,
-                                                             failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_end_offsets(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout, Token&& token) {
-    return async_end_offsets(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_end_offsets(std::vector<topic_partition> partitions, Next&& next, Rest&&... rest) {
-    return async_end_offsets(std::move(partitions), std::chrono::minutes(1), std::forward<Next>(next),
-                             std::forward<Rest>(rest)...);
+  /// As kafka::consumer::end_offsets. It fails as async_offsets_for_times does.
+  /// `async_end_offsets(partitions, [timeout], [error&], [token])` completes with
+  /// `void(error_code, std::map<topic_partition, std::int64_t>)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_end_offsets(std::vector<topic_partition> partitions, A&& timeout = std::chrono::minutes(1),
+                         B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::map<topic_partition, std::int64_t>>(tail.token(), engine_, start_offsets_at,
+                                                             std::move(partitions), position::newest(), tail.timeout(),
+                                                             tail.failure());
   }
 
   /// As kafka::consumer::close: the records that an iteration has moved beyond count as processed. Ends with timed_out
   /// if the consumer could not leave the group in time. A waiting poll ends with closed. A terminal cancellation ends
   /// the consumer at once, as its destructor does. A failure of the last commit is reported as by
   /// kafka::consumer::close.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_close(Next&& next, Rest&&... rest) {
-    return async_close(std::chrono::seconds(30), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_close([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_close(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_close, tail.timeout(), tail.failure());
   }
 
  private:
@@ -405,33 +315,6 @@ class consumer {
                          std::move(handler), why);
     co_await std::move(loop);
     if (code) boost::throw_exception(boost::system::system_error(code, why->cause()));
-  }
-  template <class Token>
-  auto poll(std::chrono::milliseconds timeout, error* failure, Token&& token) {
-    return initiate<records>(std::forward<Token>(token), engine_, start_poll, timeout, failure);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto commit(std::vector<group_offset> offsets, std::chrono::milliseconds timeout = std::chrono::minutes(1),
-              failure_target failure = {}, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_commit, std::move(offsets), timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto commit(std::vector<group_offset> offsets, std::chrono::milliseconds timeout, Token&& token) {
-    return commit(std::move(offsets), timeout, nullptr, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto commit(std::vector<group_offset> offsets, Next&& next, Rest&&... rest) {
-    return commit(std::move(offsets), std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout,
-                 failure_target failure = {}, Token&& token = {}) {
-    return initiate<std::vector<group_offset>>(std::forward<Token>(token), engine_, start_committed,
-                                               std::move(partitions), timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto committed(std::vector<topic_partition> partitions, std::chrono::milliseconds timeout, Token&& token) {
-    return committed(std::move(partitions), timeout, nullptr, std::forward<Token>(token));
   }
   [[nodiscard]] std::vector<group_offset> positions() const;
   [[nodiscard]] static std::vector<group_offset> ends_of(const records& processed);

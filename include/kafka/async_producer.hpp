@@ -19,6 +19,7 @@
 #include <vector>
 
 #include <kafka/async_abi.hpp>
+#include <kafka/async_tail.hpp>
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
@@ -35,9 +36,11 @@ class share_engine;
 
 KAFKA_BEGIN_EXPORTS
 /// Common to all operations here:
-/// - After its own arguments, an operation takes these optional ones: a timeout, if it has one; a `kafka::error&`,
-///   which receives the full error with its cause and must live until completion; and a completion token, by default
-///   use_awaitable.
+/// - After its operands, an operation takes the optional arguments that its comment shows in brackets, in that order: a
+///   timeout, which is any duration that converts to std::chrono::milliseconds; a `kafka::error&`, which receives the
+///   full error with its cause and must live until completion; and a completion token, by default use_awaitable. Leave
+///   out any of them: they are told apart by their types. A pointer to the error, which may be nullptr, also works.
+/// - A template argument changes the default token, as in `async_flush<asio::deferred_t>()`.
 /// - The signature is `void(boost::system::error_code, T)`, so all completion tokens work as usual in Asio. The code is
 ///   in one of kafka's categories, or asio::error::operation_aborted.
 /// - An operation keeps its own copy of everything else that it is given, even if it starts later (use_awaitable,
@@ -110,6 +113,10 @@ class records_argument {
 };
 
 // Used by the clients.
+
+using client::omitted;
+using client::timed_tail;
+using client::untimed_tail;
 
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::producer_engine& of) noexcept;
 [[nodiscard]] boost::asio::any_io_executor executor_of(const client::consumer_engine& of) noexcept;
@@ -187,13 +194,11 @@ class producer {
   /// Completes when it is worth trying again: the topic that try_send asked for may be known now, or there is buffer
   /// space. Ends with timed_out after max_block; `failure` then says what was missing, and why. Ends with closed if the
   /// producer is closed.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_room(Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_room, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_room(error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_room, &failure);
+  /// `async_room([error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_room(A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return initiate(tail.token(), engine_, start_room, tail.failure());
   }
 
   /// Sends one record. Completes when the record is acknowledged or has failed; it waits at most max_block for the
@@ -206,28 +211,23 @@ class producer {
   ///
   /// If the operation is cancelled, the cause in `failure` says what the record was waiting for, and why.
   /// async_flush and async_close do not report this operation's failure, even if its token is asio::detached.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_send(const message& record, Token&& token = {}) {
-    return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_send(const message& record, error& failure, Token&& token = {}) {
-    return initiate<delivery>(std::forward<Token>(token), engine_, start_send, record_argument(record), &failure);
+  /// `async_send(record, [error&], [token])` completes with `void(error_code, delivery)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_send(const message& record, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return initiate<delivery>(tail.token(), engine_, start_send, record_argument(record), tail.failure());
   }
 
   /// Sends several records, each as async_send does, and completes when just these have their outcomes. The result has
   /// one entry for each record, in the same order; a record that fails does not stop the others. The operation's error
   /// is that of the first record that failed, with the outcome not_written only if none of the records can have been
   /// written. After a cancellation, the records that were already acknowledged have their deliveries.
-  template <message_range Records, class Token = boost::asio::use_awaitable_t<>>
-  auto async_send(const Records& records, Token&& token = {}) {
-    return initiate<std::vector<delivery_result>>(std::forward<Token>(token), engine_, start_send_all,
-                                                  records_argument(records), nullptr);
-  }
-  template <message_range Records, class Token = boost::asio::use_awaitable_t<>>
-  auto async_send(const Records& records, error& failure, Token&& token = {}) {
-    return initiate<std::vector<delivery_result>>(std::forward<Token>(token), engine_, start_send_all,
-                                                  records_argument(records), &failure);
+  /// `async_send(records, [error&], [token])` completes with `void(error_code, std::vector<delivery_result>)`.
+  template <class... Token, message_range Records, class A = omitted, class B = omitted>
+  auto async_send(const Records& records, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return initiate<std::vector<delivery_result>>(tail.token(), engine_, start_send_all, records_argument(records),
+                                                  tail.failure());
   }
 
   /// The calls for a single message also take a retained record; see kafka::producer.
@@ -253,94 +253,56 @@ class producer {
   /// the first failure since the last flush among records that try_send accepted without a callback. All flushes in
   /// progress report it, and later ones do not: senders that share the producer and need their own outcomes use
   /// async_send or a callback. Ends with timed_out after `timeout`.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(3), Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_flush, timeout, &failure);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(error& failure, Token&& token = {}) {
-    return async_flush(std::chrono::minutes(3), failure, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_flush(Next&& next, Rest&&... rest) {
-    return async_flush(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_flush([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_flush(A&& timeout = std::chrono::minutes(3), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(3), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_flush, tail.timeout(), tail.failure());
   }
   /// In `async_flush({})`, the braces are the token and not a timeout of zero.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_flush(std::nullptr_t) {
-    return async_flush(std::chrono::minutes(3), Token{});
+    return async_flush(Token{});
   }
 
   /// As kafka::producer::wait_ready.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout = std::chrono::seconds(30),
-                        failure_target failure = {}, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_wait_ready, std::move(topics), timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_wait_ready(std::vector<std::string> topics, std::chrono::milliseconds timeout, Token&& token) {
-    return async_wait_ready(std::move(topics), timeout, nullptr, std::forward<Token>(token));
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_wait_ready(std::vector<std::string> topics, Next&& next, Rest&&... rest) {
-    return async_wait_ready(std::move(topics), std::chrono::seconds(30), std::forward<Next>(next),
-                            std::forward<Rest>(rest)...);
+  /// `async_wait_ready(topics, [timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_wait_ready(std::vector<std::string> topics, A&& timeout = std::chrono::seconds(30), B&& failure = {},
+                        C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_wait_ready, std::move(topics), tail.timeout(), tail.failure());
   }
 
   void purge(kafka::purge what);
   [[nodiscard]] producer_metrics metrics() const;
   /// As kafka::producer::instance_id.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_instance_id(Next&& next, Rest&&... rest) {
-    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_instance_id([timeout], [error&], [token])` completes with `void(error_code, uuid)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_instance_id(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate<uuid>(tail.token(), engine_, start_instance_id, tail.timeout(), tail.failure());
   }
 
   /// As kafka::producer::close: delivers what was sent before, then ends the producer, so that `io_context::run` can
   /// return. Records without an outcome after `timeout` fail, and the operation ends with timed_out. A terminal
   /// cancellation ends the producer at once.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout = std::chrono::minutes(3), Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_close(Next&& next, Rest&&... rest) {
-    return async_close(std::chrono::minutes(3), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_close([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_close(A&& timeout = std::chrono::minutes(3), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(3), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_close, tail.timeout(), tail.failure());
   }
 
-  /// Transactions; see kafka::producer. A cancelled call can be retried. If a commit is cancelled and the error has the
-  /// outcome not_written, the transaction is still open and can be aborted, too; with `unknown`, only another commit is
-  /// accepted. A cancelled abort continues.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_init_transactions(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                               Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_init, timeout, failure);
+  /// As kafka::producer::init_transactions. Each call for transactions can be retried after it was cancelled.
+  /// `async_init_transactions([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_init_transactions(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_init, tail.timeout(), tail.failure());
   }
-  template <other_than<failure_target> Token>
-  auto async_init_transactions(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), engine_, start_init, timeout, nullptr);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_init_transactions(Next&& next, Rest&&... rest) {
-    return async_init_transactions(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
-  }
+  /// Begins a transaction.
+  /// `async_begin([error&], [token])` completes with `void(error_code)`.
   template <class Token = boost::asio::use_awaitable_t<>>
   auto async_begin(failure_target failure = {}, Token&& token = {}) {
     return initiate(std::forward<Token>(token), engine_, start_begin, failure);
@@ -349,52 +311,29 @@ class producer {
   auto async_begin(Token&& token) {
     return initiate(std::forward<Token>(token), engine_, start_begin, nullptr);
   }
-  template <class Token = boost::asio::use_awaitable_t<>>
+  /// Adds a group's offsets to the transaction.
+  /// `async_send_offsets(offsets, group, [timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
   auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group,
-                          std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                          Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_send_offsets, std::move(offsets), std::move(group),
-                    timeout, failure);
+                          A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_send_offsets, std::move(offsets), std::move(group), tail.timeout(),
+                    tail.failure());
   }
-  template <other_than<failure_target> Token>
-  auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group, std::chrono::milliseconds timeout,
-                          Token&& token) {
-    return initiate(std::forward<Token>(token), engine_, start_send_offsets, std::move(offsets), std::move(group),
-                    timeout, nullptr);
+  /// Commits the transaction. If it is cancelled and the error has the outcome not_written, the transaction is still
+  /// open and can be aborted, too; with `unknown`, only another commit is accepted.
+  /// `async_commit([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_commit(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_end, true, tail.timeout(), tail.failure());
   }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_send_offsets(std::vector<group_offset> offsets, group_metadata group, Next&& next, Rest&&... rest) {
-    return async_send_offsets(std::move(offsets), std::move(group), std::chrono::minutes(1), std::forward<Next>(next),
-                              std::forward<Rest>(rest)...);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_commit(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                    Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_end, true, timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_commit(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), engine_, start_end, true, timeout, nullptr);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_commit(Next&& next, Rest&&... rest) {
-    return async_commit(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_abort(std::chrono::milliseconds timeout = std::chrono::minutes(1), failure_target failure = {},
-                   Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_end, false, timeout, failure);
-  }
-  template <other_than<failure_target> Token>
-  auto async_abort(std::chrono::milliseconds timeout, Token&& token) {
-    return initiate(std::forward<Token>(token), engine_, start_end, false, timeout, nullptr);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-    requires(sizeof...(Rest) == 0 || std::convertible_to<Next, failure_target>)
-  auto async_abort(Next&& next, Rest&&... rest) {
-    return async_abort(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// Aborts the transaction. A cancelled abort continues.
+  /// `async_abort([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_abort(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_end, false, tail.timeout(), tail.failure());
   }
 
  private:

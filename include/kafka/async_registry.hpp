@@ -51,75 +51,64 @@ class async_client {
   /// Like cached(), for the schemas that async_by_id_in has looked up.
   [[nodiscard]] schema_ptr cached_in(std::string_view subject, const schema_id& id) const;
 
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_by_id(const schema_id& id, async::failure_target failure = {}, Token&& token = {}) {
-    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_by_id, failure, id);
-  }
-  template <async::other_than<async::failure_target> Token>
-  auto async_by_id(const schema_id& id, Token&& token) {
-    return async_by_id(id, {}, std::forward<Token>(token));
-  }
-
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_by_id_in(std::string subject, const schema_id& id, async::failure_target failure = {},
-                      Token&& token = {}) {
-    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_by_id_in, failure, std::move(subject),
-                                       id);
-  }
-  template <async::other_than<async::failure_target> Token>
-  auto async_by_id_in(std::string subject, const schema_id& id, Token&& token) {
-    return async_by_id_in(std::move(subject), id, {}, std::forward<Token>(token));
+  /// As client::by_id.
+  /// `async_by_id(id, [error&], [token])` completes with `void(error_code, schema_ptr)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_by_id(const schema_id& id, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<schema_ptr>(tail.token(), engine_, start_by_id, tail.failure(), id);
   }
 
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_by_subject(std::string subject, std::int32_t version = latest_version, async::failure_target failure = {},
-                        Token&& token = {}) {
-    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_by_subject, failure,
-                                       std::move(subject), version);
-  }
-  template <async::other_than<async::failure_target> Token>
-  auto async_by_subject(std::string subject, std::int32_t version, Token&& token) {
-    return async_by_subject(std::move(subject), version, {}, std::forward<Token>(token));
+  /// As client::by_id_in.
+  /// `async_by_id_in(subject, id, [error&], [token])` completes with `void(error_code, schema_ptr)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_by_id_in(std::string subject, const schema_id& id, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<schema_ptr>(tail.token(), engine_, start_by_id_in, tail.failure(), std::move(subject), id);
   }
 
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_find(std::string subject, schema wanted, async::failure_target failure = {}, Token&& token = {}) {
-    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_find, failure, std::move(subject),
+  /// As client::by_subject.
+  /// `async_by_subject(subject, version, [error&], [token])` completes with `void(error_code, schema_ptr)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_by_subject(std::string subject, std::int32_t version = latest_version, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<schema_ptr>(tail.token(), engine_, start_by_subject, tail.failure(), std::move(subject),
+                                       version);
+  }
+
+  /// As client::find.
+  /// `async_find(subject, wanted, [error&], [token])` completes with `void(error_code, schema_ptr)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_find(std::string subject, schema wanted, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<schema_ptr>(tail.token(), engine_, start_find, tail.failure(), std::move(subject),
                                        std::move(wanted));
   }
-  template <async::other_than<async::failure_target> Token>
-  auto async_find(std::string subject, schema wanted, Token&& token) {
-    return async_find(std::move(subject), std::move(wanted), {}, std::forward<Token>(token));
-  }
 
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_register_schema(std::string subject, schema added, async::failure_target failure = {},
-                             Token&& token = {}) {
-    return async::initiate<schema_ptr>(std::forward<Token>(token), engine_, start_register, failure, std::move(subject),
+  /// As client::register_schema.
+  /// `async_register_schema(subject, added, [error&], [token])` completes with `void(error_code, schema_ptr)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_register_schema(std::string subject, schema added, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<schema_ptr>(tail.token(), engine_, start_register, tail.failure(), std::move(subject),
                                        std::move(added));
   }
-  template <async::other_than<async::failure_target> Token>
-  auto async_register_schema(std::string subject, schema added, Token&& token) {
-    return async_register_schema(std::move(subject), std::move(added), {}, std::forward<Token>(token));
+
+  /// As client::list_subjects.
+  /// `async_list_subjects([error&], [token])` completes with `void(error_code, std::vector<std::string>)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_list_subjects(A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<std::vector<std::string>>(tail.token(), engine_, start_list_subjects, tail.failure());
   }
 
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_list_subjects(async::failure_target failure = {}, Token&& token = {}) {
-    return async::initiate<std::vector<std::string>>(std::forward<Token>(token), engine_, start_list_subjects, failure);
-  }
-  template <async::other_than<async::failure_target> Token>
-  auto async_list_subjects(Token&& token) {
-    return async_list_subjects({}, std::forward<Token>(token));
-  }
-
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_list_versions(std::string subject, async::failure_target failure = {}, Token&& token = {}) {
-    return async::initiate<std::vector<std::int32_t>>(std::forward<Token>(token), engine_, start_list_versions, failure,
+  /// As client::list_versions.
+  /// `async_list_versions(subject, [error&], [token])` completes with `void(error_code, std::vector<std::int32_t>)`.
+  template <class... Token, class A = async::omitted, class B = async::omitted>
+  auto async_list_versions(std::string subject, A&& failure = {}, B&& token = {}) {
+    const async::untimed_tail<A, B, Token...> tail(failure, token);
+    return async::initiate<std::vector<std::int32_t>>(tail.token(), engine_, start_list_versions, tail.failure(),
                                                       std::move(subject));
-  }
-  template <async::other_than<async::failure_target> Token>
-  auto async_list_versions(std::string subject, Token&& token) {
-    return async_list_versions(std::move(subject), {}, std::forward<Token>(token));
   }
 
  private:

@@ -68,34 +68,22 @@ class share_consumer {
   [[nodiscard]] share_metrics metrics() const;
   /// Completes with the id by which the cluster identifies this client's pushed metrics, as
   /// kafka::share_consumer::instance_id does.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_instance_id(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<uuid>(std::forward<Token>(token), engine_, start_instance_id, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_instance_id(Next&& next, Rest&&... rest) {
-    return async_instance_id(std::chrono::milliseconds(30'000), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_instance_id([timeout], [error&], [token])` completes with `void(error_code, uuid)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_instance_id(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate<uuid>(tail.token(), engine_, start_instance_id, tail.timeout(), tail.failure());
   }
 
   /// Polls for records. Until this poll's completion handler runs or the poll is cancelled, another poll fails with
-  /// invalid_state. The overload with `failure` also reports failed acknowledgements and problems that may resolve
-  /// themselves. A cancelled poll leaves its records to the next poll; if the consumer is closed by then, the cancelled
-  /// poll's handler receives them.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(std::chrono::milliseconds timeout = (std::chrono::milliseconds::max)(), Token&& token = {}) {
-    return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_poll(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<acquired_records>(std::forward<Token>(token), engine_, start_poll, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_poll(Next&& next, Rest&&... rest) {
-    return async_poll((std::chrono::milliseconds::max)(), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// invalid_state. With `failure`, it also reports failed acknowledgements and problems that may resolve themselves. A
+  /// cancelled poll leaves its records to the next poll; if the consumer is closed by then, the cancelled poll's
+  /// handler receives them.
+  /// `async_poll([timeout], [error&], [token])` completes with `void(error_code, acquired_records)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_poll(A&& timeout = (std::chrono::milliseconds::max)(), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail((std::chrono::milliseconds::max)(), timeout, failure, token);
+    return initiate<acquired_records>(tail.token(), engine_, start_poll, tail.timeout(), tail.failure());
   }
 
   /// The loop of kafka::share_consumer::run_parallel for coroutines, with the same rules for acknowledgements, retries
@@ -107,13 +95,11 @@ class share_consumer {
   /// cannot recover. Like stop(), partial and total cancellation let the handlers finish and wait for their
   /// acknowledgements. Terminal cancellation, and closing or destroying the consumer, cancel the handlers, and wait for
   /// nothing else. A cancelled handler that returns counts as having thrown.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_run(run_options options, record_handler handler, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_run(run_options options, record_handler handler, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_run, std::move(options), std::move(handler), &failure);
+  /// `async_run(options or concurrency, handler, [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = omitted, class B = omitted>
+  auto async_run(run_options options, record_handler handler, A&& failure = {}, B&& token = {}) {
+    const untimed_tail<A, B, Token...> tail(failure, token);
+    return initiate(tail.token(), engine_, start_run, std::move(options), std::move(handler), tail.failure());
   }
   template <class... Rest>
   auto async_run(std::size_t concurrency, record_handler handler, Rest&&... rest) {
@@ -124,32 +110,20 @@ class share_consumer {
   void stop();
 
   /// Waits until all acknowledgements so far have completed. Completes with those that failed since the last flush.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(std::chrono::milliseconds timeout = std::chrono::minutes(1), Token&& token = {}) {
-    return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_flush(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate<std::vector<decided_range>>(std::forward<Token>(token), engine_, start_flush, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_flush(Next&& next, Rest&&... rest) {
-    return async_flush(std::chrono::minutes(1), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_flush([timeout], [error&], [token])` completes with `void(error_code, std::vector<decided_range>)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_flush(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
+    return initiate<std::vector<decided_range>>(tail.token(), engine_, start_flush, tail.timeout(), tail.failure());
   }
 
   /// Closes the consumer. A waiting poll fails with client_errc::closed. After a terminal cancellation of this
   /// operation, closing continues as it does after the destructor.
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout = std::chrono::seconds(30), Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, nullptr);
-  }
-  template <class Token = boost::asio::use_awaitable_t<>>
-  auto async_close(std::chrono::milliseconds timeout, error& failure, Token&& token = {}) {
-    return initiate(std::forward<Token>(token), engine_, start_close, timeout, &failure);
-  }
-  template <other_than<std::chrono::milliseconds> Next, class... Rest>
-  auto async_close(Next&& next, Rest&&... rest) {
-    return async_close(std::chrono::seconds(30), std::forward<Next>(next), std::forward<Rest>(rest)...);
+  /// `async_close([timeout], [error&], [token])` completes with `void(error_code)`.
+  template <class... Token, class A = std::chrono::milliseconds, class B = omitted, class C = omitted>
+  auto async_close(A&& timeout = std::chrono::seconds(30), B&& failure = {}, C&& token = {}) {
+    const timed_tail<A, B, C, Token...> tail(std::chrono::seconds(30), timeout, failure, token);
+    return initiate(tail.token(), engine_, start_close, tail.timeout(), tail.failure());
   }
 
  private:

@@ -10,7 +10,8 @@ kafka_add_test(fake_async VIRTUAL_TIME SOURCES
     async_order_test.cpp
     async_poll_test.cpp
     async_send_cancellation_test.cpp
-    async_service_test.cpp)
+    async_service_test.cpp
+    async_tail_test.cpp)
 
 kafka_add_test(fake_consumer VIRTUAL_TIME SOURCES
     consumer_choice_test.cpp

@@ -10,3 +10,13 @@ add_test(NAME "unit_public/a program in C++17 is told what to set" COMMAND "${CM
   "-I${PROJECT_SOURCE_DIR}/include" "${CMAKE_CURRENT_BINARY_DIR}/older_language.cpp")
 set_tests_properties("unit_public/a program in C++17 is told what to set" PROPERTIES
   PASS_REGULAR_EXPRESSION "asio-kafka needs C\\+\\+20" LABELS unit)
+
+if(NOT CMAKE_CROSSCOMPILING)
+  find_package(Python3 REQUIRED COMPONENTS Interpreter)
+  separate_arguments(flags NATIVE_COMMAND "${CMAKE_CXX_FLAGS}")
+  set(name "unit_public/a wrong argument of an asynchronous call gives one error that says what the call takes")
+  add_test(NAME "${name}" COMMAND_EXPAND_LISTS COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/compile_errors.py"
+    "${CMAKE_CURRENT_SOURCE_DIR}/wrong_async_calls.cpp.in" "${CMAKE_CXX_COMPILER}" ${flags} ${KAFKA_PUBLIC_OPTIONS}
+    "-I${PROJECT_SOURCE_DIR}/include" "-I$<JOIN:$<TARGET_PROPERTY:Boost::headers,INTERFACE_INCLUDE_DIRECTORIES>,;-I>")
+  set_tests_properties("${name}" PROPERTIES LABELS unit)
+endif()
