@@ -21,7 +21,7 @@ using fuzz::require;
 
 constexpr uuid topic{{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16}};
 
-/// A text of version 1 with the right checksum, as client/consume/README.md describes it. The fuzzer would find none.
+/// A text of version 1 with the right checksum, as client/progress/README.md describes it. The fuzzer would find none.
 std::string with_checksum(std::string content, const progress_place& where) {
   std::string checked = content + std::string(where.topic.bytes.begin(), where.topic.bytes.end());
   for (unsigned shift = 32; shift != 0;) checked += static_cast<char>(where.partition >> (shift -= 8));

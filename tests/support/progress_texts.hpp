@@ -9,7 +9,7 @@
 
 namespace kafka::test {
 
-/// The text of version 1 for these ranges, as client/consume/README.md describes it. They all lie after the offset.
+/// The text of version 1 for these ranges, as client/progress/README.md describes it. They all lie after the offset.
 inline std::string version_1_text(const client::processed_ranges& handled, const client::progress_place& where) {
   std::string content;
   const auto add_varint = [&](std::int64_t number) {

@@ -30,7 +30,7 @@ std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, s
 std::set<topic_partition> consumer_engine::end_manual_assignment() {
   end_renewal();
   std::set<topic_partition> known;
-  const bool commits = !config_.group_id.empty() && (config_.auto_commit || loop_commits());
+  const bool commits = !config_.group_id.empty() && schedule_.is_automatic();
   if (!commits || !partitions_.is_chosen_by_application()) return known;
   std::vector<topic_partition> moved;
   for (const auto& [where, one] : partitions_) {
@@ -170,9 +170,11 @@ void consumer_engine::take_group_changes(actions& step) {
   for (const auto& reported : step.found) add_found(reported);
   for (outage& reported : step.outages) take_outage(std::move(reported));
   for (auto& changed : step.group_changes) queue_group_change(changed);
-  commit_overdue();
-  commit_held();
-  runtime_->wake_at(std::min<steady_time>(overdue_at_, held_until_));
+  if (schedule_.deadline() != never) {  // most steps need not read the clock
+    commit_overdue();
+    commit_held();
+  }
+  runtime_->wake_at(schedule_.deadline());
 }
 
 void consumer_engine::take_outage(outage&& reported) {
@@ -210,7 +212,7 @@ bool consumer_engine::poll_nothing() {
     if (is_closed() || inbox_.has_ended() || !inbox_.is_empty() || !fetched_.is_empty()) return false;
     if (partitions_.has_moves() || partitions_.may_have_first_positions()) return false;
     if (partitions_.has_open_polls() || partitions_.may_have_unreceived() || has_listener_exception()) return false;
-    if (is_member && (must_notify_poll(now) || must_store(now))) return false;
+    if (is_member && (must_notify_poll(now) || schedule_.is_periodic_due(now))) return false;
     partitions_.report_failover();
     partitions_.end_turn();
     if (config_.auto_commit) schedule_overdue_commit(now);

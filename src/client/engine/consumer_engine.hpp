@@ -14,6 +14,7 @@
 
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
+#include "client/progress/commit_schedule.hpp"
 #include "client/progress/record_loop.hpp"
 #include "client/runtime/transaction_watch.hpp"
 
@@ -178,7 +179,7 @@ class consumer_engine final : public consumer_reader {
   void commit_deferred();
   /// At this time, the strand commits what is processed, in case the application is stuck in a later record by then.
   void commit_by(steady_time when) {
-    if (!config_.group_id.empty() && overdue_at_.exchange(when) > when) runtime_->wake_by(when);
+    if (!config_.group_id.empty() && schedule_.set_overdue(when)) runtime_->wake_by(when);
   }
   /// Commits the loop's last records of a partition that their handler has unassigned.
   void commit_unassigned(const topic_partition& partition, progress_mark end);
@@ -275,9 +276,6 @@ class consumer_engine final : public consumer_reader {
   void rewind_all();
   [[nodiscard]] std::optional<std::int64_t> next_offset(const topic_partition& where,
                                                         const assigned_partition& one) const;
-  [[nodiscard]] bool loop_commits() const noexcept {
-    return loop_ && loop_style_ != record_loop::style::transactional && !config_.group_id.empty();
-  }
   /// Offsets are read and posted under one lock, so that older ones never overtake newer ones of another thread.
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
   void post_automatic_commit(group::offsets::positions what);
@@ -286,7 +284,9 @@ class consumer_engine final : public consumer_reader {
   /// choose another position.
   void commit_appeared(assignment_change& news);
   /// For a poll that makes no automatic commit.
-  void schedule_overdue_commit(steady_time now);
+  void schedule_overdue_commit(steady_time now) {
+    if (const auto when = schedule_.overdue_after_poll(now)) commit_by(*when);
+  }
   void post_loop_commit(group::offsets::positions what);
   /// See commit_progress(), and partition_table::take_uncommitted for the argument.
   void commit_or_hold(bool waits_for_choices);
@@ -294,11 +294,6 @@ class consumer_engine final : public consumer_reader {
   void release_held_commit() override;
   /// For a transaction that commits offsets of this group, which a commit that is held back would overwrite.
   void stop_holding_commits();
-  /// The time between the commits that include quiet partitions.
-  [[nodiscard]] std::chrono::milliseconds store_interval() const noexcept {
-    return loop_commits() ? std::max(config_.auto_commit_interval, config_.loop_commit_interval)
-                          : config_.auto_commit_interval;
-  }
   /// Cancels what renew_group_offsets() has started. Call it when the loop ends or partitions go, because their next
   /// owner may commit at any time.
   void end_renewal();
@@ -314,10 +309,6 @@ class consumer_engine final : public consumer_reader {
   }
   /// `is_member`: the consumer is in its group, and no change of that is pending.
   void notify_poll(steady_time now, bool is_member);
-  /// Whether positions must be stored automatically.
-  [[nodiscard]] bool must_store(steady_time now) const {
-    return (config_.auto_commit || loop_commits()) && now >= store_at_;
-  }
   /// What keep_alive() does. `is_poll`: a poll begins. False: a rebalance is in progress, so nothing may be read.
   bool serve_group(steady_time now, bool is_poll);
   /// False: the loop has postponed a change; see record_loop::may_give_up.
@@ -354,23 +345,13 @@ class consumer_engine final : public consumer_reader {
   /// Of the last assign_topics().
   std::set<std::string> whole_topics_;
   steady_time poll_notified_at_{};
-  steady_time store_at_{};
-  /// The latest lookup or commit of renew_group_offsets(), or 0, and when the next lookup may start.
+  commit_schedule schedule_{config_};
+  /// The latest lookup or commit of renew_group_offsets(), or 0.
   operation_id renewal_ = 0;
-  steady_time renew_at_{};
-  std::size_t open_loop_commits_ = 0;
-  bool is_loop_commit_deferred_ = false;
-  steady_time next_loop_commit_at_{};
-  bool may_hold_commits_ = true;
   error loop_failure_;
-  /// Commits time out in bursts, of which a loop reports only the first.
-  steady_time report_timeout_at_{};
 
   /// The strand tells the group of a poll after its next step; see notify_poll().
   std::atomic<bool> has_unreported_poll_{false};
-  std::atomic<steady_time> overdue_at_{never};
-  /// When the strand makes the loop's commit that is held back. It changes with the lock held.
-  std::atomic<steady_time> held_until_{never};
   std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
   // Only the strand.

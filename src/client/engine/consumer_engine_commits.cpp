@@ -8,20 +8,6 @@
 
 namespace kafka::client {
 
-namespace {
-
-/// Limits the pending commits of a loop such as consumer::run, because the loop may finish thousands of polls while one
-/// commit is being retried.
-constexpr std::size_t open_loop_commits_max = 4;
-/// A renewal looks up the group's committed offsets and commits them again, so that they do not expire. This is the
-/// shortest time between two renewals. Each renewal cancels the previous one, which therefore has at least this long
-/// for both steps.
-constexpr std::chrono::seconds renewal_time_max{4};
-/// How often the strand checks whether the rebalance that holds back its commit is over.
-constexpr std::chrono::milliseconds rebalance_check{100};
-
-}  // namespace
-
 void consumer_engine::post_commit(group::offsets::positions what, steady_time deadline, commit_callback done) {
   ownership_ids heard = partitions_.ownership_ids_of(what);
   (void)partitions_.on_commit_requested(what);
@@ -51,8 +37,7 @@ void consumer_engine::post_automatic_commit(group::offsets::positions what) {
 
 bool consumer_engine::commit_first_positions() {
   if (is_of_processor_ || is_closed()) return partitions_.may_have_first_positions();
-  const bool is_automatic = config_.auto_commit || loop_commits();
-  if (auto first = partitions_.take_first_positions(is_automatic); !first.empty()) {
+  if (auto first = partitions_.take_first_positions(schedule_.is_automatic()); !first.empty()) {
     ownership_ids heard;
     for (const auto& [where, offset] : first) heard[where] = partitions_.find(where)->ownership_id;
     runtime_->post(commit_of(std::move(first), std::move(heard), after(config_.session_timeout), unattended()));
@@ -69,9 +54,8 @@ void consumer_engine::commit_appeared(assignment_change& news) {
 }
 
 void consumer_engine::post_loop_commit(group::offsets::positions what) {
-  if (what.empty() || !loop_commits() || is_closed()) return;
-  ++open_loop_commits_;
-  next_loop_commit_at_ = after(config_.loop_commit_interval);
+  if (what.empty() || !schedule_.loop_commits() || is_closed()) return;
+  schedule_.on_commit_sent(after({}));
   post_commit(std::move(what), after(config_.session_timeout),
               [this](const error& failure) { on_loop_commit(failure); });
 }
@@ -81,54 +65,38 @@ void consumer_engine::commit_progress() {
 }
 
 void consumer_engine::commit_or_hold(bool waits_for_choices) {
-  if (!loop_commits()) return;
-  if (may_hold_commits_ && after({}) < next_loop_commit_at_) {
-    if (partitions_.has_uncommitted() && held_until_.exchange(next_loop_commit_at_) > next_loop_commit_at_)
-      runtime_->wake_by(next_loop_commit_at_);
-    return;
-  }
-  held_until_ = never;
-  is_loop_commit_deferred_ = open_loop_commits_ >= open_loop_commits_max;
-  if (!is_loop_commit_deferred_) post_loop_commit(partitions_.take_uncommitted(waits_for_choices));
+  const commit_schedule::action next = schedule_.on_progress(partitions_.has_uncommitted(), after({}));
+  if (next.commits) post_loop_commit(partitions_.take_uncommitted(waits_for_choices));
+  if (next.wake_by != never) runtime_->wake_by(next.wake_by);
 }
 
 void consumer_engine::release_held_commit() {
-  if (held_until_.exchange(never) != never) post_loop_commit(partitions_.take_uncommitted());
-  next_loop_commit_at_ = {};
+  if (schedule_.take_held()) post_loop_commit(partitions_.take_uncommitted());
+  schedule_.end_interval();
 }
 
 void consumer_engine::stop_holding_commits() {
   const auto guard = lock();
-  if (std::exchange(may_hold_commits_, false)) release_held_commit();
+  if (schedule_.stop_holding()) release_held_commit();
 }
 
 void consumer_engine::commit_held() {
-  if (const steady_time due = held_until_; due == never || after({}) < due) return;
+  if (!schedule_.is_held_due(after({}))) return;
   // A parallel loop decides itself how often the records beyond a position are worth a commit.
   if (locked([&] { return loop_style_ != record_loop::style::parallel; })) update_progress();
   const auto guard = lock();
-  if (held_until_.load() == never) return;  // another thread has made the commit
-  held_until_ = is_rebalancing() ? after(rebalance_check) : never;
-  if (held_until_.load() == never) commit_or_hold(false);  // a seek since would have released it
-}
-
-void consumer_engine::schedule_overdue_commit(steady_time now) {
-  // The strand makes the automatic commit itself if no poll has made it within auto_commit_interval plus `slack` from
-  // now. An application that polls steadily commits before then, so no additional commit is sent.
-  constexpr std::chrono::milliseconds slack{100};
-  if (const steady_time due = overdue_at_; due == never || due < store_at_)
-    commit_by(now + config_.auto_commit_interval + slack);
+  if (is_rebalancing()) return schedule_.postpone_held(after({}));
+  if (schedule_.take_held()) commit_or_hold(false);  // unless a seek or another thread has made the commit since
 }
 
 void consumer_engine::commit_overdue() {
-  steady_time due = overdue_at_;
-  if (due == never || after({}) < due || !overdue_at_.compare_exchange_strong(due, never)) return;
+  if (!schedule_.take_overdue(after({}))) return;
   update_progress();
   const auto guard = lock();
   // Try again after the rebalance, so that this commit cannot overwrite one that the rebalance listener makes.
-  if (is_rebalancing()) return commit_by(after(rebalance_check));
+  if (is_rebalancing()) return commit_by(after(commit_schedule::rebalance_check));
   if (loop_) return commit_or_hold(true);
-  if (!must_store(after({}))) return;
+  if (!schedule_.is_periodic_due(after({}))) return;
   group::offsets::positions what = partitions_.processed(partitions_.all());
   // Commit only new progress. The application may have stopped using this consumer, and repeating an old offset could
   // then overwrite a higher one that another consumer has committed.
@@ -142,7 +110,7 @@ void consumer_engine::commit_overdue() {
 
 void consumer_engine::commit_deferred() {
   const auto guard = lock();
-  if (std::exchange(is_loop_commit_deferred_, false)) post_loop_commit(partitions_.take_uncommitted());
+  if (schedule_.take_deferred()) post_loop_commit(partitions_.take_uncommitted());
 }
 
 void consumer_engine::commit_loop_now() {
@@ -156,16 +124,15 @@ void consumer_engine::commit_unassigned(const topic_partition& partition, progre
 
 void consumer_engine::renew_group_offsets(steady_time now) {
   const auto guard = lock();
-  if (config_.auto_commit || now < renew_at_) return;
-  renew_at_ = now + renewal_time_max;
+  if (!schedule_.take_renewal(now)) return;
   end_renewal();  // the offsets that it has looked up may be outdated by now
   const std::set<topic_partition> quiet = partitions_.awaiting_renewal();
   if (quiet.empty() || is_closed()) return;
-  const auto commit_found = [this, quiet, round = renew_at_](const error& failure,
-                                                             const group::offsets::positions& found) {
+  const auto commit_found = [this, quiet, round = schedule_.renewal_round()](const error& failure,
+                                                                             const group::offsets::positions& found) {
     if (failure) return;
     const auto relocked = lock();
-    if (renewal_ == 0 || renew_at_ != round) return;  // it has ended while the response was on its way
+    if (renewal_ == 0 || schedule_.renewal_round() != round) return;  // it has ended while the response was on its way
     group::offsets::positions what = partitions_.confirm_renewals(quiet, found);
     if (what.empty()) return;
     ownership_ids heard = partitions_.ownership_ids_of(what);
@@ -238,17 +205,14 @@ void consumer_engine::on_last_commit(const error& failure) {
 
 void consumer_engine::on_loop_commit(const error& failure) {
   auto guard = lock();
-  --open_loop_commits_;
-  if (std::exchange(is_loop_commit_deferred_, false)) post_loop_commit(partitions_.take_uncommitted());
+  schedule_.on_commit_ended();
+  if (schedule_.take_deferred()) post_loop_commit(partitions_.take_uncommitted());
   if (!failure || !loop_) {
     guard.unlock();
     return on_automatic_commit(failure);
   }
   if (failure == client_errc::closed) return;
-  if (failure == client_errc::timed_out) {
-    if (after({}) < report_timeout_at_) return;
-    report_timeout_at_ = after(config_.session_timeout);
-  }
+  if (failure == client_errc::timed_out && !schedule_.take_timeout_report(after({}))) return;
   const bool is_logged = !is_of_rebalance(failure) && failure.code() != commit_failure_.code();
   remember_for_close(failure);
   loop_failure_ = failure;

@@ -74,8 +74,7 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   if (is_busy) return false;
   if (is_poll || loop_) partitions_.end_turn();
   commit_first_positions();
-  const bool stores = must_store(now);
-  if (stores) store_at_ = now + store_interval();
+  const bool stores = schedule_.take_periodic(now);
   if (config_.auto_commit && !loop_) stores ? commit_by(never) : schedule_overdue_commit(now);
   if (changes.empty() && !stores) return true;
   is_applying_ = !changes.empty();
@@ -190,7 +189,7 @@ void consumer_engine::on_assigned(assignment_change& news) {
 event::commit_requested consumer_engine::remove(const std::vector<topic_partition>& partitions, bool may_store,
                                                 steady_time stored_by) {
   group::offsets::positions what;
-  if (may_store && loop_commits()) what = partitions_.take_uncommitted();  // the listener's seeks
+  if (may_store && schedule_.loop_commits()) what = partitions_.take_uncommitted();  // the listener's seeks
   if (may_store && config_.auto_commit && !loop_) what = partitions_.processed(partitions);
   // A destroyed consumer may only have looked at a partition, from a position of its choice.
   if (is_abandoned() && !loop_)
@@ -212,10 +211,10 @@ void consumer_engine::release_from_loop(const std::vector<topic_partition>& part
   loop_->give_up(partitions, may_store);
   const auto guard = lock();
   partitions_.withdraw(partitions);
-  if (!may_store || !loop_commits()) return;
+  if (!may_store || !schedule_.loop_commits()) return;
   // Before the listener, so that a commit of its own is the last one.
   group::offsets::positions what = partitions_.take_uncommitted();
-  what.merge(partitions_.processed(partitions, !config_.auto_commit && open_loop_commits_ == 0));
+  what.merge(partitions_.processed(partitions, !config_.auto_commit && !schedule_.has_open_commits()));
   if (what.empty() || is_leaving() || is_closed()) return post_automatic_commit(std::move(what));
   post_commit(std::move(what), after(commit_wait_max()), [this](const error& failure) { on_last_commit(failure); });
 }

@@ -19,9 +19,9 @@ consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& lo
   engine_.loop_ = &loop;
   engine_.loop_style_ = style;
   engine_.loop_failure_ = {};
-  engine_.report_timeout_at_ = {};
+  engine_.schedule_.begin_loop(style != record_loop::style::transactional && !engine_.config_.group_id.empty(),
+                               after({}));
   engine_.commit_first_positions();
-  if (!engine_.config_.auto_commit) engine_.store_at_ = after(engine_.store_interval());
 }
 
 consumer_engine::loop_scope::~loop_scope() {
@@ -31,9 +31,8 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.end_renewal();
   engine_.rewind_all();
   engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
-  engine_.held_until_ = never;
+  engine_.schedule_.end_loop(after({}));
   engine_.loop_ = nullptr;
-  engine_.store_at_ = std::min(engine_.store_at_, after(engine_.store_interval()));
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
 }
 

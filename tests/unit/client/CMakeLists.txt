@@ -82,6 +82,7 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     engine/member_fence_test.cpp
     engine/unpacking_test.cpp
     produce/transaction_test.cpp
+    progress/commit_schedule_test.cpp
     share/acquisition_test.cpp
     share/share_ledger_test.cpp)
   target_sources(unit_config PRIVATE
