@@ -9,18 +9,18 @@ kafka_sources(kafka_cli_parts GROUP records
   commands/admin/reassignment_plan.cpp
   commands/consume.cpp
   commands/demo_records.cpp
-  commands/member_ends.cpp
-  commands/member_reading.cpp
+  commands/consume/member_ends.cpp
+  commands/consume/member_reading.cpp
   commands/produce.cpp
   commands/record_input.cpp
-  commands/record_search.cpp
+  commands/consume/record_search.cpp
   commands/record_writer.cpp
   commands/schemas/original_bytes.cpp
   commands/schemas/part_encoder.cpp
   commands/schemas/record_decoder.cpp
   commands/schemas/record_encoder.cpp
-  commands/share_reading.cpp
-  commands/time_order.cpp
+  commands/consume/share_reading.cpp
+  commands/consume/time_order.cpp
   schemas/field_condition.cpp
   schemas/field_scanner.cpp
   schemas/record_finder.cpp
@@ -30,11 +30,11 @@ kafka_sources(kafka_cli_parts GROUP records
   session/share_watch.cpp
   text/aligned_table.cpp
   text/byte_source.cpp
-  text/input_file.cpp
+  text/files/input_file.cpp
   text/json_text.cpp
   text/lag_filter.cpp
   text/line_reader.cpp
-  text/offsets_file.cpp
+  text/files/offsets_file.cpp
   text/offsets_json.cpp
   text/output.cpp
   text/program_words.cpp
@@ -49,7 +49,7 @@ kafka_sources(kafka_cli_parts GROUP records
   text/table.cpp
   text/terminal.cpp
   text/unpacking_source.cpp
-  text/utf8_source.cpp
+  text/files/utf8_source.cpp
   text/value_program.cpp)
 # No record passes these.
 kafka_sources(kafka_cli_parts GROUP commands
@@ -71,11 +71,11 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/command.cpp
   commands/completion.cpp
   commands/config_page.cpp
-  commands/consume_options.cpp
+  commands/consume/consume_options.cpp
   commands/consume_plan.cpp
   commands/doctor.cpp
   commands/fake.cpp
-  commands/followed_topics.cpp
+  commands/consume/followed_topics.cpp
   commands/groups/blocking_transactions.cpp
   commands/groups/groups_delete.cpp
   commands/groups/groups_lag.cpp
@@ -87,7 +87,7 @@ kafka_sources(kafka_cli_parts GROUP commands
   commands/profiles.cpp
   commands/schemas/schema_options.cpp
   commands/schemas/schemas.cpp
-  commands/share_findings.cpp
+  commands/consume/share_findings.cpp
   commands/target_cluster.cpp
   commands/topics/analysis_findings.cpp
   commands/topics/analysis_report.cpp

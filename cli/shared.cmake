@@ -2,7 +2,7 @@
 # What kafka-cli shares with kafka-bench. Each includes this file, because either can be built alone.
 find_package(CLI11 REQUIRED)
 # What kafka-bench needs to read text files and exported records. Each program compiles these with its own sources.
-set(KAFKA_INPUT_SOURCES commands/schemas/original_bytes.cpp text/json_text.cpp text/utf8_source.cpp)
+set(KAFKA_INPUT_SOURCES commands/schemas/original_bytes.cpp text/json_text.cpp text/files/utf8_source.cpp)
 list(TRANSFORM KAFKA_INPUT_SOURCES PREPEND "${CMAKE_CURRENT_LIST_DIR}/")
 include_guard(GLOBAL)
 

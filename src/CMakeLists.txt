@@ -185,7 +185,7 @@ endforeach()
 if(BUILD_SHARED_LIBS)
   # The tools link their own copy of the private code that they use, because the shared libraries do not export it. It has no state.
   add_library(kafka_tool_inside STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:asio_kafka_registry_schemas_cold>
-    base/name_matcher.cpp base/pattern_program.cpp)
+    base/syntax/name_matcher.cpp base/syntax/pattern_program.cpp)
   kafka_library(kafka_tool_inside kafka_tool_inside)
   target_link_libraries(kafka_tool_inside PUBLIC asio_kafka_client)
   add_library(kafka_blocking INTERFACE IMPORTED GLOBAL)

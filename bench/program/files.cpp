@@ -9,8 +9,8 @@
 #include <system_error>
 
 #include "bench/program/units.hpp"
+#include "cli/text/files/utf8_source.hpp"
 #include "cli/text/usage_error.hpp"
-#include "cli/text/utf8_source.hpp"
 
 namespace kafka::bench {
 namespace {

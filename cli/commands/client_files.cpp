@@ -5,8 +5,8 @@
 #include <array>
 #include <filesystem>
 
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/system/user_files.hpp"
 
 namespace kafka::cli {

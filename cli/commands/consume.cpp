@@ -12,15 +12,15 @@
 
 #include <kafka/consumer.hpp>
 
-#include "cli/commands/consume_options.hpp"
+#include "cli/commands/consume/consume_options.hpp"
+#include "cli/commands/consume/end_check.hpp"
+#include "cli/commands/consume/followed_topics.hpp"
+#include "cli/commands/consume/member_reading.hpp"
+#include "cli/commands/consume/reading_timer.hpp"
+#include "cli/commands/consume/record_search.hpp"
+#include "cli/commands/consume/time_order.hpp"
 #include "cli/commands/consume_plan.hpp"
-#include "cli/commands/end_check.hpp"
-#include "cli/commands/followed_topics.hpp"
-#include "cli/commands/member_reading.hpp"
-#include "cli/commands/reading_timer.hpp"
-#include "cli/commands/record_search.hpp"
 #include "cli/commands/record_writer.hpp"
-#include "cli/commands/time_order.hpp"
 #include "cli/commands/topics/topic_watch.hpp"
 #include "cli/session/broker_watch.hpp"
 #include "cli/session/compacted_ends.hpp"

@@ -7,9 +7,9 @@
 
 #include <kafka/diagnosis.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/commands/commands.hpp"
-#include "cli/commands/share_findings.hpp"
+#include "cli/commands/consume/share_findings.hpp"
 #include "cli/system/stop_sources.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/table.hpp"

@@ -22,7 +22,7 @@
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/escapes.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 #include "cli/text/value_program.hpp"

@@ -6,9 +6,9 @@
 #include <system_error>
 #include <utility>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 #include "cli/system/user_files.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record_reader.hpp"

@@ -7,7 +7,7 @@
 
 #include <kafka/record.hpp>
 
-#include "cli/commands/consume_options.hpp"
+#include "cli/commands/consume/consume_options.hpp"
 #include "cli/commands/schemas/record_decoder.hpp"
 #include "cli/schemas/record_finder.hpp"
 #include "cli/text/json_text.hpp"

@@ -11,9 +11,9 @@
 #include <unordered_set>
 #include <vector>
 
-#include "base/base64.hpp"
-#include "base/iso_time.hpp"
-#include "base/utf8.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/iso_time.hpp"
+#include "base/syntax/utf8.hpp"
 #include "cli/schemas/json.hpp"
 
 namespace kafka::cli {

@@ -16,7 +16,7 @@
 
 #include <algorithm>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_known_types.hpp"

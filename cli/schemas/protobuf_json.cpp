@@ -13,9 +13,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/schemas/json.hpp"
 #include "cli/text/json_text.hpp"
 

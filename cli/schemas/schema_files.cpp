@@ -11,7 +11,7 @@
 #include "base/text.hpp"
 #include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/usage_error.hpp"
 #include "schemas/avro_schema.hpp"
 #include "schemas/json_schema_set.hpp"

@@ -7,7 +7,7 @@
 
 #include <kafka/properties.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/session/plaintext.hpp"
 #include "cli/session/profiles.hpp"
 #include "cli/text/escapes.hpp"

@@ -7,7 +7,7 @@
 #include <string_view>
 #include <system_error>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/usage_error.hpp"
 

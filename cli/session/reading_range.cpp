@@ -5,7 +5,7 @@
 #include <optional>
 #include <string>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/usage_error.hpp"

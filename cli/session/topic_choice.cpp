@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/usage_error.hpp"
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/json_text.hpp"
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "schemas/json_scalars.hpp"
 
 namespace kafka::cli {

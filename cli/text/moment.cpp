@@ -5,7 +5,7 @@
 #include <limits>
 #include <span>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {

@@ -3,7 +3,7 @@
 
 #include <stdexcept>
 
-#include "base/name_matcher.hpp"
+#include "base/syntax/name_matcher.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {

@@ -4,7 +4,7 @@
 #include <string_view>
 #include <vector>
 
-#include "cli/text/offsets_file.hpp"
+#include "cli/text/files/offsets_file.hpp"
 
 namespace kafka::cli {
 

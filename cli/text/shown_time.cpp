@@ -3,7 +3,7 @@
 
 #include <cstdlib>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "cli/system/calendar.hpp"
 
 namespace kafka::cli {

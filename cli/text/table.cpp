@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/table.hpp"
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"

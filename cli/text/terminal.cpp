@@ -5,8 +5,8 @@
 #include <array>
 #include <cstdlib>
 
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/system/console.hpp"
 
 namespace kafka::cli {

@@ -8,15 +8,15 @@ kafka_sources(asio_kafka_fast GROUP bytes
 kafka_sources(asio_kafka_fast GROUP client_errors error.cpp)
 # kafka-cli may call these for every record.
 kafka_sources(asio_kafka_cold GROUP text
-  name_matcher.cpp
+  syntax/name_matcher.cpp
   types.cpp)
-kafka_sources(asio_kafka_small GROUP patterns pattern_program.cpp)
+kafka_sources(asio_kafka_small GROUP patterns syntax/pattern_program.cpp)
 kafka_sources(asio_kafka_small GROUP settings
-  address_map.cpp
+  syntax/address_map.cpp
   iso_duration.cpp
-  json_object.cpp
+  syntax/json_object.cpp
   log.cpp
   log_to_stderr.cpp
   redact.cpp
   secret.cpp
-  url.cpp)
+  syntax/url.cpp)

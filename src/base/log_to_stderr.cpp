@@ -5,7 +5,7 @@
 
 #include <kafka/log.hpp>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "base/text.hpp"
 
 namespace kafka {

@@ -3,7 +3,7 @@
 
 #include <ostream>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 
 namespace kafka {
 

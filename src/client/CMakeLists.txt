@@ -12,10 +12,10 @@ kafka_sources(asio_kafka_fast GROUP cluster
   cluster/login_pacer.cpp
   cluster/metadata.cpp
   cluster/older_brokers.cpp
-  cluster/outage_reporter.cpp
+  cluster/outages/outage_reporter.cpp
   cluster/pacer.cpp
   cluster/router.cpp
-  cluster/silence_rule.cpp
+  cluster/outages/silence_rule.cpp
   cluster/wire.cpp
   core.cpp
   engine/client_base.cpp
@@ -126,7 +126,7 @@ kafka_sources(asio_kafka_small GROUP queries
 # What they need besides.
 kafka_sources(asio_kafka_cold GROUP common
   cluster/attempt_budget.cpp
-  cluster/silence_rule_probes.cpp
+  cluster/outages/silence_rule_probes.cpp
   engine/member_fence.cpp
   engine/producer_engine_hooks.cpp
   engine/sending/hooked_record.cpp

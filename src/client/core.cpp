@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "base/error_parts.hpp"
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 #include "client/cluster/telemetry_machine.hpp"
 #include "client/core_parts.hpp"
 

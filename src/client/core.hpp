@@ -15,7 +15,7 @@
 #include "client/admin/admin_requests.hpp"
 #include "client/cluster/attached_machine.hpp"
 #include "client/cluster/metadata.hpp"
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/cluster/router.hpp"
 #include "client/cluster/telemetry_source.hpp"
 #include "client/cluster/wire.hpp"

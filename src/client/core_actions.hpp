@@ -13,7 +13,7 @@
 #include "base/time.hpp"
 #include "client/admin/admin_requests.hpp"
 #include "client/cluster/cluster_view.hpp"
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/cluster/telemetry_source.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"

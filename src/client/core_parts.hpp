@@ -6,7 +6,7 @@
 #include <iterator>
 #include <vector>
 
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "client/core.hpp"
 
 namespace kafka::client {

@@ -2,12 +2,12 @@
 # The embedded cluster. Only tcp_server uses Asio, in the private copy, so it has its own group.
 kafka_sources(asio_kafka_fake_cold GROUP tcp_server tcp_server.cpp tcp_server_link.cpp tcp_server_tls.cpp)
 kafka_sources(asio_kafka_fake_cold GROUP cluster
-  access_rules.cpp
+  security/access_rules.cpp
   batch_validation.cpp
   broker_settings.cpp
   broker_versions.cpp
   call.cpp
-  certificates.cpp
+  security/certificates.cpp
   client_quotas.cpp
   groups/classic_group.cpp
   groups/classic_rebalance.cpp
@@ -50,13 +50,13 @@ kafka_sources(asio_kafka_fake_cold GROUP cluster
   handlers/telemetry.cpp
   kept_configs.cpp
   log/log_cleaner.cpp
-  login.cpp
+  security/login.cpp
   otlp_reader.cpp
   log/partition_log.cpp
   log/partition_transactions.cpp
   log/producer_state.cpp
   log/records.cpp
-  sasl_server.cpp
+  security/sasl_server.cpp
   groups/server_assignor.cpp
   share/share_coordinator.cpp
   share/share_group.cpp
@@ -69,7 +69,7 @@ kafka_sources(asio_kafka_fake_cold GROUP cluster
 
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)
-  kafka_sources(asio_kafka_fake_cold GROUP cluster scram_server.cpp)
+  kafka_sources(asio_kafka_fake_cold GROUP cluster security/scram_server.cpp)
 else()
-  kafka_sources(asio_kafka_fake_cold GROUP cluster scram_server_off.cpp)
+  kafka_sources(asio_kafka_fake_cold GROUP cluster security/scram_server_off.cpp)
 endif()

@@ -5,7 +5,7 @@
 
 #include "fake/frame_queue.hpp"
 #include "fake/handlers.hpp"
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 #include "protocol/api.hpp"
 #include "protocol/codec.hpp"
 #include "protocol/encoder.hpp"

@@ -9,7 +9,7 @@
 #include "base/sizes.hpp"
 #include "fake/log/log_cleaner.hpp"
 #include "fake/log/records.hpp"
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 #include "protocol/api.hpp"
 
 namespace kafka::fake {

@@ -8,9 +8,9 @@
 
 #include "base/deadline.hpp"
 #include "fake/broker_settings.hpp"
-#include "fake/certificates.hpp"
 #include "fake/log/records.hpp"
 #include "fake/mirror.hpp"
+#include "fake/security/certificates.hpp"
 #include "fake/tcp_server.hpp"
 #include "protocol/compression/compression.hpp"
 

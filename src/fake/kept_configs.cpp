@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstdlib>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "fake/share/share_settings.hpp"
 
 namespace kafka::fake {

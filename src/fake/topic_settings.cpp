@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "system/number.hpp"
 
 namespace kafka::fake {

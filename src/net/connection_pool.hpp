@@ -8,7 +8,7 @@
 #include <memory>
 #include <string>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 #include "io/executor.hpp"
 #include "net/connection_event.hpp"
 #include "net/request.hpp"

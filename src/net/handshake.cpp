@@ -7,7 +7,7 @@
 
 #include <kafka/broker_errc.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "net/connection_event.hpp"
 #include "protocol/messages/api_versions.hpp"
 #include "protocol/messages/metadata.hpp"

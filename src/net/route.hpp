@@ -7,7 +7,7 @@
 
 #include <kafka/error.hpp>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 
 namespace kafka::net {
 

@@ -12,8 +12,8 @@
 #include <kafka/error.hpp>
 #include <kafka/secret.hpp>
 
-#include "base/address_map.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/address_map.hpp"
 
 namespace kafka::net {
 

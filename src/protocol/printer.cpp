@@ -4,9 +4,9 @@
 #include <charconv>
 #include <cmath>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 
 namespace kafka::protocol {
 

@@ -6,8 +6,8 @@
 #include <string>
 
 #include "base/error_parts.hpp"
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "protocol/api.hpp"
 
 namespace kafka::protocol {

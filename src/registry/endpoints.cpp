@@ -4,9 +4,9 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/base64.hpp"
 #include "base/redact.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/plaintext_settings.hpp"

@@ -5,9 +5,9 @@
 #include <optional>
 
 #include "base/everlasting.hpp"
-#include "base/json_object.hpp"
+#include "base/syntax/json_object.hpp"
+#include "base/syntax/url.hpp"
 #include "base/text.hpp"
-#include "base/url.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka::registry {

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <utility>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "registry/lookup.hpp"
 
 namespace kafka::client {

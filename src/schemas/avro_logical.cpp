@@ -5,8 +5,8 @@
 #include <charconv>
 #include <chrono>
 
-#include "base/base64.hpp"
-#include "base/iso_time.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "base/text.hpp"
 #include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"

@@ -5,7 +5,7 @@
 #include <cstdlib>
 #include <limits>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "schemas/avro_logical.hpp"
 #include "schemas/exact_number.hpp"
 

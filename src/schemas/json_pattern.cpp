@@ -9,8 +9,8 @@
 #include <utility>
 #include <vector>
 
-#include "base/pattern_program.hpp"
-#include "base/utf8.hpp"
+#include "base/syntax/pattern_program.hpp"
+#include "base/syntax/utf8.hpp"
 #include "schemas/schema_error.hpp"
 
 namespace kafka::schemas {

@@ -4,8 +4,8 @@
 #include <charconv>
 #include <cstring>
 
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 
 namespace kafka::schemas {
 namespace {

@@ -5,7 +5,7 @@
 #include <charconv>
 #include <numeric>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 #include "schemas/schema_error.hpp"
 
 namespace kafka::schemas {

@@ -6,7 +6,7 @@
 #include <sstream>
 #include <stdexcept>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "support/catch.hpp"
 

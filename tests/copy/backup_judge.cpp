@@ -5,7 +5,7 @@
 #include <filesystem>
 #include <sstream>
 
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/line_reader.hpp"
 #include "random/frame/injection.hpp"
 

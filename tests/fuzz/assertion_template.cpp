@@ -9,9 +9,9 @@
 #include <string_view>
 #include <vector>
 
-#include "base/base64.hpp"
-#include "base/json_object.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/json_object.hpp"
 #include "net/sasl/jwt_assertion.hpp"
 
 namespace {

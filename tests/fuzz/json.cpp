@@ -5,7 +5,7 @@
 #include <boost/json/src.hpp>
 #include <string>
 
-#include "base/json_object.hpp"
+#include "base/syntax/json_object.hpp"
 #include "fuzz/fuzz_input.hpp"
 
 namespace {

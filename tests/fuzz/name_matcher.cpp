@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // A line with a pattern for topic names, and then a name. The matcher accepts and matches what libstdc++'s std::regex
 // does.
-#include "base/name_matcher.hpp"
+#include "base/syntax/name_matcher.hpp"
 
 #include <regex>
 #include <stdexcept>

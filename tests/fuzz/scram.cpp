@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "fake/sasl_server.hpp"
+#include "fake/security/sasl_server.hpp"
 #include "net/sasl/sasl.hpp"
 
 namespace {

@@ -4,7 +4,7 @@
 #include <cstring>
 #include <string>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 #include "fuzz/fuzz_input.hpp"
 #include "net/socks_exchange.hpp"
 

@@ -5,7 +5,7 @@
 #include <limits>
 #include <string>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "client/progress/processed_ranges.hpp"
 #include "fuzz/fuzz_input.hpp"
 #include "protocol/varint.hpp"

@@ -14,7 +14,7 @@
 #include <optional>
 
 #include "administering.hpp"
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "support/scratch_file.hpp"
 #include "support/scratch_folder.hpp"
 #include "support/skip.hpp"

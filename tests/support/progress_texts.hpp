@@ -4,7 +4,7 @@
 #include <cstdint>
 #include <string>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "client/progress/processed_ranges.hpp"
 
 namespace kafka::test {

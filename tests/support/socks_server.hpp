@@ -16,7 +16,7 @@
 #include <thread>
 #include <utility>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 #include "system/addresses.hpp"
 
 namespace kafka::test {

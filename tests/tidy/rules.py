@@ -24,7 +24,7 @@ _LAW = (
     (r"include/kafka/protobuf_", dict(ours=(), boost=(), system=("protobuf",))),
     (r"include/", dict(ours=(), boost=(), system=())),
     (r"src/system/", dict(ours=(), boost=(), system=("posix", "intrin"))),
-    (r"src/base/utf8\.hpp", dict(ours=(), boost=("nowide",), system=())),
+    (r"src/base/syntax/utf8\.hpp", dict(ours=(), boost=("nowide",), system=())),
     (r"src/base/", dict(ours=("base",), boost=(), system=())),
     (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system", "version"), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "libdeflate", "lz4", "zstd", "snappy", "zdict"))),
@@ -36,8 +36,8 @@ _LAW = (
     (r"src/client/", dict(ours=("base", "protocol", "group", "client"), boost=(), system=())),
     (r"src/net/", dict(ours=("base", "io", "protocol", "net"), boost=(), system=("openssl",))),
     (r"src/fake/tcp_server", dict(ours=("base", "io", "protocol", "fake", "net"), boost=("asio", "system"), system=())),
-    (r"src/fake/certificates", dict(ours=("fake", "net"), boost=(), system=())),
-    (r"src/fake/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
+    (r"src/fake/security/certificates", dict(ours=("fake", "net"), boost=(), system=())),
+    (r"src/fake/security/(sasl|scram)_server", dict(ours=("base", "fake", "net"), boost=(), system=())),
     (r"src/fake/", dict(ours=("base", "protocol", "fake"), boost=(), system=())),
     (r"src/schemas/", dict(ours=("base", "schemas"), boost=(), system=())),
     (r"src/registry/", dict(ours=("base", "io", "protocol", "client", "net", "registry"), boost=(), system=())),
@@ -57,8 +57,9 @@ _LAW = (
     (r"examples/", dict(ours=(), boost=None, system=())),
 )
 # Private headers that kafka-cli and kafka-bench may use. A shared library does not export what is not inline.
-_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/base64.hpp", "base/fnv1a.hpp", "base/iso_time.hpp", "base/text.hpp", "base/utf8.hpp",
-                  "base/words.hpp", "system/number.hpp", "system/random.hpp", "client/facade/tool_admin.hpp", "client/facade/tool_producer.hpp")
+_OPEN_TO_TOOLS = ("base/assertion.hpp", "base/fnv1a.hpp", "base/syntax/base64.hpp", "base/syntax/iso_time.hpp", "base/syntax/utf8.hpp",
+                  "base/syntax/words.hpp", "base/text.hpp", "system/number.hpp", "system/random.hpp", "client/facade/tool_admin.hpp",
+                  "client/facade/tool_producer.hpp")
 # The rooms of a floor, and the other rooms whose headers each may include; "" is the floor's own folder.
 _ROOMS = {
     "src/client": {
@@ -69,8 +70,8 @@ _ROOMS = {
         **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine")),
         "facade": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine", "loops", "async"),
     },
-    "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "handlers": ("", "log", "groups", "share"),
-                 "": ("log", "groups", "share")},
+    "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "security": ("",),
+                 "handlers": ("", "log", "groups", "share", "security"), "": ("log", "groups", "share", "security")},
     "src/rdkafka": {
         "launcher": (), "cpp": (), "base": (), "config": ("base",), "handle": ("base", "config"), "cluster": ("base", "config", "handle"),
         **dict.fromkeys(("produce", "consume", "mock"), ("base", "config", "handle", "cluster")),
@@ -309,7 +310,7 @@ def listed_sources(tree):
 
 
 def folder_size(tree):
-    """At most 35 names stand side by side in a folder of src or cli; a source and its header share one. Folders with a
+    """At most 30 names stand side by side in a folder of src or cli; a source and its header share one. Folders with a
     file for each API may have more."""
     folders = {}
     for name in tree.files(*CODE):
@@ -319,7 +320,7 @@ def folder_size(tree):
                 folders.setdefault(folder, {}).setdefault(file.partition(".")[0], name)
             folder, _, file = folder.rpartition("/")
     for folder, names in folders.items():
-        for name in sorted(names)[35:]:
+        for name in sorted(names)[30:]:
             yield names[name], 1, f"{folder} has {len(names)} names side by side: give some of them a folder"
 
 

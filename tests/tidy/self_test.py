@@ -208,7 +208,7 @@ class EachRule(unittest.TestCase):
             (root / "src/deep").mkdir()
             for full in ("src/full", "src/fake/handlers", "tests/unit"):
                 (root / full).mkdir(parents=True)
-                for number in range(35):
+                for number in range(30):
                     (root / full / f"n{number:02}.hpp").write_text("")
             (root / "src/deep/a.cmake").write_text("target_sources(x ${CMAKE_CURRENT_LIST_DIR}/er/listed.cpp)\nforeach(x a by_foreach)\n")
             (root / "CMakeLists.txt").write_text("add_library(y ${PROJECT_SOURCE_DIR}/src/x/listed_by_folder.cpp)\n")

@@ -4,7 +4,7 @@
 
 #include <kafka/partitioner.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "bench/program/load/cluster_inquiry.hpp"
 #include "bench/program/load/left_runs.hpp"
 #include "bench/program/load/load_test.hpp"

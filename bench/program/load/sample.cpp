@@ -8,7 +8,7 @@
 
 #include <kafka/schema_frame.hpp>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "bench/program/files.hpp"
 #include "bench/program/units.hpp"
 #include "cli/commands/schemas/original_bytes.hpp"

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "bench/program/load/stamp.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"

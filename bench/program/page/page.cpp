@@ -3,7 +3,7 @@
 
 #include <stdexcept>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "bench/program/page/markup.hpp"
 #include "bench/program/page/page_style.hpp"
 #include "bench/program/page/run_charts.hpp"

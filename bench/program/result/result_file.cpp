@@ -9,7 +9,7 @@
 #include <stdexcept>
 #include <type_traits>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <functional>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "bench/program/result/bottlenecks.hpp"
 #include "bench/program/result/verdict.hpp"
 #include "bench/program/units.hpp"

@@ -5,7 +5,7 @@
 #include <set>
 #include <utility>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "bench/program/load/client_settings.hpp"
 #include "cli/cluster_flags.hpp"
 #include "cli/text/notice.hpp"

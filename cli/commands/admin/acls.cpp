@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"

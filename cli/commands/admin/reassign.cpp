@@ -4,7 +4,7 @@
 #include <map>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/commands/admin/down_brokers.hpp"
 #include "cli/commands/admin/plan_warnings.hpp"
 #include "cli/commands/admin/reassignment_plan.hpp"
@@ -17,7 +17,7 @@
 #include "cli/session/live_view.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/system/user_files.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"

@@ -7,7 +7,7 @@
 #include <map>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/text/notice.hpp"
 

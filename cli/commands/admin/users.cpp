@@ -10,7 +10,7 @@
 #include "cli/session/failures.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/line_reader.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/table.hpp"

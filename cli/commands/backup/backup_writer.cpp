@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "cli/system/user_files.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/gzip_member.hpp"
-#include "cli/text/input_file.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/notice.hpp"
 #include "system/random.hpp"

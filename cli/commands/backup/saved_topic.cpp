@@ -5,8 +5,8 @@
 
 #include "base/text.hpp"
 #include "cli/system/user_files.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/gzip_member.hpp"
-#include "cli/text/input_file.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/line_reader.hpp"

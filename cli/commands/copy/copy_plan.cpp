@@ -6,10 +6,10 @@
 #include <stdexcept>
 #include <utility>
 
+#include "cli/commands/consume/record_search.hpp"
 #include "cli/commands/consume_plan.hpp"
 #include "cli/commands/copy/other_writers.hpp"
 #include "cli/commands/copy/unlisted_records.hpp"
-#include "cli/commands/record_search.hpp"
 #include "cli/session/time_lookup.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/table.hpp"

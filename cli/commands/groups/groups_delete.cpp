@@ -2,7 +2,7 @@
 // The commands `groups delete` and `groups delete-offsets`.
 #include <algorithm>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/target_cluster.hpp"
 #include "cli/session/admin_session.hpp"

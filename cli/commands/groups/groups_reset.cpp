@@ -13,10 +13,10 @@
 #include "cli/session/topic_choice.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/escapes.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
+#include "cli/text/files/offsets_file.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
-#include "cli/text/offsets_file.hpp"
 #include "cli/text/table.hpp"
 #include "cli/text/usage_error.hpp"
 

@@ -5,8 +5,8 @@
 #include <charconv>
 #include <cstdint>
 
-#include "base/base64.hpp"
 #include "base/fnv1a.hpp"
+#include "base/syntax/base64.hpp"
 #include "cli/schemas/json.hpp"
 #include "cli/text/json_text.hpp"
 

@@ -8,7 +8,7 @@
 #include "cli/commands/settings/report.hpp"
 #include "cli/commands/settings/resource_reader.hpp"
 #include "cli/system/user_files.hpp"
-#include "cli/text/input_file.hpp"
+#include "cli/text/files/input_file.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 

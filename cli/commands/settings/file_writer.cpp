@@ -4,8 +4,8 @@
 
 #include <algorithm>
 
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/text/notice.hpp"
 

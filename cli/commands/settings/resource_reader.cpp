@@ -3,8 +3,8 @@
 
 #include <cmath>
 
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "cli/commands/admin/setting.hpp"
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/commands/settings/report.hpp"

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <set>
 
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "cli/text/integer.hpp"
 #include "system/number.hpp"
 

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "cli/commands/settings/report.hpp"
 
 namespace kafka::cli::settings {

@@ -10,7 +10,7 @@
 #include <yaml-cpp/exceptions.h>
 #include <yaml-cpp/parser.h>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 #include "cli/commands/settings/report.hpp"
 
 namespace kafka::cli::settings {

@@ -2,8 +2,8 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/commands/topics/topic_analysis.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/aligned_table.hpp"

@@ -5,7 +5,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "cli/commands/consume_options.hpp"
+#include "cli/commands/consume/consume_options.hpp"
 #include "cli/commands/topics/hot_keys.hpp"
 #include "cli/session/histogram.hpp"
 

@@ -3,8 +3,8 @@
 
 #include <algorithm>
 
-#include "base/base64.hpp"
-#include "base/utf8.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/utf8.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/shown_time.hpp"
 

@@ -5,10 +5,10 @@
 #include <optional>
 #include <stdexcept>
 
-#include "base/base64.hpp"
-#include "base/iso_time.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/iso_time.hpp"
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/records/csv_record.hpp"

@@ -9,9 +9,9 @@
 
 #include <boost/json.hpp>
 
-#include "base/base64.hpp"
-#include "base/iso_time.hpp"
-#include "base/utf8.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/iso_time.hpp"
+#include "base/syntax/utf8.hpp"
 
 namespace kafka::cli {
 namespace {

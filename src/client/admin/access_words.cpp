@@ -6,7 +6,7 @@
 #include <kafka/quota_admin.hpp>
 #include <kafka/transaction_admin.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 
 namespace kafka {
 

@@ -4,7 +4,7 @@
 
 #include <kafka/group_admin.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 
 namespace kafka {
 

@@ -22,7 +22,7 @@
 #include "client/cluster/bootstrap_timeout.hpp"
 #include "client/cluster/login_gate.hpp"
 #include "client/cluster/login_pacer.hpp"
-#include "client/cluster/outage_log.hpp"
+#include "client/cluster/outages/outage_log.hpp"
 #include "client/cluster/wire.hpp"
 
 namespace kafka::client {

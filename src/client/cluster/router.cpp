@@ -8,7 +8,7 @@
 #include "base/deadline.hpp"
 #include "base/error_parts.hpp"
 #include "client/cluster/older_brokers.hpp"
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 #include "client/cluster/telemetry_meter.hpp"
 #include "client/config/consumer_group_versions.hpp"
 #include "protocol/kafka_releases.hpp"

@@ -6,8 +6,8 @@
 #include <utility>
 
 #include "base/redact.hpp"
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 
 namespace kafka::client {
 

@@ -4,7 +4,7 @@
 #include <algorithm>
 
 #include "base/redact.hpp"
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "client/config/bootstrap_servers.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/consumer_group_versions.hpp"

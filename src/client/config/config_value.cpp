@@ -8,9 +8,9 @@
 
 #include "base/error_parts.hpp"
 #include "base/iso_duration.hpp"
-#include "base/pem.hpp"
 #include "base/redact.hpp"
 #include "base/sizes.hpp"
+#include "base/syntax/pem.hpp"
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "system/number.hpp"

@@ -11,8 +11,8 @@
 #include <vector>
 
 #include "base/secret_text.hpp"
+#include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
-#include "base/utf8.hpp"
 
 namespace kafka::client {
 

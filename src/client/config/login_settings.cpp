@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/redact.hpp"
+#include "base/syntax/url.hpp"
 #include "base/text.hpp"
-#include "base/url.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/jaas.hpp"
 #include "net/sasl/oidc_settings.hpp"

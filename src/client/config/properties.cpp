@@ -9,8 +9,8 @@
 
 #include "base/error_parts.hpp"
 #include "base/redact.hpp"
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/file_layout.hpp"
 #include "client/config/jaas.hpp"

@@ -5,7 +5,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 
 namespace kafka::client {
 

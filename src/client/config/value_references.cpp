@@ -8,8 +8,8 @@
 #include <utility>
 
 #include "base/redact.hpp"
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "system/file.hpp"
 
 namespace kafka::client {

@@ -17,7 +17,7 @@
 #include "base/time.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/metadata.hpp"
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consumer_rules.hpp"

@@ -3,7 +3,7 @@
 #include <optional>
 #include <type_traits>
 
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/consume/group_session.hpp"
 
 namespace kafka::client {

@@ -14,7 +14,7 @@
 
 #include "base/time.hpp"
 #include "client/cluster/cluster_view.hpp"
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "client/consume/group_status.hpp"
 #include "group/membership.hpp"
 

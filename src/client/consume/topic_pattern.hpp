@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/name_matcher.hpp"
+#include "base/syntax/name_matcher.hpp"
 
 namespace kafka::client {
 

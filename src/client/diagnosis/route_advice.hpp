@@ -11,7 +11,7 @@
 #include <kafka/diagnosis.hpp>
 #include <kafka/error.hpp>
 
-#include "base/address_map.hpp"
+#include "base/syntax/address_map.hpp"
 
 namespace kafka::client {
 

@@ -5,7 +5,7 @@
 #include <limits>
 #include <string_view>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 
 namespace kafka::client {
 

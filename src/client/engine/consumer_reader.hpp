@@ -20,7 +20,7 @@
 #include <kafka/record.hpp>
 
 #include "base/buffer_pool.hpp"
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/consume/consume_metrics.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/engine/fetched_queue.hpp"

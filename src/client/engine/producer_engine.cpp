@@ -8,7 +8,7 @@
 #include <kafka/partitioner.hpp>
 
 #include "base/error_parts.hpp"
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 
 namespace kafka::client {
 

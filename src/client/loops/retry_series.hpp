@@ -6,7 +6,7 @@
 
 #include <kafka/log.hpp>
 
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 
 namespace kafka::client {
 

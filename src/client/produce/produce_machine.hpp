@@ -20,7 +20,7 @@
 #include "base/time.hpp"
 #include "client/cluster/broker_directory.hpp"
 #include "client/cluster/metadata.hpp"
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/produce/accumulator.hpp"
 #include "client/produce/partition_line.hpp"

@@ -5,8 +5,8 @@
 #include <cstddef>
 #include <limits>
 
-#include "base/base64.hpp"
 #include "base/fnv1a.hpp"
+#include "base/syntax/base64.hpp"
 #include "group/own_metadata.hpp"
 #include "protocol/varint.hpp"
 

@@ -7,7 +7,7 @@
 
 #include "base/deadline.hpp"
 #include "client/cluster/metadata.hpp"
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 
 namespace kafka::client {
 

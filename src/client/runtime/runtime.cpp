@@ -10,7 +10,7 @@
 
 #include "base/pool_sweeper.hpp"
 #include "base/process.hpp"
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 #include "client/config/config_table.hpp"
 #include "client/runtime/alarm.hpp"
 #include "client/runtime/canonical_names.hpp"

@@ -12,9 +12,9 @@
 #include <utility>
 #include <variant>
 
-#include "base/base64.hpp"
 #include "base/error_parts.hpp"
-#include "client/cluster/outage_log.hpp"
+#include "base/syntax/base64.hpp"
+#include "client/cluster/outages/outage_log.hpp"
 #include "client/config/login_settings.hpp"
 #include "client/runtime/aws_fetch.hpp"
 #include "client/runtime/kerberos_login.hpp"

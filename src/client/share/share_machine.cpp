@@ -3,7 +3,7 @@
 
 #include <algorithm>
 
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 
 namespace kafka::client {
 

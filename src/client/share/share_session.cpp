@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <type_traits>
 
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 
 namespace kafka::client {
 

@@ -8,7 +8,7 @@
 
 #include "client/cluster/attached_machine.hpp"
 #include "client/cluster/fetch_size.hpp"
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/share/share_ledger.hpp"
 
 namespace kafka::client {

@@ -4,8 +4,8 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "base/name_matcher.hpp"
-#include "base/words.hpp"
+#include "base/syntax/name_matcher.hpp"
+#include "base/syntax/words.hpp"
 #include "fake/cluster_state.hpp"
 
 namespace kafka::fake {

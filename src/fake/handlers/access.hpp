@@ -4,7 +4,7 @@
 #include <string_view>
 
 #include "fake/cluster_state.hpp"
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 
 namespace kafka::fake {
 

@@ -13,7 +13,7 @@
 
 #include "fake/cluster_state.hpp"
 #include "fake/handlers.hpp"
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 #include "protocol/api.hpp"
 #include "protocol/messages/api_versions.hpp"
 

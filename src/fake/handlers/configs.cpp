@@ -8,7 +8,7 @@
 #include <algorithm>
 #include <set>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "fake/cluster_state.hpp"
 #include "fake/handlers/access.hpp"
 #include "fake/kept_configs.hpp"

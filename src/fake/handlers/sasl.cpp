@@ -11,7 +11,7 @@
 #include <algorithm>
 
 #include "fake/cluster_state.hpp"
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 #include "protocol/messages/sasl.hpp"
 
 namespace kafka::fake {

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "base/name_matcher.hpp"
+#include "base/syntax/name_matcher.hpp"
 #include "fake/cluster_state.hpp"
 #include "fake/handlers/access.hpp"
 #include "fake/handlers/transactions.hpp"

@@ -7,7 +7,7 @@
 #include <cstdint>
 #include <string_view>
 
-#include "base/utf8.hpp"
+#include "base/syntax/utf8.hpp"
 
 namespace kafka::group {
 

@@ -13,7 +13,7 @@
 
 #include "base/error_parts.hpp"
 #include "base/secret_text.hpp"
-#include "base/url.hpp"
+#include "base/syntax/url.hpp"
 
 namespace kafka::net {
 

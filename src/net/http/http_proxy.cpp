@@ -9,8 +9,8 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
 #include "base/text.hpp"
 #include "net/http/request_writer.hpp"
 #include "system/addresses.hpp"

@@ -9,7 +9,7 @@
 #include <kafka/error.hpp>
 #include <kafka/secret.hpp>
 
-#include "base/url.hpp"
+#include "base/syntax/url.hpp"
 #include "net/http/http_answer.hpp"
 
 namespace kafka::net {

@@ -6,7 +6,7 @@
 #include <cstddef>
 #include <utility>
 
-#include "base/json_object.hpp"
+#include "base/syntax/json_object.hpp"
 #include "net/sasl/dates.hpp"
 
 namespace kafka::net {

@@ -7,7 +7,7 @@
 #include <utility>
 
 #include "base/secret_text.hpp"
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "net/http/request_writer.hpp"
 #include "net/sasl/aws_answer.hpp"
 #include "net/sasl/aws_regions.hpp"

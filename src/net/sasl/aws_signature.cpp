@@ -3,10 +3,10 @@
 
 #include <algorithm>
 
-#include "base/base64.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/url.hpp"
 #include "base/text.hpp"
-#include "base/url.hpp"
 #include "net/sasl/dates.hpp"
 #include "net/sasl/scram_hash.hpp"
 

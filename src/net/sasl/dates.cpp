@@ -4,7 +4,7 @@
 #include <algorithm>
 #include <cstddef>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "base/text.hpp"
 
 namespace kafka::net {

@@ -5,9 +5,9 @@
 #include <utility>
 #include <vector>
 
-#include "base/base64.hpp"
-#include "base/json_object.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/json_object.hpp"
 #include "base/text.hpp"
 #include "net/sasl/secret_file.hpp"
 #include "protocol/printer.hpp"

@@ -8,10 +8,10 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.hpp"
-#include "base/json_object.hpp"
 #include "base/redact.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/json_object.hpp"
 #include "base/text.hpp"
 #include "net/http/request_writer.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"

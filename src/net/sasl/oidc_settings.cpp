@@ -6,8 +6,8 @@
 #include <cstddef>
 #include <string_view>
 
-#include "base/url.hpp"
-#include "base/words.hpp"
+#include "base/syntax/url.hpp"
+#include "base/syntax/words.hpp"
 
 namespace kafka::net {
 

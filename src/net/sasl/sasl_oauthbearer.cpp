@@ -9,9 +9,9 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.hpp"
-#include "base/json_object.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/json_object.hpp"
 #include "system/number.hpp"
 
 namespace kafka::net {

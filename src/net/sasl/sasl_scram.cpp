@@ -8,7 +8,7 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "base/text.hpp"
 #include "net/sasl/scram_hash.hpp"
 

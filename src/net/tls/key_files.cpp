@@ -19,10 +19,10 @@
 #include <system_error>
 #include <utility>
 
-#include "base/base64.hpp"
 #include "base/error_parts.hpp"
-#include "base/pem.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/pem.hpp"
 #include "net/tls/certificates.hpp"
 #include "net/tls/java_store.hpp"
 #include "net/tls/jks.hpp"

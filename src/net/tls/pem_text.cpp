@@ -7,8 +7,8 @@
 #include <optional>
 #include <string>
 
-#include "base/base64.hpp"
-#include "base/pem.hpp"
+#include "base/syntax/base64.hpp"
+#include "base/syntax/pem.hpp"
 #include "base/text.hpp"
 
 namespace kafka::net {

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "base/redact.hpp"
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "net/tls/openssl_objects.hpp"
 #include "net/tls/tls_library.hpp"
 

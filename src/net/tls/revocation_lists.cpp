@@ -13,7 +13,7 @@
 #include <new>
 #include <string_view>
 
-#include "base/pem.hpp"
+#include "base/syntax/pem.hpp"
 #include "net/tls/key_files.hpp"
 #include "net/tls/pem_text.hpp"
 #include "net/tls/tls_library.hpp"

@@ -14,8 +14,8 @@
 #include <utility>
 
 #include "base/error_parts.hpp"
-#include "base/pem.hpp"
 #include "base/redact.hpp"
+#include "base/syntax/pem.hpp"
 #include "base/text.hpp"
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/key_files.hpp"

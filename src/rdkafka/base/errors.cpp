@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 
 namespace kafka::rdkafka {
 

@@ -7,8 +7,8 @@
 #include <map>
 #include <utility>
 
-#include "base/base64.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
 #include "protocol/printer.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"

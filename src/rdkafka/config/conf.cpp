@@ -11,8 +11,8 @@
 #include <utility>
 #include <vector>
 
+#include "base/syntax/words.hpp"
 #include "base/text.hpp"
-#include "base/words.hpp"
 #include "protocol/version_limits.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/system/plugin.hpp"

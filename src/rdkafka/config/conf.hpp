@@ -14,7 +14,7 @@
 
 #include <kafka/secret.hpp>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "rdkafka/config/interceptors.hpp"
 #include "rdkafka/config/property_rows.hpp"
 

@@ -6,7 +6,7 @@
 #include <string_view>
 #include <utility>
 
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 #include "rdkafka/base/errors.hpp"
 
 namespace kafka::rdkafka {

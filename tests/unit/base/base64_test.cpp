@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 
 #include <string>
 #include <utility>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 
 #include "support/catch.hpp"
 

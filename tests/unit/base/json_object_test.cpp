@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/json_object.hpp"
+#include "base/syntax/json_object.hpp"
 
 #include <array>
 #include <string>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/name_matcher.hpp"
+#include "base/syntax/name_matcher.hpp"
 
 #include <array>
 #include <cstddef>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/url.hpp"
+#include "base/syntax/url.hpp"
 
 #include "support/catch.hpp"
 

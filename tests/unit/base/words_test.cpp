@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "base/words.hpp"
+#include "base/syntax/words.hpp"
 
 #include <string>
 #include <string_view>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "fake/access_rules.hpp"
+#include "fake/security/access_rules.hpp"
 
 #include "support/catch.hpp"
 

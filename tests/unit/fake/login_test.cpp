@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "fake/login.hpp"
+#include "fake/security/login.hpp"
 
 #include <memory>
 #include <string_view>

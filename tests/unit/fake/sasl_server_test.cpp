@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "fake/sasl_server.hpp"
+#include "fake/security/sasl_server.hpp"
 
 #include <map>
 #include <memory>

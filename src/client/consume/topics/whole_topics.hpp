@@ -10,7 +10,7 @@
 
 #include "base/time.hpp"
 #include "client/cluster/metadata.hpp"
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 #include "client/consume/consume_messages.hpp"
 
 namespace kafka::client {

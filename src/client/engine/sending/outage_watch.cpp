@@ -5,7 +5,7 @@
 #include <cstdint>
 
 #include "client/cluster/broker_directory.hpp"
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "client/engine/sending/waiting_records.hpp"
 
 namespace kafka::client {

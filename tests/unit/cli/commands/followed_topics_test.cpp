@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/followed_topics.hpp"
+#include "cli/commands/consume/followed_topics.hpp"
 
 #include "support/catch.hpp"
 

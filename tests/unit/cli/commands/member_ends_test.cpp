@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/member_ends.hpp"
+#include "cli/commands/consume/member_ends.hpp"
 
 #include "support/catch.hpp"
 

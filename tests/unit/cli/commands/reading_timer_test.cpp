@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/reading_timer.hpp"
+#include "cli/commands/consume/reading_timer.hpp"
 
 #include "support/catch.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/record_search.hpp"
+#include "cli/commands/consume/record_search.hpp"
 
 #include <algorithm>
 #include <vector>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/commands/time_order.hpp"
+#include "cli/commands/consume/time_order.hpp"
 
 #include <stdexcept>
 

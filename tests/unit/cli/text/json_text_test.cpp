@@ -3,7 +3,7 @@
 
 #include "support/catch.hpp"
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 
 using namespace kafka;
 using cli::append_json;

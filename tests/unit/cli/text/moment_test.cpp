@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/text/moment.hpp"
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "support/catch.hpp"
 
 using namespace kafka::cli;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/text/offsets_file.hpp"
+#include "cli/text/files/offsets_file.hpp"
 
 #include "cli/text/usage_error.hpp"
 #include "support/catch.hpp"

@@ -3,7 +3,7 @@
 
 #include <ctime>
 
-#include "base/iso_time.hpp"
+#include "base/syntax/iso_time.hpp"
 #include "support/catch.hpp"
 #include "support/system.hpp"
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "cli/text/utf8_source.hpp"
+#include "cli/text/files/utf8_source.hpp"
 
 #include "support/catch.hpp"
 

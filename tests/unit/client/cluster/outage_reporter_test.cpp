@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/cluster/outage_reporter.hpp"
+#include "client/cluster/outages/outage_reporter.hpp"
 
-#include "client/cluster/stall_clock.hpp"
+#include "client/cluster/outages/stall_clock.hpp"
 #include "support/catch.hpp"
 #include "unit/start_time.hpp"
 

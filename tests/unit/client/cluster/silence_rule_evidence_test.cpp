@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What closes a connection, one condition at a time. tests/sim/outages has whole clients.
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 
 #include "unit/client/cluster/watched_cluster.hpp"
 

@@ -7,8 +7,8 @@
 #include <set>
 #include <string>
 
+#include "client/cluster/outages/silence_rule.hpp"
 #include "client/cluster/router.hpp"
-#include "client/cluster/silence_rule.hpp"
 #include "protocol/messages/api_versions.hpp"
 #include "support/catch.hpp"
 

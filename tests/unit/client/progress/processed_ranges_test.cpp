@@ -2,7 +2,7 @@
 #include "client/progress/processed_ranges.hpp"
 
 #include "base/backoff.hpp"
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {

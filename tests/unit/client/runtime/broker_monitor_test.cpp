@@ -4,7 +4,7 @@
 #include <utility>
 #include <vector>
 
-#include "client/cluster/silence_rule.hpp"
+#include "client/cluster/outages/silence_rule.hpp"
 #include "support/catch.hpp"
 
 namespace kafka::client {

@@ -8,7 +8,7 @@
 #include <string>
 #include <string_view>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "net/sasl/aws_regions.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"

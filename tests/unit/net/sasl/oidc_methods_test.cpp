@@ -6,8 +6,8 @@
 
 #include <kafka/properties.hpp>
 
-#include "base/base64.hpp"
 #include "base/secret_text.hpp"
+#include "base/syntax/base64.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/login_settings.hpp"
 #include "support/catch.hpp"

@@ -4,7 +4,7 @@
 #include <chrono>
 #include <string>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "net/sasl/sasl_oauthbearer.hpp"
 #include "support/catch.hpp"
 #include "support/scratch_file.hpp"

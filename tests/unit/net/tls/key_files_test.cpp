@@ -14,7 +14,7 @@
 #include <fstream>
 #include <initializer_list>
 
-#include "base/base64.hpp"
+#include "base/syntax/base64.hpp"
 #include "net/tls/cipher_suites.hpp"
 #include "net/tls/jks.hpp"
 #include "net/tls/pem_text.hpp"
