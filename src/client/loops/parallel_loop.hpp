@@ -56,8 +56,8 @@ class parallel_loop : public record_loop {
     full,     ///< Wait until has_room().
   };
 
-  /// Polling pauses while `records_max` records are unfinished. A partition is
-  /// suspended at about half as many, or earlier if other partitions have unfinished records too.
+  /// Polling pauses while `records_max` records are unfinished. A partition is suspended at about half as many, or
+  /// earlier if other partitions have unfinished records too.
   parallel_loop(consumer_engine& engine, const loop_options& options, std::size_t records_max)
       : engine_(engine), errors_(engine, options), handlers_max_(options.concurrency), records_max_(records_max) {}
   ~parallel_loop() = default;
