@@ -37,8 +37,9 @@ while IFS= read -r object; do
   is_machine_code "$object" || keep_archive "it is compiled for link-time optimization, or is neither ELF nor Mach-O"
   number=$((number + 1))
   member=$work/${name}_${number}_${object##*/}
-  # kafka_boost is the private Asio (io/private_asio.hpp). A native library in the same program may have another version of it.
-  if ! sed -e s/5kafka/5rd_ak/g -e s/kafka_boost/rd_ak_boost/g <"$object" >"$member" ||
+  # kafka_boost is the private Asio (io/private_asio.hpp). A native library in the same program may have another version of it,
+  # or of Boost.Nowide.
+  if ! sed -e s/5kafka/5rd_ak/g -e s/kafka_boost/rd_ak_boost/g -e s/6nowide/6rd_ak_/g <"$object" >"$member" ||
     [ "$(wc -c <"$object")" != "$(wc -c <"$member")" ] || contains "$member" 5kafka; then
     keep_archive "this sed cannot edit binary files (GNU sed can)"
   fi
