@@ -45,14 +45,18 @@ bool retention_watch::keep(timestamp_ms timestamp, std::uint64_t written) {
     throw unknown.with_context("cannot read the retention.ms of topic " + topic_);
   // A user may be allowed to write, but not to read settings.
   if (unknown) kept_ms_ = default_retention_ms;
-  const std::int64_t age = wall_clock_now() - timestamp;
+  // The broker's cleaner cannot rewrite a batch with such a record, and then gives up the partition.
+  if (timestamp < 0 && is_compacted_)
+    throw std::runtime_error("a timestamp before 1970 would stop the compaction of topic " + topic_ + "; remove it");
+  const timestamp_ms now = wall_clock_now();
+  const std::int64_t age = now - std::max(timestamp, now - INT64_MAX);
   if (age <= kept_ms_) return true;
   if (unknown) {
     throw std::runtime_error("the timestamp is older than Kafka's default retention.ms of 7 days, and that of topic " +
                              topic_ + " is unknown: " + unknown.message() +
                              "; allow this user to read the topic's settings, or remove the timestamps");
   }
-  if (!margin_ms_ && std::cmp_greater(sizes(admin).held, written)) refuse("the topic has other records");
+  if (!margin_ms_ && std::cmp_greater(sizes(admin).appended, written)) refuse("the topic has had other records");
   raise(admin, age);
   if (is_new && sizes(admin).deleted > 0)
     throw std::runtime_error("retention has already deleted the record from topic " + topic_ + "; send it again");
@@ -66,8 +70,9 @@ error retention_watch::read_limit(admin_session& admin) {
   if (failure) return failure;
   std::map<std::string, std::string> settings;
   for (const config_entry& each : described.at(0).entries) settings[each.name] = each.value.value_or("");
-  const bool expires = settings["cleanup.policy"].find("delete") != std::string::npos &&
-                       settings["message.timestamp.type"] != "LogAppendTime";
+  const bool keeps_timestamps = settings["message.timestamp.type"] != "LogAppendTime";
+  const bool expires = settings["cleanup.policy"].find("delete") != std::string::npos && keeps_timestamps;
+  is_compacted_ = settings["cleanup.policy"].find("compact") != std::string::npos && keeps_timestamps;
   kept_ms_ = expires ? parse_count(settings["retention.ms"]).value_or(INT64_MAX) : INT64_MAX;
   return {};
 }
@@ -84,7 +89,7 @@ retention_watch::log_sizes retention_watch::sizes(admin_session& admin) const {
   for (const auto& [where, bounds] : look_up_bounds(admin, partitions)) {
     if (bounds.failure) refuse("it is unknown whether the topic has other records: " + bounds.failure.message());
     sum.deleted += bounds.oldest;
-    sum.held += bounds.newest - bounds.oldest;
+    sum.appended += bounds.newest;
   }
   return sum;
 }

@@ -18,15 +18,15 @@ namespace kafka::cli {
 }
 
 /// Keeps `produce` from writing records that are already older than their topic's retention.ms. It raises that limit
-/// only if the topic has no other records, because those may have to be deleted on time. Not thread-safe.
+/// only if the topic has never had other records, because those may have to be deleted on time. Not thread-safe.
 class retention_watch {
  public:
   /// `cluster` must outlive this.
   retention_watch(const cluster_options& cluster, std::string topic, interrupts& interrupted);
 
-  /// Whether a record with this timestamp needs keep(). Retention ignores negative timestamps.
+  /// Whether a record with this timestamp needs keep().
   [[nodiscard]] bool is_due(timestamp_ms timestamp) const {
-    return timestamp >= 0 && wall_clock_now() - timestamp > kept_ms_;
+    return timestamp != -1 && (timestamp < wall_clock_now() - kept_ms_ || (timestamp < 0 && is_compacted_));
   }
   /// Makes sure that the topic keeps such a record, or throws a std::exception with the remedy. `written` records of
   /// this command were delivered, and no others are on their way. Returns false if the topic does not exist: call it
@@ -35,12 +35,12 @@ class retention_watch {
 
  private:
   struct log_sizes {
-    /// The offsets before the starts of the partitions, and those between their starts and ends.
+    /// The offsets before the starts of the partitions, and before their ends.
     std::int64_t deleted = 0;
-    std::int64_t held = 0;
+    std::int64_t appended = 0;
   };
 
-  /// Sets `kept_ms_`. Returns why the topic's settings are unknown.
+  /// Sets `kept_ms_` and `is_compacted_`. Returns why the topic's settings are unknown.
   [[nodiscard]] error read_limit(admin_session& admin);
   [[nodiscard]] log_sizes sizes(admin_session& admin) const;
   void raise(admin_session& admin, std::int64_t age);
@@ -51,6 +51,7 @@ class retention_watch {
   interrupts& interrupted_;
   /// An older record is a reason to ask the cluster. A pipe from a live topic has none, and needs no admin client.
   std::int64_t kept_ms_ = 60'000;
+  bool is_compacted_ = false;
   /// What the limit was last raised by, beyond the age of a record.
   std::optional<std::int64_t> margin_ms_;
   /// Whether the topic was missing when keep() last returned.

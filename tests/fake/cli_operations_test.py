@@ -107,6 +107,22 @@ class Precautions(CliTest):
         self.produce_aged(topic, [0, 2], "--transactional-id", "load", code=1)
         self.assertEqual((len(self.records(topic)), self.retention(topic)), (5, HOUR_MS))
 
+    def test_produce_refuses_a_record_from_before_1970_that_a_topic_would_lose_or_could_not_compact(self):
+        topic, before_1970 = self.topic(), [100 * 365 * 24]
+        self.produce_aged(topic, [0])
+        self.assertIn("has had other records", self.produce_aged(topic, before_1970, code=1))
+        self.run_cli("configs", "set", topic, "cleanup.policy=compact")
+        self.assertIn("would stop the compaction", self.produce_aged(topic, [2, *before_1970], code=1))
+        self.assertEqual(len(self.records(topic)), 2)
+
+    def test_produce_leaves_the_retention_of_a_topic_whose_records_are_gone(self):
+        topic = self.topic()
+        self.run_cli("configs", "set", topic, "retention.ms=1h")
+        self.produce_aged(topic, [0])
+        self.run_cli("topics", "purge", topic, "--yes")
+        self.produce_aged(topic, [2], code=1)
+        self.assertEqual(self.retention(topic), HOUR_MS)
+
     def test_produce_raises_the_retention_of_a_topic_that_it_creates(self):
         for topic, options in (("created", ()), ("created-in-transaction", ("--transactional-id", "load"))):
             self.assertIn(f"topic {topic} gets retention.ms=", self.produce_aged(topic, [1000, 999], *options))
