@@ -4,6 +4,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "cli/system/regex_program.hpp"
 
 namespace kafka::cli {
@@ -144,11 +145,7 @@ class regex_parser {
     return c;
   }
 
-  bool skip(std::string_view expected) {
-    if (!rest_.starts_with(expected)) return false;
-    rest_.remove_prefix(expected.size());
-    return true;
-  }
+  bool skip(std::string_view expected) { return take_off(rest_, expected); }
 
   void start_alternative() {
     group& inner = open_.back();
@@ -217,7 +214,7 @@ class regex_parser {
 
   std::optional<std::size_t> count() {
     std::optional<std::size_t> number;
-    while (!rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9') {
+    while (!rest_.empty() && is_digit(rest_.front())) {
       number = number.value_or(0) * 10 + static_cast<std::size_t>(take() - '0');
       if (*number > repetitions_max) reject("a repetition count is too large");
     }

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <limits>
 
+#include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 
 namespace kafka {
@@ -14,10 +15,6 @@ constexpr std::int64_t second = 1000;
 constexpr std::int64_t minute = 60 * second;
 constexpr std::int64_t hour = 60 * minute;
 constexpr std::int64_t day = 24 * hour;
-
-constexpr bool is_digit(char letter) noexcept {
-  return letter >= '0' && letter <= '9';
-}
 
 /// A number with its unit, such as `12H` or `1.5S`.
 struct part {

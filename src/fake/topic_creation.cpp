@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/syntax/characters.hpp"
 #include "fake/cluster_state.hpp"
 
 namespace kafka::fake {
@@ -17,11 +18,7 @@ std::optional<std::string> name_problem(std::string_view name) {
   if (name.empty()) return "the empty string is not allowed";
   if (name == "." || name == "..") return "'" + std::string(name) + "' is not allowed";
   if (name.size() > 249) return "the length of '" + std::string(name) + "' is longer than the max allowed length 249";
-  const auto allowed = [](char letter) {
-    return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') || (letter >= '0' && letter <= '9') ||
-           letter == '.' || letter == '_' || letter == '-';
-  };
-  if (std::all_of(name.begin(), name.end(), allowed)) return std::nullopt;
+  if (is_all_alphanumeric(name, "._-")) return std::nullopt;
   return "'" + std::string(name) + "' contains one or more characters other than ASCII alphanumerics, '.', '_' and '-'";
 }
 

@@ -7,6 +7,7 @@
 
 #include <kafka/broker_errc.hpp>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/words.hpp"
 #include "net/connection_event.hpp"
 #include "protocol/messages/api_versions.hpp"
@@ -33,10 +34,6 @@ constexpr std::int16_t cluster_named_since = 2;
 /// Before this version, the messages after the mechanism have no header, and a refusal is a closed connection.
 constexpr std::int16_t framed_login_since = 1;
 
-constexpr bool is_alphanumeric(char value) noexcept {
-  return (value >= 'a' && value <= 'z') || (value >= 'A' && value <= 'Z') || (value >= '0' && value <= '9');
-}
-
 bool is_known(const broker_identity& broker) noexcept {
   return !broker.cluster_id.empty() && broker.node_id >= 0;
 }
@@ -57,12 +54,13 @@ std::string mechanisms_of(const protocol::sasl_handshake_response& response) {
 }  // namespace
 
 std::string sanitised_software_text(std::string_view text) {
-  const auto first = std::find_if(text.begin(), text.end(), is_alphanumeric);
-  const auto last = std::find_if(text.rbegin(), text.rend(), is_alphanumeric).base();
+  const auto is_kept = [](char value) { return is_alphanumeric(value); };
+  const auto first = std::find_if(text.begin(), text.end(), is_kept);
+  const auto last = std::find_if(text.rbegin(), text.rend(), is_kept).base();
   if (first >= last) return "unknown";
   std::string out(first, last);
   for (char& value : out) {
-    if (!is_alphanumeric(value) && value != '.') value = '-';
+    if (!is_alphanumeric(value, ".")) value = '-';
   }
   return out;
 }

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/pattern_program.hpp"
 #include "base/syntax/utf8.hpp"
 #include "schemas/schema_error.hpp"
@@ -76,11 +77,7 @@ class pattern_translator {
   [[nodiscard]] bool next_is_any_of(std::string_view characters) const noexcept {
     return !rest_.empty() && characters.find(rest_.front()) != std::string_view::npos;
   }
-  bool skip(std::string_view prefix) noexcept {
-    if (!rest_.starts_with(prefix)) return false;
-    rest_.remove_prefix(prefix.size());
-    return true;
-  }
+  bool skip(std::string_view prefix) noexcept { return take_off(rest_, prefix); }
   void copy(std::size_t count) {
     structure_ += rest_.substr(0, count);
     rest_.remove_prefix(std::min(count, rest_.size()));

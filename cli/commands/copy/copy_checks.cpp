@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/syntax/characters.hpp"
 #include "cli/text/integer.hpp"
 
 namespace kafka::cli::copying {
@@ -45,8 +46,7 @@ void check_ends(const progress_page& page, const partition_logs& logs, findings&
 /// encoding such as base64, which has no spaces. The words may name the offset itself, unless that number could also be
 /// a count of the offsets up to `end`.
 bool is_remark(std::string_view text, std::int64_t offset, std::int64_t end) {
-  const auto is_letter = [](char each) { return (each >= 'a' && each <= 'z') || (each >= 'A' && each <= 'Z'); };
-  const auto is_plain = [&](char each) { return is_letter(each) || each == ' ' || each == '"'; };
+  const auto is_plain = [](char each) { return is_letter(each) || each == ' ' || each == '"'; };
   std::string words(text);
   const std::string number = std::to_string(offset);
   if (const std::size_t at = words.find(number); at != std::string::npos && offset > end - offset)

@@ -5,14 +5,11 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
 namespace {
-
-bool is_letter_or_digit(char one) noexcept {
-  return (one >= '0' && one <= '9') || (one >= 'A' && one <= 'Z') || (one >= 'a' && one <= 'z');
-}
 
 std::string advice_for_escape(char letter, bool is_in_brackets) {
   constexpr std::pair<char, const char*> classes[] = {{'d', "0-9"}, {'w', "[:alnum:]_"}, {'s', "[:space:]"}};
@@ -33,11 +30,11 @@ std::string foreign_escape_in(std::string_view rest) {
     const char next = rest[1];
     std::size_t length = 1;
     if (rest[0] == '\\' && is_in_brackets) {
-      if (is_letter_or_digit(next) || rest.starts_with("\\]]"))
+      if (is_alphanumeric(next) || rest.starts_with("\\]]"))
         return std::string("\\") + next + " in [ ] is a backslash and " + next + advice_for_escape(next, true);
       length = next == '\\' ? 2 : 1;
     } else if (rest[0] == '\\') {
-      if (is_letter_or_digit(next) && known.find(next) == std::string_view::npos)
+      if (is_alphanumeric(next) && known.find(next) == std::string_view::npos)
         return std::string("\\") + next + " matches the character " + next + advice_for_escape(next, false);
       length = 2;
     } else if (rest[0] == '[' && !is_in_brackets) {

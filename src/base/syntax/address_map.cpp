@@ -5,6 +5,7 @@
 #include <array>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/words.hpp"
 #include "base/text.hpp"
 #include "system/addresses.hpp"
@@ -21,11 +22,7 @@ std::string_view without_blanks(std::string_view text) noexcept {
 
 /// Underscores are not valid in DNS host names, but container names have them.
 bool is_host_name(std::string_view text) noexcept {
-  const auto is_allowed = [](char c) {
-    return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') || c == '.' || c == '-' ||
-           c == '_';
-  };
-  return !text.empty() && text.size() <= host_bytes_max && std::all_of(text.begin(), text.end(), is_allowed);
+  return !text.empty() && text.size() <= host_bytes_max && is_all_alphanumeric(text, ".-_");
 }
 
 /// An address may be followed by a zone, as in fe80::1%eth0.

@@ -5,6 +5,7 @@
 #include <optional>
 
 #include "base/secret_text.hpp"
+#include "base/syntax/characters.hpp"
 #include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
 
@@ -37,16 +38,8 @@ class json_reader {
     spaces();
     return rest_.empty();
   }
-  bool take(char one) noexcept {
-    if (!rest_.starts_with(one)) return false;
-    rest_.remove_prefix(1);
-    return true;
-  }
-  bool take(std::string_view word) noexcept {
-    if (!rest_.starts_with(word)) return false;
-    rest_.remove_prefix(word.size());
-    return true;
-  }
+  bool take(char one) noexcept { return take_off(rest_, {&one, 1}); }
+  bool take(std::string_view word) noexcept { return take_off(rest_, word); }
   void spaces() noexcept { rest_ = trimmed_front(rest_, " \t\r\n"); }
 
   /// Parses the rest of an object after its opening brace.
@@ -109,7 +102,7 @@ class json_reader {
 
   bool digits() noexcept {
     const std::size_t before = rest_.size();
-    while (!rest_.empty() && rest_.front() >= '0' && rest_.front() <= '9') rest_.remove_prefix(1);
+    while (!rest_.empty() && is_digit(rest_.front())) rest_.remove_prefix(1);
     return rest_.size() != before;
   }
 

@@ -9,6 +9,8 @@
 #include <string>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
+
 namespace kafka::pattern {
 
 namespace {
@@ -29,11 +31,7 @@ class pattern_text {
   [[nodiscard]] bool next_is_any_of(std::string_view characters) const noexcept {
     return !rest_.empty() && characters.find(rest_.front()) != std::string_view::npos;
   }
-  bool skip(std::string_view prefix) noexcept {
-    if (!rest_.starts_with(prefix)) return false;
-    rest_.remove_prefix(prefix.size());
-    return true;
-  }
+  bool skip(std::string_view prefix) noexcept { return take_off(rest_, prefix); }
   char take(const char* if_missing) {
     if (rest_.empty()) reject_pattern(if_missing);
     const char next = rest_.front();

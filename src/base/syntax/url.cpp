@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <system_error>
 
+#include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 #include "system/file.hpp"
 
@@ -21,8 +22,7 @@ bool take(std::string_view& text, std::string_view prefix) noexcept {
 }
 
 bool is_host_character(char one) noexcept {
-  const char letter = to_lower(one);
-  return (letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || one == '.' || one == '-' || one == '_';
+  return is_alphanumeric(one, ".-_");
 }
 
 bool is_address_character(char one) noexcept {
@@ -97,8 +97,7 @@ std::optional<std::string> parse_file_url(std::string_view text) {
 
 void append_percent_encoded(secret_text& out, std::string_view text, std::string_view kept) {
   for (const char one : text) {
-    const char letter = to_lower(one);
-    if ((letter >= 'a' && letter <= 'z') || (one >= '0' && one <= '9') || kept.find(one) != std::string_view::npos) {
+    if (is_alphanumeric(one, kept)) {
       out.push_back(one);
     } else {
       out.push_back('%');

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/secret_text.hpp"
+#include "base/syntax/characters.hpp"
 #include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
 
@@ -24,8 +25,7 @@ bool is_octal(char one) noexcept {
 
 /// Whether the character may be in a name, or in a value without quotes.
 bool is_word_character(char one) noexcept {
-  return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || (one >= '0' && one <= '9') || (one & 0x80) != 0 ||
-         std::string_view(".-_$").find(one) != std::string_view::npos;
+  return is_alphanumeric(one, ".-_$") || (one & 0x80) != 0;
 }
 
 /// U+00A0 in UTF-8. Text that was copied from a web page or a document often has this character in place of a space.

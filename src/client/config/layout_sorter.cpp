@@ -127,12 +127,6 @@ file_content layout_sorter::finish() {
   return content;
 }
 
-bool take_off(std::string_view& text, std::string_view beginning) noexcept {
-  if (!text.starts_with(beginning)) return false;
-  text.remove_prefix(beginning.size());
-  return true;
-}
-
 bool concerns_security(std::string_view name) {
   constexpr std::array<std::string_view, 11> beginnings{
       "ssl",       "tls",        "sasl",        "security",        "https", "jaas",

@@ -75,9 +75,6 @@ class layout_sorter {
   std::vector<file_content::mistake> mistakes_;
 };
 
-/// Removes `beginning` from the front of `text`; false if it is not there.
-[[nodiscard]] bool take_off(std::string_view& text, std::string_view beginning) noexcept;
-
 /// Whether the name, in any spelling, is that of a setting of TLS or SASL, or begins with config.providers.
 [[nodiscard]] bool concerns_security(std::string_view name);
 /// Whether the key is bootstrap.servers, its alias, or a setting that concerns_security() matches.

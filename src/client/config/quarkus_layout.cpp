@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/words.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"

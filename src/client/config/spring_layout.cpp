@@ -7,6 +7,7 @@
 #include <optional>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 #include "client/config/layout_sorter.hpp"
 #include "client/config/name_lookup.hpp"

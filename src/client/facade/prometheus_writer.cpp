@@ -5,6 +5,7 @@
 
 #include <kafka/metric_list.hpp>
 
+#include "base/syntax/characters.hpp"
 #include "protocol/printer.hpp"
 
 namespace kafka {
@@ -14,12 +15,8 @@ namespace {
 /// Whether Prometheus allows this label name. It reserves names that begin with two underscores, `quantile` for
 /// summaries and `le` for histogram buckets.
 bool is_label_name(std::string_view name) {
-  const auto is_digit = [](char one) { return one >= '0' && one <= '9'; };
-  const auto is_allowed = [&](char one) {
-    return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') || one == '_' || is_digit(one);
-  };
-  return !name.empty() && !is_digit(name.front()) && std::all_of(name.begin(), name.end(), is_allowed) &&
-         !name.starts_with("__") && name != "quantile" && name != "le";
+  return !name.empty() && !is_digit(name.front()) && is_all_alphanumeric(name, "_") && !name.starts_with("__") &&
+         name != "quantile" && name != "le";
 }
 
 /// Throws if a label name is invalid, repeated, or one that the library uses. The library's names are rejected even for

@@ -11,6 +11,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/syntax/characters.hpp"
 #include "fake/cluster_state.hpp"
 #include "fake/handlers.hpp"
 #include "fake/security/login.hpp"
@@ -21,14 +22,9 @@ namespace kafka::fake {
 
 namespace {
 
-bool is_letter_or_digit(char letter) noexcept {
-  return (letter >= 'a' && letter <= 'z') || (letter >= 'A' && letter <= 'Z') || (letter >= '0' && letter <= '9');
-}
-
 bool is_software_name(std::string_view name) noexcept {
-  return !name.empty() && is_letter_or_digit(name.front()) && is_letter_or_digit(name.back()) &&
-         std::all_of(name.begin(), name.end(),
-                     [](char letter) { return is_letter_or_digit(letter) || letter == '.' || letter == '-'; });
+  return !name.empty() && is_alphanumeric(name.front()) && is_alphanumeric(name.back()) &&
+         is_all_alphanumeric(name, ".-");
 }
 
 broker_errc refusal_of(const call& one, const protocol::api_versions_request& request) {

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <utility>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/json_object.hpp"
 #include "net/sasl/dates.hpp"
 
@@ -50,11 +51,7 @@ aws_keys read_xml_keys(std::string_view xml) {
 std::string read_role_name(std::string_view text) {
   constexpr std::size_t longest = 128;
   const std::string_view name = text.substr(0, text.find_first_of("\r\n"));
-  const bool is_name = name.size() <= longest && std::all_of(name.begin(), name.end(), [](char one) {
-                         return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z') ||
-                                (one >= '0' && one <= '9') ||
-                                std::string_view("+=,.@-_").find(one) != std::string_view::npos;
-                       });
+  const bool is_name = name.size() <= longest && is_all_alphanumeric(name, "+=,.@-_");
   return is_name ? std::string(name) : std::string();
 }
 

@@ -11,6 +11,7 @@
 
 #include "base/secret_text.hpp"
 #include "base/syntax/base64.hpp"
+#include "base/syntax/characters.hpp"
 #include "base/syntax/json_object.hpp"
 #include "system/number.hpp"
 
@@ -18,12 +19,8 @@ namespace kafka::net {
 
 namespace {
 
-bool is_letter(char one) noexcept {
-  return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z');
-}
-
 bool is_token_character(char one) noexcept {
-  return is_letter(one) || (one >= '0' && one <= '9') || std::string_view("-._~+/").find(one) != std::string_view::npos;
+  return is_alphanumeric(one, "-._~+/");
 }
 
 /// Extracts the reason for a rejection from JSON ({"status":"invalid_token","scope":"kafka"}) or plain text.

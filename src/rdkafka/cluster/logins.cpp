@@ -9,6 +9,7 @@
 
 #include "base/secret_text.hpp"
 #include "base/syntax/base64.hpp"
+#include "base/syntax/characters.hpp"
 #include "protocol/printer.hpp"
 #include "rdkafka/base/errors.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
@@ -26,8 +27,7 @@ bearer_token for_one_login(bearer_token token) {
 
 /// What RFC 7628 allows as the name and as the value of an extension.
 bool is_extension_name(std::string_view text) {
-  return !text.empty() && text != "auth" &&
-         std::ranges::all_of(text, [](char one) { return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z'); });
+  return !text.empty() && text != "auth" && std::ranges::all_of(text, is_letter);
 }
 bool is_extension_value(std::string_view text) {
   return std::ranges::all_of(

@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+// What scanners and checks of names share. Only ASCII has letters and digits, whatever the locale.
+#pragma once
+
+#include <string_view>
+
+namespace kafka {
+
+[[nodiscard]] constexpr bool is_digit(char one) noexcept {
+  return one >= '0' && one <= '9';
+}
+
+[[nodiscard]] constexpr bool is_letter(char one) noexcept {
+  return (one >= 'a' && one <= 'z') || (one >= 'A' && one <= 'Z');
+}
+
+/// Whether the character is a letter, a digit or one of `others`.
+[[nodiscard]] constexpr bool is_alphanumeric(char one, std::string_view others = {}) noexcept {
+  return is_letter(one) || is_digit(one) || others.find(one) != std::string_view::npos;
+}
+
+/// Whether `text` has only letters, digits and `others`. True if it is empty.
+[[nodiscard]] constexpr bool is_all_alphanumeric(std::string_view text, std::string_view others) noexcept {
+  for (const char one : text) {
+    if (!is_alphanumeric(one, others)) return false;
+  }
+  return true;
+}
+
+/// Removes `beginning` from `text`, if it begins so.
+constexpr bool take_off(std::string_view& text, std::string_view beginning) noexcept {
+  if (!text.starts_with(beginning)) return false;
+  text.remove_prefix(beginning.size());
+  return true;
+}
+
+}  // namespace kafka
