@@ -2,12 +2,11 @@
 #include "bench/program/units.hpp"
 
 #include <algorithm>
-#include <array>
 #include <chrono>
 #include <cmath>
-#include <cstdio>
 #include <initializer_list>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/text/moment.hpp"
 #include "system/number.hpp"
 
@@ -77,9 +76,7 @@ std::string number_text(double number) {
   if (!(number > 0)) return "0";
   if (number >= 99.95) return count_text(static_cast<std::uint64_t>(std::round(std::min(number, 1e19))));
   const int decimals = std::min(2 - static_cast<int>(std::floor(std::log10(number))), 9);
-  std::array<char, 32> digits{};
-  std::snprintf(digits.data(), digits.size(), "%.*f", decimals, number);
-  std::string text = digits.data();
+  std::string text = with_decimals(number, decimals);
   text.erase(text.find_last_not_of('0') + 1);
   if (text.ends_with('.')) text.pop_back();
   return text;

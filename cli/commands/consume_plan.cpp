@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "base/syntax/phrases.hpp"
+
 namespace kafka::cli {
 
 position begin_of(starting_point from, const offset_bounds& bounds) {
@@ -39,13 +41,7 @@ std::string describe_short(std::int64_t begin, const std::map<topic_partition, s
 
 error describe_failed(const std::map<topic_partition, error>& failed) {
   constexpr std::size_t named_max = 5;
-  std::string names;
-  std::size_t named = 0;
-  for (const auto& [where, why] : failed) {
-    if (named == named_max) break;
-    names += (named++ == 0 ? "" : ", ") + to_string(where);
-  }
-  if (named < failed.size()) names += " and " + std::to_string(failed.size() - named) + " more";
+  const std::string names = join_first(failed, named_max, [](const auto& each) { return to_string(each.first); });
   return failed.begin()->second.with_context("could not read " + names);
 }
 

@@ -8,6 +8,7 @@
 
 #include <kafka/fake_cluster.hpp>
 
+#include "base/syntax/phrases.hpp"
 #include "base/text.hpp"
 #include "cli/commands/client_files.hpp"
 #include "cli/commands/commands.hpp"
@@ -198,8 +199,7 @@ void run_fake(const fake_options& options, context& work) {
       options.client_files.empty() ? "" : write_client_files(cluster, security, options.client_files);
   work.out.text += cluster.bootstrap_servers() + '\n';
   work.out.flush();
-  notice("started a fake cluster of " + std::to_string(options.nodes) + (options.nodes == 1 ? " node" : " nodes") +
-         " in memory; press Ctrl-C to stop it");
+  notice("started a fake cluster of " + counted(options.nodes, "node") + " in memory; press Ctrl-C to stop it");
   if (!properties.empty()) notice("wrote the client configuration to " + properties);
   if (options.takes_commands || has_own_terminal()) {
     notice("enter \"stop 1\" to stop node 1, and \"start 1\" to restart it");

@@ -9,6 +9,7 @@
 
 #include <kafka/producer.hpp>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/produce_options.hpp"
 #include "cli/commands/record_input.hpp"
 #include "cli/session/admin_session.hpp"
@@ -100,8 +101,7 @@ std::int32_t check_partition(const produce_options& options, std::int32_t wanted
     const auto count = static_cast<std::int32_t>(topics[0].partitions.size());
     if (wanted < count) return count;
     if (std::chrono::steady_clock::now() >= until) {
-      throw error(client_errc::invalid_argument, "topic " + options.topic + " has " + std::to_string(count) +
-                                                     (count == 1 ? " partition" : " partitions") +
+      throw error(client_errc::invalid_argument, "topic " + options.topic + " has " + counted(count, "partition") +
                                                      ", so there is no partition " + std::to_string(wanted) +
                                                      "; to add partitions, use kafka-cli topics add-partitions " +
                                                      options.topic + " COUNT");

@@ -3,9 +3,9 @@
 
 #include <algorithm>
 #include <condition_variable>
-#include <cstdio>
 #include <utility>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli {
@@ -78,9 +78,7 @@ outage::signs common_signs(const Metrics& now, bool awaited) {
 }  // namespace
 
 std::string seconds_text(std::chrono::milliseconds time) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.1f s", static_cast<double>(time.count()) / 1000);
-  return text;
+  return with_decimals(static_cast<double>(time.count()) / 1000, 1) + " s";
 }
 
 bool breaks_connections(const error& why) noexcept {

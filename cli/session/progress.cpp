@@ -5,6 +5,7 @@
 #include <cmath>
 #include <cstdio>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/system/console.hpp"
 #include "cli/system/descriptors.hpp"
 #include "cli/text/notice.hpp"
@@ -15,29 +16,23 @@ namespace {
 
 constexpr std::size_t usual_width = 80;
 
-std::string with_digits(double value, int digits) {
-  char text[64];
-  std::snprintf(text, sizeof text, "%.*f", digits, value);
-  return text;
-}
-
-std::string counted(const std::string& number) {
+std::string with_records(const std::string& number) {
   return number + (number == "1" ? " record" : " records");
 }
 
 std::string megabytes(double bytes) {
-  return with_digits(bytes / 1e6, 1) + " MB";
+  return with_decimals(bytes / 1e6, 1) + " MB";
 }
 
 std::string rates(const work_done& work, std::chrono::duration<double> elapsed) {
   // Below a millisecond, the rate would measure the clock, not the work.
   const double seconds = std::max(elapsed.count(), 1e-3);
-  return counted(with_digits(static_cast<double>(work.records) / seconds, 0)) + "/s, " +
+  return with_records(with_decimals(static_cast<double>(work.records) / seconds, 0)) + "/s, " +
          megabytes(static_cast<double>(work.bytes) / seconds) + "/s";
 }
 
 std::string percent(double share) {
-  return with_digits(std::floor(100.0 * std::min(share, 1.0)), 0) + " %";
+  return with_decimals(std::floor(100.0 * std::min(share, 1.0)), 0) + " %";
 }
 
 std::string percent(std::uint64_t done, std::uint64_t total) {
@@ -47,16 +42,16 @@ std::string percent(std::uint64_t done, std::uint64_t total) {
 }  // namespace
 
 std::string summary_text(const work_done& work, std::chrono::duration<double> elapsed) {
-  return counted(std::to_string(work.records)) + ", " + megabytes(static_cast<double>(work.bytes)) + " in " +
-         with_digits(elapsed.count(), 2) + " s: " + rates(work, elapsed);
+  return with_records(std::to_string(work.records)) + ", " + megabytes(static_cast<double>(work.bytes)) + " in " +
+         with_decimals(elapsed.count(), 2) + " s: " + rates(work, elapsed);
 }
 
 std::string progress_text(const work_done& work, std::chrono::duration<double> elapsed) {
-  std::string text = counted(std::to_string(work.records)) + ", ";
+  std::string text = with_records(std::to_string(work.records)) + ", ";
   if (work.found) text += std::to_string(*work.found) + " found, ";
   text += megabytes(static_cast<double>(work.bytes));
   if (work.records_total) {
-    text += ", " + percent(work.records, *work.records_total) + counted(std::to_string(*work.records_total));
+    text += ", " + percent(work.records, *work.records_total) + with_records(std::to_string(*work.records_total));
   } else if (work.bytes_total) {
     text += ", " + percent(work.bytes_read.value_or(work.bytes), *work.bytes_total) +
             megabytes(static_cast<double>(*work.bytes_total));

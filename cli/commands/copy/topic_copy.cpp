@@ -4,6 +4,8 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/syntax/phrases.hpp"
+
 namespace kafka::cli::copying {
 
 std::optional<std::int64_t> forwarded_records::oldest_original(std::int32_t partition) const {
@@ -74,11 +76,7 @@ std::vector<std::string> names_of(const topic_list& topics, topic_description to
 }
 
 std::string list_names(const std::vector<std::string>& names) {
-  const std::size_t named = std::min<std::size_t>(names.size(), 5);
-  std::string text;
-  for (std::size_t index = 0; index < named; ++index) text.append(index == 0 ? "" : ", ").append(names[index]);
-  if (named < names.size()) text += " and " + std::to_string(names.size() - named) + " more";
-  return text;
+  return join_first(names, 5);
 }
 
 }  // namespace kafka::cli::copying

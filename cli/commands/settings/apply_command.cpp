@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <stdexcept>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/commands.hpp"
 #include "cli/commands/settings/change_requests.hpp"
 #include "cli/commands/settings/file_reader.hpp"

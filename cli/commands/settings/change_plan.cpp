@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/settings/acl_risks.hpp"
 #include "cli/commands/settings/file_format.hpp"
 #include "cli/commands/settings/report.hpp"

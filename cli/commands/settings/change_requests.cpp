@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/settings/acl_risks.hpp"
 #include "cli/commands/settings/report.hpp"
 #include "cli/text/notice.hpp"

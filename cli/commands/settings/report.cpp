@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/settings/report.hpp"
 
+#include "base/syntax/phrases.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli::settings {
-
-std::string counted(std::size_t count, std::string_view noun) {
-  return std::to_string(count).append(" ").append(noun).append(count == 1 ? "" : "s");
-}
 
 void reject(const origin& where, std::string_view cause) {
   throw usage_error(where.text().append(": ").append(cause));

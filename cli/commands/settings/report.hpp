@@ -9,9 +9,6 @@
 
 namespace kafka::cli::settings {
 
-/// `1 topic`, `2 topics`.
-[[nodiscard]] std::string counted(std::size_t count, std::string_view noun);
-
 /// Throws usage_error.
 [[noreturn]] void reject(const origin& where, std::string_view cause);
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <algorithm>
-#include <cstdio>
 
+#include "base/syntax/phrases.hpp"
 #include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
 #include "cli/commands/topics/topic_analysis.hpp"
@@ -275,9 +275,7 @@ class analysis_json {
 }  // namespace
 
 std::string ratio_text(std::uint64_t dividend, std::uint64_t divisor) {
-  char text[32];
-  std::snprintf(text, sizeof text, "%.2f", static_cast<double>(dividend) / static_cast<double>(divisor));
-  return text;
+  return with_decimals(static_cast<double>(dividend) / static_cast<double>(divisor), 2);
 }
 
 std::string percentage_text(std::uint64_t part, std::uint64_t whole) {

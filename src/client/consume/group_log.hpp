@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/syntax/phrases.hpp"
 #include "client/cluster/wire.hpp"
 #include "client/consume/assignment_change.hpp"
 
@@ -16,11 +17,7 @@ namespace kafka::client {
 [[nodiscard]] inline std::string names_of(const std::vector<topic_partition>& partitions) {
   constexpr std::size_t named_max = 20;
   if (partitions.empty()) return "no new partitions";
-  std::string out;
-  const std::size_t named = std::min(partitions.size(), named_max);
-  for (std::size_t index = 0; index < named; ++index) out += (index > 0 ? ", " : "") + to_string(partitions[index]);
-  if (named < partitions.size()) out += " and " + std::to_string(partitions.size() - named) + " more";
-  return out;
+  return join_first(partitions, named_max, [](const topic_partition& one) { return to_string(one); });
 }
 
 /// The log line for news of a group. A loss is a warning, because records will be read twice.

@@ -9,6 +9,7 @@
 #include <kafka/broker_errc.hpp>
 
 #include "base/error_parts.hpp"
+#include "base/syntax/phrases.hpp"
 #include "client/cluster/coordinator_advice.hpp"
 #include "client/config/jaas.hpp"
 
@@ -47,17 +48,8 @@ bool is_loopback(std::string_view host) noexcept {
   return host == "localhost" || host == "::1" || host == "[::1]" || host.starts_with("127.");
 }
 
-std::string count_of(std::int64_t count, const char* what) {
-  return std::to_string(count) + " " + what + (count == 1 ? "" : "s");
-}
-
 std::string joined(const std::vector<std::string>& names) {
-  std::string text;
-  for (std::size_t at = 0; at != std::min(names.size(), names_shown_max); ++at) {
-    text += (at == 0 ? "" : ", ") + names[at];
-  }
-  if (names.size() > names_shown_max) text += " and " + std::to_string(names.size() - names_shown_max) + " more";
-  return text;
+  return join_first(names, names_shown_max);
 }
 
 using mend_row = std::pair<remedy, std::string_view>;
@@ -225,9 +217,9 @@ finding explain_certificate(const std::string& subject, const server_visit::cert
     return out;
   }
   if (shown.days_left < 0) {
-    out.text += "expired " + count_of(-shown.days_left, "day") + " ago";
+    out.text += "expired " + counted(-shown.days_left, "day") + " ago";
   } else {
-    out.text += count_of(shown.days_left, "day") + " left";
+    out.text += counted(shown.days_left, "day") + " left";
   }
   if (shown.days_left < days_left_min) {
     out.verdict = verdict::warning;
@@ -276,7 +268,7 @@ finding explain_partitions(const std::string& name, const protocol::metadata_res
 }
 
 finding explain_rights(const std::string& name, const protocol::metadata_response::topic& topic) {
-  const std::string size = count_of(static_cast<std::int64_t>(topic.partitions.size()), "partition");
+  const std::string size = counted(topic.partitions.size(), "partition");
   const rights may(topic.topic_authorized_operations);
   if (!may.are_known()) return about(step::topic, name, verdict::ok, size + "; the broker does not report permissions");
   if (may.read() && may.write()) return about(step::topic, name, verdict::ok, size + ", Read and Write allowed");

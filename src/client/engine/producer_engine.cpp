@@ -8,6 +8,7 @@
 #include <kafka/partitioner.hpp>
 
 #include "base/error_parts.hpp"
+#include "base/syntax/phrases.hpp"
 #include "base/syntax/utf8.hpp"
 
 namespace kafka::client {
@@ -424,8 +425,7 @@ void producer_engine::log_unreported(const error& cause) const {
   const std::uint64_t count = failures_.records() + records_.appended_for_flush() - completed;
   lock.unlock();
   if (count == 0 || !config_.log) return;
-  config_.log(log_level::error, "the producer was destroyed with " + std::to_string(count) +
-                                    (count == 1 ? " unacknowledged record" : " unacknowledged records") +
+  config_.log(log_level::error, "the producer was destroyed with " + counted(count, "unacknowledged record") +
                                     " that no callback reports: call close first, and check its result" +
                                     (cause ? "; " + cause.message() : ""));
 }

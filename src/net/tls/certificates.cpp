@@ -15,6 +15,7 @@
 #include <vector>
 
 #include "base/error_parts.hpp"
+#include "base/syntax/phrases.hpp"
 #include "net/tls/openssl_objects.hpp"
 #include "net/tls/revocation_lists.hpp"
 #include "net/tls/tls_library.hpp"
@@ -86,11 +87,7 @@ std::string named_hosts(const x509_st& certificate) {
     if (name->type == GEN_DNS) hosts.push_back(tame(bytes_of(name->d.dNSName)));
     if (name->type == GEN_IPADD) hosts.push_back(address_text(bytes_of(name->d.iPAddress)));
   }
-  std::string text;
-  for (std::size_t at = 0; at != std::min(hosts.size(), hosts_shown_max); ++at)
-    text += (at == 0 ? "" : ", ") + hosts[at];
-  if (hosts.size() > hosts_shown_max) text += " and " + std::to_string(hosts.size() - hosts_shown_max) + " more";
-  return text;
+  return join_first(hosts, hosts_shown_max);
 }
 
 /// The host names and addresses in the certificate. If it has none, returns its subject, because verifiers then use the
