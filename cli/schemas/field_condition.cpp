@@ -1,21 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/schemas/field_condition.hpp"
 
-#include <charconv>
 #include <stdexcept>
 
+#include "base/text.hpp"
 #include "cli/schemas/json.hpp"
 #include "cli/text/usage_error.hpp"
 
 namespace kafka::cli {
 namespace {
-
-std::optional<std::int64_t> plain_integer(std::string_view text) noexcept {
-  std::int64_t value = 0;
-  const auto [end, failure] = std::from_chars(text.data(), text.data() + text.size(), value);
-  if (failure != std::errc() || end != text.data() + text.size()) return std::nullopt;
-  return value;
-}
 
 /// ~0 and ~1 are escapes of the pointer, unless there is no other operator, as in /phone~123.
 std::size_t find_operator(std::string_view text) {
@@ -39,7 +32,7 @@ std::vector<field_condition::step> steps_of_pointer(std::string_view pointer) {
     }
   }
   for (auto& [name, index] : path) {
-    if (const auto number = plain_integer(name); number && std::to_string(*number) == name) index = *number;
+    if (const auto number = parse_integer(name); number && std::to_string(*number) == name) index = *number;
   }
   return path;
 }
@@ -95,7 +88,7 @@ void field_condition::parse_operand(std::string_view text) {
 std::optional<int> field_condition::compare_number(std::string_view text) const {
   if (!number_) return std::nullopt;
   if (integer_) {
-    if (const auto value = plain_integer(text)) return *value < *integer_ ? -1 : *value > *integer_ ? 1 : 0;
+    if (const auto value = parse_integer(text)) return *value < *integer_ ? -1 : *value > *integer_ ? 1 : 0;
   }
   const auto value = exact_number::parse(text);
   if (!value) return std::nullopt;

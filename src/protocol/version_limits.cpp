@@ -2,7 +2,6 @@
 #include "protocol/version_limits.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <string>
 
 #include "base/error_parts.hpp"
@@ -39,22 +38,20 @@ error version_limits::add_entry(std::string_view entry) {
   const std::size_t sign = std::min(entry.find('='), entry.size());
   const std::string_view name = trimmed(entry.substr(0, sign), entry_padding);
   const std::string_view digits = trimmed(entry.substr(std::min(sign + 1, entry.size())), entry_padding);
-  std::int16_t version = 0;
-  const auto [stop, problem] = std::from_chars(digits.data(), digits.data() + digits.size(), version);
-  if (problem != std::errc() || stop != digits.data() + digits.size())
-    return invalid("is not of the form API=VERSION, such as Fetch=12");
+  const auto version = parse_integer<std::int16_t>(digits);
+  if (!version) return invalid("is not of the form API=VERSION, such as Fetch=12");
 
   const auto apis = all_apis();
   const auto api =
       std::ranges::find_if(apis, [name](const api_spec& one) { return equal_ignoring_case(to_string(one.key), name); });
   if (api == apis.end())
     return invalid("names no API of this client; use the names of Kafka's protocol guide, such as ListOffsets");
-  if (version < lowest_usable(*api)) {
+  if (*version < lowest_usable(*api)) {
     return invalid("is too low: this client needs version " + std::to_string(lowest_usable(*api)) + " or later");
   }
   if (std::ranges::any_of(limits_, [&](const auto& limit) { return limit.first == api->key; }))
     return invalid("is the second limit for " + std::string(to_string(api->key)));
-  limits_.emplace_back(api->key, version);
+  limits_.emplace_back(api->key, *version);
   return {};
 }
 

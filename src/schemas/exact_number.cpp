@@ -2,7 +2,8 @@
 #include "schemas/exact_number.hpp"
 
 #include <algorithm>
-#include <charconv>
+
+#include "base/text.hpp"
 
 namespace kafka::schemas {
 namespace {
@@ -54,9 +55,7 @@ std::optional<exact_number> exact_number::parse(std::string_view text) {
 std::optional<std::int64_t> exact_number::to_integer() const {
   if (exponent < 0 || exponent > 18) return std::nullopt;
   const std::string text = (is_negative ? "-0" : "0") + digits + std::string(static_cast<std::size_t>(exponent), '0');
-  std::int64_t out = 0;
-  if (std::from_chars(text.data(), text.data() + text.size(), out).ec != std::errc()) return std::nullopt;
-  return out;
+  return parse_integer(text);
 }
 
 int exact_number::compare(const exact_number& other) const noexcept {

@@ -109,13 +109,10 @@ void append_percent_encoded(secret_text& out, std::string_view text, std::string
 secret_text percent_decoded(std::string_view text) {
   secret_text out;
   while (!text.empty()) {
-    unsigned byte = 0;
-    const std::string_view digits = text.substr(1, 2);
-    const char* const end = digits.data() + digits.size();
-    const bool is_encoded =
-        text.front() == '%' && digits.size() == 2 && std::from_chars(digits.data(), end, byte, 16).ptr == end;
-    out.push_back(is_encoded ? static_cast<char>(byte) : text.front());
-    text.remove_prefix(is_encoded ? 3 : 1);
+    const bool may_be_encoded = text.front() == '%' && text.size() > 2;
+    const auto byte = may_be_encoded ? parse_integer<unsigned>(text.substr(1, 2), 16) : std::nullopt;
+    out.push_back(byte ? static_cast<char>(*byte) : text.front());
+    text.remove_prefix(byte ? 3 : 1);
   }
   return out;
 }
