@@ -7,6 +7,7 @@
 #include <type_traits>
 
 #include "base/deadline.hpp"
+#include "base/syntax/address_map.hpp"
 #include "fake/broker_settings.hpp"
 #include "fake/log/records.hpp"
 #include "fake/mirror.hpp"
@@ -126,11 +127,9 @@ fake_cluster::~fake_cluster() = default;
 
 std::string fake_cluster::bootstrap_servers() const {
   std::string out;
-  const bool is_ipv6 = impl_->host.find(':') != std::string::npos;
   for (std::int32_t node = 1; node <= impl_->nodes; ++node) {
     if (!out.empty()) out += ',';
-    out += is_ipv6 ? "[" + impl_->host + "]" : impl_->host;
-    out += ":" + std::to_string(impl_->server.port(node));
+    out += host_port{impl_->host, impl_->server.port(node)}.text();
   }
   return out;
 }

@@ -6,6 +6,7 @@
 #include <cstddef>
 #include <system_error>
 
+#include "base/syntax/address_map.hpp"
 #include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 #include "system/file.hpp"
@@ -51,11 +52,7 @@ bool http_url::is_loopback() const noexcept {
 }
 
 std::string http_url::authority() const {
-  const bool is_address = host.find(':') != std::string::npos;
-  std::string out(is_address ? "[" : "");
-  out.append(host).append(is_address ? "]" : "");
-  if (port != (is_secure ? 443 : 80)) out.append(":").append(std::to_string(port));
-  return out;
+  return host_port{host, port == (is_secure ? 443 : 80) ? 0 : port}.text();
 }
 
 std::optional<http_url> parse_http_url(std::string_view text) {

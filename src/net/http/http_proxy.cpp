@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "base/secret_text.hpp"
+#include "base/syntax/address_map.hpp"
 #include "base/syntax/base64.hpp"
 #include "base/text.hpp"
 #include "net/http/request_writer.hpp"
@@ -64,8 +65,7 @@ named_value first_of(std::initializer_list<const char*> names, const environment
 
 /// "HOST:PORT" for `to`, even if the port is the default of its scheme.
 std::string host_and_port(const http_url& to) {
-  const bool is_address = to.host.find(':') != std::string::npos;
-  return (is_address ? "[" + to.host + "]" : to.host) + ":" + std::to_string(to.port);
+  return host_port{to.host, to.port}.text();
 }
 
 error read_proxy(const named_value& variable, http_proxy& out) {
