@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/schema_frame.hpp>
 
-#include <charconv>
-
 #include <kafka/serde_core.hpp>
 
+#include "base/syntax/uuid_text.hpp"
 #include "base/text.hpp"
 
 namespace kafka::registry {
@@ -13,10 +12,6 @@ namespace {
 
 constexpr char number_form = 0;
 constexpr char guid_form = 1;
-
-constexpr bool follows_hyphen(std::size_t byte) noexcept {
-  return byte == 4 || byte == 6 || byte == 8 || byte == 10;
-}
 
 std::optional<schema_id> take_id(std::string_view& from) noexcept {
   schema_id id;
@@ -59,27 +54,18 @@ void append_index(std::string& out, std::size_t index) {
 std::string schema_id::str() const {
   if (guid.is_zero()) return std::to_string(number);
   std::string out;
-  for (std::size_t at = 0; at < guid.bytes.size(); ++at) {
-    if (follows_hyphen(at)) out += '-';
-    append_hex_byte(out, guid.bytes[at]);
-  }
+  append_uuid_text(out, guid.bytes);
   return out;
 }
 
 std::optional<schema_id> schema_id::parse(std::string_view text) noexcept {
-  constexpr std::size_t guid_size = 36;
   schema_id out;
-  const char* next = text.data();
-  if (text.size() != guid_size) {
-    const auto [end, failure] = std::from_chars(next, next + text.size(), out.number);
-    if (failure != std::errc() || end != next + text.size() || out.number < 0) return std::nullopt;
-    return out;
+  if (const auto bytes = parse_uuid_text(text)) {
+    out.guid.bytes = *bytes;
+  } else if (text.size() != uuid_text_length) {
+    out.number = parse_integer<std::int32_t>(text).value_or(-1);
   }
-  for (std::size_t at = 0; at < out.guid.bytes.size(); ++at, next += 2) {
-    if (follows_hyphen(at) && *next++ != '-') return std::nullopt;
-    if (std::from_chars(next, next + 2, out.guid.bytes[at], 16).ptr != next + 2) return std::nullopt;
-  }
-  if (out.guid.is_zero()) return std::nullopt;
+  if (out.number < 0 && out.guid.is_zero()) return std::nullopt;
   return out;
 }
 

@@ -2,11 +2,11 @@
 #include "schemas/avro_logical.hpp"
 
 #include <algorithm>
-#include <charconv>
 #include <chrono>
 
 #include "base/syntax/base64.hpp"
 #include "base/syntax/iso_time.hpp"
+#include "base/syntax/uuid_text.hpp"
 #include "base/text.hpp"
 #include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
@@ -95,17 +95,6 @@ void append_magnitude(std::string& out, std::string_view bytes) {
   std::reverse(out.begin() + static_cast<std::ptrdiff_t>(begin), out.end());
 }
 
-constexpr bool begins_uuid_group(std::size_t byte) noexcept {
-  return byte == 4 || byte == 6 || byte == 8 || byte == 10;
-}
-
-void append_uuid_digits(std::string& out, std::string_view bytes) {
-  for (std::size_t at = 0; at < bytes.size(); ++at) {
-    if (begins_uuid_group(at)) out += '-';
-    append_hex_byte(out, bytes[at]);
-  }
-}
-
 }  // namespace
 
 void append_avro_time(std::string& out, const avro_type& type, std::int64_t value) {
@@ -190,20 +179,14 @@ std::optional<std::string> parse_avro_decimal(const avro_type& type, std::string
 void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes) {
   if (type.means == avro_type::logic::decimal) return append_avro_decimal(out, type, bytes);
   out += '"';
-  type.means == avro_type::logic::uuid ? append_uuid_digits(out, bytes) : append_base64(out, bytes);
+  type.means == avro_type::logic::uuid ? append_uuid_text(out, bytes) : append_base64(out, bytes);
   out += '"';
 }
 
 std::optional<std::string> parse_avro_uuid(std::string_view text) {
-  if (text.size() != 36) return std::nullopt;
-  std::string out;
-  for (const char* next = text.data(); out.size() < 16; next += 2) {
-    unsigned byte = 0;
-    if (begins_uuid_group(out.size()) && *next++ != '-') return std::nullopt;
-    if (std::from_chars(next, next + 2, byte, 16).ptr != next + 2) return std::nullopt;
-    out += static_cast<char>(byte);
-  }
-  return out;
+  const auto bytes = parse_uuid_text(text);
+  if (!bytes) return std::nullopt;
+  return std::string(bytes->begin(), bytes->end());
 }
 
 }  // namespace kafka::schemas
