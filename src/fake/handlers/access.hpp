@@ -23,4 +23,11 @@ namespace kafka::fake {
 /// The resource name of the cluster in access rules.
 inline constexpr std::string_view whole_cluster = "kafka-cluster";
 
+/// Why a request about the whole cluster fails: an error that a test has forced, or else a missing permission.
+[[nodiscard]] inline broker_errc refusal_of_cluster(const call& one, acl_operation operation) {
+  if (one.forced_error() != broker_errc::none) return one.forced_error();
+  return may(one, operation, resource_type::cluster, whole_cluster) ? broker_errc::none
+                                                                    : broker_errc::cluster_authorization_failed;
+}
+
 }  // namespace kafka::fake

@@ -30,15 +30,32 @@ refusal refusal_of(const call& one, const protocol::create_acls_request::acl& wa
   return {};
 }
 
+/// Why a request that names a filter fails.
+refusal refusal_of_filter(const call& one) {
+  if (one.forced_error() != broker_errc::none) return {one.forced_error(), {}};
+  if (!one.state().access().enabled()) return {broker_errc::security_disabled, "No Authorizer is configured."};
+  return {};
+}
+
+template <class Filter>
+access_filter filter_in(const Filter& wanted) {
+  return {.type = static_cast<resource_type>(wanted.resource_type_filter),
+          .name = wanted.resource_name_filter,
+          .pattern = static_cast<acl_pattern>(wanted.pattern_type_filter),
+          .principal = wanted.principal_filter,
+          .host = wanted.host_filter,
+          .operation = static_cast<acl_operation>(wanted.operation),
+          .permission = static_cast<acl_permission>(wanted.permission_type)};
+}
+
 }  // namespace
 
 void handle_create_acls(call& one) {
   protocol::create_acls_response response;
   for (const auto& wanted : one.as<protocol::create_acls_request>()->creations) {
     auto& out = response.results.emplace_back();
-    if (refusal refused = refusal_of(one, wanted)) {
-      out.error_code = static_cast<std::int16_t>(refused.code);
-      if (!refused.message.empty()) out.error_message = std::move(refused.message);
+    if (const refusal refused = refusal_of(one, wanted)) {
+      refused.write_to(out);
       continue;
     }
     one.state().access().add({.type = static_cast<resource_type>(wanted.resource_type),
@@ -58,20 +75,10 @@ void handle_delete_acls(call& one) {
   for (const auto& wanted : one.as<protocol::delete_acls_request>()->filters) {
     auto& out = response.filter_results.emplace_back();
     out.error_message.reset();
-    broker_errc code = one.forced_error();
-    if (code == broker_errc::none && !access.enabled()) {
-      code = broker_errc::security_disabled;
-      out.error_message = "No Authorizer is configured.";
-    }
-    out.error_code = static_cast<std::int16_t>(code);
-    if (code != broker_errc::none) continue;
-    const auto gone = access.remove({.type = static_cast<resource_type>(wanted.resource_type_filter),
-                                     .name = wanted.resource_name_filter,
-                                     .pattern = static_cast<acl_pattern>(wanted.pattern_type_filter),
-                                     .principal = wanted.principal_filter,
-                                     .host = wanted.host_filter,
-                                     .operation = static_cast<acl_operation>(wanted.operation),
-                                     .permission = static_cast<acl_permission>(wanted.permission_type)});
+    const refusal refused = refusal_of_filter(one);
+    refused.write_to(out);
+    if (refused) continue;
+    const auto gone = access.remove(filter_in(wanted));
     for (const access_rule& rule : gone) {
       out.matching_acls.push_back({.error_message = std::nullopt,
                                    .resource_type = static_cast<std::int8_t>(rule.type),
@@ -91,20 +98,10 @@ void handle_describe_acls(call& one) {
   const auto& wanted = *one.as<protocol::describe_acls_request>();
   const access_rules& access = one.state().access();
   protocol::describe_acls_response response;
-  broker_errc code = one.forced_error();
-  if (code == broker_errc::none && !access.enabled()) {
-    code = broker_errc::security_disabled;
-    response.error_message = "No Authorizer is configured.";
-  }
-  response.error_code = static_cast<std::int16_t>(code);
-  if (code != broker_errc::none) return one.answer(std::move(response));
-  const access_filter filter{.type = static_cast<resource_type>(wanted.resource_type_filter),
-                             .name = wanted.resource_name_filter,
-                             .pattern = static_cast<acl_pattern>(wanted.pattern_type_filter),
-                             .principal = wanted.principal_filter,
-                             .host = wanted.host_filter,
-                             .operation = static_cast<acl_operation>(wanted.operation),
-                             .permission = static_cast<acl_permission>(wanted.permission_type)};
+  const refusal refused = refusal_of_filter(one);
+  refused.write_to(response);
+  if (refused) return one.answer(std::move(response));
+  const access_filter filter = filter_in(wanted);
   auto& resources = response.resources;
   for (const access_rule& rule : access.all()) {
     if (!filter.matches(rule)) continue;

@@ -79,11 +79,10 @@ void handle_alter_client_quotas(call& one) {
   const auto& request = *one.as<protocol::alter_client_quotas_request>();
   protocol::alter_client_quotas_response response;
   for (const auto& wanted : request.entries) {
-    refusal refused = alter_quota(one, wanted, request.validate_only);
+    const refusal refused = alter_quota(one, wanted, request.validate_only);
     auto& out = response.entries.emplace_back();
-    out.error_code = static_cast<std::int16_t>(refused.code);
     out.error_message.reset();
-    if (!refused.message.empty()) out.error_message = std::move(refused.message);
+    refused.write_to(out);
     for (const auto& part : wanted.entity) out.entity.push_back({part.entity_type, part.entity_name, {}});
   }
   one.answer(std::move(response));
@@ -97,8 +96,7 @@ void handle_describe_client_quotas(call& one) {
     refused = {broker_errc::cluster_authorization_failed, "Cluster authorization failed."};
   if (!refused) refused = check_components(request.components);
   if (refused) {
-    response.error_code = static_cast<std::int16_t>(refused.code);
-    if (!refused.message.empty()) response.error_message = std::move(refused.message);
+    refused.write_to(response);
     response.entries.reset();
     return one.answer(std::move(response));
   }

@@ -74,9 +74,7 @@ std::string check_level(const call& one, const update& wanted) {
 void handle_elect_leaders(call& one) {
   const auto& request = *one.as<protocol::elect_leaders_request>();
   protocol::elect_leaders_response response;
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::alter, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::alter);
   response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));
   const auto add = [&](auto& topic, std::int32_t index, bool only_needed) {
@@ -84,9 +82,8 @@ void handle_elect_leaders(call& one) {
     if (only_needed && failed.code == broker_errc::election_not_needed) return;
     auto& out = topic.partition_result.emplace_back();
     out.partition_id = index;
-    out.error_code = static_cast<std::int16_t>(failed.code);
     out.error_message.reset();
-    if (!failed.message.empty()) out.error_message = failed.message;
+    failed.write_to(out);
   };
   if (request.topic_partitions) {
     for (const auto& wanted : *request.topic_partitions) {
@@ -108,9 +105,7 @@ void handle_update_features(call& one) {
   const auto& request = *one.as<protocol::update_features_request>();
   protocol::update_features_response response;
   response.error_message.reset();
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::alter, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::alter);
   if (refused != broker_errc::none) {
     response.error_code = static_cast<std::int16_t>(refused);
     return one.answer(std::move(response));

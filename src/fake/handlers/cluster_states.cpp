@@ -76,9 +76,7 @@ void handle_describe_cluster(call& one) {
 
 void handle_describe_quorum(call& one) {
   protocol::describe_quorum_response response;
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::describe, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::describe);
   response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));
   bool is_described = false;
@@ -107,9 +105,7 @@ void handle_describe_quorum(call& one) {
 void handle_describe_log_dirs(call& one) {
   const auto& request = *one.as<log_dirs_request>();
   protocol::describe_log_dirs_response response;
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::describe, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::describe);
   response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));
   auto& directory = response.results.emplace_back();

@@ -369,14 +369,13 @@ void handle_incremental_alter_configs(call& one) {
   for (const auto& resource : request.resources) {
     std::size_t& count = counts[{resource.resource_type, resource.resource_name}];
     if (count == 0) continue;  // answered already
-    refusal refused = alter(one, resource, count > 1, request.validate_only);
+    const refusal refused = alter(one, resource, count > 1, request.validate_only);
     count = 0;
     auto& answered = response.responses.emplace_back();
     answered.resource_type = resource.resource_type;
     answered.resource_name = resource.resource_name;
-    answered.error_code = static_cast<std::int16_t>(refused.code);
     answered.error_message.reset();
-    if (!refused.message.empty()) answered.error_message = std::move(refused.message);
+    refused.write_to(answered);
   }
   one.answer(std::move(response));
 }

@@ -40,21 +40,18 @@ void handle_alter_partition_reassignments(call& one) {
   protocol::alter_partition_reassignments_response response;
   response.error_message.reset();
   response.allow_replication_factor_change = request.allow_replication_factor_change;
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::alter, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::alter);
   response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));
   for (const auto& topic : request.topics) {
     auto& answered = response.responses.emplace_back();
     answered.name = topic.name;
     for (const wanted_move& wanted : topic.partitions) {
-      refusal failed = reassign(one.state(), topic.name, wanted, request.allow_replication_factor_change);
+      const refusal failed = reassign(one.state(), topic.name, wanted, request.allow_replication_factor_change);
       auto& out = answered.partitions.emplace_back();
       out.partition_index = wanted.partition_index;
-      out.error_code = static_cast<std::int16_t>(failed.code);
       out.error_message.reset();
-      if (!failed.message.empty()) out.error_message = std::move(failed.message);
+      failed.write_to(out);
     }
   }
   one.answer(std::move(response));
@@ -63,9 +60,7 @@ void handle_alter_partition_reassignments(call& one) {
 void handle_list_partition_reassignments(call& one) {
   protocol::list_partition_reassignments_response response;
   response.error_message.reset();
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::describe, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::describe);
   response.error_code = static_cast<std::int16_t>(refused);
   one.answer(std::move(response));
 }

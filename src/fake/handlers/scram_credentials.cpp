@@ -85,9 +85,8 @@ void handle_alter_user_scram_credentials(call& one) {
   for (auto& [name, refused] : users) {
     auto& out = response.results.emplace_back();
     out.user = name;
-    out.error_code = static_cast<std::int16_t>(refused.code);
     out.error_message.reset();
-    if (!refused.message.empty()) out.error_message = std::move(refused.message);
+    refused.write_to(out);
   }
   one.answer(std::move(response));
 }
@@ -95,9 +94,7 @@ void handle_alter_user_scram_credentials(call& one) {
 void handle_describe_user_scram_credentials(call& one) {
   const auto& request = *one.as<protocol::describe_user_scram_credentials_request>();
   protocol::describe_user_scram_credentials_response response;
-  broker_errc refused = one.forced_error();
-  if (refused == broker_errc::none && !may(one, acl_operation::describe, resource_type::cluster, whole_cluster))
-    refused = broker_errc::cluster_authorization_failed;
+  const broker_errc refused = refusal_of_cluster(one, acl_operation::describe);
   response.error_code = static_cast<std::int16_t>(refused);
   if (refused != broker_errc::none) return one.answer(std::move(response));
   const sasl_accounts& accounts = one.state().accounts();

@@ -183,12 +183,11 @@ void handle_create_partitions(call& one) {
   for (const auto& topic : request.topics) {
     std::size_t& count = counts[topic.name];
     if (count == 0) continue;  // answered already
-    refusal refused = grow(one, topic, count > 1, request.validate_only);
+    const refusal refused = grow(one, topic, count > 1, request.validate_only);
     count = 0;
     auto& answered = response.results.emplace_back();
     answered.name = topic.name;
-    answered.error_code = static_cast<std::int16_t>(refused.code);
-    if (!refused.message.empty()) answered.error_message = std::move(refused.message);
+    refused.write_to(answered);
   }
   one.answer(std::move(response));
 }
