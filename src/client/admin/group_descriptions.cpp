@@ -29,42 +29,39 @@ std::vector<topic_partition> partitions_of(const Assignment& reported) {
   return out;
 }
 
-described_member member_of(const consumer_response::member& member) {
+/// What the members of consumer, share and streams groups have in common.
+template <class Member>
+described_member member_with_epoch(const Member& member) {
   described_member out;
   out.member_id = member.member_id;
-  out.instance_id = member.instance_id;
   out.rack = member.rack_id;
   out.client_id = member.client_id;
   out.host = member.client_host;
+  out.epoch = member.member_epoch;
+  return out;
+}
+
+described_member member_of(const consumer_response::member& member) {
+  described_member out = member_with_epoch(member);
+  out.instance_id = member.instance_id;
   out.topics = member.subscribed_topic_names;
   out.assignment = partitions_of(member.assignment);
   out.target = partitions_of(member.target_assignment);
-  out.epoch = member.member_epoch;
   out.is_classic = member.member_type == 0;
   return out;
 }
 
 described_member member_of(const share_response::member& member) {
-  described_member out;
-  out.member_id = member.member_id;
-  out.rack = member.rack_id;
-  out.client_id = member.client_id;
-  out.host = member.client_host;
+  described_member out = member_with_epoch(member);
   out.topics = member.subscribed_topic_names;
   out.assignment = partitions_of(member.assignment);
-  out.epoch = member.member_epoch;
   return out;
 }
 
 /// Members of such groups have tasks, not partitions.
 described_member member_of(const streams_response::member& member) {
-  described_member out;
-  out.member_id = member.member_id;
+  described_member out = member_with_epoch(member);
   out.instance_id = member.instance_id;
-  out.rack = member.rack_id;
-  out.client_id = member.client_id;
-  out.host = member.client_host;
-  out.epoch = member.member_epoch;
   out.is_classic = member.is_classic;
   return out;
 }

@@ -122,9 +122,7 @@ class group_offsets_storing : public group_offsets_change {
     protocol::offset_commit_request request;
     request.group_id = group(0);
     for (const auto& [where, wanted] : last) {
-      if (request.topics.empty() || request.topics.back().name != where.topic)
-        request.topics.emplace_back().name = where.topic;
-      auto& partition = request.topics.back().partitions.emplace_back();
+      auto& partition = last_topic(request.topics, where.topic).partitions.emplace_back();
       partition.partition_index = where.partition;
       partition.committed_offset = wanted->offset;
       partition.committed_leader_epoch = wanted->leader_epoch;
@@ -158,9 +156,7 @@ class group_offsets_deletion : public group_offsets_change {
     request.group_id = group(0);
     for (const topic_partition& where : std::set(partitions().begin(), partitions().end())) {
       if (!is_open(where)) continue;
-      if (request.topics.empty() || request.topics.back().name != where.topic)
-        request.topics.emplace_back().name = where.topic;
-      request.topics.back().partitions.push_back({where.partition});
+      last_topic(request.topics, where.topic).partitions.push_back({where.partition});
     }
     return {remote(std::move(request))};
   }

@@ -25,8 +25,7 @@ std::optional<std::vector<Topic>> topics_of(const group_query& query) {
   std::vector<Topic> out;
   for (const topic_partition& one : std::set(query.partitions->begin(), query.partitions->end())) {
     if (check_topic(one)) continue;
-    if (out.empty() || out.back().name != one.topic) out.emplace_back().name = one.topic;
-    out.back().partition_indexes.push_back(one.partition);
+    last_topic(out, one.topic).partition_indexes.push_back(one.partition);
   }
   return out;
 }
@@ -117,7 +116,7 @@ class group_offset_lookup : public coordinated_operation {
             error(static_cast<broker_errc>(partition.error_code), context + group(item) + ", " + to_string(where))
                 .with_partition(where);
         one.stored.offset = -1;
-        if (!is_passing(one.failure)) continue;
+        if (!is_passing_offset_error(one.failure)) continue;
         passing = one.failure;
         // Before version 2, errors of the whole group are reported here.
         if (passing != broker_errc::unstable_offset_commit) return ask_again(item, passing);
@@ -128,15 +127,11 @@ class group_offset_lookup : public coordinated_operation {
     passing ? retry(item, passing) : complete(item);
   }
 
-  static bool is_passing(const error& why) noexcept {
-    return why.retriable() && why != broker_errc::unknown_topic_or_partition && why != broker_errc::unknown_topic_id;
-  }
-
   std::vector<group_offset_result> in_order(std::size_t item, const error& unfinished) const {
     std::vector<group_offset_result> out;
     const found_offsets& found = *reported_[item];
     const auto add = [&](group_offset_result one) {
-      const bool is_late = unfinished == client_errc::timed_out && is_passing(one.failure);
+      const bool is_late = unfinished == client_errc::timed_out && is_passing_offset_error(one.failure);
       if (is_late) one.failure = timed_out_after(one.failure);
       out.push_back(std::move(one));
     };

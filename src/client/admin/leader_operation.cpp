@@ -82,9 +82,7 @@ protocol::list_offsets_request leader_operation::list_offsets(
   request.isolation_level = read_committed ? 1 : 0;
   request.timeout_ms = timeout_ms();
   for (const auto& [where, epoch, named] : led) {
-    if (request.topics.empty() || request.topics.back().name != where.topic)
-      request.topics.emplace_back().name = where.topic;
-    auto& partition = request.topics.back().partitions.emplace_back();
+    auto& partition = last_topic(request.topics, where.topic).partitions.emplace_back();
     partition.partition_index = where.partition;
     partition.current_leader_epoch = epoch;
     partition.timestamp = lookup_timestamp(wanted(named));

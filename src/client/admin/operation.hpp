@@ -218,6 +218,18 @@ template <class Item>
   return out;
 }
 
+/// The last of a request's `topics` if it has this name, or else a new one. So partitions must be added in order.
+template <class Topic>
+Topic& last_topic(std::vector<Topic>& topics, const std::string& name) {
+  if (topics.empty() || topics.back().name != name) topics.emplace_back().name = name;
+  return topics.back();
+}
+
+/// Whether a partition's error in a list of offsets may pass. That of an unknown topic is an answer.
+[[nodiscard]] inline bool is_passing_offset_error(const error& why) noexcept {
+  return why.retriable() && why != broker_errc::unknown_topic_or_partition && why != broker_errc::unknown_topic_id;
+}
+
 /// A request for the metadata of these topics, which never creates one. A topic that is named twice is asked for once.
 [[nodiscard]] protocol::metadata_request metadata_of(std::vector<std::string> topics);
 /// The topics of a Metadata response in their public form, by name.

@@ -25,9 +25,7 @@ class producers_description : public leader_operation {
   any_request ask_leader(const std::vector<named_partition>& led) override {
     protocol::describe_producers_request request;
     for (const auto& [where, epoch, named] : led) {
-      if (request.topics.empty() || request.topics.back().name != where.topic)
-        request.topics.emplace_back().name = where.topic;
-      request.topics.back().partition_indexes.push_back(where.partition);
+      last_topic(request.topics, where.topic).partition_indexes.push_back(where.partition);
     }
     return remote(std::move(request));
   }

@@ -53,9 +53,7 @@ class record_deletion : public leader_operation {
     protocol::delete_records_request request;
     request.timeout_ms = timeout_ms();
     for (const auto& [where, epoch, named] : led) {
-      if (request.topics.empty() || request.topics.back().name != where.topic)
-        request.topics.emplace_back().name = where.topic;
-      request.topics.back().partitions.push_back({where.partition, highest(where, named), {}});
+      last_topic(request.topics, where.topic).partitions.push_back({where.partition, highest(where, named), {}});
     }
     return remote(std::move(request));
   }

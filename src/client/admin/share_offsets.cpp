@@ -13,10 +13,6 @@ namespace kafka::client {
 
 namespace {
 
-bool may_pass(const error& why) noexcept {
-  return why.retriable() && why != broker_errc::unknown_topic_or_partition && why != broker_errc::unknown_topic_id;
-}
-
 template <class Part>
 error failure_of(const Part& part, const std::string& context, const std::string& name) {
   if (part.error_code == 0) return {};
@@ -66,7 +62,7 @@ class share_offset_lookup : public coordinated_operation {
         }
       }
       std::ranges::sort(all, {}, &share_offset::partition);
-      const auto passing = std::ranges::find_if(all, may_pass, &share_offset::failure);
+      const auto passing = std::ranges::find_if(all, is_passing_offset_error, &share_offset::failure);
       passing != all.end() ? retry(item, passing->failure) : complete(item);
     }
   }
@@ -81,7 +77,7 @@ class share_group_change : public coordinated_operation {
   explicit share_group_change(std::string group) : coordinated_operation({std::move(group)}) { refuse_nameless(); }
 
   void set_outcome(const std::string& name, error why) {
-    (may_pass(why) ? passing_ : outcomes_[name]) = std::move(why);
+    (is_passing_offset_error(why) ? passing_ : outcomes_[name]) = std::move(why);
   }
   [[nodiscard]] bool has_outcome(const std::string& name) const { return outcomes_.contains(name); }
   void end_answer() { passing_ ? ask_again(0, std::exchange(passing_, {})) : complete(0); }
