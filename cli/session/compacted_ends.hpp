@@ -5,6 +5,7 @@
 #include <chrono>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -14,6 +15,17 @@
 #include "cli/text/table.hpp"
 
 namespace kafka::cli {
+
+/// Nothing if the setting cannot be read.
+[[nodiscard]] inline std::optional<bool> has_compaction(admin& client, const std::string& topic) {
+  error unknown;
+  for (const config_description& described : client.describe_configs({{.name = topic}}, unknown)) {
+    for (const config_entry& each : described.entries) {
+      if (each.name == "cleanup.policy" && each.value) return each.value->find("compact") != std::string::npos;
+    }
+  }
+  return std::nullopt;
+}
 
 /// Compaction may replace an unread record by one after the end that a command has looked up, so that it would lack
 /// that key. This moves the end of such a partition to the head of the log.
@@ -58,15 +70,7 @@ class compacted_ends {
   /// Also true if the setting cannot be read.
   bool is_compacted(const std::string& topic) {
     const auto [known, is_new] = is_compacted_.try_emplace(topic, true);
-    if (!is_new) return known->second;
-    error unknown;
-    admin_session admin(cluster_, interrupted_);
-    for (const config_description& described : admin->describe_configs({{.name = topic}}, unknown)) {
-      for (const config_entry& each : described.entries) {
-        if (each.name == "cleanup.policy" && each.value)
-          known->second = each.value->find("compact") != std::string::npos;
-      }
-    }
+    if (is_new) known->second = has_compaction(*admin_session(cluster_, interrupted_), topic).value_or(true);
     return known->second;
   }
 

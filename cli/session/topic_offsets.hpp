@@ -50,4 +50,13 @@ struct range_bounds {
 [[nodiscard]] std::map<topic_partition, offset_bounds> look_up_bounds(admin_session& admin,
                                                                       const std::set<topic_partition>& partitions);
 
+/// The queries of admin::list_offsets for the same position in each of these partitions.
+template <class Partitions>
+[[nodiscard]] std::vector<assignment> queries_at(const Partitions& partitions, const position& wanted) {
+  std::vector<assignment> queries;
+  queries.reserve(partitions.size());
+  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, wanted});
+  return queries;
+}
+
 }  // namespace kafka::cli

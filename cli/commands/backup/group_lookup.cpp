@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/group_lookup.hpp"
 
+#include "cli/session/topic_offsets.hpp"
+
 namespace kafka::cli::backups {
 namespace {
 
@@ -30,9 +32,7 @@ group_lookup::result look_up(admin_session& admin, const std::vector<topic_parti
 }  // namespace
 
 partition_offsets ends_of(admin_session& admin, const std::vector<topic_partition>& partitions, bool read_committed) {
-  std::vector<assignment> queries;
-  queries.reserve(partitions.size());
-  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, position::newest()});
+  const std::vector<assignment> queries = queries_at(partitions, position::newest());
   partition_offsets ends;
   error ignored;
   for (const offset_result& each : admin->list_offsets(queries, read_committed, ignored)) {

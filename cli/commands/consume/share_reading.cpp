@@ -15,6 +15,7 @@
 #include "cli/session/share_groups.hpp"
 #include "cli/session/share_watch.hpp"
 #include "cli/session/topic_choice.hpp"
+#include "cli/session/topic_offsets.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "cli/text/output_reader.hpp"
@@ -44,10 +45,7 @@ position first_position(const std::string& reset) {
 
 std::vector<offset_result> share_ends(admin_session& admin, const std::vector<topic_partition>& partitions,
                                       bool read_committed) {
-  std::vector<assignment> queries;
-  queries.reserve(partitions.size());
-  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, position::newest()});
-  return admin->list_offsets(queries, read_committed);
+  return admin->list_offsets(queries_at(partitions, position::newest()), read_committed);
 }
 
 /// Where open transactions hide records.

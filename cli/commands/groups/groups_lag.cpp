@@ -219,9 +219,7 @@ void add_unread_partitions(admin_session& admin, std::vector<group_lag>& groups,
 std::map<topic_partition, std::optional<std::int64_t>> offsets_at(admin_session& admin,
                                                                   const std::set<topic_partition>& partitions,
                                                                   const position& wanted, failures& wrong) {
-  std::vector<assignment> queries;
-  queries.reserve(partitions.size());
-  for (const topic_partition& where : partitions) queries.push_back({where.topic, where.partition, wanted});
+  const std::vector<assignment> queries = queries_at(partitions, wanted);
   std::map<topic_partition, std::optional<std::int64_t>> out;
   if (queries.empty()) return out;
   for (const offset_result& each : admin->list_offsets(queries)) {

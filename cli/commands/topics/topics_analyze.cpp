@@ -4,6 +4,7 @@
 
 #include "cli/commands/commands.hpp"
 #include "cli/commands/topics/topic_analysis.hpp"
+#include "cli/session/compacted_ends.hpp"
 #include "cli/session/topic_choice.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -83,16 +84,6 @@ void choose_sample(admin_session& admin, std::set<topic_partition> partitions, s
   scope.sampled_from = total;
 }
 
-std::optional<bool> has_compaction(const admin_session& admin, const std::string& topic) {
-  error unknown;
-  for (const config_description& described : admin.for_details()->describe_configs({{.name = topic}}, unknown)) {
-    for (const config_entry& each : described.entries) {
-      if (each.name == "cleanup.policy" && each.value) return each.value->find("compact") != std::string::npos;
-    }
-  }
-  return std::nullopt;
-}
-
 analysis_scope look_up_scope(const topics_analyze_options& options, interrupts& interrupted) {
   admin_session admin(options.cluster, interrupted);
   analysis_scope scope;
@@ -102,7 +93,7 @@ analysis_scope look_up_scope(const topics_analyze_options& options, interrupts& 
   scope.partition_count = all.size();
   const std::set<topic_partition> chosen = chosen_from({all.begin(), all.end()}, options.chosen);
   for (const topic_partition& where : chosen) scope.partitions.push_back(where.partition);
-  scope.is_compacted = has_compaction(admin, scope.topic);
+  scope.is_compacted = has_compaction(*admin.for_details(), scope.topic);
   if (!options.from) choose_sample(admin, chosen, options.sample, scope);
   return scope;
 }
