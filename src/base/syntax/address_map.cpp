@@ -74,8 +74,8 @@ error address_map::add(std::string_view entries) {
   if (entries.find('@') != std::string_view::npos) {
     return {client_errc::invalid_config, "an address must not contain a user name"};
   }
-  for (const std::string_view entry : split_at(entries, ',')) {
-    if (error failure = add_entry(without_blanks(entry))) return failure;
+  for (const std::string_view text : split_at(entries, ',')) {
+    if (error failure = add_entry(without_blanks(text))) return failure;
   }
   return {};
 }
