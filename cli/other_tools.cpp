@@ -2,7 +2,8 @@
 #include "cli/other_tools.hpp"
 
 #include <algorithm>
-#include <numeric>
+
+#include "base/syntax/phrases.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -51,22 +52,6 @@ constexpr foreign_word foreign_words[] = {
     {"offsets", "--time", "--since"},
 };
 
-/// How many letters have to be added, removed or changed.
-std::size_t distance(std::string_view left, std::string_view right) {
-  std::vector<std::size_t> row(right.size() + 1);
-  std::iota(row.begin(), row.end(), std::size_t{0});
-  for (std::size_t at = 0; at < left.size(); ++at) {
-    std::size_t diagonal = row[0];
-    row[0] = at + 1;
-    for (std::size_t to = 0; to < right.size(); ++to) {
-      const std::size_t changed = diagonal + (left[at] == right[to] ? 0 : 1);
-      diagonal = row[to + 1];
-      row[to + 1] = std::min({row[to] + 1, diagonal + 1, changed});
-    }
-  }
-  return row.back();
-}
-
 }  // namespace
 
 std::string_view word_here(std::string_view command, std::string_view word) {
@@ -81,7 +66,7 @@ std::string nearest_word(std::string_view word, const std::vector<std::string>& 
   std::size_t least = word.size() < 5 ? 2 : 3;
   std::string found;
   for (const std::string& each : candidates) {
-    const std::size_t edits = word.size() > 3 && each.starts_with(word) ? 1 : distance(word, each);
+    const std::size_t edits = word.size() > 3 && each.starts_with(word) ? 1 : edit_distance(word, each);
     if (edits >= least || edits * 2 >= word.size()) continue;
     least = edits;
     found = each;

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <optional>
 
+#include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 #include "cli/text/escapes.hpp"
 #include "cli/text/integer.hpp"
@@ -165,15 +166,6 @@ class offsets_reader {
   std::vector<file_offset> out_;
   std::optional<layout> named_;
 };
-
-/// Takes a line off the text, with its end: a line feed, a carriage return, or both.
-std::string_view take_line(std::string_view& text) {
-  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
-  const std::string_view line = text.substr(0, end);
-  text.remove_prefix(end);
-  text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(text.size(), 1));
-  return line;
-}
 
 }  // namespace
 

@@ -2,6 +2,7 @@
 // What scanners and checks of names share. Only ASCII has letters and digits, whatever the locale.
 #pragma once
 
+#include <algorithm>
 #include <string_view>
 
 namespace kafka {
@@ -32,6 +33,15 @@ constexpr bool take_off(std::string_view& text, std::string_view beginning) noex
   if (!text.starts_with(beginning)) return false;
   text.remove_prefix(beginning.size());
   return true;
+}
+
+/// Takes a line off the text, with its end: a line feed, a carriage return, or both.
+constexpr std::string_view take_line(std::string_view& text) noexcept {
+  const std::size_t end = std::min(text.find_first_of("\r\n"), text.size());
+  const std::string_view line = text.substr(0, end);
+  text.remove_prefix(end);
+  text.remove_prefix(text.starts_with("\r\n") ? 2 : std::min<std::size_t>(text.size(), 1));
+  return line;
 }
 
 }  // namespace kafka

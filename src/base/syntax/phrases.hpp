@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// Numbers and lists in messages for people.
+// Numbers, lists and suggestions in messages for people.
 #pragma once
 
+#include <algorithm>
 #include <cstdio>
 #include <functional>
+#include <numeric>
 #include <string>
 #include <string_view>
+#include <vector>
 
 namespace kafka {
 
@@ -32,6 +35,22 @@ template <class Range, class Text = std::identity>
     out.append(named++ == 0 ? "" : ", ").append(std::invoke(text, item));
   }
   return out;
+}
+
+/// How many letters have to be added, removed or changed. For "did you mean".
+[[nodiscard]] inline std::size_t edit_distance(std::string_view left, std::string_view right) {
+  std::vector<std::size_t> row(right.size() + 1);
+  std::iota(row.begin(), row.end(), std::size_t{0});
+  for (std::size_t at = 0; at < left.size(); ++at) {
+    std::size_t diagonal = row[0];
+    row[0] = at + 1;
+    for (std::size_t to = 0; to < right.size(); ++to) {
+      const std::size_t changed = diagonal + (left[at] == right[to] ? 0 : 1);
+      diagonal = row[to + 1];
+      row[to + 1] = std::min({row[to] + 1, diagonal + 1, changed});
+    }
+  }
+  return row.back();
 }
 
 }  // namespace kafka

@@ -96,7 +96,7 @@ std::vector<std::size_t> document_starts(std::string_view text) {
 
 /// Removes the first line from `text` and returns it without indentation and trailing white space. Sets `indent` to the
 /// number of leading spaces.
-std::string_view take_line(std::string_view& text, std::size_t& indent) noexcept {
+std::string_view take_indented_line(std::string_view& text, std::size_t& indent) noexcept {
   std::string_view line = text.substr(0, text.find('\n'));
   text.remove_prefix(std::min(line.size() + 1, text.size()));
   line = trimmed_back(line, " \t\r");
@@ -111,7 +111,7 @@ bool looks_like_yaml(std::string_view text) noexcept {
   std::size_t outer = 0;
   while (!text.empty()) {
     std::size_t indent = 0;
-    const std::string_view line = take_line(text, indent);
+    const std::string_view line = take_indented_line(text, indent);
     if (line.empty() || line.front() == '#') continue;
     if (line == "---" || (opens && (indent > outer || line.starts_with("- ")))) return true;
     opens = line.ends_with(':') && line.find_first_of("= ") == std::string_view::npos;

@@ -5,27 +5,13 @@
 #include <map>
 #include <type_traits>
 
+#include "base/syntax/phrases.hpp"
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
 #include "client/config/property_names.hpp"
 
 namespace kafka::client {
 namespace {
-
-std::size_t edit_distance(std::string_view left, std::string_view right) {
-  std::vector<std::size_t> row(right.size() + 1);
-  for (std::size_t j = 0; j <= right.size(); ++j) row[j] = j;
-  for (std::size_t i = 1; i <= left.size(); ++i) {
-    std::size_t diagonal = row[0];
-    row[0] = i;
-    for (std::size_t j = 1; j <= right.size(); ++j) {
-      const std::size_t replaced = diagonal + (left[i - 1] == right[j - 1] ? 0 : 1);
-      diagonal = row[j];
-      row[j] = std::min({replaced, row[j] + 1, row[j - 1] + 1});
-    }
-  }
-  return row[right.size()];
-}
 
 template <class Config>
 void append_keys(std::vector<std::string_view>& keys) {

@@ -4,6 +4,7 @@
 
 #include <cstdint>
 
+#include "base/syntax/characters.hpp"
 #include "base/syntax/utf8.hpp"
 #include "base/text.hpp"
 
@@ -36,18 +37,6 @@ constexpr bool is_space(char c) noexcept {
 std::string_view without_leading_space(std::string_view text) noexcept {
   while (!text.empty() && is_space(text.front())) text.remove_prefix(1);
   return text;
-}
-
-/// Takes one line off `text`; \n, \r and \r\n end lines.
-std::string_view take_line(std::string_view& text) noexcept {
-  const std::size_t end = text.find_first_of("\r\n");
-  const std::string_view line = text.substr(0, end);
-  if (end == std::string_view::npos) {
-    text = {};
-  } else {
-    text.remove_prefix(text.substr(end).starts_with("\r\n") ? end + 2 : end + 1);
-  }
-  return line;
 }
 
 /// Whether the line's last character is a backslash that no other one escapes.
