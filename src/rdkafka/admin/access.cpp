@@ -190,9 +190,7 @@ void rd_kafka_CreateAcls(rd_kafka_t* client, rd_kafka_AclBinding_t** rules, size
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEACLS_RESULT, options, queue);
   if (count == 0) return order.refuse("at least one ACL binding is required");
-  std::vector<kafka::acl_binding> wanted;
-  wanted.reserve(count);
-  for (size_t index = 0; index < count; ++index) wanted.push_back(rule_of(*rules[index]));
+  auto wanted = copy_all<kafka::acl_binding>(rules, count, rule_of);
   order.start(admin_calls::create_acls(std::move(wanted)), [](const std::vector<kafka::acl_result>& from) {
     std::vector<rd_kafka_acl_result_t> out;
     out.reserve(from.size());
@@ -227,9 +225,7 @@ void rd_kafka_DeleteAcls(rd_kafka_t* client, rd_kafka_AclBindingFilter_t** filte
                          const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETEACLS_RESULT, options, queue);
   if (count == 0) return order.refuse("at least one ACL filter is required");
-  std::vector<kafka::acl_filter> wanted;
-  wanted.reserve(count);
-  for (size_t index = 0; index < count; ++index) wanted.push_back(filter_of(*filters[index]));
+  auto wanted = copy_all<kafka::acl_filter>(filters, count, filter_of);
   order.start(admin_calls::delete_acls(std::move(wanted)), [](const std::vector<kafka::acl_deletion>& from) {
     std::vector<rd_kafka_DeleteAcls_result_response_t> out;
     out.reserve(from.size());
@@ -328,9 +324,7 @@ void rd_kafka_UserScramCredentialAlteration_destroy_array(rd_kafka_UserScramCred
 void rd_kafka_AlterUserScramCredentials(rd_kafka_t* client, rd_kafka_UserScramCredentialAlteration_t** what,
                                         size_t count, const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_ALTERUSERSCRAMCREDENTIALS_RESULT, options, queue);
-  std::vector<kafka::scram_change> changes;
-  changes.reserve(count);
-  for (size_t index = 0; index < count; ++index) changes.push_back(*what[index]);
+  auto changes = copy_all<kafka::scram_change>(what, count);
   if (changes.empty()) return order.refuse("At least one alteration is required");
   for (const kafka::scram_change& one : changes) {
     if (static_cast<int>(one.mechanism) == RD_KAFKA_SCRAM_MECHANISM_UNKNOWN)

@@ -194,6 +194,15 @@ const Item** show(const std::vector<const Item*>& from, size_t* count) {
   return const_cast<const Item**>(from.data());
 }
 
+/// What `convert` makes of each object in an array.
+template <class Value, class Item, class Convert = std::identity>
+[[nodiscard]] std::vector<Value> copy_all(Item** items, std::size_t count, Convert convert = {}) {
+  std::vector<Value> out;
+  out.reserve(count);
+  for (std::size_t index = 0; index < count; ++index) out.push_back(std::invoke(convert, *items[index]));
+  return out;
+}
+
 /// For functions that end an array of objects.
 template <class Item>
 void delete_all(Item** items, std::size_t count) {

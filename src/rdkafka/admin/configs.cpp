@@ -57,10 +57,7 @@ const rd_kafka_ConfigResource_t** resources_of(const rd_kafka_event_t* result, s
 }
 
 std::vector<kafka::config_resource> named_in(rd_kafka_ConfigResource_t** resources, size_t count) {
-  std::vector<kafka::config_resource> out;
-  out.reserve(count);
-  for (size_t index = 0; index < count; ++index) out.push_back(resource_of(*resources[index]));
-  return out;
+  return copy_all<kafka::config_resource>(resources, count, resource_of);
 }
 
 void add_change(rd_kafka_ConfigResource_t& to, const char* name, const char* value,

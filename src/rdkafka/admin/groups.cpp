@@ -314,9 +314,7 @@ void rd_kafka_DeleteGroup_destroy_array(rd_kafka_DeleteGroup_t** groups, size_t 
 void rd_kafka_DeleteGroups(rd_kafka_t* client, rd_kafka_DeleteGroup_t** groups, size_t count,
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETEGROUPS_RESULT, options, queue);
-  std::vector<std::string> names;
-  names.reserve(count);
-  for (size_t index = 0; index < count; ++index) names.push_back(groups[index]->group);
+  auto names = copy_all<std::string>(groups, count, &rd_kafka_DeleteGroup_t::group);
   if (names.empty() || has_duplicates(names))
     return order.refuse("at least one group is required, and duplicates are not allowed");
   order.start(admin_calls::delete_groups(std::move(names)), [](const std::vector<kafka::group_result>& from) {

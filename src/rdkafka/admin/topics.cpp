@@ -151,9 +151,7 @@ void rd_kafka_CreateTopics(rd_kafka_t* client, rd_kafka_NewTopic_t** topics, siz
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATETOPICS_RESULT, options, queue);
   if (count == 0) return order.refuse("at least one topic is required");
-  std::vector<kafka::new_topic> wanted;
-  wanted.reserve(count);
-  for (size_t index = 0; index < count; ++index) wanted.push_back(*topics[index]);
+  auto wanted = copy_all<kafka::new_topic>(topics, count);
   order.start(admin_calls::create_topics(std::move(wanted), validates(options)),
               topic_results(RD_KAFKA_RESP_ERR_TOPIC_EXCEPTION));
 }
@@ -177,9 +175,7 @@ void rd_kafka_DeleteTopics(rd_kafka_t* client, rd_kafka_DeleteTopic_t** topics, 
                            const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_DELETETOPICS_RESULT, options, queue);
   if (count == 0) return order.refuse("at least one topic is required");
-  std::vector<std::string> names;
-  names.reserve(count);
-  for (size_t index = 0; index < count; ++index) names.push_back(topics[index]->name);
+  auto names = copy_all<std::string>(topics, count, &rd_kafka_DeleteTopic_t::name);
   order.start(admin_calls::delete_topics(std::move(names)), topic_results(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART));
 }
 const rd_kafka_topic_result_t** rd_kafka_DeleteTopics_result_topics(const rd_kafka_DeleteTopics_result_t* result,
@@ -220,9 +216,7 @@ void rd_kafka_CreatePartitions(rd_kafka_t* client, rd_kafka_NewPartitions_t** pa
                                const rd_kafka_AdminOptions_t* options, rd_kafka_queue_t* queue) {
   const admin_order order(client, RD_KAFKA_EVENT_CREATEPARTITIONS_RESULT, options, queue);
   if (count == 0) return order.refuse("at least one topic is required");
-  std::vector<kafka::new_partitions> wanted;
-  wanted.reserve(count);
-  for (size_t index = 0; index < count; ++index) wanted.push_back(*partitions[index]);
+  auto wanted = copy_all<kafka::new_partitions>(partitions, count);
   order.start(admin_calls::create_partitions(std::move(wanted), validates(options)),
               topic_results(RD_KAFKA_RESP_ERR_UNKNOWN_TOPIC_OR_PART));
 }
