@@ -12,6 +12,7 @@
 
 #include <kafka/consumer.hpp>
 
+#include "base/keys_of.hpp"
 #include "cli/commands/consume/consume_options.hpp"
 #include "cli/commands/consume/end_check.hpp"
 #include "cli/commands/consume/followed_topics.hpp"
@@ -149,9 +150,7 @@ void resolve_times(admin_session& admin, const cluster_options& cluster, interru
 reading_plan make_plan(const consume_options& options, const consumer_config& config, admin_session& admin,
                        interrupts& interrupted, const std::map<topic_partition, error>& only = {}) {
   std::map<topic_partition, error> unled;
-  std::vector<topic_partition> chosen;
-  chosen.reserve(only.size());
-  for (const auto& [where, why] : only) chosen.push_back(where);
+  std::vector<topic_partition> chosen = keys_of(only);
   if (only.empty()) chosen = chosen_partitions(admin, options, &unled);
   reading_plan made;
   if (chosen.empty()) return made;

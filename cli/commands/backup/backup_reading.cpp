@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/backup_reading.hpp"
 
+#include "base/keys_of.hpp"
 #include "cli/commands/backup/deleted_topics.hpp"
 #include "cli/commands/copy/copy_cluster.hpp"
 #include "cli/session/topic_offsets.hpp"
@@ -24,14 +25,6 @@ consumer_config reader_config(const cluster_options& options, warning_log& warni
 /// Whether a broker reports the topic as unknown, or with another id.
 bool seems_deleted(const topic_description& now, const source_topic& saved) {
   return now.failure == broker_errc::unknown_topic_or_partition || copying::ids_differ(now.id, saved.id);
-}
-
-template <class Value>
-std::vector<topic_partition> keys_of(const std::map<topic_partition, Value>& partitions) {
-  std::vector<topic_partition> keys;
-  keys.reserve(partitions.size());
-  for (const auto& [where, value] : partitions) keys.push_back(where);
-  return keys;
 }
 
 }  // namespace

@@ -5,6 +5,7 @@
 #include <future>
 #include <utility>
 
+#include "base/keys_of.hpp"
 #include "cli/commands/copy/copy_checks.hpp"
 #include "client/facade/tool_admin.hpp"
 
@@ -13,8 +14,7 @@ namespace {
 
 topic_ids missing_on_all_brokers(admin& client, const topic_ids& topics) {
   const bool has_ids = std::ranges::any_of(topics, [](const auto& each) { return !each.second.is_zero(); });
-  std::vector<std::string> names;
-  for (const auto& [name, id] : topics) names.push_back(name);
+  const std::vector<std::string> names = keys_of(topics);
   error ignored;  // a failed call returns no brokers or no topics, and so confirms nothing
   std::vector<std::future<std::map<std::string, topic_description>>> responses;
   for (const node& broker : client.describe_cluster(ignored).brokers) {

@@ -1,9 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/restored_groups.hpp"
 
+#include <algorithm>
 #include <atomic>
 #include <future>
 
+#include "base/keys_of.hpp"
 #include "cli/text/notice.hpp"
 
 namespace kafka::cli::backups {
@@ -79,8 +81,7 @@ void restored_groups::check() {
 }
 
 std::vector<group_query> restored_groups::idle_groups() {
-  std::vector<std::string> names;
-  for (const auto& [name, offsets] : groups_) names.push_back(name);
+  const std::vector<std::string> names = keys_of(groups_);
   std::vector<group_query> idle;
   for (const group_description& each : (*admin_)->describe_groups(names)) {
     if (!each.members.empty()) {

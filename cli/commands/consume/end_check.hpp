@@ -12,6 +12,7 @@
 
 #include <kafka/consumer.hpp>
 
+#include "base/keys_of.hpp"
 #include "cli/commands/consume/consume_options.hpp"
 #include "cli/commands/consume/reading_timer.hpp"
 #include "cli/commands/consume_plan.hpp"
@@ -83,9 +84,7 @@ class transaction_wait {
 };
 
 inline std::string describe_blocked(const blocked_offsets& blocked) {
-  std::vector<topic_partition> partitions;
-  partitions.reserve(blocked.size());
-  for (const auto& [where, offset] : blocked) partitions.push_back(where);
+  const std::vector<topic_partition> partitions = keys_of(blocked);
   return "stopped before an open transaction in " + text_of(partitions) +
          "; later records were not read, even if they are committed";
 }

@@ -5,6 +5,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/keys_of.hpp"
 #include "cli/text/json_text.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
@@ -47,9 +48,7 @@ blocking_transactions find_blocking_transactions(admin_session& admin,
                                                  const std::map<topic_partition, unread_range>& ranges) {
   blocking_transactions out = transactions_within(admin, ranges);
   if (out.empty()) return out;
-  std::vector<topic_partition> partitions;
-  partitions.reserve(out.size());
-  for (const auto& [where, each] : out) partitions.push_back(where);
+  const std::vector<topic_partition> partitions = keys_of(out);
   std::vector<error> failed;
   std::vector<open_transaction> open = find_open_transactions(admin, partitions, failed);
   // A transaction starts before the last stable offset if its first records were deleted.

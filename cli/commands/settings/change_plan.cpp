@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/keys_of.hpp"
 #include "base/syntax/phrases.hpp"
 #include "cli/commands/settings/acl_risks.hpp"
 #include "cli/commands/settings/file_format.hpp"
@@ -58,9 +59,7 @@ class planner {
 
  private:
   void plan_topics() {
-    std::vector<std::string> names;
-    names.reserve(wanted_.topics.size());
-    for (const auto& [name, topic] : wanted_.topics) names.push_back(name);
+    const std::vector<std::string> names = keys_of(wanted_.topics);
     cluster_.read_topics(names, [this](const std::string& name, const error& why) {
       if (why != broker_errc::unknown_topic_or_partition) throw why.with_context(wanted_.topics.at(name).where.text());
     });

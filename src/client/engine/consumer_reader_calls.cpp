@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/keys_of.hpp"
 #include "client/consume/topic_pattern.hpp"
 #include "client/engine/consumer_arguments.hpp"
 #include "client/engine/consumer_reader.hpp"
@@ -193,9 +194,7 @@ steady_time consumer_reader::commits_deadline(steady_time closed_by) {
 }
 
 void consumer_reader::remove_ranges(group::offsets::positions what) {
-  std::vector<topic_partition> waiting;
-  waiting.reserve(what.size());
-  for (const auto& [where, offset] : what) waiting.push_back(where);
+  std::vector<topic_partition> waiting = keys_of(what);
   // This commit has no deadline. A commit that has timed out is still sent, so it could reach the coordinator after
   // polls have resumed returning records of these partitions.
   commit(std::move(what), never, [this, waiting = std::move(waiting)](const error&) {

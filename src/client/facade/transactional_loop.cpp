@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "base/keys_of.hpp"
 #include "client/engine/client_base.hpp"
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/tool_producer.hpp"
@@ -272,9 +273,7 @@ bool transactional_loop::retries_login() {
 }
 
 bool transactional_loop::ask_where_to_go_on() {
-  std::vector<topic_partition> which;
-  which.reserve(restart_.size());
-  for (const auto& [where, from] : restart_) which.push_back(where);
+  const std::vector<topic_partition> which = keys_of(restart_);
   try {
     for (const auto& [where, one] : consumer_->committed(which, attempt, {})) {
       if (one.offset < 0) continue;

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "base/deadline.hpp"
+#include "base/keys_of.hpp"
 
 namespace kafka::fake {
 
@@ -73,9 +74,7 @@ group_offsets::offsets group_offsets::all(std::string_view name) const {
 }
 
 std::vector<std::string> group_offsets::group_names() const {
-  std::vector<std::string> out;
-  for (const auto& [name, known] : groups_) out.push_back(name);
-  return out;
+  return keys_of(groups_);
 }
 
 void group_offsets::forget(std::string_view name, const partition_key& partition) {
