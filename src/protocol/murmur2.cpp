@@ -26,8 +26,4 @@ std::int32_t murmur2(std::span<const std::byte> bytes) noexcept {
   return static_cast<std::int32_t>(hash);
 }
 
-std::int32_t murmur2_partition(std::span<const std::byte> key, std::int32_t partition_count) noexcept {
-  return (murmur2(key) & 0x7FFFFFFF) % partition_count;
-}
-
 }  // namespace kafka::protocol
