@@ -119,7 +119,7 @@ class Precautions(CliTest):
         topic = self.topic()
         self.run_cli("configs", "set", topic, "retention.ms=1h")
         self.produce_aged(topic, [0])
-        self.run_cli("topics", "purge", topic, "--yes")
+        self.run_cli("records", "delete", topic, "--all", "--yes")
         self.produce_aged(topic, [2], code=1)
         self.assertEqual(self.retention(topic), HOUR_MS)
 

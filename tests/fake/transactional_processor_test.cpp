@@ -289,7 +289,7 @@ TEST_CASE_METHOD(processing_fixture,
   write(0, 30);
   client::transactional_loop one(settings(), 20ms);
   std::stop_source stop;
-  std::jthread runs([&] { one.run(copy, stop.get_token(), nullptr); });
+  std::jthread runs([&] { one.run(copy, {.stop = stop.get_token()}); });
   REQUIRE(all_stored());
   cluster.clear_requests();
   const auto stores = [this] {
@@ -313,7 +313,7 @@ TEST_CASE_METHOD(processing_fixture, "a processor keeps committing all positions
   const auto handler = [](const record_view& record, transactional_output& output) {
     if (record.topic() == "in") copy(record, output);
   };
-  const std::jthread runs([&](const std::stop_token& stop) { one.run(handler, stop, nullptr); });
+  const std::jthread runs([&](const std::stop_token& stop) { one.run(handler, {.stop = stop}); });
   REQUIRE(until([this] { return cluster.committed_offset("g", "retired", 0) == 1; }));
   cluster.delete_topic("retired");
   for (const int end : {10, 20}) {
