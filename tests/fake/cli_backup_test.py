@@ -45,6 +45,9 @@ class BackupTest(ApplyTest):
         """Backs up the topic t, and continues on an empty cluster."""
         self.apply(topic("t", *configs, partitions=partitions))
         self.run_cli("produce", "t", "-z", "zstd", *options, stdin=lines)
+        if OLD_RECORD in lines:  # produce has raised the limit for it
+            self.run_cli("configs", "unset", "t", "retention.ms")
+            self.apply(topic("t", *configs, partitions=partitions), "--force")
         self.command("backup")
         self.new_cluster(*SUPER_USER)
 

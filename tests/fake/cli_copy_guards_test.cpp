@@ -262,6 +262,10 @@ TEST_CASE_METHOD(guarded_copy, "copy within a cluster finds a loop through the d
   target.append(
       progress, 0,
       {{.key = copying::claim_key(back, "other"), .value = copying::encode_claim({.run = "other", .follows = true})}});
+  const std::jthread beats([this](const std::stop_token& stop) {
+    while (!test::wait_until([&] { return stop.stop_requested(); }, 1s))
+      target.append(progress, 0, {{.key = "heartbeat/run:other", .value = copying::encode_heartbeat(false)}});
+  });
   run(target, {"copy", "t", "--to-topic", "u", "--progress-topic", GENERATE("_kafka-cli-copy", "second")});
   CHECK_THAT(failure, Contains("would loop"));
 }

@@ -120,6 +120,7 @@ class CopyProcesses(TwoClusters):
     def test_old_records_in_transactions_cause_a_warning_about_lookups_by_time(self):
         self.produce(lines="a")
         self.assertNotIn("lookups by time", self.run_cli(*self.copy, "--dry-run")[1])
+        self.run_cli("configs", "set", self.name, "retention.ms=-1")
         self.produce("--json", lines=['{"timestamp":1000,"value":"b"}'])
         self.assertIn("lookups by time", self.run_cli(*self.copy, "--dry-run")[1])
         self.assertNotIn("lookups by time", self.run_cli(*self.copy, "--dry-run", "--no-transactions")[1])

@@ -632,7 +632,8 @@ TEST_CASE_METHOD(saved_cluster, "a restore compares a timestamp before 1970 with
   append("b", -5000);
   set(source, "message.timestamp.before.max.ms=3600000");
   back_up();
-  CHECK_THAT(try_restore(), Contains("message.timestamp.before.max.ms") && Contains("nothing was changed"));
+  CHECK_THAT(try_restore(), Contains("nothing was changed"));
+  CHECK_THAT(said, Contains("message.timestamp.before.max.ms"));
   restore({"--keep-records"});
   CHECK(target.records("t", 0).at(1).timestamp == -5000);
 }
@@ -969,7 +970,7 @@ TEST_CASE_METHOD(saved_cluster, "the metadata of an offset moves only to where i
 }
 
 TEST_CASE_METHOD(saved_cluster, "metadata may name its own offset only if that cannot be a count of records") {
-  append("abcdefgf");
+  append("abcdefgfh");
   source.compact("t", 0);
   commit(source, "own", 5, "batch 5");
   commit(source, "other", 5, "batch 55");
