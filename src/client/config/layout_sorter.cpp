@@ -13,11 +13,6 @@
 namespace kafka::client {
 namespace {
 
-std::string row_key_of(const std::string& name) {
-  const property_alias* alias = find_alias(name);
-  return alias ? std::string(alias->key) : name;
-}
-
 /// The configuration keys that `name` may stand for. A known name has one key. For an unknown name, returns the most
 /// similar key, and the keys that remain after removing prefixes that resemble `consumer.`, `properties.` and the like.
 std::vector<std::string> keys_meant_by(std::string_view name) {
@@ -134,6 +129,11 @@ bool concerns_security(std::string_view name) {
   const std::string letters = letters_of(name);
   return std::any_of(beginnings.begin(), beginnings.end(),
                      [&](std::string_view each) { return letters.starts_with(each); });
+}
+
+std::string row_key_of(const std::string& name) {
+  const property_alias* alias = find_alias(name);
+  return alias ? std::string(alias->key) : name;
 }
 
 bool is_of_connection(const std::string& key) {

@@ -75,6 +75,9 @@ class layout_sorter {
   std::vector<file_content::mistake> mistakes_;
 };
 
+/// The key that an alias stands for, or else the name itself.
+[[nodiscard]] std::string row_key_of(const std::string& name);
+
 /// Whether the name, in any spelling, is that of a setting of TLS or SASL, or begins with config.providers.
 [[nodiscard]] bool concerns_security(std::string_view name);
 /// Whether the key is bootstrap.servers, its alias, or a setting that concerns_security() matches.

@@ -163,11 +163,11 @@ class channel_settings {
   }
 
   void give(const std::vector<property>& winning, layout_sorter& sorter) {
-    if (!is_decided(servers_key, winning)) reject_logins_for_other_servers(winning, sorter);
+    separate_clusters(winning, sorter);
     for (auto& [key, channels] : settings_) {
       setting& first = channels.begin()->second;
       const auto other = find_different(channels);
-      if (other == channels.end() || is_decided(key, winning)) {
+      if (other == channels.end() || override_of(key, winning)) {
         sorter.take(std::move(first.what), 2 * place_rank);
       } else if (!names_one_client(key)) {
         // The shared value instead would mean another user or another cluster.
@@ -188,30 +188,60 @@ class channel_settings {
 
   using by_channel = std::map<std::string, setting>;
 
+  /// Equal for all spellings of a value.
+  static std::string meaning_of(const property& one) {
+    if (one.key == "security.protocol") return letters_of(one.value);
+    if (row_key_of(one.key) != servers_key) return one.value;
+    std::vector<std::string_view> servers = list_items(one.value, " \t");
+    std::ranges::sort(servers);
+    return join_list(servers, ",");
+  }
+
   static by_channel::const_iterator find_different(const by_channel& channels) {
-    const std::string& first = channels.begin()->second.what.value;
-    return std::ranges::find_if(channels, [&](const auto& each) { return each.second.what.value != first; });
+    const std::string first = meaning_of(channels.begin()->second.what);
+    return std::ranges::find_if(channels, [&](const auto& each) { return meaning_of(each.second.what) != first; });
   }
 
-  static bool is_decided(std::string_view key, const std::vector<property>& winning) {
-    return std::ranges::any_of(winning, [key](const property& each) { return each.key == key; });
+  /// Null unless the caller overrides this setting.
+  static const property* override_of(const std::string& key, const std::vector<property>& winning) {
+    const auto found =
+        std::ranges::find(winning, row_key_of(key), [](const property& each) { return row_key_of(each.key); });
+    return found == winning.end() ? nullptr : &*found;
   }
 
-  /// Rejects credentials that only channels without their own bootstrap.servers have, if the client is going to use the
-  /// servers of another channel. Otherwise the credentials would be sent to the wrong cluster.
-  void reject_logins_for_other_servers(const std::vector<property>& winning, layout_sorter& sorter) const {
-    const auto found = settings_.find(std::string(servers_key));
-    if (found == settings_.end() || find_different(found->second) != found->second.end()) return;
-    const by_channel& servers = found->second;
+  /// Keeps a channel's credentials from being sent to the servers of another. If the caller chooses one of the file's
+  /// clusters, the connections to the others are dropped. Otherwise such credentials are a mistake.
+  void separate_clusters(const std::vector<property>& winning, layout_sorter& sorter) {
+    const std::string key_of_servers(servers_key);
+    if (!settings_.contains(key_of_servers)) return;
+    const by_channel servers = settings_.at(key_of_servers);
     const setting& first = servers.begin()->second;
-    if (first.what.value == sorter.value_of(servers_key)) return;
+    const property* const chosen = override_of(key_of_servers, winning);
+    const std::string used = meaning_of(chosen ? *chosen : first.what);
+    std::string shared = meaning_of({key_of_servers, sorter.value_of(servers_key)});
+    if (shared.empty() && chosen) shared = used;
+    const auto cluster_of = [&](const std::string& channel) {
+      return servers.contains(channel) ? meaning_of(servers.at(channel).what) : shared;
+    };
+    std::set<std::string> clusters;
     for (const auto& [key, channels] : settings_) {
-      const setting& login = channels.begin()->second;
-      const bool has_servers =
-          std::ranges::any_of(channels, [&](const auto& each) { return servers.contains(each.first); });
-      if (has_servers || !is_of_login(login.what) || is_decided(key, winning)) continue;
-      sorter.refuse(login.what, login.shown + ": belongs to a different channel than " + first.shown);
+      for (const auto& [channel, each] : channels) {
+        if (is_of_connection(key)) clusters.insert(cluster_of(channel));
+      }
     }
+    const bool selects_cluster = chosen && (used == shared || clusters.contains(used));
+    if (!selects_cluster && clusters.size() == 1) return;  // any other address leads to the only cluster
+    for (auto& [key, channels] : settings_) {
+      if (!is_of_connection(key)) continue;
+      const auto is_foreign = [&](const auto& each) { return cluster_of(each.first) != used; };
+      if (selects_cluster) std::erase_if(channels, is_foreign);
+      if (channels.empty() || override_of(key, winning) || !std::ranges::all_of(channels, is_foreign)) continue;
+      const setting& login = channels.begin()->second;
+      if (!is_of_login(login.what)) continue;
+      sorter.refuse(login.what, login.shown + (chosen ? ": the channels have different servers; choose those of one"
+                                                      : ": belongs to a different channel than " + first.shown));
+    }
+    std::erase_if(settings_, [](const auto& each) { return each.second.empty(); });
   }
 
   std::map<std::string, by_channel> settings_;

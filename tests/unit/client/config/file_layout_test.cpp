@@ -210,6 +210,31 @@ TEST_CASE("the login of one Quarkus channel is an error beside the servers of an
   CHECK(config.connection.security.username == "c");
 }
 
+TEST_CASE("overriding the servers of a Quarkus file never sends them the login of another cluster") {
+  const scratch_file file(
+      "kafka.bootstrap.servers=s:1\nkafka.security.protocol=SASL_SSL\nkafka.sasl.username=shared\n"
+      "mp.messaging.incoming.a.bootstrap.servers=s:1\n"
+      "mp.messaging.incoming.b.bootstrap.servers=q:1\nmp.messaging.incoming.b.sasl.username=other\n");
+  const std::string key = GENERATE("bootstrap.servers", "metadata.broker.list");
+  const auto user_for = [&](const std::string& servers) {
+    consumer_config config;
+    const error failure = load_properties(file.path(), config, {.winning = {{key, servers}}});
+    return failure ? std::string(failure.cause()) : config.connection.security.username;
+  };
+  CHECK(user_for("s:1") == "shared");
+  CHECK(user_for("q:1") == "other");
+  CHECK_THAT(user_for("tunnel:1"), Catch::Matchers::Contains("b.sasl.username: the channels have different servers"));
+}
+
+TEST_CASE("Quarkus channels may spell the same servers and protocol in different ways") {
+  const scratch_file file(
+      "mp.messaging.incoming.a.bootstrap.servers=a:1,b:1\nmp.messaging.incoming.b.bootstrap.servers=b:1, a:1 \n"
+      "mp.messaging.incoming.a.security.protocol=ssl\nmp.messaging.incoming.b.security.protocol=SSL\n");
+  consumer_config config;
+  CHECK(load_properties(file.path(), config).cause().empty());
+  CHECK(config.bootstrap_servers == "a:1,b:1");
+}
+
 TEST_CASE("Quarkus channels apply to consumers or producers, and must agree on per-client settings") {
   const std::string text =
       "kafka.bootstrap.servers=a:1\nmp.messaging.connector.smallrye-kafka.linger.ms=3\n"
