@@ -126,7 +126,7 @@ kafka_add_parts(kafka_client_objects asio_kafka_fast asio_kafka_consumer_fast as
   asio_kafka_cold asio_kafka_consumer_cold asio_kafka_more_cold asio_kafka_more_async_cold asio_kafka_small)
 kafka_add_parts(kafka_fake_objects asio_kafka_fake_cold)
 kafka_add_parts(kafka_registry_objects asio_kafka_registry_async_cold asio_kafka_registry_cold
-  asio_kafka_registry_schemas_cold)
+  asio_kafka_registry_schemas_fast)
 set(KAFKA_PARTS ${KAFKA_PARTS} PARENT_SCOPE)
 
 add_library(asio_kafka_client ${kafka_client_objects})
@@ -184,7 +184,7 @@ endforeach()
 # kafka_blocking: all three libraries without the asynchronous clients, so that kafka-cli need not wait for those.
 if(BUILD_SHARED_LIBS)
   # The tools link their own copy of the private code that they use, because the shared libraries do not export it. It has no state.
-  add_library(kafka_tool_inside STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:asio_kafka_registry_schemas_cold>
+  add_library(kafka_tool_inside STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:asio_kafka_registry_schemas_fast>
     base/syntax/name_matcher.cpp base/syntax/pattern_program.cpp)
   kafka_library(kafka_tool_inside kafka_tool_inside)
   target_link_libraries(kafka_tool_inside PUBLIC asio_kafka_client)

@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 # A group for each format, so that a program links only the one that it uses.
-kafka_sources(asio_kafka_registry_schemas_cold GROUP json
+kafka_sources(asio_kafka_registry_schemas_fast GROUP json
   exact_number.cpp
   json_scalars.cpp
   json_value.cpp)
-kafka_sources(asio_kafka_registry_schemas_cold GROUP avro
+kafka_sources(asio_kafka_registry_schemas_fast GROUP avro
   avro_logical.cpp
   avro_reader.cpp
   avro_scalars.cpp
   avro_schema.cpp
   avro_unions.cpp
   avro_writer.cpp)
-kafka_sources(asio_kafka_registry_schemas_cold GROUP json_schema
+kafka_sources(asio_kafka_registry_schemas_fast GROUP json_schema
   json_pattern.cpp
   json_schema_set.cpp
   json_validator.cpp)

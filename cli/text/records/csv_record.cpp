@@ -51,10 +51,19 @@ bool starts_formula(std::string_view text) {
   return std::ranges::any_of(signs, [text](std::string_view sign) { return text.starts_with(sign); });
 }
 
+/// Like text.find_first_of, which calls memchr for each character.
+template <char... Wanted>
+std::size_t find_any(std::string_view text, std::size_t from = 0) {
+  for (; from < text.size(); ++from) {
+    if (((text[from] == Wanted) || ...)) return from;
+  }
+  return std::string_view::npos;
+}
+
 /// Where a spreadsheet expects semicolons or tabs, it ignores the quotes of our cells, so a cell can begin inside one.
 /// Returns the position of the next separator that a formula follows.
 std::size_t find_inner_formula(std::string_view text, std::size_t from = 0) {
-  for (; (from = text.find_first_of(";\t\r\n", from)) != std::string_view::npos; ++from) {
+  for (; (from = find_any<';', '\t', '\r', '\n'>(text, from)) != std::string_view::npos; ++from) {
     if (starts_formula(text.substr(std::min(text.find_first_not_of('"', from + 1), text.size())))) break;
   }
   return from;
@@ -69,7 +78,7 @@ bool has_formula(std::string_view text) {
 /// Quotes a text if any reader could take it for something else. Readers guess the separator, and some remove spaces.
 void append_cell(std::string& out, std::string_view text) {
   const bool spaces = text.starts_with(' ') || text.ends_with(' ');
-  if (!spaces && text.find_first_of(",;\t\"\r\n") == std::string_view::npos) {
+  if (!spaces && find_any<',', ';', '\t', '"', '\r', '\n'>(text) == std::string_view::npos) {
     out += text;
     return;
   }
