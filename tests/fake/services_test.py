@@ -193,7 +193,7 @@ class HttpService(ServiceTest):
         self.until_response(200, "ready", "GET", "/ready")
         self.cli("topics", "delete", self.topic, "--yes")
         self.until_response(503, "UNKNOWN_TOPIC_OR_PARTITION", "GET", "/ready")
-        self.until_response(503, "UNKNOWN_TOPIC_OR_PARTITION", "POST", "/events", "lost")
+        self.until_response(503, "UNKNOWN_TOPIC_", "POST", "/events", "lost")  # its name or its id
         self.create_topic()
         self.tell("stop", *NODES)
         self.until_response(503, "connect_failed", "GET", "/ready")
