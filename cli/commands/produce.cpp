@@ -182,7 +182,7 @@ class production {
         to_(options.is_restore ? client::tool_producer::for_copies(config_)
                                : client::tool_producer::for_input(config_)),
         window_(config_.delivery_timeout),
-        retention_(options.cluster, options.topic, work.interrupted),
+        retention_(options.cluster, options.topic, config_.compression, work.interrupted),
         watch_(options.cluster, warnings_, watched()) {
     work.interrupted.set_last_words([this] { return "produce: interrupted: " + counts(); });
   }
@@ -292,8 +292,6 @@ class production {
     std::string remedy = remedy_for(failure, failed_topic_);
     if (failure == client_errc::timed_out && !work_.interrupted && !lacks_brokers())
       remedy = remedy_for(why_not_stored(options_.cluster, failed_topic_, options_.partition), failed_topic_);
-    if (failure == broker_errc::unknown_server_error && has_negative_timestamp_)
-      remedy = "a broker rejects timestamps before 1970 if it recompresses them, so use the topic's compression.type";
     if (is_overdue_ && follows_abort(failure)) {
       remedy = "the load took longer than the transaction timeout of " + seconds_text(config_.transaction_timeout) +
                "; raise it with -X transaction.timeout.ms=..., up to the brokers' transaction.max.timeout.ms";
@@ -399,7 +397,6 @@ class production {
         return;
       }
       window_.add(batch_bytes_of(*record));
-      if (record->timestamp < -1) has_negative_timestamp_ = true;
       accepted_bytes_ = input.line_bytes();
       // Only for some records, because reading the clock takes time.
       if (accepted_.fetch_add(1, std::memory_order_relaxed) % 1024 == 0) update_progress(input, meter);
@@ -636,7 +633,6 @@ class production {
   /// The size of the lines whose records the producer accepted.
   std::uint64_t accepted_bytes_ = 0;
   std::uint64_t refused_ = 0;
-  bool has_negative_timestamp_ = false;
   /// With --keep-partition: the topic has at least this many.
   std::int32_t partitions_ = 0;
   std::uint64_t lines_read_ = 0;

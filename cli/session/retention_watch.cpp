@@ -7,6 +7,7 @@
 #include <stdexcept>
 #include <utility>
 
+#include "cli/session/topic_codec.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/integer.hpp"
 #include "cli/text/notice.hpp"
@@ -32,8 +33,9 @@ error once_known(const Attempt& attempt, std::chrono::milliseconds patience, con
 
 }  // namespace
 
-retention_watch::retention_watch(const cluster_options& cluster, std::string topic, interrupts& interrupted)
-    : cluster_(cluster), topic_(std::move(topic)), interrupted_(interrupted) {}
+retention_watch::retention_watch(const cluster_options& cluster, std::string topic, compression codec,
+                                 interrupts& interrupted)
+    : cluster_(cluster), topic_(std::move(topic)), codec_(codec), interrupted_(interrupted) {}
 
 bool retention_watch::keep(timestamp_ms timestamp, std::uint64_t written) {
   admin_session admin(cluster_, interrupted_);
@@ -45,12 +47,10 @@ bool retention_watch::keep(timestamp_ms timestamp, std::uint64_t written) {
     throw unknown.with_context("cannot read the retention.ms of topic " + topic_);
   // A user may be allowed to write, but not to read settings.
   if (unknown) kept_ms_ = default_retention_ms;
-  // The broker's cleaner cannot rewrite a batch with such a record, and then gives up the partition.
-  if (timestamp < 0 && is_compacted_)
-    throw std::runtime_error("a timestamp before 1970 would stop the compaction of topic " + topic_ + "; remove it");
+  if (timestamp < 0 && !negative_refusal_.empty()) throw std::runtime_error(negative_refusal_);
   const timestamp_ms now = wall_clock_now();
   const std::int64_t age = now - std::max(timestamp, now - INT64_MAX);
-  if (age <= kept_ms_) return true;
+  if (age <= kept_ms_ || age > accepted_ms_) return true;  // the broker keeps the record, or rejects it
   if (unknown) {
     throw std::runtime_error("the timestamp is older than Kafka's default retention.ms of 7 days, and that of topic " +
                              topic_ + " is unknown: " + unknown.message() +
@@ -72,7 +72,14 @@ error retention_watch::read_limit(admin_session& admin) {
   for (const config_entry& each : described.at(0).entries) settings[each.name] = each.value.value_or("");
   const bool keeps_timestamps = settings["message.timestamp.type"] != "LogAppendTime";
   const bool expires = settings["cleanup.policy"].find("delete") != std::string::npos && keeps_timestamps;
-  is_compacted_ = settings["cleanup.policy"].find("compact") != std::string::npos && keeps_timestamps;
+  // Kafka 3.6 has replaced the second with the first.
+  for (const char* key : {"message.timestamp.before.max.ms", "message.timestamp.difference.max.ms"})
+    accepted_ms_ = std::min(accepted_ms_, parse_count(settings[key]).value_or(INT64_MAX));
+  if (const compression stored = codec_of_topic(settings["compression.type"]).value_or(codec_); stored != codec_)
+    negative_refusal_ = describe_recompression(topic_, stored);
+  // The broker's cleaner cannot rewrite such a batch either, and then gives up the partition.
+  if (settings["cleanup.policy"].find("compact") != std::string::npos && keeps_timestamps)
+    negative_refusal_ = "a timestamp before 1970 would stop the compaction of topic " + topic_ + "; remove it";
   kept_ms_ = expires ? parse_count(settings["retention.ms"]).value_or(INT64_MAX) : INT64_MAX;
   return {};
 }

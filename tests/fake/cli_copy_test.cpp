@@ -311,6 +311,20 @@ TEST_CASE_METHOD(two_clusters, "produce keeps an exported timestamp before 1970"
   CHECK(target.records("t", 0).at(0).timestamp == -5000);
 }
 
+TEST_CASE_METHOD(two_clusters, "produce and copy name the codec in which a topic accepts a timestamp before 1970") {
+  const int earlier = GENERATE(0, 1001);  // the checks in advance see 1,000 records
+  append(std::string(static_cast<std::size_t>(earlier), 'a'));
+  append("b", -5000);
+  target.create_topic("t", 1, {.configs = {{"retention.ms", "-1"}, {"compression.type", "gzip"}}});
+  const scratch_folder folder;
+  run(target, {"produce", "t", "--json", folder.write("export", R"({"value":"b","timestamp":-5000})")});
+  CHECK_THAT(failure, Contains("before 1970") && Contains("pass -z gzip"));
+  CHECK(try_copy({"--dry-run"}).empty() == (earlier > 0));
+  CHECK_THAT(try_copy(), Contains("pass -z gzip"));
+  copy({"-z", "gzip"});
+  CHECK(read(target) == std::string(static_cast<std::size_t>(earlier), 'a') + 'b');
+}
+
 TEST_CASE_METHOD(two_clusters, "copy needs force if a new target cannot get a setting that keeps its records") {
   const std::string key = GENERATE("retention.ms", "flush.ms");
   run(source, {"configs", "set", "t", "flush.ms=5"});

@@ -123,6 +123,12 @@ class Precautions(CliTest):
         self.produce_aged(topic, [2], code=1)
         self.assertEqual(self.retention(topic), HOUR_MS)
 
+    def test_produce_leaves_the_retention_of_a_topic_that_rejects_the_record(self):
+        topic = self.topic()
+        self.run_cli("configs", "set", topic, "retention.ms=1h", "message.timestamp.before.max.ms=60000")
+        self.assertIn("INVALID_TIMESTAMP", self.produce_aged(topic, [2], code=1))
+        self.assertEqual(self.retention(topic), HOUR_MS)
+
     def test_produce_raises_the_retention_of_a_topic_that_it_creates(self):
         for topic, options in (("created", ()), ("created-in-transaction", ("--transactional-id", "load"))):
             self.assertIn(f"topic {topic} gets retention.ms=", self.produce_aged(topic, [1000, 999], *options))

@@ -2,6 +2,7 @@
 #include "cli/commands/backup/restore_settings.hpp"
 
 #include "cli/session/retention_watch.hpp"
+#include "cli/session/topic_codec.hpp"
 
 namespace kafka::cli::backups {
 namespace {
@@ -185,10 +186,9 @@ struct settings_chooser {
   void check_records() {
     if (topic.lacks_timestamps)
       out.warnings.push_back("records of " + name + " whose lines have no timestamp get the time of the restore");
-    // Brokers cannot build a batch with a timestamp before 1970.
-    if (const std::string codec = setting_of(effective, "compression.type");
-        topic.earliest_before_1970 && codec != "producer")
-      out.required_codec = codec == "uncompressed" ? "none" : codec;
+    if (const auto codec = codec_of_topic(setting_of(effective, "compression.type"));
+        codec && topic.earliest_before_1970)
+      out.required_codec = to_string(*codec);
     // A topic can have such records from before it was compacted.
     if (is_empty() && topic.has_null_key && copying::has_policy(effective, "compact")) {
       out.rejections.push_back("topic " + name + " would reject its records without a key, because it is compacted; " +

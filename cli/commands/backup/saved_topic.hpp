@@ -51,7 +51,7 @@ struct saved_topic {
   copying::topic_settings in_source = {};
   copying::topic_settings inherited = {};
   std::map<std::int32_t, saved_partition> partitions = {};
-  /// Retention ignores the timestamps before 1970, so they have a minimum of their own.
+  /// A timestamp before 1970 never makes its segment overdue, so those have a minimum of their own.
   timestamp_ms earliest = INT64_MAX;
   std::optional<timestamp_ms> earliest_before_1970 = {};
   timestamp_ms latest = 0;

@@ -7,6 +7,7 @@
 
 #include "cli/commands/copy/codec_choice.hpp"
 #include "cli/commands/topics/topics_create.hpp"
+#include "cli/session/topic_codec.hpp"
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 
@@ -161,6 +162,7 @@ std::map<std::string, std::int64_t> sample_records(copy_job& job, const topic_li
   for (topic_copy* topic : topics) {
     schemas.forget(*topic);
     topic->forget_checks();
+    topic->target_codec.reset();  // until the topic's own codec is chosen
     topic->misplaces_keys = misplaces_keys(job, *topic);
     for (const auto& [number, part] : topic->partitions)
       spans[{topic->source.name, number}] = {part.page.next, part.likely_end};
@@ -292,6 +294,8 @@ void check_targets(copy_job& job, schema_comparison& schemas) {
       if (const std::string text = earlier_deletion(source, target); !text.empty() && !job.options.appends)
         doubt_target(*topic, text);
     }
+    topic->target_codec = codec_of_topic(setting_of(target, "compression.type"));
+    topic->check_codec();
     topic->is_source_compacted = has_policy(source, "compact");
     topic->tombstone_retention_ms = limit_of(source, "delete.retention.ms");
     topic->retention_bytes = has_policy(target, "compact") && !has_policy(target, "delete")
@@ -324,8 +328,11 @@ void create_targets(copy_job& job, const topic_list& topics) {
     try {
       const auto targets = configs_by_topic(job, job.target, missing),
                  sources = configs_by_topic(job, job.source, missing);
-      for (const topic_copy* topic : missing)
-        compare_durability(job, *topic, settings_in(sources.at(topic)), settings_in(targets.at(topic)));
+      for (topic_copy* topic : missing) {
+        const topic_settings target = settings_in(targets.at(topic));
+        compare_durability(job, *topic, settings_in(sources.at(topic)), target);
+        topic->target_codec = codec_of_topic(setting_of(target, "compression.type"));
+      }
       return;
     } catch (const error& failure) {
       if (!is_transient(failure)) throw;

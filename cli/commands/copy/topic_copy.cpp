@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/copy/topic_copy.hpp"
+#include "cli/session/topic_codec.hpp"
 
 #include <algorithm>
 #include <utility>
@@ -29,6 +30,14 @@ void topic_copy::check_record(const record_view& record) {
                          " has another partition count than its source, so records would not be in the partitions of "
                          "their keys; kafka-cli consume --json | kafka-cli produce --json places them by key"});
   }
+  if (record.timestamp() >= -1) return;
+  has_time_before_1970 = true;
+  check_codec();
+}
+
+void topic_copy::check_codec() {
+  if (has_time_before_1970 && target_codec && *target_codec != codec)
+    found.push_back({finding::needs::repair, describe_recompression(target.name, *target_codec)});
 }
 
 void topic_copy::doubt_tombstones() {

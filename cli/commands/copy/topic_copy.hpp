@@ -135,18 +135,23 @@ struct topic_copy {
 
   compression codec = compression::none;
   bool doubts_codec = false;
+  /// What the target's compression.type demands, once that is known.
+  std::optional<compression> target_codec = {};
+  bool has_time_before_1970 = false;
   /// There is one producer for each codec. This is the codec of the producer that last wrote the topic's progress
   /// pages; unset at the start of each `copy_session`.
   std::optional<compression> pages_codec = {};
   /// The size of the keys and values that were copied since the last commit.
   std::uint64_t open_bytes = 0;
 
-  /// Adds a finding if the target would have the record in the wrong partition.
+  /// Adds a finding if the target would have the record in the wrong partition, or reject its timestamp.
   void check_record(const record_view& record);
+  /// Adds a finding if the target would reject a timestamp that check_record() has seen.
+  void check_codec();
   /// Adds the finding that the copy may have missed a tombstone.
   void doubt_tombstones();
-  /// Lets check_record() add its finding again. Call it if that may have been discarded.
-  void forget_checks() noexcept { has_noted_keys = false; }
+  /// Lets check_record() add its findings again. Call it if they may have been discarded.
+  void forget_checks() noexcept { has_noted_keys = has_time_before_1970 = false; }
 
   [[nodiscard]] topic_stage stage() const noexcept { return stage_; }
   [[nodiscard]] bool has_ended() const noexcept { return stage_ >= topic_stage::failed; }
