@@ -56,22 +56,22 @@ void append_json_escape(std::string& out, unsigned char byte) {
 
 bool append_json_string(std::string& out, std::string_view text) {
   out += '"';
-  for (;;) {
-    const std::size_t plain = plain_length(text);
-    out.append(text.data(), plain);
-    text.remove_prefix(plain);
-    if (text.empty()) break;
-    const auto byte = static_cast<unsigned char>(text.front());
-    std::size_t taken = 1;
-    if (byte < 0x80) {
-      append_json_escape(out, byte);
+  // `text` begins after the last escape, so that everything between two escapes is appended at once.
+  for (std::size_t at = plain_length(text); at < text.size();) {
+    const auto byte = static_cast<unsigned char>(text[at]);
+    if (!is_special(byte)) {
+      at += plain_length(text.substr(at));
+    } else if (byte >= 0x80) {
+      const std::size_t length = character_length(text.substr(at));
+      if (length == 0) return false;
+      at += length;
     } else {
-      taken = character_length(text);
-      if (taken == 0) return false;
-      out.append(text.data(), taken);
+      append_json_escape(out.append(text.data(), at), byte);
+      text.remove_prefix(at + 1);
+      at = 0;
     }
-    text.remove_prefix(taken);
   }
+  out += text;
   out += '"';
   return true;
 }
