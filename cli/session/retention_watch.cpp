@@ -56,9 +56,9 @@ bool retention_watch::keep(timestamp_ms timestamp, std::uint64_t written) {
                              topic_ + " is unknown: " + unknown.message() +
                              "; allow this user to read the topic's settings, or remove the timestamps");
   }
-  if (!margin_ms_ && std::cmp_greater(sizes(admin).appended, written)) refuse("the topic has had other records");
+  if (!margin_ms_ && has_deleted_records(admin)) refuse("the topic already deletes records");
   raise(admin, age);
-  if (is_new && sizes(admin).deleted > 0)
+  if (is_new && has_deleted_records(admin))
     throw std::runtime_error("retention has already deleted the record from topic " + topic_ + "; send it again");
   return true;
 }
@@ -84,7 +84,7 @@ error retention_watch::read_limit(admin_session& admin) {
   return {};
 }
 
-retention_watch::log_sizes retention_watch::sizes(admin_session& admin) const {
+bool retention_watch::has_deleted_records(admin_session& admin) const {
   std::set<topic_partition> partitions;
   const auto describe = [&] {
     const topic_description topic = admin->describe_topics({topic_}).at(0);
@@ -92,13 +92,11 @@ retention_watch::log_sizes retention_watch::sizes(admin_session& admin) const {
     return topic.failure;
   };
   if (const error failure = once_known(describe, cluster_.timeout, interrupted_)) throw error(failure);
-  log_sizes sum;
   for (const auto& [where, bounds] : look_up_bounds(admin, partitions)) {
-    if (bounds.failure) refuse("it is unknown whether the topic has other records: " + bounds.failure.message());
-    sum.deleted += bounds.oldest;
-    sum.appended += bounds.newest;
+    if (bounds.failure) refuse("it is unknown whether the topic deletes records: " + bounds.failure.message());
+    if (bounds.oldest > 0) return true;
   }
-  return sum;
+  return false;
 }
 
 void retention_watch::raise(admin_session& admin, std::int64_t age) {

@@ -18,8 +18,8 @@ namespace kafka::cli {
 }
 
 /// Keeps `produce` from writing records that are already older than their topic's retention.ms, or otherwise too
-/// old for it. It raises that limit only if the topic has never had other records, because those may have to be deleted
-/// on time. Not thread-safe.
+/// old for it. It raises that limit only if the topic has not deleted any records yet: one that has depends on its
+/// limit. Not thread-safe.
 class retention_watch {
  public:
   /// `cluster` must outlive this. `codec` is the producer's.
@@ -36,15 +36,9 @@ class retention_watch {
   [[nodiscard]] bool keep(timestamp_ms timestamp, std::uint64_t written);
 
  private:
-  struct log_sizes {
-    /// The offsets before the starts of the partitions, and before their ends.
-    std::int64_t deleted = 0;
-    std::int64_t appended = 0;
-  };
-
   /// Sets `kept_ms_`, `accepted_ms_` and `negative_refusal_`. Returns why the topic's settings are unknown.
   [[nodiscard]] error read_limit(admin_session& admin);
-  [[nodiscard]] log_sizes sizes(admin_session& admin) const;
+  [[nodiscard]] bool has_deleted_records(admin_session& admin) const;
   void raise(admin_session& admin, std::int64_t age);
   [[noreturn]] void refuse(const std::string& cause) const;
 

@@ -95,33 +95,35 @@ class Precautions(CliTest):
         lines = b"".join(b'{"value":"v","timestamp":%d}\n' % (1000 * (time.time() - 3600 * each)) for each in hours)
         return self.run_cli("produce", topic, "--json", "-k", "k", "-q", *options, stdin=lines, code=code)[1]
 
-    def test_produce_refuses_an_overdue_record_if_the_topic_has_other_records(self):
+    def test_produce_refuses_an_overdue_record_if_the_topic_has_deleted_others(self):
         topic = self.topic()
         for settings in ("retention.ms=3h", "retention.ms=-1", "retention.ms=1h cleanup.policy=compact",
                          "cleanup.policy=delete message.timestamp.type=LogAppendTime"):
             self.run_cli("configs", "set", topic, *settings.split())
             self.assertEqual(self.produce_aged(topic, [2]), "")
         self.run_cli("configs", "set", topic, "message.timestamp.type=CreateTime")
+        self.run_cli("records", "delete", topic, "--all", "--yes")
         self.assertRegex(self.produce_aged(topic, [0, 2, 0], code=1), f"line 2: .*configs set {topic} retention.ms=.*remove the timestamps")
         self.run_cli("produce", topic, "--csv", stdin=b"value,timestamp\nv,1000\n", code=1)
         self.produce_aged(topic, [0, 2], "--transactional-id", "load", code=1)
-        self.assertEqual((len(self.records(topic)), self.retention(topic)), (5, HOUR_MS))
+        self.assertEqual((len(self.records(topic)), self.retention(topic)), (1, HOUR_MS))
 
     def test_produce_refuses_a_record_from_before_1970_that_a_topic_would_lose_or_could_not_compact(self):
         topic, before_1970 = self.topic(), [100 * 365 * 24]
         self.produce_aged(topic, [0])
-        self.assertIn("has had other records", self.produce_aged(topic, before_1970, code=1))
+        self.run_cli("records", "delete", topic, "--all", "--yes")
+        self.assertIn("already deletes records", self.produce_aged(topic, before_1970, code=1))
         self.run_cli("configs", "set", topic, "cleanup.policy=compact")
         self.assertIn("would stop the compaction", self.produce_aged(topic, [2, *before_1970], code=1))
-        self.assertEqual(len(self.records(topic)), 2)
+        self.assertEqual(len(self.records(topic)), 1)
 
-    def test_produce_leaves_the_retention_of_a_topic_whose_records_are_gone(self):
+    def test_a_second_produce_may_have_older_records_than_the_first(self):
         topic = self.topic()
         self.run_cli("configs", "set", topic, "retention.ms=1h")
-        self.produce_aged(topic, [0])
-        self.run_cli("records", "delete", topic, "--all", "--yes")
-        self.produce_aged(topic, [2], code=1)
-        self.assertEqual(self.retention(topic), HOUR_MS)
+        for hours in (0, 2, 10):
+            self.produce_aged(topic, [hours])
+        self.assertEqual(len(self.records(topic)), 3)
+        self.assertGreater(self.retention(topic), 10 * HOUR_MS)
 
     def test_produce_leaves_the_retention_of_a_topic_that_rejects_the_record(self):
         topic = self.topic()
