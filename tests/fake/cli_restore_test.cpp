@@ -576,7 +576,6 @@ TEST_CASE_METHOD(saved_cluster, "the quotas that cluster.yaml cannot express are
   CHECK_THAT(said, !Contains("warning"));
   CHECK(folder.read("backup/quotas") == R"({"entity":{"ip":null},"key":"connection_creation_rate","value":7}
 {"entity":{"user":"bob"},"key":"controller_mutation_rate","value":2.5}
-{"end":true}
 )");
   restore({"t"});
   CHECK(admin_of(target).describe_quotas().empty());
@@ -738,7 +737,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups from a slow c
   source.set_latency(api_key::offset_fetch, 15s, 15s);
   has_timeout = false;
   back_up();
-  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200 + 1);
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 1200);
 }
 
 TEST_CASE_METHOD(saved_cluster, "a backup fails if it cannot look up a topic's end after the groups' offsets") {
@@ -785,7 +784,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup saves all of many groups, but fetches 
     return one.pass();
   });
   back_up({"u"});
-  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 300 + 1);
+  CHECK(std::ranges::count(folder.read("backup/groups"), '\n') == 300);
   CHECK(requests >= 200);
 }
 
@@ -1021,18 +1020,19 @@ TEST_CASE_METHOD(saved_cluster, "a restore notices that groups or quotas are cut
     return file == "groups" ? admin_of(target).list_groups().groups.size() : admin_of(target).describe_quotas().size();
   };
   rewrite(file, whole.substr(0, whole.find('\n') + 1));
-  CHECK_THAT(try_restore(), Contains(file + " was cut off"));
+  CHECK_THAT(try_restore(), Contains(file + " may be cut off, because it has 1 of 2 lines"));
   std::filesystem::remove(folder.at("backup/" + file));
   CHECK_THAT(try_restore(), Contains(file + " is missing"));
   CHECK(admin_of(target).list_topics().empty());
   SECTION("without a line") {
     rewrite(file, whole);
     remove_line(file, "10.0.0.2");
+    remove_line("cluster.yaml", "lines in " + file);
     restore();
     CHECK(restored() == 1);
   }
   SECTION("without the file and its comment") {
-    remove_line("cluster.yaml", "has the file " + file);
+    remove_line("cluster.yaml", "lines in " + file);
     restore();
     CHECK(restored() == 0);
   }
@@ -1047,8 +1047,8 @@ TEST_CASE_METHOD(saved_cluster, "the file of groups has the lines of release 0.1
   commit(source, R"(a "b")", 1, "mine");
   commit(source, "c", 2, "asio-kafka:2:");
   back_up();
-  CHECK(folder.read("backup/groups") == sample + R"({"group":"","offsets":[],"end":true})" + '\n');
-  remove_line("cluster.yaml", "# kafka-cli backup: has the file groups");
+  CHECK(folder.read("backup/groups") == sample);
+  remove_line("cluster.yaml", "# kafka-cli backup: lines in groups: 2");
   rewrite("groups", sample.substr(0, 100));
   CHECK_THAT(try_restore(), Contains("groups: line 2") && Contains("or remove it"));
   rewrite("groups", "");

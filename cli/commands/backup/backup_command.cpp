@@ -92,10 +92,10 @@ void save(const backup_options& options, backup_writer& writer, context& work, s
                  inherited_limits(cluster, name) + (topic.id.is_zero() ? "" : id_line_of(topic.id) + '\n'));
     counts += name + ' ' + std::to_string(topic.records) + '\n';
   }
-  for (auto [file, lines] : {std::pair(groups_file, to_lines(reading.groups)), std::pair(quotas_file, quotas)}) {
+  for (const auto& [file, lines] : {std::pair(groups_file, to_lines(reading.groups)), std::pair(quotas_file, quotas)}) {
     if (lines.empty()) continue;
-    writer.write(file.name, lines.append(file.last_line) += '\n');
-    announce(yaml, file);
+    writer.write(file, lines);
+    announce(yaml, file, lines);
   }
   writer.write("cluster.yaml", yaml);
   writer.write("counts", counts);

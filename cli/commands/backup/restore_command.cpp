@@ -161,9 +161,8 @@ class restoration {
   void check_groups(restored_groups& groups) {
     stop_at_problems("nothing was changed");
     groups.check();
-    stop_at_problems(
-        "nothing was changed; to leave groups out, name the others with --groups, or remove their lines from " +
-        options_.directory + '/' + groups_file.name);
+    stop_at_problems("nothing was changed; to leave groups out, name the others with --groups, or remove " +
+                     options_.directory + '/' + groups_file + " and its comment in cluster.yaml");
   }
 
   /// A broker may not know a new topic yet. Without it, the defaults could stay unknown, and its limits unset.

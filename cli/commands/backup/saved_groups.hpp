@@ -6,8 +6,7 @@
 
 namespace kafka::cli::backups {
 
-/// Release 0.11.0 takes the last line for a group without offsets, which it ignores.
-inline constexpr optional_file groups_file{"groups", R"({"group":"","offsets":[],"end":true})"};
+inline constexpr const char* groups_file = "groups";
 /// Offsets in the source, by group.
 using saved_groups = std::map<std::string, std::vector<group_offset>>;
 
@@ -15,7 +14,7 @@ using saved_groups = std::map<std::string, std::vector<group_offset>>;
 /// adds to `gaps` why any others are missing. Throws only after a signal.
 [[nodiscard]] saved_groups fetch_groups(admin_session& admin, const std::vector<topic_partition>& partitions,
                                         std::vector<std::string>& gaps);
-/// The text of the file, without its last line. It omits groups without offsets.
+/// The text of the file. It omits groups without offsets.
 [[nodiscard]] std::string to_lines(const saved_groups& groups);
 
 /// The groups that `options` select, with their offsets in `topics`, and notes those offsets there for check_files().

@@ -87,8 +87,9 @@ std::string to_settings_file(const settings::resources& state) {
   return text;
 }
 
-void announce(std::string& settings_text, const optional_file& file) {
-  settings_text.insert(opening_comment.size(), '\n' + file.comment());
+void announce(std::string& settings_text, const char* file, std::string_view lines) {
+  settings_text.insert(opening_comment.size(),
+                       '\n' + line_count_comment(file) + std::to_string(std::ranges::count(lines, '\n')));
 }
 
 settings::resources read_settings(const std::vector<std::string>& files, const std::string& directory,

@@ -3,6 +3,7 @@
 
 #include <fstream>
 
+#include "base/syntax/characters.hpp"
 #include "base/text.hpp"
 #include "cli/system/user_files.hpp"
 #include "cli/text/files/input_file.hpp"
@@ -166,26 +167,30 @@ std::uint64_t read_lines(const std::string& path, const char* remedy, const inte
   refuse(wrong.what(), remedy);
 }
 
-void read_optional_file(const std::string& directory, const optional_file& file, const interrupts& interrupted,
+void read_optional_file(const std::string& directory, const char* file, const interrupts& interrupted,
                         const std::function<void(std::string_view)>& take) {
-  const std::string path = directory + '/' + file.name, comment = file.comment();
-  bool is_announced = false, is_complete = false;
-  read_lines(directory + "/cluster.yaml", correct_file, interrupted,
-             [&](std::string_view line) { is_announced = is_announced || line == comment; });
-  const std::string remedy = "; correct that file, or remove it" +
-                             (is_announced ? " and the line \"" + comment + "\" of cluster.yaml" : "") +
-                             " to do without its contents";
+  const std::string path = directory + '/' + file, comment = line_count_comment(file);
+  std::int64_t saved = 0, found = 0;
+  read_lines(directory + "/cluster.yaml", correct_file, interrupted, [&](std::string_view line) {
+    if (take_off(line, comment)) saved = parse_integer(trimmed(line, " ")).value_or(0);
+  });
+  const std::string announcement = "the line \"" + comment + std::to_string(saved) + "\" of cluster.yaml";
+  const std::string remedy =
+      "; correct that file, or remove it" + (saved > 0 ? " and " + announcement : "") + " to do without its contents";
   if (!std::filesystem::exists(path_of_text(path))) {
-    if (is_announced) refuse(path + " is missing", remedy.c_str());
+    if (saved > 0) refuse(path + " is missing", remedy.c_str());
     return;
   }
   const std::uint64_t size = read_lines(path, remedy.c_str(), interrupted, [&](std::string_view line) {
-    is_complete = is_complete || line == file.last_line;
-    if (line != file.last_line) take(line);
+    if (!line.empty()) ++found;
+    take(line);
   });
   if (size == 0) refuse(path + " is empty, so it may be cut off", remedy.c_str());
-  if (is_announced && !is_complete)
-    refuse(path + " was cut off, because it lacks the line " + std::string(file.last_line), remedy.c_str());
+  if (found < saved) {
+    refuse(
+        path + " may be cut off, because it has " + std::to_string(found) + " of " + std::to_string(saved) + " lines",
+        ("; if you have removed the others, remove " + announcement + " too").c_str());
+  }
 }
 
 saved_topics read_counts(const std::string& directory, const interrupts& interrupted) {

@@ -105,17 +105,13 @@ inline constexpr const char* omit_topic = "; use an intact backup, or name the t
 std::uint64_t read_lines(const std::string& path, const char* remedy, const interrupts& interrupted,
                          const std::function<void(std::string_view)>& take);
 
-/// A file that a backup has only if there is something to put into it.
-struct optional_file {
-  const char* name;
-  /// The line that shows that the file is complete.
-  std::string_view last_line;
-
-  /// The line of cluster.yaml that says that the backup has this file, with its last line.
-  [[nodiscard]] std::string comment() const { return std::string("# kafka-cli backup: has the file ") + name; }
-};
-/// Calls `take` for its other lines. Throws if cluster.yaml announces the file, and it is missing or was cut off.
-void read_optional_file(const std::string& directory, const optional_file& file, const interrupts& interrupted,
+/// How the comment of cluster.yaml begins that gives the number of lines in another file.
+[[nodiscard]] inline std::string line_count_comment(const char* file) {
+  return std::string("# kafka-cli backup: lines in ") + file + ": ";
+}
+/// Calls `take` for each line of a file that a backup has only if there is something to put into it. Throws if it has
+/// fewer lines than cluster.yaml says.
+void read_optional_file(const std::string& directory, const char* file, const interrupts& interrupted,
                         const std::function<void(std::string_view)>& take);
 [[nodiscard]] saved_topics read_counts(const std::string& directory, const interrupts& interrupted);
 /// Adds the topics that only `declared` has, and removes from both what is not selected.
