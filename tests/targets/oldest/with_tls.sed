@@ -8,4 +8,4 @@ Config loaded(const std::string& path, Config config) {\
   return config;\
 }
 s/\{\.bootstrap_servers = brokers\}/loaded(brokers, kafka::producer_config{})/
-s/consumer\(brokers, ("\w+"), ("\w+"), .*/consumer(loaded(brokers, kafka::consumer_config{.group_id = \2})); consumer.subscribe({\1});/
+s/consumer\(brokers, ("\w+"), ("\w+")\);/consumer(loaded(brokers, kafka::consumer_config{.group_id = \2})); consumer.subscribe({\1});/
