@@ -192,11 +192,11 @@ void restore_judge::judge_moves(const topic_partition& where) {
     if (offset == before) continue;
     const std::string moved = joined({"group ", group, " at offset ", offset.value_or(-1), " of ", to_string(where)});
     if (!movable_.contains(group)) return broken("unasked-change", {"no run was to position ", moved});
+    state.groups[group] = *offset;
+    // A commit can reach a topic that was recreated since the run's last check. The next run takes it back.
+    if (topics_.at(where.topic).may_have_strays) continue;
     if (offset < before && before <= both_.target.end_offset(where.topic, where.partition))
       return broken("group-moved-back", {moved, " was at ", *before});
-    state.groups[group] = *offset;
-    // A commit can reach a topic that was recreated since the run's last check.
-    if (topics_.at(where.topic).may_have_strays) continue;
     if (*offset > both_.target.end_offset(where.topic, where.partition))
       return broken("group-skips", {moved, " is past the end"});
     const saved_partition& saved = saved_in(where);
@@ -236,7 +236,10 @@ bool restore_judge::has_cause_to_fail(const std::string& topic) const {
   if (run_->said(topic + " keeps less") && !run_->has("--keep-records") && both_.target_has({topic, 0})) {
     const config_values &saved = saved_.topics.at(topic).configs, configs = configs_of(both_.target, topic);
     const auto is_no_limit = [](const std::string& key) { return !key.starts_with("retention."); };
+    config_values planned = configs;  // the restore gives an empty topic the saved policy
+    planned["cleanup.policy"] = saved.at("cleanup.policy");
     if (std::ranges::any_of(weaker_keys(saved, configs), is_no_limit) ||
+        std::ranges::any_of(weaker_keys(saved, planned), is_no_limit) ||
         saved.at("message.timestamp.type") != configs.at("message.timestamp.type"))
       return true;
   }

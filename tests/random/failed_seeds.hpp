@@ -67,6 +67,11 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799090474437},    // a killed run's requests arrive after the next run, which omits their topic
     {"backup", 1799101576455},    // records are deleted between a restore's last check and its exit
     {"backup", 1799101580311},    // a topic is recreated while the deletion of another is confirmed
+    {"backup", 1799162557202},    // a group is positioned in a topic that was just recreated, and then reset
+    {"backup", 1799162558544},    // the same
+    {"backup", 1799162558985},    // a topic is recreated while its inherited limits are set
+    {"backup", 1799162559996},    // an empty target's delete.retention.ms is too low for the saved policy
+    {"backup", 1799162560121},    // the same
 
     {"operations", 1799088320469},  // an abort discards the record that a flush waits for
 };
