@@ -49,7 +49,9 @@ void unsubscribe_and_return(stage& on) {
 void commit_in_turn(stage& on) {
   on.focus_on({"orders", 0});
   on.in_turn([&] {
-    if (const error failure = on.app().client().commit()) broken(guarantee::commits_keep_up, failure.message());
+    const error failure = on.app().client().commit();
+    // An earlier event may have deleted the topic to which the offsets belong.
+    if (failure && failure != broker_errc::unknown_topic_id) broken(guarantee::commits_keep_up, failure.message());
   });
 }
 
@@ -312,6 +314,8 @@ void delete_idle_topic_and_wait_an_hour(stage& on) {
 }
 
 void recreate_topic(stage& on) {
+  // docs/failures.md: fetches name no topic id, so a member may read the new topic before it starts again.
+  if (on.has(kafka_2_8) && on.has(transacts)) on.records.allow_rewinds();
   delete_topic(on);
   on.records.grow("orders", 2);
   on.records.append_to_all(40);
@@ -391,6 +395,7 @@ void recreate_topic_after_seek(stage& on) {
   on.focus_on({"orders", 0});
   on.records.allow_repeats();
   on.records.allow_rewinds();
+  on.catch_up();  // or the seek may skip records
   on.in_turn([&] { on.app().client().pause({"orders", 0}); });
   pass(2s);  // librdkafka.so.1 goes on fetching during a short pause
   on.in_turn([&] { on.app().client().seek({"orders", 0}, position::at(3)); });
