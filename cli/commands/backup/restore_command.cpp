@@ -51,11 +51,15 @@ class restoration {
     apply_settings();
     if (options_.dry_run) return show_plan();
     apply_late_limits();
-    (void)describe_same_topics();
     groups.rewind_stale_offsets();
     stop_at_problems("no record was written");
     send();
-    const std::vector<topic_description> described = describe_same_topics();
+    const std::vector<topic_description> described = target_.describe(names_);
+    for (const topic_description& each : described) {
+      if (copying::ids_differ(each.id, topics_.at(each.name).id))
+        problems_.add("topic " + each.name + " was recreated meanwhile");
+    }
+    stop_at_problems("run the command again");
     finish_settings();
     const copying::partition_spans restored =
         acks_ == acks::all ? logs(described) : replicated_logs("all records were sent");
@@ -111,19 +115,8 @@ class restoration {
 
   void note_ids() {
     for (const topic_description& each : target_.describe(names_)) {
-      if (uuid& id = topics_.at(each.name).id; !are_ids_final_ || id.is_zero()) id = each.id;
+      if (std::exchange(topics_.at(each.name).id, each.id) != each.id) has_new_ids_ = true;
     }
-  }
-
-  /// Fails if a topic was recreated since its settings were chosen.
-  std::vector<topic_description> describe_same_topics() {
-    std::vector<topic_description> described = target_.describe(names_);
-    for (const topic_description& each : described) {
-      if (copying::ids_differ(each.id, topics_.at(each.name).id))
-        problems_.add("topic " + each.name + " was recreated meanwhile");
-    }
-    stop_at_problems("run the command again");
-    return described;
   }
 
   void check_records() {
@@ -276,8 +269,14 @@ class restoration {
   /// A user without cluster permissions learns the brokers' defaults only from a topic that exists.
   void apply_late_limits() try {
     wanted_ = {std::move(wanted_.topics), {}, {}, {}};
-    are_ids_final_ = true;
-    if (complete_settings(true)) apply_settings();
+    // A topic that is recreated meanwhile may lack the limits that were chosen for its predecessor.
+    constexpr int rounds_max = 5;
+    for (int round = 0; round < rounds_max; ++round) {
+      has_new_ids_ = false;
+      if (complete_settings(true)) apply_settings();
+      if (!has_new_ids_) return;
+    }
+    throw std::runtime_error("the topics keep being recreated");
   } catch (...) {
     if (!work_.interrupted)
       print_warning("kafka-cli: restore: the topics exist now; resolve this error, and run the command again:");
@@ -454,8 +453,7 @@ class restoration {
   copying::copy_cluster target_;
   settings::problem_log problems_;
   std::set<std::string> warned_;
-  /// Set when the settings are read for the last time. A later id is that of a topic which may lack them.
-  bool are_ids_final_ = false;
+  bool has_new_ids_ = false;
   acks acks_ = acks::all;
   const int zstd_level_ = zstd_level_of(make_producer_config(options_.cluster));
 };
