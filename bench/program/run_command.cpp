@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // `kafka-bench run`: a load test of a cluster.
+#include <algorithm>
 #include <array>
 #include <cstdio>
 #include <exception>

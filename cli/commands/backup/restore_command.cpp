@@ -11,6 +11,8 @@
 #include "cli/text/notice.hpp"
 #include "client/facade/tool_admin.hpp"
 
+#include <algorithm>
+
 namespace kafka::cli {
 namespace backups {
 namespace {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "cli/commands/backup/saved_groups.hpp"
 
+#include <algorithm>
 #include <future>
 
 #include "cli/schemas/json.hpp"
