@@ -215,6 +215,20 @@ TEST_CASE_METHOD(saved_cluster, "a restore sets the limits again if a topic is r
   CHECK(setting("retention.ms") == "-1");
 }
 
+TEST_CASE_METHOD(saved_cluster, "a restore writes nothing to a topic that keeps being recreated") {
+  append("ab");
+  back_up();
+  target.control(api_key::describe_configs, [this](fake_request& one) {
+    if (!target.topic_id("t") || one.body_json().find(R"("t")") == std::string::npos) return one.pass();
+    target.delete_topic("t");
+    target.create_topic("t", 1);
+    return one.pass();
+  });
+  has_timeout = false;  // each round waits that long for its settings
+  CHECK_THAT(try_restore({"--timeout", "5"}), Contains("keep being recreated"));
+  CHECK(target.records("t", 0).empty());
+}
+
 TEST_CASE_METHOD(saved_cluster, "a restore fails if a topic is recreated with other settings before its records") {
   append("ab");
   back_up();

@@ -1,4 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
+#include <algorithm>
+
 #include "cli/commands/backup/restore_settings.hpp"
 #include "cli/commands/backup/restored_groups.hpp"
 #include "cli/commands/backup/saved_settings.hpp"
@@ -10,8 +12,6 @@
 #include "cli/text/moment.hpp"
 #include "cli/text/notice.hpp"
 #include "client/facade/tool_admin.hpp"
-
-#include <algorithm>
 
 namespace kafka::cli {
 namespace backups {
