@@ -168,6 +168,7 @@ struct share_metrics {
   std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
   /// The CPU time of the client's IO thread in microseconds; 0 for an asynchronous client, which has no such thread.
   std::uint64_t io_thread_cpu_us = 0;
+  failure_counts failures = {};
 };
 
 }  // namespace kafka

@@ -59,6 +59,8 @@ class consumer {
   using executor_type = boost::asio::any_io_executor;
   /// The record is valid until the coroutine ends.
   using record_handler = std::function<boost::asio::awaitable<void>(const record_view& record)>;
+  /// A record_handler, or one that also takes a std::stop_token.
+  using any_handler = loop_handler<boost::asio::awaitable<void>, const record_view&>;
 
   struct run_options {
     /// As in kafka::consumer::run. If it throws, the loop ends with that error, or with handler_failed.
@@ -173,17 +175,17 @@ class consumer {
   ///
   /// `async_run([options or concurrency], handler, [error&], [token])` completes with `void(error_code)`.
   template <class... Token, class A = omitted, class B = omitted>
-  auto async_run(run_options options, record_handler handler, A&& failure = {}, B&& token = {}) {
+  auto async_run(run_options options, any_handler handler, A&& failure = {}, B&& token = {}) {
     const untimed_tail<A, B, Token...> tail(failure, token);
     return run(engine_, std::move(options), std::move(handler), tail.failure(), tail.token());
   }
-  template <std::convertible_to<record_handler> Handler, class... Rest>
+  template <std::convertible_to<any_handler> Handler, class... Rest>
   auto async_run(Handler&& handler, Rest&&... rest) {
     return async_run(run_options(), std::forward<Handler>(handler), std::forward<Rest>(rest)...);
   }
   // `Count` is deduced, so that `{}` in its place still means run_options.
   template <std::integral Count, class... Rest>
-  auto async_run(Count concurrency, record_handler handler, Rest&&... rest) {
+  auto async_run(Count concurrency, any_handler handler, Rest&&... rest) {
     run_options options;
     options.concurrency = concurrency > 0 ? static_cast<std::size_t>(concurrency) : 0;
     return async_run(std::move(options), std::move(handler), std::forward<Rest>(rest)...);
@@ -295,8 +297,7 @@ class consumer {
   using engine_ptr = std::shared_ptr<client::consumer_engine>;
 
   template <class Token>
-  static auto run(const engine_ptr& engine, run_options options, record_handler handler, error* failure,
-                  Token&& token) {
+  static auto run(const engine_ptr& engine, run_options options, any_handler handler, error* failure, Token&& token) {
     if constexpr (std::same_as<std::remove_cvref_t<Token>, boost::asio::use_awaitable_t<>>) {
       return await_run(engine, std::move(options), std::move(handler), failure, token);
     } else {
@@ -305,8 +306,8 @@ class consumer {
   }
   /// Asio's own exception would have only the code.
   template <class Executor>
-  static boost::asio::awaitable<void, Executor> await_run(engine_ptr engine, run_options options,
-                                                          record_handler handler, error* failure,
+  static boost::asio::awaitable<void, Executor> await_run(engine_ptr engine, run_options options, any_handler handler,
+                                                          error* failure,
                                                           boost::asio::use_awaitable_t<Executor> token) {
     error own;
     error* const why = failure ? failure : &own;
@@ -321,7 +322,7 @@ class consumer {
   [[nodiscard]] static std::vector<group_offset> end_of(const record_view& processed);
   static void start_poll(const engine_ptr& engine, result_handler<records> handler, std::chrono::milliseconds timeout,
                          error* failure);
-  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
                         error* failure);
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
                            std::chrono::milliseconds timeout, error* failure);

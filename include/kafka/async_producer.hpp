@@ -360,6 +360,8 @@ class producer {
   static void start_flush(const engine_ptr& engine, plain_handler handler, std::chrono::milliseconds timeout,
                           error* failure);
 
+  friend dead_letter_topic kafka::dead_letters_to(producer& writer, std::string topic, letter_headers headers);
+
   engine_ptr engine_;
 };
 

@@ -28,6 +28,8 @@ class share_consumer {
   using executor_type = boost::asio::any_io_executor;
   /// The record is valid until the coroutine ends.
   using record_handler = std::function<boost::asio::awaitable<void>(const acquired_record& record)>;
+  /// A record_handler, or one that also takes a std::stop_token.
+  using any_handler = loop_handler<boost::asio::awaitable<void>, const acquired_record&>;
   using error_handler = kafka::share_consumer::error_handler;
 
   struct run_options {
@@ -97,12 +99,12 @@ class share_consumer {
   /// nothing else. A cancelled handler that returns counts as having thrown.
   /// `async_run(options or concurrency, handler, [error&], [token])` completes with `void(error_code)`.
   template <class... Token, class A = omitted, class B = omitted>
-  auto async_run(run_options options, record_handler handler, A&& failure = {}, B&& token = {}) {
+  auto async_run(run_options options, any_handler handler, A&& failure = {}, B&& token = {}) {
     const untimed_tail<A, B, Token...> tail(failure, token);
     return initiate(tail.token(), engine_, start_run, std::move(options), std::move(handler), tail.failure());
   }
   template <class... Rest>
-  auto async_run(std::size_t concurrency, record_handler handler, Rest&&... rest) {
+  auto async_run(std::size_t concurrency, any_handler handler, Rest&&... rest) {
     return async_run(run_options{concurrency}, std::move(handler), std::forward<Rest>(rest)...);
   }
   /// Stops async_run once the records in progress are finished. Later calls of async_run stop as well. Thread-safe, but
@@ -131,7 +133,7 @@ class share_consumer {
 
   static void start_poll(const engine_ptr& engine, result_handler<acquired_records> handler,
                          std::chrono::milliseconds timeout, error* failure);
-  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+  static void start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
                         error* failure);
   static void start_flush(const engine_ptr& engine, result_handler<std::vector<decided_range>> handler,
                           std::chrono::milliseconds timeout, error* failure);

@@ -16,6 +16,7 @@
 
 #include <kafka/assignor.hpp>
 #include <kafka/error.hpp>
+#include <kafka/failure_policy.hpp>
 #include <kafka/language.hpp>
 #include <kafka/log.hpp>
 #include <kafka/metrics.hpp>
@@ -385,6 +386,12 @@ struct consumer_config {
   std::chrono::milliseconds loop_commit_interval = std::chrono::milliseconds(100);
   /// What stays in order in run_parallel(), and in async_run() with a concurrency.
   kafka::processing_order processing_order = kafka::processing_order::key;
+  /// What the loops do when a handler throws: retries and dead letters.
+  failure_policy on_failure = {};
+  /// How long a loop that is ending waits for its running handlers and for dead letters. It then commits the finished
+  /// records and cancels the coroutines, whose records are read again. A thread cannot be cancelled, so a blocking loop
+  /// still returns only after its handlers; see loop_handler. Unset: handlers may take as long as they need.
+  std::optional<std::chrono::milliseconds> stop_timeout = {};
 };
 
 /// Configuration of kafka::admin.

@@ -19,6 +19,7 @@
 #include <kafka/error.hpp>
 #include <kafka/group.hpp>
 #include <kafka/language.hpp>
+#include <kafka/loop_handler.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 #include <kafka/types.hpp>
@@ -220,18 +221,18 @@ class consumer {
   /// of these partitions. Positions set by seek are committed as well. Inside any callback, poll and the loops fail
   /// with invalid_state, or with would_deadlock on the IO thread. But while all partitions are paused, the handler may
   /// poll, which acts like keep_alive().
-  void run(const std::function<void(const record_view& record)>& handler, std::stop_token stop = {},
+  void run(const loop_handler<void, const record_view&>& handler, std::stop_token stop = {},
            const std::function<void(const error& failure)>& on_error = {});
-  void run(const std::function<void(const record_view& record)>& handler, error& failure,
-           const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
+  void run(const loop_handler<void, const record_view&>& handler, error& failure, const std::stop_token& stop = {},
+           const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If its
   /// iteration ends early, so are the records that it has not reached. If one call takes longer than max_poll_interval,
   /// the consumer loses its partitions and the batch is read again. After a call that took more than a quarter of
   /// max_poll_interval, batches become smaller.
-  void run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop = {},
+  void run_batches(const loop_handler<void, const records&>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
-  void run_batches(const std::function<void(const records& batch)>& handler, error& failure,
-                   const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
+  void run_batches(const loop_handler<void, const records&>& handler, error& failure, const std::stop_token& stop = {},
+                   const std::function<void(const error& failure)>& on_error = {});
   /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are processed
   /// one after the other, in order, and so are the records of a partition that have no key.
   ///
@@ -243,9 +244,9 @@ class consumer {
   /// Before partitions are revoked, and before run_parallel ends, the records that were started are finished, and those
   /// between them are processed as well, for up to 5 s; the new owner reads the others. `on_error` and the rebalance
   /// listeners are called on the calling thread. A handler may call close(), which then follows at the end.
-  void run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
+  void run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler,
                     std::stop_token stop = {}, const std::function<void(const error& failure)>& on_error = {});
-  void run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler, error& failure,
+  void run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler, error& failure,
                     const std::stop_token& stop = {}, const std::function<void(const error& failure)>& on_error = {});
 
   /// Continues reading from another position. Later polls return no record that was fetched before this call. Throws

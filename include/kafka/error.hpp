@@ -55,6 +55,9 @@ enum class client_errc {
   handler_failed,  ///< A handler of the application threw; the message has the record and what was thrown.
   // Resources.
   out_of_memory,  ///< A buffer for records could not be allocated. No record was skipped; try again.
+  // Typed records.
+  malformed_record,     ///< The record does not conform to its own schema, or names none; the message has the field.
+  incompatible_record,  ///< The record's schema or value does not fit the application's type or the reader's schema.
 };
 
 /// The category of client_errc; `name()` is "kafka.client".
@@ -99,6 +102,9 @@ class [[nodiscard]] error : public std::exception {
   /// With invalid_config: whether the problem is in a file that a setting names, such as a trust store. The setting
   /// itself may be right.
   [[nodiscard]] bool concerns_file() const noexcept { return concerns_file_; }
+  /// Whether one record is the cause, although the code does not say so, as for a schema id that the registry does not
+  /// know. A failure_policy then counts an attempt.
+  [[nodiscard]] bool concerns_record() const noexcept { return concerns_record_; }
   /// The partition, if the error concerns exactly one: a fetch, a record that failed, an offset that was not committed.
   [[nodiscard]] const std::optional<topic_partition>& partition() const noexcept;
   /// For an error from a poll: the offset to seek to in partition() in order to continue. That is the first offset
@@ -119,7 +125,8 @@ class [[nodiscard]] error : public std::exception {
   [[nodiscard]] error with_severity(error_class severity) const;
   /// This error with partition() and next_offset(). The text does not change.
   [[nodiscard]] error with_partition(const topic_partition& where, std::optional<std::int64_t> next = {}) const;
-  [[nodiscard]] error about_file() const;  ///< This error, with concerns_file().
+  [[nodiscard]] error about_file() const;    ///< This error, with concerns_file().
+  [[nodiscard]] error about_record() const;  ///< This error, with concerns_record().
 
   /// Compares code, severity, outcome and cause.
   friend bool operator==(const error& left, const error& right) noexcept { return left.equals(right); }
@@ -146,6 +153,7 @@ class [[nodiscard]] error : public std::exception {
   error_class severity_ = error_class::fatal;
   write_outcome outcome_ = write_outcome::not_written;
   bool concerns_file_ = false;
+  bool concerns_record_ = false;
   std::shared_ptr<const detail> detail_;
 };
 

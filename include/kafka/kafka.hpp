@@ -11,9 +11,11 @@
 #include <kafka/consumer.hpp>
 #include <kafka/diagnosis.hpp>
 #include <kafka/error.hpp>
+#include <kafka/failure_policy.hpp>
 #include <kafka/group.hpp>
 #include <kafka/group_admin.hpp>
 #include <kafka/log.hpp>
+#include <kafka/loop_handler.hpp>
 #include <kafka/metric_list.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/partitioner.hpp>

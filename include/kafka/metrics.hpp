@@ -141,6 +141,16 @@ struct consume_counts {
   std::uint64_t bytes = 0;
 };
 
+/// What consumer_config::on_failure has done.
+struct failure_counts {
+  /// Retries that were scheduled.
+  std::uint64_t retries = 0;
+  /// Records that wait for their retry, or for the acknowledgement of their dead letter, now.
+  std::uint64_t waiting = 0;
+  /// Dead letters that were acknowledged.
+  std::uint64_t dead_letters = 0;
+};
+
 /// A snapshot. Any thread may take it.
 struct consumer_metrics {
   consume_counts total;
@@ -221,6 +231,7 @@ struct consumer_metrics {
   std::uint64_t prefetch_bytes_limit = 0;
   /// See producer_metrics::io_thread_cpu_us.
   std::uint64_t io_thread_cpu_us = 0;
+  failure_counts failures = {};
 };
 
 /// A snapshot of an admin client. Any thread may take it.

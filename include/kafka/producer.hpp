@@ -261,6 +261,7 @@ class producer {
   friend class close_guard;
   void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
 
+  friend dead_letter_topic dead_letters_to(producer& writer, std::string topic, letter_headers headers);
   friend struct client::tool_producer;
   producer(const client::tool_producer&, producer_config config);
   void send_all(std::span<const message> records, error& failure);

@@ -15,6 +15,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
+#include <kafka/loop_handler.hpp>
 
 namespace kafka::client {
 class share_engine;
@@ -36,6 +37,8 @@ class producer;
 class share_consumer {
  public:
   using record_handler = std::function<void(const acquired_record& record)>;
+  /// A record_handler, or one that also takes a std::stop_token.
+  using any_handler = loop_handler<void, const acquired_record&>;
   using error_handler = std::function<void(const error& problem)>;
 
   /// Subscribes to the topic.
@@ -97,17 +100,17 @@ class share_consumer {
   /// `on_error` receives the errors that poll(timeout, error&) reports, and the exceptions that the handler throws: a
   /// kafka::error with its code, anything else as handler_failed. Without `on_error`, they are logged. Throws what
   /// poll(timeout) and `on_error` throw.
-  void run(const record_handler& handler, const std::stop_token& stop = {}, const error_handler& on_error = {}) {
+  void run(const any_handler& handler, const std::stop_token& stop = {}, const error_handler& on_error = {}) {
     run_parallel(1, handler, stop, on_error);
   }
-  void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
+  void run(const any_handler& handler, error& failure, const std::stop_token& stop = {},
            const error_handler& on_error = {});
   /// Like run(), on 1 to 4096 threads, including the calling thread. Each free thread takes the next record. Only one
   /// thread at a time calls `on_error`.
-  void run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop = {},
+  void run_parallel(std::size_t threads, const any_handler& handler, const std::stop_token& stop = {},
                     const error_handler& on_error = {});
-  void run_parallel(std::size_t threads, const record_handler& handler, error& failure,
-                    const std::stop_token& stop = {}, const error_handler& on_error = {});
+  void run_parallel(std::size_t threads, const any_handler& handler, error& failure, const std::stop_token& stop = {},
+                    const error_handler& on_error = {});
 
   /// Makes the waiting poll, or the next one, return at once. Async-signal-safe.
   void wakeup() noexcept;

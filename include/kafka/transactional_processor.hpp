@@ -17,6 +17,7 @@
 #include <kafka/config.hpp>
 #include <kafka/error.hpp>
 #include <kafka/language.hpp>
+#include <kafka/loop_handler.hpp>
 #include <kafka/metrics.hpp>
 #include <kafka/record.hpp>
 
@@ -84,6 +85,8 @@ struct transactional_processor_counts {
 class transactional_processor {
  public:
   using record_handler = std::function<void(const record_view& record, transactional_output& output)>;
+  /// A record_handler, or one that also takes a std::stop_token.
+  using any_handler = loop_handler<void, const record_view&, transactional_output&>;
   using error_handler = std::function<void(const error& failure)>;
 
   /// Connects in the background. Throws kafka::error (invalid_config).
@@ -114,8 +117,8 @@ class transactional_processor {
   /// - The error of a record that can never be sent.
   /// - Without `on_error`: other errors that retries cannot solve, such as a missing permission. The rest is logged.
   /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
-  void run(const record_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
-  void run(const record_handler& handler, error& failure, const std::stop_token& stop = {},
+  void run(const any_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
+  void run(const any_handler& handler, error& failure, const std::stop_token& stop = {},
            const error_handler& on_error = {});
 
   /// Stops run() as its stop token does. Later calls of run() stop as well. Thread-safe and async-signal-safe, like

@@ -53,9 +53,11 @@ constexpr client_error table[] = {
     {"lock_expired", lasting, "The acquisition lock on the record has expired"},
     {"handler_failed", lasting, "A handler or listener threw an exception"},
     {"out_of_memory", retriable, "The process could not allocate memory"},
+    {"malformed_record", lasting, "The record does not conform to its schema"},
+    {"incompatible_record", lasting, "The record does not fit the application's type"},
 };
 
-static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::out_of_memory));
+static_assert(std::size(table) == 1 + static_cast<std::size_t>(client_errc::incompatible_record));
 
 const client_error* find(int code) noexcept {
   return code >= 0 && code < static_cast<int>(std::size(table)) ? &table[code] : nullptr;
@@ -217,6 +219,12 @@ error error::with_outcome(write_outcome outcome) const {
 error error::about_file() const {
   error out(*this);
   out.concerns_file_ = true;
+  return out;
+}
+
+error error::about_record() const {
+  error out(*this);
+  out.concerns_record_ = true;
   return out;
 }
 

@@ -104,6 +104,9 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/parallel_loop_reading.cpp
   loops/poll_in_hand.cpp
   progress/key_schedule.cpp)
+kafka_sources(asio_kafka_consumer_cold GROUP failures
+  progress/failure_rules.cpp
+  progress/letter.cpp)
 # What uses the application's Asio has its own objects, so that other programs link none of it.
 kafka_sources(asio_kafka_more_async_fast GROUP async
   async/async_operation.cpp

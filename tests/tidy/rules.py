@@ -33,6 +33,7 @@ _LAW = (
     (r"src/client/(runtime/|diagnosis/diagnose\.|facade/password_salting)", dict(ours=("base", "io", "protocol", "group", "client", "net"), boost=(), system=())),
     (r"src/client/cluster/network_actions", dict(ours=("base", "protocol", "client", "net"), boost=(), system=())),
     (r"src/client/config/login_settings", dict(ours=("base", "client", "net"), boost=(), system=())),
+    (r"src/client/progress/(failure_rules|letter)\.cpp", dict(ours=("base", "protocol", "client"), boost=("core", "system"), system=())),
     (r"src/client/", dict(ours=("base", "protocol", "group", "client"), boost=(), system=())),
     (r"src/net/", dict(ours=("base", "io", "protocol", "net"), boost=(), system=("openssl",))),
     (r"src/fake/tcp_server", dict(ours=("base", "io", "protocol", "fake", "net"), boost=("asio", "system"), system=())),

@@ -6,6 +6,7 @@
 #include "base/construct.hpp"
 #include "client/async/async_operation.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/engine/sending/letter_writers.hpp"
 
 namespace kafka::async {
 
@@ -172,3 +173,7 @@ bool producer::try_send(const message& record, delivery_callback done, error& fa
 }
 
 }  // namespace kafka::async
+
+kafka::dead_letter_topic kafka::dead_letters_to(async::producer& writer, std::string topic, letter_headers headers) {
+  return client::letters_to(writer.engine_, std::move(topic), headers);
+}

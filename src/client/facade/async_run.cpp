@@ -92,7 +92,7 @@ void run_operation::complete() {
     pending.loop.reset();
   }
   // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
-  handler_ = nullptr;
+  handler_ = {};
   options_.on_error = nullptr;
   done_->complete(std::move(outcome_));
   pause_.cancel();
@@ -176,7 +176,7 @@ class sequential_run final : public run_operation {
     client::poll_in_hand& in_hand = steps_->in_hand();
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
       if (!in_hand.receive(*next_)) continue;
-      co_await handler_(*next_);
+      co_await handler_(*next_, options_.stop);
       // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
       // Return to the loop's strand.
       if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
@@ -221,7 +221,7 @@ class sequential_run final : public run_operation {
 
 }  // namespace
 
-void consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, record_handler handler,
+void consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
                          error* failure) {
   const auto operation = client::async_operation<>::open(*engine, std::move(done), failure);
   if (!handler) return void(operation->fail({client_errc::invalid_argument, "async_run requires a handler"}));

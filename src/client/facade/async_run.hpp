@@ -25,7 +25,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
     std::shared_ptr<client::consumer_engine> engine;
     std::shared_ptr<client::async_operation<>> done;
     client::loop_options options;
-    consumer::record_handler handler;
+    consumer::any_handler handler;
   };
 
   /// Starts the loop, or returns the reason why it cannot start.
@@ -67,7 +67,7 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
 
   const std::shared_ptr<client::consumer_engine> engine_;
   client::loop_options options_;
-  consumer::record_handler handler_;
+  consumer::any_handler handler_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
   /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the
   /// handler gets no further record.

@@ -258,7 +258,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   boost::asio::awaitable<void> handle_records(runner_ref self) {
     do {
       try {
-        co_await handler_(self->record);
+        co_await handler_(self->record, options_.stop);
       } catch (...) {
         has_failed_ = true;  // at once, because end_runner() may be posted
         throw;

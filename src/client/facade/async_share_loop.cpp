@@ -26,7 +26,7 @@ using loop_operation = std::shared_ptr<client::async_operation<>>;
 class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
  public:
   coroutine_loop(std::shared_ptr<client::share_engine> engine, loop_operation done, client::loop_options options,
-                 share_consumer::record_handler handler)
+                 share_consumer::any_handler handler)
       : engine_(std::move(engine)),
         options_(std::move(options)),
         handler_(std::move(handler)),
@@ -42,7 +42,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       });
     });
     owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
-    engine_->begin_loop(client::letter_attempts_of(handler_), waker());
+    engine_->begin_loop(client::letter_attempts_of(handler_.without_token()), waker());
     waker()();
   }
 
@@ -119,9 +119,10 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
 
   /// Calls the handler inside a coroutine, so that co_spawn catches its exception and passes it to end_job() even if
   /// the handler throws before it returns its awaitable.
-  static boost::asio::awaitable<void> call(const share_consumer::record_handler& handler, const acquired_record& record,
+  static boost::asio::awaitable<void> call(const share_consumer::any_handler& handler, const acquired_record& record,
                                            const std::atomic<bool>& is_cancelled) {
-    co_await handler(record);
+    const std::stop_token stop;
+    co_await handler(record, stop);
     // A handler that catches all exceptions also returns after its cancellation, with its work undone.
     if (is_cancelled) throw client::cancelled_by_user();
     // Accept the record here and not in end_job(), which runs later: a close in between would release a record that has
@@ -211,7 +212,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     engine_->end_loop();
     engine_->end_poll();
     // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
-    handler_ = nullptr;
+    handler_ = {};
     options_.on_error = nullptr;
     done_->complete(std::move(outcome_));
     owner_.cancel();
@@ -219,7 +220,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
 
   const std::shared_ptr<client::share_engine> engine_;
   client::loop_options options_;
-  share_consumer::record_handler handler_;
+  share_consumer::any_handler handler_;
   const boost::asio::any_io_executor strand_;
   /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
@@ -240,8 +241,8 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
 
 }  // namespace
 
-void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options,
-                               record_handler handler, error* failure) {
+void share_consumer::start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
+                               error* failure) {
   error refusal;
   if (options.concurrency == 0 || !handler) {
     refusal = {client_errc::invalid_argument, "a handler and a concurrency of at least 1 are required"};

@@ -198,18 +198,18 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
   }
   return out;
 }
-void consumer::run(const std::function<void(const record_view& record)>& handler, std::stop_token stop,
+void consumer::run(const loop_handler<void, const record_view&>& handler, std::stop_token stop,
                    const std::function<void(const error& failure)>& on_error) {
   const auto options = client::loop_options::of_call(std::move(stop), on_error);
   facade_->run("run", [&](auto& engine) { client::run_records(engine, handler, options); });
 }
-void consumer::run_batches(const std::function<void(const records& batch)>& handler, std::stop_token stop,
+void consumer::run_batches(const loop_handler<void, const records&>& handler, std::stop_token stop,
                            const std::function<void(const error& failure)>& on_error) {
   const auto options = client::loop_options::of_call(std::move(stop), on_error);
   facade_->run("run_batches", [&](auto& engine) { client::run_batches(engine, handler, options); });
 }
 // NOLINTEND(performance-unnecessary-value-param)
-void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
+void consumer::run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler,
                             std::stop_token stop, const std::function<void(const error& failure)>& on_error) {
   if (threads == 0) throw error(client_errc::invalid_argument, "run_parallel requires at least one thread");
   facade_->run_parallel(handler, client::loop_options::of_call(std::move(stop), on_error, threads));
@@ -233,17 +233,16 @@ std::vector<group_offset> consumer::committed(const std::vector<topic_partition>
                                               std::chrono::milliseconds timeout, const std::stop_token& stop) {
   return call_or_report(failure, [&] { return committed(partitions, timeout, stop); });
 }
-void consumer::run(const std::function<void(const record_view& record)>& handler, error& failure,
-                   const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
+void consumer::run(const loop_handler<void, const record_view&>& handler, error& failure, const std::stop_token& stop,
+                   const std::function<void(const error& failure)>& on_error) {
   call_or_report(failure, [&] { run(handler, stop, on_error); });
 }
-void consumer::run_batches(const std::function<void(const records& batch)>& handler, error& failure,
+void consumer::run_batches(const loop_handler<void, const records&>& handler, error& failure,
                            const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
   call_or_report(failure, [&] { run_batches(handler, stop, on_error); });
 }
-void consumer::run_parallel(std::size_t threads, const std::function<void(const record_view& record)>& handler,
-                            error& failure, const std::stop_token& stop,
-                            const std::function<void(const error& failure)>& on_error) {
+void consumer::run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler, error& failure,
+                            const std::stop_token& stop, const std::function<void(const error& failure)>& on_error) {
   call_or_report(failure, [&] { run_parallel(threads, handler, stop, on_error); });
 }
 void consumer::seek(const topic_partition& partition, position to, error& failure) {

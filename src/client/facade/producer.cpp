@@ -5,6 +5,7 @@
 #include "base/construct.hpp"
 #include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
+#include "client/engine/sending/letter_writers.hpp"
 #include "client/facade/close_failure.hpp"
 #include "client/facade/tool_producer.hpp"
 #include "client/produce/batch_division.hpp"
@@ -146,6 +147,7 @@ class producer_facade {
     return unless_inherited(origin_, [&] { return engine_->metrics(); });
   }
   [[nodiscard]] std::vector<stall> stalls() const { return engine_->stalls(); }
+  [[nodiscard]] const std::shared_ptr<producer_engine>& engine() const noexcept { return engine_; }
   [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:
@@ -246,6 +248,10 @@ void producer::send(const message& record, delivery_callback done) {
 void producer::send(const message& record, delivery_callback done, error& failure) {
   facade_->send(record, &done, failure);
 }
+dead_letter_topic dead_letters_to(producer& writer, std::string topic, letter_headers headers) {
+  return client::letters_to(writer.facade_->engine(), std::move(topic), headers);
+}
+
 void producer::enqueue(const message& record, delivery_callback done) {
   facade_->enqueue(record, std::move(done));
 }

@@ -115,7 +115,7 @@ std::vector<decided_range> share_consumer::flush(std::chrono::milliseconds timeo
   return engine->take_failed();
 }
 
-void share_consumer::run_parallel(std::size_t threads, const record_handler& handler, const std::stop_token& stop,
+void share_consumer::run_parallel(std::size_t threads, const any_handler& handler, const std::stop_token& stop,
                                   const error_handler& on_error) {
   const poll_permit permit(engine_, "run", threads == 1);
   if (permit.failure()) throw permit.failure();
@@ -170,11 +170,11 @@ std::vector<decided_range> share_consumer::flush(error& failure, std::chrono::mi
                                                  const std::stop_token& stop) {
   return call_or_report(failure, [&] { return flush(timeout, stop); });
 }
-void share_consumer::run(const record_handler& handler, error& failure, const std::stop_token& stop,
+void share_consumer::run(const any_handler& handler, error& failure, const std::stop_token& stop,
                          const error_handler& on_error) {
   call_or_report(failure, [&] { run(handler, stop, on_error); });
 }
-void share_consumer::run_parallel(std::size_t threads, const record_handler& handler, error& failure,
+void share_consumer::run_parallel(std::size_t threads, const any_handler& handler, error& failure,
                                   const std::stop_token& stop, const error_handler& on_error) {
   call_or_report(failure, [&] { run_parallel(threads, handler, stop, on_error); });
 }

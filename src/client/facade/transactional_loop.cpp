@@ -178,7 +178,7 @@ void transactional_loop::forget(const std::vector<topic_partition>& partitions) 
 
 // --- the loop
 
-void transactional_loop::run(const transactional_processor::record_handler& handler, loop_options options) {
+void transactional_loop::run(const transactional_processor::any_handler& handler, loop_options options) {
   if (closed_) throw error(client_errc::closed, "the processor was closed");
   if (in_hand_) throw error(client_errc::invalid_state, "run was called from a callback of the processor");
   options_ = std::move(options);
@@ -204,7 +204,7 @@ void transactional_loop::run(const transactional_processor::record_handler& hand
   if (thrown) std::rethrow_exception(thrown);
 }
 
-void transactional_loop::run_rounds(const transactional_processor::record_handler& handler) {
+void transactional_loop::run_rounds(const transactional_processor::any_handler& handler) {
   try {
     while (!must_stop()) {
       round(handler);
@@ -232,7 +232,7 @@ void transactional_loop::check_callbacks() const {
   if (const std::exception_ptr thrown = engine().take_listener_exception()) std::rethrow_exception(thrown);
 }
 
-void transactional_loop::round(const transactional_processor::record_handler& handler) {
+void transactional_loop::round(const transactional_processor::any_handler& handler) {
   if (fatal_) replace_producer();
   make_ready();
   if (!ready_) return;
@@ -329,7 +329,7 @@ std::vector<record_chunk> transactional_loop::poll(error& failure) {
   return {};
 }
 
-void transactional_loop::read(const transactional_processor::record_handler& handler) {
+void transactional_loop::read(const transactional_processor::any_handler& handler) {
   went_back_ = false;
   error failure;
   if (error lacking = in_hand_->begin(poll(failure))) failure = std::move(lacking);
@@ -353,7 +353,7 @@ void transactional_loop::read(const transactional_processor::record_handler& han
   in_hand_->end();
 }
 
-void transactional_loop::work_on(const transactional_processor::record_handler& handler) {
+void transactional_loop::work_on(const transactional_processor::any_handler& handler) {
   const raised_flag until_all_is_handled(in_the_middle_);
   const topic_partition* at = nullptr;
   for (const record_view& record : in_hand_->all()) {
@@ -385,10 +385,10 @@ bool transactional_loop::keep_alive() {
   return !all_again;
 }
 
-bool transactional_loop::handle(const transactional_processor::record_handler& handler, const record_view& record) {
+bool transactional_loop::handle(const transactional_processor::any_handler& handler, const record_view& record) {
   transactional_output output(*this);
   try {
-    handler(record, output);
+    handler(record, output, {});
   } catch (...) {
     if (!send_failure_ || is_abandoned_) throw;
   }

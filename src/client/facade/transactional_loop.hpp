@@ -44,7 +44,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// Aborts an open transaction and leaves the group, within close_guard::default_timeout.
   ~transactional_loop();
 
-  void run(const transactional_processor::record_handler& handler, loop_options options);
+  void run(const transactional_processor::any_handler& handler, loop_options options);
   void send(const message& record);
   [[nodiscard]] transactional_processor_counts counts() const noexcept;
   [[nodiscard]] consumer_metrics metrics() const;
@@ -65,7 +65,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void check_callbacks() const;
   [[nodiscard]] bool must_stop() const noexcept;
   /// The body of run(). If it throws, no transaction is open any more.
-  void run_rounds(const transactional_processor::record_handler& handler);
+  void run_rounds(const transactional_processor::any_handler& handler);
 
   void on_revoked(const std::vector<topic_partition>& partitions);
   void on_lost(const std::vector<topic_partition>& partitions);
@@ -75,20 +75,20 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   void forget_replaced();
 
   /// One round: makes the producer ready, polls, handles the records, and ends the transaction if that is due.
-  void round(const transactional_processor::record_handler& handler);
+  void round(const transactional_processor::any_handler& handler);
   void make_ready();
   /// Whether to try again after the login of a new producer was rejected.
   [[nodiscard]] bool retries_login();
-  void read(const transactional_processor::record_handler& handler);
+  void read(const transactional_processor::any_handler& handler);
   [[nodiscard]] std::vector<record_chunk> poll(error& failure);
-  void work_on(const transactional_processor::record_handler& handler);
+  void work_on(const transactional_processor::any_handler& handler);
   /// For use between two records. Reports to the group that this member polls, and applies the
   /// group's changes. Before partitions are revoked, the transaction is committed with the positions of the records
   /// handled so far. False: the transaction was aborted because of a change, and the records of the poll are read
   /// again.
   bool keep_alive();
   /// False: the transaction was aborted, and the records of the poll are read again.
-  bool handle(const transactional_processor::record_handler& handler, const record_view& record);
+  bool handle(const transactional_processor::any_handler& handler, const record_view& record);
   [[nodiscard]] bool begin();
   [[nodiscard]] bool is_due() const;
   [[nodiscard]] bool must_store_again() const { return clock::now() >= store_again_at_; }

@@ -24,7 +24,7 @@ transactional_processor::transactional_processor(transactional_processor&&) noex
 transactional_processor& transactional_processor::operator=(transactional_processor&&) noexcept = default;
 transactional_processor::~transactional_processor() = default;
 
-void transactional_processor::run(const record_handler& handler, std::stop_token stop, const error_handler& on_error) {
+void transactional_processor::run(const any_handler& handler, std::stop_token stop, const error_handler& on_error) {
   client::throw_if_inherited(loop_->origin);
   const auto alive = loop_->shared_from_this();
   alive->run(handler, client::loop_options::of_call(std::move(stop), on_error));
@@ -54,7 +54,7 @@ void transactional_processor::close_for_guard(std::chrono::milliseconds timeout,
 void transactional_output::send(const message& record, error& failure) {
   call_or_report(failure, [&] { send(record); });
 }
-void transactional_processor::run(const record_handler& handler, error& failure, const std::stop_token& stop,
+void transactional_processor::run(const any_handler& handler, error& failure, const std::stop_token& stop,
                                   const error_handler& on_error) {
   call_or_report(failure, [&] { run(handler, stop, on_error); });
 }

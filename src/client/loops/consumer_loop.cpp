@@ -102,14 +102,14 @@ void loop_steps::end_poll() {
   engine_.commit_progress();
 }
 
-void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
+void run_records(consumer_engine& engine, const loop_handler<void, const record_view&>& handler,
                  const loop_options& options) {
   run_polls(engine, options, [&](loop_steps& steps) {
     poll_in_hand& in_hand = steps.in_hand();
     for (const record_view& record : in_hand.all()) {
       if (options.stop.stop_requested() || engine.loops_stopped() || engine.is_closed()) break;
       if (!in_hand.receive(record)) continue;
-      handler(record);
+      handler(record, options.stop);
       in_hand.finish();
       if (in_hand.is_sign_due()) steps.keep_alive();
     }
@@ -118,7 +118,7 @@ void run_records(consumer_engine& engine, const std::function<void(const record_
   });
 }
 
-void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
+void run_batches(consumer_engine& engine, const loop_handler<void, const records&>& handler,
                  const loop_options& options) {
   const auto longest = engine.config().max_poll_interval / 4;
   std::size_t size = engine.config().poll_records_max;
@@ -128,7 +128,7 @@ void run_batches(consumer_engine& engine, const std::function<void(const records
     const steady_time begun = std::chrono::steady_clock::now();
     for (const record_view& record : in_hand.all()) (void)in_hand.receive(record);
     const auto iterated = in_hand.watch_iteration();
-    handler(in_hand.all());
+    handler(in_hand.all(), options.stop);
     // An iteration that ends early counts as in a poll loop: before its next poll, or before it closes.
     const bool is_last = options.stop.stop_requested() || engine.loops_stopped();
     in_hand.finish_first(!iterated->has_begun() ? count : is_last ? iterated->passed() : iterated->reached());

@@ -60,9 +60,9 @@ class loop_steps {
 };
 
 /// consumer::run and run_batches. They end when a stop is requested or the handler throws.
-void run_records(consumer_engine& engine, const std::function<void(const record_view& record)>& handler,
+void run_records(consumer_engine& engine, const loop_handler<void, const record_view&>& handler,
                  const loop_options& options);
-void run_batches(consumer_engine& engine, const std::function<void(const records& batch)>& handler,
+void run_batches(consumer_engine& engine, const loop_handler<void, const records&>& handler,
                  const loop_options& options);
 
 /// Where the records of each partition end: the positions to store when all of them are handled.

@@ -25,7 +25,7 @@ namespace kafka::client {
 /// changes are applied whatever the handlers do.
 class consumer_workers final : public parallel_loop {
  public:
-  using record_handler = std::function<void(const record_view& record)>;
+  using record_handler = loop_handler<void, const record_view&>;
 
   consumer_workers(consumer_engine& engine, const record_handler& handler, const loop_options& options);
   consumer_workers(const consumer_workers&) = delete;

@@ -66,7 +66,7 @@ void consumer_workers::handle(worker& self) {
     const claimed_records::entry* const next = self.taken.begin_next();
     if (!next) break;
     try {
-      handler_(next->record);
+      handler_(next->record, {});
     } catch (...) {
       self.thrown = std::current_exception();
       self.failed = next->ticket;

@@ -24,7 +24,7 @@ void share_workers::run() {
     engine_.stop_acquiring();
     engine_.nudge();
   });
-  engine_.begin_loop(letter_attempts_of(handler_));
+  engine_.begin_loop(letter_attempts_of(handler_.without_token()));
   on_threads(options_.concurrency, [this] { work(); });
   const error late = finish();
   engine_.end_loop();
@@ -88,7 +88,7 @@ std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& a
 
 bool share_workers::handle(const acquired_record& record) {
   try {
-    handler_(record);
+    handler_(record, options_.stop);
   } catch (...) {
     report(retry_after(record, std::current_exception()));
     return false;

@@ -18,7 +18,7 @@ namespace kafka::client {
 /// The first thread that finds no record left polls on behalf of all idle threads.
 class share_workers {
  public:
-  share_workers(share_engine& engine, const share_consumer::record_handler& handler, const loop_options& options)
+  share_workers(share_engine& engine, const share_consumer::any_handler& handler, const loop_options& options)
       : engine_(engine), handler_(handler), options_(options) {}
 
   void run();
@@ -45,7 +45,7 @@ class share_workers {
   }
 
   share_engine& engine_;
-  const share_consumer::record_handler& handler_;
+  const share_consumer::any_handler& handler_;
   const loop_options& options_;
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_

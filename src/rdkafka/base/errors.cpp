@@ -337,6 +337,8 @@ rd_kafka_resp_err_t code_of(client_errc code) noexcept {
       return RD_KAFKA_RESP_ERR__AUTHENTICATION;
     case client_errc::malformed_response:
     case client_errc::corrupt_batch:
+    case client_errc::malformed_record:
+    case client_errc::incompatible_record:
     case client_errc::limit_exceeded:
       return RD_KAFKA_RESP_ERR__BAD_MSG;
     case client_errc::out_of_memory:

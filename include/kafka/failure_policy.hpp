@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+// What a loop does with a record whose handler has thrown. docs/parallel-processing.md has examples.
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <exception>
+#include <functional>
+#include <memory>
+#include <string>
+#include <utility>
+
+#include <kafka/error.hpp>
+#include <kafka/language.hpp>
+
+namespace kafka::client {
+struct letter_writer;
+}
+
+KAFKA_BEGIN_EXPORTS
+namespace kafka {
+
+class producer;
+class record_view;
+namespace async {
+class producer;
+}
+
+/// The headers that say where a dead letter comes from and why it failed. They follow the record's own headers.
+enum class letter_headers : std::uint8_t {
+  kafka,    ///< `__dlq.errors.*`, as brokers write them for share groups.
+  spring,   ///< `kafka_dlt-*`, as Spring for Apache Kafka writes them.
+  connect,  ///< `__connect.errors.*`, as Kafka Connect writes them.
+  streams,  ///< `__streams.errors.*`, as Kafka Streams writes them.
+};
+
+/// Where dead letters go; see dead_letters_to. Without a topic, none are written.
+struct dead_letter_topic {
+  std::string topic = {};
+  letter_headers headers = letter_headers::kafka;
+  std::shared_ptr<const client::letter_writer> writer = {};
+};
+
+/// Writes each dead letter to `topic`, with the record's key, value and headers, and the first 1,000 bytes of the
+/// reason. Once `writer` is closed or destroyed, letters fail. Throws kafka::error (invalid_argument) without a topic,
+/// and for a producer that could lose a letter after reporting success: one with acks::none or a transactional_id.
+[[nodiscard]] dead_letter_topic dead_letters_to(producer& writer, std::string topic,
+                                                letter_headers headers = letter_headers::kafka);
+[[nodiscard]] dead_letter_topic dead_letters_to(async::producer& writer, std::string topic,
+                                                letter_headers headers = letter_headers::kafka);
+/// For a transactional_processor. It needs no producer, because it always writes letters in its own transactions.
+[[nodiscard]] inline dead_letter_topic dead_letters_to(std::string topic,
+                                                       letter_headers headers = letter_headers::kafka) {
+  return {std::move(topic), headers};
+}
+
+enum class failure_action : std::uint8_t {
+  retry,        ///< Uses up an attempt. After the last one, the same as dead_letter.
+  wait,         ///< Retries without using up an attempt, because the record is not the cause.
+  dead_letter,  ///< Gives up the record at once. Without failure_policy::dead_letters, the same as stop.
+  stop,         ///< Ends the loop with the handler's exception. The record is read again.
+};
+
+/// The argument of failure_policy::classify. Borrows; valid during the call.
+struct handler_failure {
+  const record_view& record;
+  /// Starts at 1.
+  int attempt;
+  const std::exception_ptr& thrown;
+  /// The kafka::error that was thrown, or handler_failed with the text of any other exception.
+  const error& cause;
+  /// What happens without `classify`:
+  /// - dead_letter for malformed_record and incompatible_record, which no retry changes.
+  /// - wait for a retriable kafka::error, such as an outage of the brokers or the schema registry.
+  /// - stop for a kafka::error that would fail other records too, such as rejected credentials or a closed producer.
+  /// - retry for anything else, including a record that a producer or a broker has rejected.
+  failure_action usual;
+
+#if defined(__cpp_exceptions) || defined(_CPPUNWIND)
+  /// Whether `catch (const Exception&)` would catch what the handler threw.
+  template <class Exception>
+  [[nodiscard]] bool is() const noexcept {
+    try {
+      std::rethrow_exception(thrown);
+    } catch (const Exception&) {
+      return true;
+    } catch (...) {
+      return false;
+    }
+  }
+#endif
+};
+
+/// Retries and dead letters, for every loop. By default, there are neither: any exception ends the loop, except in a
+/// share group, which delivers the record again. Setting `attempts` above 1, `dead_letters` or `classify` turns the
+/// policy on.
+///
+/// A record that waits for its retry holds up its partition, or in a parallel loop the records that processing_order
+/// puts after it. It holds up no thread, rebalance or stop: the next owner of the partition begins with the first
+/// attempt. A record is committed only when its handler has returned or its letter is acknowledged. A letter that
+/// cannot be written ends the loop, except in a share group, whose member keeps the record and tries again.
+struct failure_policy {
+  /// How often the handler is called for a record, including the first time. A share group counts deliveries instead.
+  /// 0: once, or in a share group, as often as the group allows.
+  std::int32_t attempts = 0;
+  /// The wait before the first retry. Each failure doubles it, up to the maximum, with 20 % jitter. Share consumers use
+  /// consumer_config::share_retry_backoff instead, unless the policy is on.
+  std::chrono::milliseconds backoff = std::chrono::milliseconds(100);
+  std::chrono::milliseconds backoff_max = std::chrono::seconds(10);
+  /// Where a record goes after its last attempt. Without this, the exception ends the loop.
+  dead_letter_topic dead_letters = {};
+  /// Overrides handler_failure::usual. Called where the handler has run, so in run_parallel by several threads at once.
+  /// If it throws, the loop ends with that exception.
+  std::function<failure_action(const handler_failure& failure)> classify = {};
+};
+
+}  // namespace kafka
+KAFKA_END_EXPORTS

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <chrono>
+#include <cstdint>
+#include <exception>
+
+#include <kafka/error.hpp>
+#include <kafka/failure_policy.hpp>
+#include <kafka/record.hpp>
+
+namespace kafka::client {
+
+/// What a loop remembers of a record between its attempts.
+struct failure_count {
+  /// The attempts that are used up.
+  std::int32_t attempts = 0;
+  /// All failures, including those of outages. The backoff grows with them.
+  std::uint32_t failures = 0;
+};
+
+/// What becomes of a record whose handler has thrown.
+struct failure_verdict {
+  enum class step : std::uint8_t { retry, write_letter, stop };
+
+  step next = step::stop;
+  /// With `retry`.
+  std::chrono::milliseconds wait{};
+  /// The handler's exception, or that of failure_policy::classify.
+  std::exception_ptr thrown;
+  /// The same as an error.
+  error cause;
+};
+
+/// A kafka::error as it is, also if Asio has thrown only its code. Anything else as handler_failed.
+[[nodiscard]] error cause_of(const std::exception_ptr& thrown);
+
+[[nodiscard]] inline bool is_on(const failure_policy& policy) noexcept {
+  return policy.attempts > 1 || !policy.dead_letters.topic.empty() || policy.classify;
+}
+
+/// The one place that decides between a retry, a dead letter and the end of the loop. Updates `count`. `random` chooses
+/// the jitter. It calls the application's `classify`, so hold no lock.
+[[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const record_view& record,
+                                            const std::exception_ptr& thrown, failure_count& count,
+                                            std::uint64_t random);
+
+}  // namespace kafka::client
