@@ -77,7 +77,8 @@ std::string jaas_config(std::string_view mechanism, std::string_view user, const
          " password=" + in_quotes(password.reveal()) + ";";
 }
 
-std::string write_client_files(const fake_cluster& cluster, const fake_security& security, const std::string& folder) {
+std::string write_client_files(const fake_cluster& cluster, const fake_security& security, bool has_registry,
+                               const std::string& folder) {
   const std::filesystem::path place = std::filesystem::absolute(path_of_text(folder));
   std::filesystem::create_directories(place);
   const bool has_tls = security.protocol == security_protocol::ssl || security.protocol == security_protocol::sasl_ssl;
@@ -86,6 +87,7 @@ std::string write_client_files(const fake_cluster& cluster, const fake_security&
 
   std::string text = property_line("bootstrap.servers", cluster.bootstrap_servers()) +
                      property_line("security.protocol", name_of(security.protocol));
+  if (has_registry) text += property_line("schema.registry.url", cluster.registry_url());
   const auto add_file = [&](const char* name, const std::string& property, std::string_view content) {
     const std::string path = text_of_path(place / name);
     write_file(path, content);

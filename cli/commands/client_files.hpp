@@ -21,6 +21,7 @@ namespace kafka::cli {
 
 /// Writes client.properties, and the certificates that it names, into `folder`, which is created if needed. Only the
 /// owner can read the files. Returns the path of client.properties. Throws std::system_error.
-std::string write_client_files(const fake_cluster& cluster, const fake_security& security, const std::string& folder);
+std::string write_client_files(const fake_cluster& cluster, const fake_security& security, bool has_registry,
+                               const std::string& folder);
 
 }  // namespace kafka::cli

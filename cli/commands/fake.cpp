@@ -49,6 +49,9 @@ struct fake_options {
   std::vector<std::string> bandwidths;
   /// [NODE:][API=]LEAST[..MOST].
   std::vector<std::string> latencies;
+  bool has_registry = false;
+  /// -1: not given.
+  std::int32_t registry_port = -1;
 };
 
 /// Splits NAME=VALUE. `complaint` is the error if there is no name. It must not repeat a value that may be secret.
@@ -147,6 +150,10 @@ fake_cluster start(const fake_options& options, const fake_security& security) {
   // Clients that outlive a restart accept it as the same cluster, and see by the ids that its topics are new ones.
   wanted.cluster_id = "wVwCiewtSpGn7I5loY3rvg";
   wanted.seed = system::random_number<std::uint32_t>();
+  wanted.registry = options.has_registry;
+  if (options.registry_port >= 0 && !options.has_registry) throw usage_error("--registry-port requires --registry");
+  const std::int32_t usual_port = options.port == 0 ? 0 : 8081;
+  wanted.registry_port = static_cast<std::uint16_t>(options.registry_port >= 0 ? options.registry_port : usual_port);
   wanted.delay = duration_of(options.delay, "--delay: \"" + options.delay + "\" is not a duration such as 30ms");
   for (const std::string& each : options.configs) {
     auto [key, value] = split(each, "--config: \"" + each + "\" is not key=value");
@@ -196,8 +203,10 @@ void run_fake(const fake_options& options, context& work) {
   const fake_security security = security_of(options);
   fake_cluster cluster = start(options, security);
   const std::string properties =
-      options.client_files.empty() ? "" : write_client_files(cluster, security, options.client_files);
+      options.client_files.empty() ? ""
+                                   : write_client_files(cluster, security, options.has_registry, options.client_files);
   work.out.text += cluster.bootstrap_servers() + '\n';
+  if (options.has_registry) work.out.text += cluster.registry_url() + '\n';
   work.out.flush();
   notice("started a fake cluster of " + counted(options.nodes, "node") + " in memory; press Ctrl-C to stop it");
   if (!properties.empty()) notice("wrote the client configuration to " + properties);
@@ -221,6 +230,10 @@ void declare_fake(command_set& program) {
   fake.add("--port", options->port,
            "Port of node 1 (default: 9092). The other nodes use the following ports. Pass 0 to use any free ports.");
   fake.add("--nodes", options->nodes, "Number of nodes (default: 1)").between(1, 100);
+  fake.flag("--registry", options->has_registry, "Also run a schema registry, and print its URL on a second line");
+  fake.add("--registry-port", options->registry_port,
+           "Port of the schema registry (default: 8081, or any free port with --port 0)")
+      .between(0, 65535);
   fake.repeatable("--config", options->configs, "Set a broker property, as key=value (repeatable)");
   fake.add("--delay", options->delay, "Simulate a network with this round-trip time, such as 30ms (default: none)");
   fake.repeatable("--service-time", options->service_times,

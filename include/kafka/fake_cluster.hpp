@@ -14,6 +14,7 @@
 #include <vector>
 
 #include <kafka/api_key.hpp>
+#include <kafka/fake_registry.hpp>
 #include <kafka/fake_request.hpp>
 #include <kafka/fake_security.hpp>
 #include <kafka/fake_telemetry.hpp>
@@ -45,7 +46,7 @@ struct fake_cluster_options {
   std::size_t request_bytes_max = 100U << 20U;
   /// Validates every produced record, as brokers do. Off: checks only batch headers and checksums.
   bool check_records = true;
-  /// How many requests `requests()` keeps. Older ones are dropped.
+  /// How many requests `requests()` and `registry_requests()` each keep. Older ones are dropped.
   std::size_t recorded_requests_max = 100'000;
   /// The seed for topic ids and other random values. The same seed and the same requests give the same responses.
   std::uint64_t seed = 1;
@@ -59,6 +60,10 @@ struct fake_cluster_options {
   std::chrono::milliseconds delay = {};
   /// Whether `append` compresses its batch as the topic's compression.type says.
   bool compress_appended = false;
+  /// Also runs a schema registry with Confluent's REST API, on `host`. It has neither TLS nor logins.
+  bool registry = false;
+  /// 0: any free port.
+  std::uint16_t registry_port = 0;
 };
 
 struct fake_topic_options {
@@ -193,7 +198,25 @@ class fake_cluster {
 
   /// All requests received since the start or the last clear_requests(), oldest first.
   [[nodiscard]] std::vector<recorded_request> requests() const;
+  /// Also clears registry_requests().
   void clear_requests();
+
+  // --- the schema registry; these throw std::invalid_argument without fake_cluster_options::registry
+
+  /// The value for `schema.registry.url`, such as `http://127.0.0.1:40123`.
+  [[nodiscard]] std::string registry_url() const;
+  /// Adds a version to the subject, unless it has this schema, and returns the schema's id. `type` is AVRO, JSON or
+  /// PROTOBUF. Throws std::invalid_argument if the schema is invalid or incompatible.
+  std::int32_t register_schema(std::string_view subject, std::string_view schema, std::string_view type = "AVRO",
+                               const std::vector<fake_schema_reference>& references = {});
+  /// Sets the compatibility level of a subject, or else of all that have none: NONE, or BACKWARD (the default), FORWARD
+  /// or FULL, each also with _TRANSITIVE. Only Avro schemas are compared.
+  void set_compatibility(std::string_view level, std::string_view subject = {});
+  using registry_control_function = std::function<fake_registry_verdict(const fake_registry_request&)>;
+  /// Like `control`, for the requests to the registry. remove_control and remove_all_controls apply to both.
+  control_id control_registry(registry_control_function function, std::size_t times = always);
+  /// Like `requests`.
+  [[nodiscard]] std::vector<fake_registry_request> registry_requests() const;
 
   // --- stopping brokers, moving leaders and replicas
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The embedded cluster. Only tcp_server uses Asio, in the private copy, so it has its own group.
+# The embedded cluster. Only tcp_server* use Asio, in the private copy, so they have their own groups.
 kafka_sources(asio_kafka_fake_cold GROUP tcp_server tcp_server.cpp tcp_server_link.cpp tcp_server_tls.cpp)
 kafka_sources(asio_kafka_fake_cold GROUP cluster
   security/access_rules.cpp
@@ -14,7 +14,6 @@ kafka_sources(asio_kafka_fake_cold GROUP cluster
   cluster.cpp
   cluster_state.cpp
   groups/consumer_group.cpp
-  fake_cluster.cpp
   fetch_sessions.cpp
   frame_queue.cpp
   groups/group_coordinator.cpp
@@ -66,6 +65,15 @@ kafka_sources(asio_kafka_fake_cold GROUP cluster
   topic_creation.cpp
   topic_settings.cpp
   transaction_coordinator.cpp)
+
+# The public class and its schema registry, which librdkafka's mock cluster does not have.
+kafka_sources(asio_kafka_fake_facade_cold GROUP tcp_server_registry registry/tcp_server_registry.cpp)
+kafka_sources(asio_kafka_fake_facade_cold GROUP facade
+  fake_cluster.cpp
+  registry/avro_compatibility.cpp
+  registry/registry_api.cpp
+  registry/schema_identity.cpp
+  registry/schema_store.cpp)
 
 # SCRAM computes with OpenSSL's hashes.
 if(KAFKA_HAVE_TLS)

@@ -11,6 +11,7 @@
 #include "fake/broker_settings.hpp"
 #include "fake/log/records.hpp"
 #include "fake/mirror.hpp"
+#include "fake/registry/tcp_server_registry.hpp"
 #include "fake/security/certificates.hpp"
 #include "fake/tcp_server.hpp"
 #include "protocol/compression/compression.hpp"
@@ -82,7 +83,12 @@ struct fake_cluster::impl {
         client_auth(options.security.client_auth),
         authority(make_authority(options)),
         server(fake::with_broker_configs(with_quick_groups(options)),
-               authority ? authority->make_server(options.security.certificate, client_auth) : nullptr) {}
+               authority ? authority->make_server(options.security.certificate, client_auth) : nullptr) {
+    if (!options.registry) return;
+    registry = std::make_shared<fake::served_registry>();
+    registry->requests_max = options.recorded_requests_max;
+    registry_url = "http://" + host_port{host, fake::serve_registry(server, options.registry_port, registry)}.text();
+  }
 
   /// A broker waits three seconds before it assigns the partitions of an empty group. Tests want to go on.
   static fake_cluster_options with_quick_groups(fake_cluster_options options) {
@@ -97,6 +103,10 @@ struct fake_cluster::impl {
   [[nodiscard]] const fake::certificates& authority_or_throw() const {
     if (!authority) unknown("the listeners do not use TLS");
     return *authority;
+  }
+  [[nodiscard]] fake::served_registry& registry_or_throw() const {
+    if (!registry) unknown("there is no schema registry; set fake_cluster_options::registry");
+    return *registry;
   }
 
   /// Runs `work(cluster, now)` on the cluster's thread and returns its result.
@@ -117,6 +127,9 @@ struct fake_cluster::impl {
   bool compresses_appended;
   fake_client_auth client_auth;
   std::optional<fake::certificates> authority;
+  /// Null if there is none.
+  std::shared_ptr<fake::served_registry> registry;
+  std::string registry_url;
   fake::tcp_server server;
 };
 
@@ -266,11 +279,17 @@ fake_cluster::control_id fake_cluster::control(api_key key, control_function fun
 }
 
 void fake_cluster::remove_control(control_id id) {
-  impl_->on_thread([&](fake::cluster& core, instant) { core.remove_control(id); });
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.remove_control(id);
+    if (impl_->registry) impl_->registry->controls.erase(id);
+  });
 }
 
 void fake_cluster::remove_all_controls() {
-  impl_->on_thread([](fake::cluster& core, instant) { core.remove_all_controls(); });
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.remove_all_controls();
+    if (impl_->registry) impl_->registry->controls.clear();
+  });
 }
 
 std::vector<recorded_request> fake_cluster::requests() const {
@@ -280,7 +299,43 @@ std::vector<recorded_request> fake_cluster::requests() const {
 }
 
 void fake_cluster::clear_requests() {
-  impl_->on_thread([](fake::cluster& core, instant) { core.clear_requests(); });
+  impl_->on_thread([&](fake::cluster& core, instant) {
+    core.clear_requests();
+    if (impl_->registry) impl_->registry->requests.clear();
+  });
+}
+
+// --- the schema registry ---------------------------------------------------------------------------------------------
+
+std::string fake_cluster::registry_url() const {
+  (void)impl_->registry_or_throw();
+  return impl_->registry_url;
+}
+
+std::int32_t fake_cluster::register_schema(std::string_view subject, std::string_view schema, std::string_view type,
+                                           const std::vector<fake_schema_reference>& references) {
+  const fake::stored_schema added{std::string(type), std::string(schema), references};
+  return impl_->on_thread(
+      [&](fake::cluster&, instant) { return impl_->registry_or_throw().store.add(subject, added, false).schema().id; });
+}
+
+void fake_cluster::set_compatibility(std::string_view level, std::string_view subject) {
+  impl_->on_thread([&](fake::cluster&, instant) { impl_->registry_or_throw().store.set_level(subject, level); });
+}
+
+fake_cluster::control_id fake_cluster::control_registry(registry_control_function function, std::size_t times) {
+  using entry = fake::served_registry::control;
+  fake::served_registry& to = impl_->registry_or_throw();
+  return impl_->on_thread([&](fake::cluster&, instant) {
+    ++to.last_control;
+    if (times > 0) to.controls.emplace(to.last_control, std::make_shared<entry>(entry{std::move(function), times}));
+    return to.last_control;
+  });
+}
+
+std::vector<fake_registry_request> fake_cluster::registry_requests() const {
+  const auto& all = impl_->registry_or_throw().requests;
+  return impl_->on_thread([&](fake::cluster&, instant) { return std::vector(all.begin(), all.end()); });
 }
 
 // --- the life of brokers ---------------------------------------------------------------------------------------------

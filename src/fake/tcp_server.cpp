@@ -12,6 +12,7 @@
 #include <boost/system/system_error.hpp>
 #include <chrono>
 #include <deque>
+#include <functional>
 #include <future>
 #include <map>
 #include <optional>
@@ -72,6 +73,9 @@ class listener {
   /// How often it has started to listen.
   [[nodiscard]] std::uint64_t runs() const noexcept { return runs_; }
   [[nodiscard]] tcp::acceptor& acceptor() noexcept { return acceptor_; }
+
+  /// Set if the port is not a node's.
+  std::function<void(accepted_socket&)> service;
 
   void listen() {
     if (!acceptor_.is_open()) bind();
@@ -160,6 +164,14 @@ class tcp_server::impl {
     made.host = host;
     made.port = opened.port();
   }
+  std::uint16_t add_service(std::uint16_t port, const std::function<void(accepted_socket&)>& take) {
+    const tcp::endpoint endpoint(asio::ip::make_address(cluster_.state().options().host), port);
+    listener& opened = services_.emplace_back(context_, 0, endpoint);
+    opened.service = take;
+    opened.listen();
+    accept_on(opened);
+    return opened.port();
+  }
   [[nodiscard]] bool is_inherited() const noexcept { return origin_.is_inherited(); }
   void set_tls(std::shared_ptr<const net::tls_context> tls) noexcept { tls_ = std::move(tls); }
   [[nodiscard]] std::uint16_t port(std::int32_t node) { return listener_of(node).port(); }
@@ -203,6 +215,7 @@ class tcp_server::impl {
   std::chrono::milliseconds delay_;
   std::shared_ptr<node_links> links_ = std::make_shared<node_links>();
   std::deque<listener> listeners_;
+  std::deque<listener> services_;
   std::map<connection_id, session_pointer> sessions_;
   /// Sessions that are not read, because the cluster has enough input from them.
   std::vector<session_pointer> paused_;
@@ -236,9 +249,11 @@ tcp_server::impl::~impl() {
 }
 
 void tcp_server::impl::run(const std::function<void(cluster&, instant)>& work) {
-  // On this thread, only a control function can be the caller. It runs inside a step, and run_actions() follows that
-  // step anyway.
-  if (context_.get_executor().running_in_this_thread()) return work(cluster_, read_clocks());
+  // On this thread, only a control function can be the caller. It may run inside a step, so the actions must wait.
+  if (context_.get_executor().running_in_this_thread()) {
+    if (!services_.empty()) asio::post(context_, [this] { run_actions(); });
+    return work(cluster_, read_clocks());
+  }
   std::packaged_task<void()> task([&] {
     work(cluster_, read_clocks());
     run_actions();
@@ -274,6 +289,10 @@ void tcp_server::impl::accept_on(listener& from) {
 }
 
 void tcp_server::impl::take_client(listener& from, server_socket socket) {
+  if (from.service) {
+    accepted_socket client{std::move(socket)};
+    return from.service(client);
+  }
   error_code failure;
   socket.set_option(tcp::no_delay(true), failure);
   socket.non_blocking(true, failure);
@@ -496,6 +515,11 @@ void tcp_server::run(const std::function<void(cluster&, instant)>& work) {
 }
 void tcp_server::add_node() {
   impl_->run([&](cluster&, instant) { impl_->add_node(); });
+}
+
+std::uint16_t tcp_server::add_service(std::uint16_t port, const std::function<void(accepted_socket&)>& take) {
+  impl_->run([&](cluster&, instant) { port = impl_->add_service(port, take); });
+  return port;
 }
 
 void tcp_server::set_bandwidth(std::size_t bytes_per_second, std::int32_t node) {

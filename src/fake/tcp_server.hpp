@@ -12,6 +12,8 @@
 
 namespace kafka::fake {
 
+struct accepted_socket;
+
 /// Serves a cluster on loopback TCP in real time. Has its own thread, and one listening socket for each node. Makes no
 /// decisions: it moves bytes, and wakes the cluster at its deadline.
 class tcp_server {
@@ -30,6 +32,10 @@ class tcp_server {
 
   /// Adds a running node with the next id, on any free port. Throws std::system_error.
   void add_node();
+
+  /// Listens on one more port of the nodes' address, and passes each connection to `take` on the server's thread.
+  /// Returns the port; 0 chooses a free one. Throws std::system_error.
+  std::uint16_t add_service(std::uint16_t port, const std::function<void(accepted_socket&)>& take);
 
   /// See fake_cluster::set_bandwidth.
   void set_bandwidth(std::size_t bytes_per_second, std::int32_t node);

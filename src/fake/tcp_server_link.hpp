@@ -16,6 +16,11 @@ namespace kafka::fake {
 /// A TCP socket, or the broker's end of a delayed link.
 using server_socket = boost::asio::generic::stream_protocol::socket;
 
+/// For headers that do not include Asio.
+struct accepted_socket {
+  server_socket socket;
+};
+
 /// Puts a link with this round-trip time in front of a client of `node`, and returns the broker's end of it.
 /// The link runs on the socket's executor until the broker's end is closed and everything has been delivered.
 ///

@@ -93,7 +93,7 @@ else()
   set_target_properties(asio_kafka_rdkafka PROPERTIES LINK_DEPENDS "${CMAKE_CURRENT_SOURCE_DIR}/exports.map")
 endif()
 # It always contains the client and the embedded cluster, because their shared libraries export too little.
-set(objects ${kafka_client_objects} ${kafka_fake_objects})
+set(objects ${kafka_client_objects} ${kafka_mock_objects})
 list(FILTER objects EXCLUDE REGEX "_async_")
 if(BUILD_SHARED_LIBS)
   target_sources(asio_kafka_rdkafka PRIVATE ${objects})

@@ -5,8 +5,8 @@ if(NOT TARGET kafka_test_virtual_time OR NOT TARGET asio_kafka_rdkafka OR BUILD_
 endif()
 
 # The embedded cluster with a private copy of the code that it shares with the client, so that it can serve another commit's client.
-add_library(behaviour_cluster SHARED $<TARGET_OBJECTS:asio_kafka_fake_cold>)
-target_link_libraries(behaviour_cluster PRIVATE asio_kafka_client)
+add_library(behaviour_cluster SHARED $<TARGET_OBJECTS:asio_kafka_fake_cold> $<TARGET_OBJECTS:asio_kafka_fake_facade_cold>)
+target_link_libraries(behaviour_cluster PRIVATE asio_kafka_fake asio_kafka_client)
 file(CONFIGURE OUTPUT cluster.map CONTENT "{ global: _ZN5kafka12fake_cluster*; _ZNK5kafka12fake_cluster*; local: *; };\n")
 target_link_options(behaviour_cluster PRIVATE "LINKER:--version-script=${CMAKE_CURRENT_BINARY_DIR}/cluster.map" LINKER:--no-undefined)
 

@@ -127,13 +127,14 @@ kafka_add_test(fake_system SOURCES
     fake_cluster_kcat_test.cpp
     fake_cluster_slow_test.cpp
     fake_cluster_tcp_test.cpp
-    tunnels_test.cpp)
+    fake_registry_test.cpp
+    tunnels_test.cpp
+  LIBS asio_kafka_registry)
 if(KAFKA_HAVE_TLS)
   target_sources(fake_system PRIVATE fake_cluster_tls_test.cpp)
 endif()
 if(NOT KAFKA_SANITIZE)
   target_sources(fake_system PRIVATE fork_test.cpp)
-  target_link_libraries(fake_system PRIVATE asio_kafka_registry)
 endif()
 # Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
 if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
