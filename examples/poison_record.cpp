@@ -18,9 +18,9 @@ int main(int argc, char** argv) try {
     if (result.failure && result.failure != kafka::broker_errc::non_empty_group) throw result.failure;
   }
 
-  // With the default backoff, the five attempts would take 15 seconds.
-  kafka::share_consumer sums(
-      {.bootstrap_servers = brokers, .group_id = "bookkeepers", .share_retry_backoff = std::chrono::milliseconds(50)});
+  kafka::consumer_config config{.bootstrap_servers = brokers, .group_id = "bookkeepers"};
+  config.on_failure.dead_letters = kafka::dead_letters_to(producer, "dlq.sums");
+  kafka::share_consumer sums(config);
   sums.subscribe({"sums"});
   const int attempts = kafka::delivery_count_limit(admin, "bookkeepers");
   int total = 0;
@@ -30,7 +30,7 @@ int main(int argc, char** argv) try {
     total += std::stoi(sum.value().str());
   };
   const auto report = [](const kafka::error& failure) { std::cerr << failure.what() << '\n'; };
-  sums.run(kafka::with_dead_letters(producer, {"dlq.sums", "bookkeepers", attempts}, book), {}, report);
+  sums.run(book, {}, report);
   std::cout << "booked " << total << '\n';
   if (const kafka::error failure = sums.close()) throw failure;
   if (sums.metrics().rejected == 0) throw std::runtime_error("the dead letter was not written");

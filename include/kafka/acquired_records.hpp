@@ -21,7 +21,6 @@
 namespace kafka::client {
 struct share_lease;
 class acquired_queue;
-class dead_letter;
 }  // namespace kafka::client
 
 KAFKA_BEGIN_EXPORTS
@@ -55,8 +54,9 @@ class acquired_record : public record_view {
   /// In the handler of a loop, such as share_consumer::run, this is the same as retry().
   bool release() const noexcept { return decide(decision::release); }
   /// Releases the record after share_retry_backoff, doubled for each earlier attempt, up to share_retry_backoff_max.
-  /// Releases it sooner if this was its last delivery, its lock cannot be renewed, the loop stops or the consumer
-  /// closes. Later acknowledgements have no effect. A flush does not wait for the delay.
+  /// If consumer_config::on_failure is on, its backoff applies instead. Releases it sooner if this was its last
+  /// delivery, its lock cannot be renewed, the loop stops or the consumer closes. Later acknowledgements have no
+  /// effect. A flush does not wait for the delay.
   bool retry() const noexcept;
   bool reject() const noexcept { return decide(decision::reject); }
   /// Locks are renewed automatically until consumer_config::max_poll_interval has passed. This call renews the lock
@@ -65,7 +65,6 @@ class acquired_record : public record_view {
 
  private:
   friend class client::acquired_queue;
-  friend class client::dead_letter;
   acquired_record() noexcept = default;
 
   client::share_lease* lease_ = nullptr;
@@ -168,6 +167,7 @@ struct share_metrics {
   std::map<std::int32_t, std::uint64_t> fetch_bytes_limits = {};
   /// The CPU time of the client's IO thread in microseconds; 0 for an asynchronous client, which has no such thread.
   std::uint64_t io_thread_cpu_us = 0;
+  /// Also counts the retries that a share consumer makes without a policy.
   failure_counts failures = {};
 };
 

@@ -94,9 +94,12 @@ class share_consumer {
   ///
   /// Completes after all handlers have ended: without an error after stop(), with operation_aborted if it was
   /// cancelled, with closed if the consumer was closed or destroyed, and with the error of a poll from which the loop
-  /// cannot recover. Like stop(), partial and total cancellation let the handlers finish and wait for their
-  /// acknowledgements. Terminal cancellation, and closing or destroying the consumer, cancel the handlers, and wait for
-  /// nothing else. A cancelled handler that returns counts as having thrown.
+  /// cannot recover, or with which the failure policy ends it. Like stop(), partial and total cancellation let the
+  /// handlers finish and wait for their acknowledgements; handlers that still run after stop_timeout are cancelled.
+  /// Terminal cancellation, and closing or destroying the consumer, cancel the handlers, and wait for nothing else but
+  /// dead letters. A cancelled handler's record is unfinished even if the handler returns, and is treated like one
+  /// whose token was triggered.
+  ///
   /// `async_run(options or concurrency, handler, [error&], [token])` completes with `void(error_code)`.
   template <class... Token, class A = omitted, class B = omitted>
   auto async_run(run_options options, any_handler handler, A&& failure = {}, B&& token = {}) {

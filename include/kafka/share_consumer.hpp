@@ -43,8 +43,9 @@ class share_consumer {
 
   /// Subscribes to the topic.
   share_consumer(std::string bootstrap_servers, std::string topic, std::string group);
-  /// Throws kafka::error (invalid_config) without a group_id, and for settings that must be set on the group instead:
-  /// offset_reset, read_committed. Settings about commits and rebalances have no effect.
+  /// Throws kafka::error (invalid_config) without a group_id, for dead letters without a producer, and for settings
+  /// that must be set on the group instead: offset_reset, read_committed. Settings about commits and rebalances have no
+  /// effect.
   KAFKA_SAME_CONTAINERS explicit share_consumer(consumer_config config, decision_handler on_decided = {});
   /// Like the constructor, but sets `failure` and returns nothing instead of throwing.
   KAFKA_SAME_CONTAINERS [[nodiscard]] static std::optional<share_consumer> create(consumer_config config,
@@ -97,9 +98,18 @@ class share_consumer {
   /// that wait for a retry. Only a record on its last attempt is still processed, because releasing it would skip it
   /// permanently.
   ///
+  /// With consumer_config::on_failure, a delivery or a release() counts as an attempt, and a rejected record gets a
+  /// dead letter. The record stays locked instead of being released if the policy says `wait`, or if the next delivery
+  /// would be the last. Without dead letters, a record's last attempt ends the loop with the handler's exception.
+  ///
+  /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
+  /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. If the
+  /// policy or the token ends a record's last delivery, the record gets a dead letter. Without dead letters, it stays
+  /// locked for the next poll or loop, and close() returns an error.
+  ///
   /// `on_error` receives the errors that poll(timeout, error&) reports, and the exceptions that the handler throws: a
   /// kafka::error with its code, anything else as handler_failed. Without `on_error`, they are logged. Throws what
-  /// poll(timeout) and `on_error` throw.
+  /// poll(timeout) and `on_error` throw, and the exception with which the policy ends the loop.
   void run(const any_handler& handler, const std::stop_token& stop = {}, const error_handler& on_error = {}) {
     run_parallel(1, handler, stop, on_error);
   }
@@ -124,9 +134,9 @@ class share_consumer {
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
   /// Sends the acknowledgements, releases all other records, and leaves the group. Returns an error if a released
-  /// record was on its last delivery, and either has not reached the application or may need to go to the dead-letter
-  /// topic. Otherwise returns the first failed acknowledgement that no call has reported yet, or timed_out. The
-  /// consumer is closed anyway.
+  /// record was on its last delivery, and either was not finished by the application or may need to go to the
+  /// dead-letter topic. Otherwise returns the first failed acknowledgement that no call has reported yet, or timed_out.
+  /// The consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:
@@ -148,9 +158,10 @@ struct dead_letter_options {
   int attempts = 0;
 };
 
-/// Dead-letter handling for brokers before 4.4, as a handler for run(). If `handler` rejects a record, or throws or
-/// releases it on the last attempt, the record is written to the dead-letter topic, with its own headers and those that
-/// Kafka 4.4 adds. Only then is it rejected. The handler's exception is rethrown.
+/// The dead letters of consumer_config::on_failure for a single handler of run(). Every exception uses up an attempt,
+/// even that of an outage, so prefer the policy. If `handler` rejects a record, or throws or releases it on the last
+/// attempt, the record is written to the dead-letter topic, with its own headers and those that Kafka 4.4 adds. Only
+/// then is it rejected. The handler's exception is rethrown.
 ///
 /// If the write fails, its error is thrown and the record stays locked. The write is retried with backoff, without
 /// calling `handler` again. The record also stays locked between the last two attempts instead of being delivered

@@ -93,6 +93,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     share_callbacks_test.cpp
     share_consumer_test.cpp
     share_loop_test.cpp
+    share_policy_test.cpp
     telemetry_test.cpp)
 if(KAFKA_HAVE_TLS)
   target_sources(fake_clients PRIVATE client_security_test.cpp rejected_logins_test.cpp)

@@ -58,7 +58,7 @@ struct either_loop : job_queue {
   void fail_writes(std::size_t times) {
     cluster.create_topic("failed");
     cluster.control(
-        api_key::produce, [](fake_request& request) { return request.fail(broker_errc::message_too_large); }, times);
+        api_key::produce, [](fake_request& request) { return request.fail(broker_errc::invalid_record); }, times);
   }
 
   const bool is_asynchronous = GENERATE(false, true);
@@ -180,8 +180,8 @@ TEST_CASE(
       5);
   REQUIRE(calls == attempts);
   REQUIRE(counted.rejected == 1);
-  REQUIRE(std::ranges::count_if(jobs.problems,
-                                [](const error& one) { return one == broker_errc::message_too_large; }) == 2);
+  REQUIRE(std::ranges::count_if(jobs.problems, [](const error& one) { return one == broker_errc::invalid_record; }) ==
+          2);
   const std::vector<fake_record> letters = jobs.cluster.records("failed", 0);
   REQUIRE(letters.size() == 1);
   REQUIRE(letters[0].value == "v");

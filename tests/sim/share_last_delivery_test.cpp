@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member of a share group ends no job unseen or without its dead letter, and says so if it has to.
-#include "client/share/dead_letter.hpp"
 #include "sim/share_world.hpp"
 
 namespace kafka::test {
@@ -51,14 +50,15 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
   use_up_deliveries(world, before);
   share_user user(world);
   const acquired_records found = user.poll();
-  const dead_letter_options options{"dlq", "g", 5};
-  client::dead_letter letter(options, first_of(found));
+  const client::share_rules rules = letter_rules(5);
+  const acquired_record job = first_of(found);
+  client::share_attempt attempt(rules, job);
   const bool rejects_first = GENERATE(true, false);
   if (rejects_first) REQUIRE(first_of(found).reject());
   REQUIRE_FALSE(user.close());
   if (!rejects_first) REQUIRE_FALSE(first_of(found).reject());
   REQUIRE(static_cast<bool>(user.given_up) == (before == 4));
-  REQUIRE(letter.is_due(nullptr, world.now()) == (before == 4));
+  REQUIRE(attempt.needs_letter(nullptr) == (before == 4));
 }
 
 TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
@@ -116,11 +116,11 @@ TEST_CASE("the renewals of a batch and of a record that is kept from it do not o
   user.wait(500ms);
   first_of(found).renew();
   user.wait(500ms);
-  const dead_letter_options options{"dlq", "g", 2};
+  const client::share_rules rules = letter_rules(2);
   auto third = found.begin();
   while ((*third).offset() < 2) ++third;
-  client::dead_letter letter(options, *third);
-  REQUIRE_FALSE(letter.is_due(std::make_exception_ptr(std::runtime_error("poison")), world.now()));
+  client::share_attempt attempt(rules, *third);
+  REQUIRE_FALSE(attempt.needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
   user.wait(2min);
   REQUIRE(user.problems.empty());
   REQUIRE(world.state().records == locked_at(1, 9));
@@ -131,20 +131,21 @@ TEST_CASE("after a dead-letter write has blocked, writes pause for the same time
   world.fill(2);
   share_user user(world, {.poll_records_max = 1});
   user.machine.expect_letters(2);
-  const dead_letter_options options{"dlq", "g", 2};
+  const client::share_rules rules = letter_rules(2);
   std::vector<std::int64_t> tried;
   const steady_time begin = world.now();
   while (tried.size() < 4) {
     const acquired_records found = user.poll(1min);
-    client::dead_letter letter(options, first_of(found));
-    first_of(found).reject();
-    const auto write = [&] {
-      if (!letter.is_due(nullptr, world.now())) return;
-      tried.push_back(first_of(found).offset());
+    const acquired_record job = first_of(found);
+    client::share_attempt attempt(rules, job);
+    job.reject();
+    REQUIRE(attempt.needs_letter(nullptr));
+    if (start_letter(attempt, world.now())) {
+      tried.push_back(job.offset());
       user.wait(20s);
-      letter.on_written(client_errc::timed_out, world.now());
-    };
-    REQUIRE_THROWS_AS(write(), error);
+      attempt.on_written(client_errc::timed_out, world.now());
+    }
+    REQUIRE(attempt.problem);
   }
   REQUIRE(world.now() - begin >= 7 * 20s);
   REQUIRE(std::ranges::count(tried, 1) > 0);

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 // A share group as a queue of jobs: retries, records that wait for the user, dead letters, and ranges without jobs.
-#include "client/share/dead_letter.hpp"
 #include "client/share/poll_pace.hpp"
 #include "sim/share_world.hpp"
 
@@ -12,17 +11,16 @@ using job_status = fake_share_state::status;
 
 /// One call of with_dead_letters whose handler throws, and whose write has this result. Returns whether it wrote.
 bool fail_job(const acquired_record& job, int attempts, const error& written) {
-  const dead_letter_options options{"dlq", "g", attempts};
-  client::dead_letter letter(options, job);
-  if (!letter.is_due(letter.needs_handler() ? std::make_exception_ptr(std::runtime_error("poison")) : nullptr, {})) {
+  const client::share_rules rules = letter_rules(attempts);
+  client::share_attempt attempt(rules, job);
+  if (!attempt.needs_letter(attempt.needs_handler() ? std::make_exception_ptr(std::runtime_error("poison"))
+                                                    : nullptr)) {
     job.retry();
     return false;
   }
-  if (written) {
-    REQUIRE_THROWS_AS(letter.on_written(written, {}), error);
-  } else {
-    letter.on_written({}, {});
-  }
+  REQUIRE(start_letter(attempt, {}));
+  attempt.on_written(written, {});
+  if (written) REQUIRE(client::cause_of(attempt.problem).code() == written.code());
   return true;
 }
 

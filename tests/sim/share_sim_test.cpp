@@ -4,7 +4,6 @@
 #include <map>
 #include <stdexcept>
 
-#include "client/share/dead_letter.hpp"
 #include "sim/seeds.hpp"
 #include "sim/share_world.hpp"
 
@@ -238,16 +237,17 @@ class share_run : share_world {
   /// Every other write fails.
   void reject_with_letter(worker& one, const acquired_record& record) {
     const place at{record.partition(), record.offset()};
-    const dead_letter_options options{"dlq", "g", 30'000};
-    client::dead_letter letter(options, record);
-    if (letter.needs_handler()) record.reject();
-    if (!letter.is_due(nullptr, now())) return;
+    const client::share_rules rules = letter_rules(30'000);
+    client::share_attempt attempt(rules, record);
+    if (attempt.needs_handler()) record.reject();
+    if (!attempt.needs_letter(nullptr) || !start_letter(attempt, now())) return;
     if (below(2) == 0) {
-      REQUIRE_THROWS_AS(letter.on_written(client_errc::timed_out, now()), error);
+      attempt.on_written(client_errc::timed_out, now());
+      REQUIRE(attempt.problem);
       return;
     }
     records_[at].has_letter = true;
-    letter.on_written({}, now());
+    attempt.on_written({}, now());
     if (one.is_closing) return;  // closing has released the record before
     one.owed.emplace(at, decision::reject);
     ++records_[at].endings;

@@ -6,6 +6,7 @@
 #include <numeric>
 
 #include "client/share/acquired_queue.hpp"
+#include "client/share/share_attempt.hpp"
 #include "client/share/share_machine.hpp"
 #include "fake/kept_configs.hpp"
 #include "protocol/records/record_batch_writer.hpp"
@@ -175,6 +176,21 @@ inline std::vector<std::int64_t> offsets_from(std::int64_t first, std::size_t co
   std::vector<std::int64_t> out(count);
   std::iota(out.begin(), out.end(), first);
   return out;
+}
+
+/// The rules of with_dead_letters. A write never completes by itself: the test passes its result to on_written().
+inline client::share_rules letter_rules(int attempts) {
+  return client::rules_of({"dlq", "g", attempts}, true, {[](const message&, const client::letter_callback&) {}});
+}
+
+/// Starts to write the letter, and returns false if that has failed at once, because writes are suspended.
+inline bool start_letter(client::share_attempt& attempt, steady_time now) {
+  const auto is_started = std::make_shared<bool>(true);
+  attempt.write(now, [&attempt, now, is_started](const error& failure) {
+    *is_started = false;
+    attempt.on_written(failure, now);
+  });
+  return *is_started;
 }
 
 inline acquired_record first_of(const acquired_records& all) {

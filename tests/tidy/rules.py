@@ -66,7 +66,7 @@ _OPEN_TO_TOOLS = ("base/assertion.hpp", "base/fnv1a.hpp", "base/keys_of.hpp", "b
 _ROOMS = {
     "src/client": {
         "config": (), "cluster": ("config",), "produce": ("config", "cluster"), "consume": ("config", "cluster"),
-        "admin": ("config", "cluster"), "share": ("config", "cluster"), "": ("config", "cluster", "produce", "consume", "admin"),
+        "admin": ("config", "cluster"), "share": ("config", "cluster", "progress"), "": ("config", "cluster", "produce", "consume", "admin"),
         "progress": ("consume",), "runtime": ("config", "cluster", ""),
         "engine": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime"),
         **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine")),

@@ -20,6 +20,9 @@ constexpr std::size_t failed_ranges_max = 10'000;
 /// after this many closed connections, it probably does not collect failures (a loop flushes only at its end), so no
 /// more failures are kept.
 constexpr std::uint64_t unflushed_connections_max = 20;
+/// A signal handler may stop the loops, and can neither trigger a stop token nor wake the IO thread. So that thread
+/// checks this often, if a loop has asked for it.
+constexpr std::chrono::milliseconds stop_check_interval{50};
 
 void check_for_sharing(const consumer_config& config) {
   if (config.group_id.empty()) throw error(client_errc::invalid_config, "a share consumer requires group.id");
@@ -30,6 +33,8 @@ void check_for_sharing(const consumer_config& config) {
   if (config.offset_reset != offset_reset::automatic && config.offset_reset != offset_reset::latest)
     refuse("auto.offset.reset");
   if (config.read_committed.is_set() && config.read_committed) refuse("isolation.level");
+  if (const dead_letter_topic& to = config.on_failure.dead_letters; !to.topic.empty() && !to.writer)
+    throw error(client_errc::invalid_config, "a share consumer needs a producer for its dead letters");
   // A share group's assignments identify topics by id, which Metadata responses have from this version on.
   constexpr std::int16_t topic_ids_since = 10;
   protocol::version_limits limits;
@@ -202,14 +207,22 @@ bool share_engine::take_back(acquired_records& taken) {
 
 // --- loops
 
-void share_engine::begin_loop(int letter_attempts, std::function<void()> on_interrupt) {
+void share_engine::begin_loop(int letter_attempts, bool is_guarded, std::function<void()> on_interrupt) {
   if (letter_attempts > 0) machine_.expect_letters(letter_attempts);
   const auto guard = lock();
   on_interrupt_ = std::move(on_interrupt);
+  if (is_guarded) machine_.expect_guards(true);
   ++loops_;
 }
 
+std::stop_token share_engine::watch_stop() {
+  is_stop_watched_ = true;
+  runtime_->wake();
+  return interrupted_.get_token();
+}
+
 void share_engine::interrupt_loop() {
+  interrupted_.request_stop();
   if (const auto call = locked([&] { return on_interrupt_; })) call();
 }
 
@@ -231,7 +244,9 @@ acquired_records share_engine::take_rest() {
 void share_engine::end_loop() {
   const auto guard = lock();
   on_interrupt_ = nullptr;
-  --loops_;
+  if (--loops_ > 0) return;
+  is_stop_watched_ = false;
+  machine_.expect_guards(false);
 }
 
 // --- flushing and closing
@@ -314,6 +329,13 @@ std::vector<decided_range> share_engine::take_failed() {
   return std::exchange(failed_, {});
 }
 
+share_metrics share_engine::metrics() const {
+  share_metrics out = locked([&] { return metrics_; });
+  out.failures.waiting += machine_.link().letters_in_flight;
+  out.failures.dead_letters = machine_.link().letters_written;
+  return runtime_->meter().added_to(std::move(out));
+}
+
 error share_engine::take_problem() {
   const auto guard = lock();
   return next_problem();
@@ -352,7 +374,7 @@ void share_engine::keep(share_results& results) {
   if (results.has_withdrawn) pace_.on_withdrawn();
   if (results.records.empty() && !results.has_withdrawn) return;
   for (leased_chunk& one : results.records) {
-    const std::size_t acquired = one.lease->is_successor ? 0 : one.chunk.count;
+    const std::size_t acquired = one.lease->kept != kept_for::nothing ? 0 : one.chunk.count;
     metrics_.acquired += acquired;
     if (one.lease->attempt > 1) metrics_.redelivered += acquired;
     queue_.add(std::move(one));
@@ -376,6 +398,7 @@ void share_engine::take(actions& step) {
   {
     const auto guard = lock();
     keep(results);
+    metrics_.failures = machine_.retry_counts();
     for (const auto& [why, is_refusal] : step.reachability) shut_out_ = is_refusal ? why : error();
     if (results.end) {
       has_left_ = true;
@@ -386,6 +409,7 @@ void share_engine::take(actions& step) {
     }
   }
   wake_waiter();
+  if (is_stop_watched_) loops_stopped() ? interrupt_loop() : runtime_->wake_at(after(stop_check_interval));
   for (auto& [id, why] : results.flushes) {
     if (const auto done = flushes_.take(id)) done(std::move(why));
   }

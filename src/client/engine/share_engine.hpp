@@ -73,9 +73,11 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   [[nodiscard]] bool take_back(acquired_records& taken);
 
   /// Call it when a loop starts. `on_interrupt` is called on any thread, by interrupt_loop() and when the consumer
-  /// closes. `letter_attempts` is dead_letter_options::attempts if the handler is known to write to a dead-letter
-  /// topic, and otherwise 0.
-  void begin_loop(int letter_attempts, std::function<void()> on_interrupt = {});
+  /// closes. `letter_attempts` is dead_letter_options::attempts if the handler is known to come from with_dead_letters,
+  /// and otherwise 0. For `is_guarded`, see share_link.
+  void begin_loop(int letter_attempts, bool is_guarded, std::function<void()> on_interrupt = {});
+  /// For a blocking loop that has begun: a token that is triggered by closing, and soon after stop_loops().
+  [[nodiscard]] std::stop_token watch_stop();
   void interrupt_loop();
   /// Like poll_waiter::stop_loops, but also stops acquiring records for a running loop at once, even if all its threads
   /// are busy.
@@ -102,9 +104,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   [[nodiscard]] std::vector<decided_range> take_failed();
   /// Removes and returns the oldest recoverable error. Returns an empty error if there is none.
   [[nodiscard]] error take_problem();
-  [[nodiscard]] share_metrics metrics() const {
-    return runtime_->meter().added_to(locked([&] { return metrics_; }));
-  }
+  [[nodiscard]] share_metrics metrics() const;
 
   /// Closes the share_machine, which leaves the group. `done` is called once, on any thread. The caller must keep the
   /// engine alive until then, and call shut_down() afterwards.
@@ -138,6 +138,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   std::atomic<bool> is_polled_{false};
   /// The number of running loops. It may exceed 1, because a handler may run a loop of its own.
   std::atomic<int> loops_{0};
+  std::atomic<bool> is_stop_watched_{false};
+  std::stop_source interrupted_;
 
   // Guarded by the lock of poll_waiter.
   std::set<std::string> topics_;

@@ -7,13 +7,15 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <kafka/async.hpp>
 #include <list>
+#include <stop_token>
 
 #include "client/async/async_operation.hpp"
+#include "client/facade/async_share_dead_letters.hpp"
 #include "client/loops/share_loop.hpp"
 #include "client/progress/loop_options.hpp"
-#include "client/share/dead_letter.hpp"
 
 namespace kafka::async {
 
@@ -42,7 +44,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       });
     });
     owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
-    engine_->begin_loop(client::letter_attempts_of(handler_.without_token()), waker());
+    engine_->begin_loop(client::letter_attempts_of(handler_.without_token()), true, waker());
     waker()();
   }
 
@@ -60,6 +62,10 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     const acquired_record* record = nullptr;
     steady_time began_at;
     boost::asio::cancellation_signal cancel;
+    /// A handler that has awaited another executor reads it there.
+    std::atomic<bool> is_cancelled{false};
+    std::exception_ptr problem;
+    std::exception_ptr fatal;
   };
 
   /// Posts `change` to the loop's strand, followed by advance(), unless the loop has ended. May be called on any
@@ -117,17 +123,30 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     return engine_->is_closed() || (phase_ == phase::polling && engine_->loops_stopped());
   }
 
-  /// Calls the handler inside a coroutine, so that co_spawn catches its exception and passes it to end_job() even if
-  /// the handler throws before it returns its awaitable.
-  static boost::asio::awaitable<void> call(const share_consumer::any_handler& handler, const acquired_record& record,
-                                           const std::atomic<bool>& is_cancelled) {
-    const std::stop_token stop;
-    co_await handler(record, stop);
+  /// Calls the handler and applies the failure policy. Each call is a coroutine of its own, with its own cancellation
+  /// state.
+  boost::asio::awaitable<void> call(job& own) const {
+    client::share_attempt attempt(rules_, *own.record, guards_);
+    std::exception_ptr thrown;
+    try {
+      if (attempt.needs_handler()) co_await handler_(*own.record, token_);
+    } catch (...) {
+      thrown = std::current_exception();
+    }
     // A handler that catches all exceptions also returns after its cancellation, with its work undone.
-    if (is_cancelled) throw client::cancelled_by_user();
+    const bool is_cancelled = own.is_cancelled;
+    if (is_cancelled && !thrown) thrown = std::make_exception_ptr(client::cancelled_by_user());
+    const bool has_heard_stop = handler_.takes_token() && token_.stop_requested();
+    if (has_heard_stop) thrown = nullptr;
+    if (attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) {
+      co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
+      co_await client::await_letter(attempt, token_, engine_->config().stop_timeout);
+    }
+    own.problem = attempt.problem;
+    own.fatal = attempt.fatal;
     // Accept the record here and not in end_job(), which runs later: a close in between would release a record that has
     // been processed.
-    record.accept();
+    if (!own.problem) own.record->accept();
   }
 
   void start_jobs() {
@@ -138,6 +157,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       started->owner = supply_;
       started->record = record;
       started->began_at = std::chrono::steady_clock::now();
+      if (phase_ == phase::last_jobs) limit_jobs();
       const auto on_end = [self = shared_from_this(), started](const std::exception_ptr& thrown) {
         // end_job() destroys the job's cancellation signal. It is posted because the coroutine still refers to that
         // signal.
@@ -146,7 +166,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
           self->advance();
         });
       };
-      boost::asio::co_spawn(strand_, call(handler_, *record, ends_at_once_),
+      boost::asio::co_spawn(strand_, call(*started),
                             boost::asio::bind_cancellation_slot(started->cancel.slot(), on_end));
     }
   }
@@ -154,8 +174,9 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   void end_job(std::list<job>::iterator ended, const std::exception_ptr& thrown) {
     ++ended_jobs_;
     spent_ += std::chrono::steady_clock::now() - ended->began_at;
-    if (thrown) {
-      report(client::retry_after(*ended->record, thrown));
+    if (ended->fatal) end_with(client::cause_of(ended->fatal));
+    if (thrown || ended->problem) {
+      report(client::retry_after(*ended->record, thrown ? thrown : ended->problem));
     } else {
       ++succeeded_;
     }
@@ -178,12 +199,30 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (phase_ != phase::polling) return;
     phase_ = phase::stopping;
     engine_->stop_acquiring();
+    ending_.request_stop();
+    limit_jobs();
+  }
+
+  /// Cancels the handlers that still run after stop_timeout from now.
+  void limit_jobs() {
+    const auto limit = engine_->config().stop_timeout;
+    if (!limit) return;
+    deadline_.expires_at(client::after(*limit));
+    deadline_.async_wait([weak = weak_from_this()](const boost::system::error_code& replaced) {
+      if (const auto self = weak.lock(); self && !replaced) self->cancel_jobs();
+    });
+  }
+
+  void cancel_jobs() {
+    for (job& one : jobs_) {
+      if (!one.is_cancelled.exchange(true)) one.cancel.emit(boost::asio::cancellation_type::terminal);
+    }
   }
 
   /// Cancels the running handlers. The loop completes as soon as they have returned, without flushing acknowledgements.
   void cancel_all() {
-    if (ends_at_once_.exchange(true)) return;
-    for (job& one : jobs_) one.cancel.emit(boost::asio::cancellation_type::terminal);
+    ends_at_once_ = true;
+    cancel_jobs();
   }
 
   void flush(phase as) {
@@ -215,6 +254,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     handler_ = {};
     options_.on_error = nullptr;
     done_->complete(std::move(outcome_));
+    deadline_.cancel();
     owner_.cancel();
   }
 
@@ -224,11 +264,16 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   const boost::asio::any_io_executor strand_;
   /// A timer that never expires. Its pending wait keeps this object alive until complete() cancels the wait.
   boost::asio::steady_timer owner_;
+  boost::asio::steady_timer deadline_{strand_};
   const loop_operation done_;
+  const client::share_rules rules_{engine_->config().on_failure, engine_->config().group_id};
+  const bool guards_ = client::is_on(rules_.policy) || handler_.takes_token();
+  /// The handlers' token.
+  std::stop_source ending_;
+  const std::stop_token token_ = ending_.get_token();
 
   phase phase_ = phase::polling;
-  /// A handler that has awaited another executor reads it there.
-  std::atomic<bool> ends_at_once_{false};
+  bool ends_at_once_ = false;
   error outcome_;
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;

@@ -7,7 +7,7 @@
 #include <kafka/share_consumer.hpp>
 
 #include "base/construct.hpp"
-#include "client/share/dead_letter.hpp"
+#include "client/share/share_attempt.hpp"
 
 namespace kafka {
 
@@ -33,22 +33,26 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
 
 share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
                                                  share_consumer::record_handler handler) {
-  client::dead_letter::check(options, static_cast<bool>(handler));
-  const int attempts = options.attempts;
-  auto call = [&writer, options = std::move(options), handler = std::move(handler)](const acquired_record& record) {
-    client::dead_letter letter(options, record);
+  // The write blocks, so it is not delayed by the producer's linger time, and its result is known when it returns.
+  const auto send = [&writer](const message& letter, const client::letter_callback& done) {
+    error failure;
+    writer.send(letter, failure);
+    done(failure);
+  };
+  client::share_rules rules = client::rules_of(std::move(options), static_cast<bool>(handler), {send});
+  const int attempts = rules.stated_limit;
+  auto call = [rules = std::move(rules), handler = std::move(handler)](const acquired_record& record) {
+    client::share_attempt attempt(rules, record);
     std::exception_ptr thrown;
     try {
-      if (letter.needs_handler()) handler(record);
+      if (attempt.needs_handler()) handler(record);
     } catch (...) {
       thrown = std::current_exception();
     }
-    if (letter.is_due(thrown, std::chrono::steady_clock::now())) {
-      error failure;
-      writer.send(letter.to_message(), failure);
-      letter.on_written(failure, std::chrono::steady_clock::now());
-    }
-    if (thrown) std::rethrow_exception(thrown);
+    using clock = std::chrono::steady_clock;
+    if (attempt.needs_letter(thrown))
+      attempt.write(clock::now(), [&](const error& why) { attempt.on_written(why, clock::now()); });
+    if (attempt.problem) std::rethrow_exception(attempt.problem);
   };
   return client::letter_handler<share_consumer::record_handler>{std::move(call), attempts};
 }

@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "client/engine/share_engine.hpp"
+#include "client/share/share_attempt.hpp"
 
 namespace kafka::client {
 
@@ -44,6 +45,11 @@ class share_appetite {
   std::size_t records_ = 1;
   steady_time valid_until_{};
 };
+
+/// The result of a dead letter that a loop has stopped waiting for.
+[[nodiscard]] inline error letter_too_late() {
+  return error(client_errc::timed_out, "the loop's stop_timeout has passed").with_outcome(write_outcome::unknown);
+}
 
 /// Retries a record whose handler has thrown, unless the handler has already acknowledged the record. Returns the error
 /// to report.

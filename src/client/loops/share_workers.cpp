@@ -2,10 +2,10 @@
 #include "client/loops/share_workers.hpp"
 
 #include <algorithm>
+#include <utility>
 #include <vector>
 
 #include "client/runtime/thread_start.hpp"
-#include "client/share/dead_letter.hpp"
 #include "system/thread.hpp"
 
 namespace kafka::client {
@@ -23,8 +23,12 @@ void share_workers::run() {
   const std::stop_callback wake(options_.stop, [this] {
     engine_.stop_acquiring();
     engine_.nudge();
+    ending_.request_stop();
   });
-  engine_.begin_loop(letter_attempts_of(handler_.without_token()));
+  engine_.begin_loop(letter_attempts_of(handler_.without_token()), guards_);
+  const bool hears_stop = handler_.takes_token() || engine_.config().stop_timeout;
+  const std::stop_callback interrupt(hears_stop ? engine_.watch_stop() : std::stop_token(),
+                                     [this] { ending_.request_stop(); });
   on_threads(options_.concurrency, [this] { work(); });
   const error late = finish();
   engine_.end_loop();
@@ -68,6 +72,7 @@ void share_workers::work() noexcept {
   }
   // Stop acquiring records now, because the other threads may stay in their handlers for a long time.
   engine_.stop_acquiring();
+  ending_.request_stop();
 }
 
 std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& appetite) {
@@ -87,14 +92,33 @@ std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& a
 }
 
 bool share_workers::handle(const acquired_record& record) {
+  share_attempt attempt(rules_, record, guards_);
+  std::exception_ptr thrown;
   try {
-    handler_(record, options_.stop);
+    if (attempt.needs_handler()) handler_(record, token_);
   } catch (...) {
-    report(retry_after(record, std::current_exception()));
-    return false;
+    thrown = std::current_exception();
   }
+  const bool has_heard_stop = handler_.takes_token() && token_.stop_requested();
+  if (attempt.needs_letter(has_heard_stop ? nullptr : std::move(thrown), has_heard_stop)) wait_for_letter(attempt);
+  if (attempt.fatal) fail(attempt.fatal);
+  if (attempt.problem) return report(retry_after(record, attempt.problem)), false;
   record.accept();
   return true;
+}
+
+void share_workers::wait_for_letter(share_attempt& attempt) {
+  const auto outcome = std::make_shared<promised<error>>();
+  const auto woken = std::make_shared<promised<bool>>();
+  attempt.write(std::chrono::steady_clock::now(), [outcome, woken](const error& failure) {
+    outcome->set(failure);
+    woken->set(true);
+  });
+  const std::stop_callback on_end(token_, [&] { woken->set(true); });
+  (void)woken->get();
+  const auto limit = engine_.config().stop_timeout;
+  const error result = !limit || outcome->wait_until(after(*limit)) ? outcome->get() : letter_too_late();
+  attempt.on_written(result, std::chrono::steady_clock::now());
 }
 
 error share_workers::finish() noexcept {

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <mutex>
+#include <stop_token>
 
 #include <kafka/share_consumer.hpp>
 
@@ -29,9 +30,10 @@ class share_workers {
   void work() noexcept;
   /// Returns the records of the last poll, and polls first if they are used up. Returns null when the loop must end.
   [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
-  /// Calls the handler, and accepts the record if the handler returns. If the handler throws, calls retry_after(),
-  /// reports the error and returns false.
+  /// Calls the handler and applies the failure policy. Returns false if the handler or its dead letter has failed.
   bool handle(const acquired_record& record);
+  /// Writes the dead letter and waits for the result. Once the loop is ending, it waits for at most stop_timeout.
+  void wait_for_letter(share_attempt& attempt);
   /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
   /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
   [[nodiscard]] error finish() noexcept;
@@ -47,6 +49,11 @@ class share_workers {
   share_engine& engine_;
   const share_consumer::any_handler& handler_;
   const loop_options& options_;
+  const share_rules rules_{engine_.config().on_failure, engine_.config().group_id};
+  const bool guards_ = is_on(rules_.policy) || handler_.takes_token();
+  /// The handlers' token.
+  std::stop_source ending_;
+  const std::stop_token token_ = ending_.get_token();
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
   std::shared_ptr<share_supply> supply_;

@@ -25,6 +25,7 @@ class acquired_queue {
   [[nodiscard]] static bool hand_over(const acquired_record& record) noexcept {
     return !record.lease_->is_void() && record.lease_->show(record.offset());
   }
+  [[nodiscard]] static share_lease& lease_of(const acquired_record& record) noexcept { return *record.lease_; }
   /// Returns those records of the last take() that the application has not received to the front of the queue.
   void put_back(acquired_records taken, bool was_handed_over);
   /// Releases the records of topics that are not in `topics`, unless their delivery may be the last. Also frees the

@@ -45,7 +45,8 @@ void limit_lookup::ask(const attached_machine::turn& core, std::int32_t node) {
 void limit_lookup::on_reply(reply& answer) {
   request_ = 0;
   const auto* const response = response_to<protocol::describe_configs_request>(answer.response);
-  context_.link->confirmed_limit = response && !answer.failure ? limit_in(*response) : 0;
+  // Without a response, the last result stays: an outage must not hide which delivery is the last.
+  if (response && !answer.failure) context_.link->confirmed_limit = limit_in(*response);
   context_.confirmed_until = context_.now + limit_lifetime;
 }
 

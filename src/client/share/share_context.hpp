@@ -62,6 +62,8 @@ struct share_context {
   /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};
+  /// The retries so far, and the records that wait at the end of the last step. share_link counts the dead letters.
+  failure_counts retry_counts = {};
 
   /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {

@@ -15,7 +15,7 @@ bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged wha
        before == acknowledged::guarded || (before > acknowledged::guarded && what == acknowledged::unused);) {
     if (state.compare_exchange_weak(before, what)) return true;
   }
-  // The dead_letter may have reset the state to `not_yet` meanwhile. The acknowledgement then applies directly.
+  // The share_attempt may have reset the state to `not_yet` meanwhile. The acknowledgement then applies directly.
   if (what == acknowledged::rejecting) what = acknowledged::reject;
   if (what == acknowledged::releasing) what = acknowledged::retry;
   acknowledged undecided = acknowledged::not_yet;
@@ -47,10 +47,12 @@ void share_lease::forget_records() {
   records_ = {};
 }
 
-bool share_lease::keep(std::int64_t offset, acknowledged before, std::optional<unwritten_letter> unwritten) {
+bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpose,
+                       std::optional<unwritten_letter> unwritten) {
   auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);
-  next->is_successor = true;
-  next->attempt = unwritten ? attempt : attempt + 1;
+  next->kept = purpose;
+  next->attempt = attempt + (purpose == kept_for::next_attempt ? 1 : 0);
+  next->waits = waits + (purpose == kept_for::same_attempt ? 1 : 0);
   if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
   {
     // Under the lock, so that a share_ledger which sees the state `kept` also finds the new lease in `successors_`.

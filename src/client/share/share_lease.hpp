@@ -7,11 +7,13 @@
 #include <atomic>
 #include <chrono>
 #include <cstdint>
+#include <exception>
 #include <functional>
 #include <memory>
 #include <mutex>
 #include <optional>
 #include <string>
+#include <string_view>
 #include <utility>
 #include <vector>
 
@@ -67,6 +69,12 @@ struct share_link {
     return delivery_limit == default_delivery_limit && attempts >= delivery_limit_min ? attempts : 0;
   }
 
+  /// The group's delivery limit according to the brokers, or else to the application; 0 if neither has stated it.
+  [[nodiscard]] int known_limit() const noexcept {
+    const int confirmed = confirmed_limit;
+    return confirmed != 0 || delivery_limit == default_delivery_limit ? confirmed : delivery_limit;
+  }
+
   /// Makes the share_machine take a step.
   const std::function<void()> wake;
   std::atomic<bool> is_closed{false};
@@ -75,11 +83,15 @@ struct share_link {
   std::atomic<bool> is_stopping{false};
   /// consumer_config::share_delivery_count_limit.
   const int delivery_limit;
-  /// dead_letter_options::attempts; 0 without dead letters.
+  /// dead_letter_options::attempts; 0 without with_dead_letters.
   std::atomic<int> letter_attempts{0};
-  /// The group's delivery limit according to DescribeConfigs, or 0 if the request was not made, has failed, or has not
-  /// returned the limit.
+  /// A loop is running whose share_attempt objects may have to save a record after the consumer has closed.
+  std::atomic<bool> is_guarded{false};
+  /// The group's delivery limit according to DescribeConfigs, or 0 if no response has arrived, or the last one did not
+  /// have the limit.
   std::atomic<int> confirmed_limit{0};
+  std::atomic<std::uint64_t> letters_in_flight{0};
+  std::atomic<std::uint64_t> letters_written{0};
   std::mutex pause_mutex;  // guards pause
   letter_pause pause;
 };
@@ -90,13 +102,13 @@ struct share_link {
 /// | from | to | by | when |
 /// |---|---|---|---|
 /// | not_yet | accept, release, reject, retry | application | it decides; in a loop, a release is a retry |
-/// | not_yet | guarded | dead_letter | the handler starts |
+/// | not_yet | guarded | share_attempt | the handler starts, or was interrupted |
 /// | guarded | accept, rejecting, releasing | application | it accepts, rejects or releases |
-/// | guarded | not_yet | dead_letter | the handler returned without a decision |
-/// | guarded | releasing | dead_letter | the handler threw, or a write is repeated |
-/// | rejecting, releasing | reject | dead_letter | the dead letter was written |
-/// | rejecting, releasing | kept | dead_letter | the write failed, or the next attempt is the last |
-/// | rejecting, releasing | retry; not_yet after a throw | dead_letter | the broker will deliver it again |
+/// | guarded | not_yet | share_attempt | the handler returned without a decision |
+/// | guarded | releasing | share_attempt | the handler threw or was interrupted, or a write is repeated |
+/// | rejecting, releasing | reject | share_attempt | the dead letter was written, or a rejection needs none |
+/// | rejecting, releasing | kept | share_attempt | see kept_for |
+/// | rejecting, releasing | retry, release; not_yet after a throw | share_attempt | the broker will deliver it again |
 /// | not_yet, guarded, rejecting, releasing | unused | any thread | the record is withdrawn or destroyed |
 /// | accept, release, reject, unused, kept | collected | ledger | it queues the range, or adopts the successor |
 /// | retry | delayed | ledger | it starts the backoff |
@@ -115,15 +127,25 @@ enum class acknowledged : std::uint8_t {
   collected,   ///< share_ledger has taken over the acknowledgement.
   // share_ledger::collect_decisions skips `collected` and the following states.
   delayed,    ///< share_ledger keeps the lock until the backoff of a retry ends.
-  guarded,    ///< Not acknowledged yet. A rejection or release will wait for the dead_letter.
-  rejecting,  ///< A rejection is waiting for the dead_letter.
-  releasing,  ///< A release is waiting for the dead_letter.
+  guarded,    ///< Not acknowledged yet. A rejection or release will wait for the share_attempt.
+  rejecting,  ///< A rejection is waiting for the share_attempt.
+  releasing,  ///< A release is waiting for the share_attempt.
+};
+
+/// Why a record whose handler has ended stays locked by this member.
+enum class kept_for : std::uint8_t {
+  nothing,
+  next_attempt,  ///< The group has no delivery to spare.
+  same_attempt,  ///< The record is not the cause of the failure.
+  letter,        ///< Its dead letter is not written yet.
+  next_loop,     ///< The loop is ending, and this is the last delivery.
 };
 
 /// A dead letter that could not be written.
 struct unwritten_letter {
-  /// Why the record failed.
-  std::string reason;
+  /// Why the record failed: an exception, or else a constant text.
+  std::exception_ptr thrown;
+  std::string_view reason;
   /// Why the last write failed.
   error failure;
   /// How many writes in a row have failed; 0 if a letter_pause prevented the last one.
@@ -220,25 +242,26 @@ struct share_lease {
   [[nodiscard]] record_chunk records_from(std::int64_t offset, std::size_t count);
   /// Drops this lease's reference to the fetched buffer. The application must have acknowledged every record.
   void forget_records();
-  /// Moves a record to a new share_lease, its "successor", without releasing its lock. After a delay, the handler
-  /// receives the record for the next attempt or, with `unwritten`, its dead letter is written again. Returns false if
-  /// the record's state is not `before`.
-  bool keep(std::int64_t offset, acknowledged before, std::optional<unwritten_letter> unwritten);
+  /// Moves a record to a new share_lease, its "successor", without releasing its lock. After a delay, the application
+  /// receives the record again. Returns false if the record's state is not `before`.
+  bool keep(std::int64_t offset, acknowledged before, kept_for purpose, std::optional<unwritten_letter> unwritten = {});
   [[nodiscard]] std::vector<std::shared_ptr<share_lease>> take_successors();
 
   const std::shared_ptr<const origin> from;
   const std::int64_t first_offset;
   /// The broker's delivery count. `attempt` also counts the attempts that keep() adds.
   const int deliveries;
-  // `attempt`, `is_successor` and `letter` change only in keep(), before another thread sees the lease.
+  // The next four change only in keep(), before another thread sees the lease.
   int attempt;
-  bool is_successor = false;
+  /// The failures that have used up no attempt.
+  int waits = 0;
+  kept_for kept = kept_for::nothing;
   std::unique_ptr<const unwritten_letter> letter;
 
   std::vector<std::atomic<acknowledged>> states;
   std::atomic<attention> news{attention::quiet};
   std::atomic<bool> is_lost{false};
-  /// Closing has released the unacknowledged records. Their states are unchanged, so that a dead_letter can still
+  /// Closing has released the unacknowledged records. Their states are unchanged, so that a share_attempt can still
   /// finish.
   std::atomic<bool> is_given_up{false};
   std::atomic<bool> wants_renewal{false};

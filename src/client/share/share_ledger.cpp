@@ -5,6 +5,8 @@
 #include <set>
 #include <tuple>
 
+#include "client/progress/failure_rules.hpp"
+
 namespace kafka::client {
 
 namespace {
@@ -78,6 +80,10 @@ void share_ledger::queue(const std::shared_ptr<share_lease>& lease, acknowledged
 }
 
 std::chrono::milliseconds share_ledger::retry_delay(int failure) const noexcept {
+  if (const failure_policy& policy = context_.config.on_failure; is_on(policy)) {
+    return backoff{policy.backoff, std::max(policy.backoff, policy.backoff_max)}.wait(
+        static_cast<unsigned>(std::max(failure, 1) - 1), context_.random);
+  }
   const auto longest = context_.config.share_retry_backoff_max;
   auto delay = context_.config.share_retry_backoff;
   for (; failure > 1 && delay.count() > 0 && delay < longest; --failure) delay *= 2;
@@ -101,9 +107,10 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
     if (what == acknowledged::retry) {
       // No backoff is needed after the last delivery. A delivery count above the configured limit, or a delivery of
       // several records together, shows that the group's real limit is higher, so the delivery is not the last.
-      const int limit = context_.link->delivery_limit;
-      const bool is_final =
-          lease->deliveries == limit && lease->may_be_last() && context_.link->letter_attempts <= limit;
+      const share_link& link = *context_.link;
+      const bool is_final = lease->deliveries == link.delivery_limit && lease->may_be_last() &&
+                            std::max<int>(link.letter_attempts, link.confirmed_limit) <= link.delivery_limit;
+      if (!is_final && !link.is_stopping) context_.retry_counts.retries += count;
       lease->delayed.push_back({offset, count, is_final ? context_.now : context_.now + retry_delay(lease->attempt)});
       lease->delayed_count += count;
       continue;
@@ -127,7 +134,8 @@ void share_ledger::adopt_successors(share_lease& lease) {
     next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
     mark_lost(*next, lease.why_lost);
     next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
-                                                  : retry_delay(lease.attempt));
+                                                  : retry_delay(lease.attempt + lease.waits));
+    if (next->kept == kept_for::next_attempt || next->kept == kept_for::same_attempt) ++context_.retry_counts.retries;
     if (next->letter) next->offer_at += next->letter->pause;
     leases_.push_back(std::move(next));
   }
@@ -170,7 +178,8 @@ void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease,
     context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
     lease->withdraw();
     collect_decisions(lease);
-  } else if (lease->offer_at != never && (is_stopping || context_.has_reached(lease->offer_at))) {
+  } else if (lease->offer_at != never &&
+             (is_stopping ? lease->kept != kept_for::next_loop : context_.has_reached(lease->offer_at))) {
     lease->offer_at = never;
     context_.out.records.push_back({lease, lease->records_from(lease->first_offset, 1)});
   }
@@ -217,6 +226,7 @@ bool share_ledger::collect(bool listens) {
     look_after_unshown(lease, is_stopping);
     release_delayed(lease, is_stopping || lease->is_lost);
     if (lease->open > 0 && !lease->is_lost) renew(lease);
+    context_.retry_counts.waiting += lease->offer_at != never ? lease->open : lease->delayed_count;
   }
   std::erase_if(leases_, [](const auto& lease) { return lease->open == 0; });
   std::erase_if(queued_, [&](const entry& one) {
@@ -261,11 +271,13 @@ void share_ledger::release_all() {
     lease->news = share_lease::attention::changed;
     if (const auto first = lease->first_unshown()) {
       lease->withdraw();
-      report_given_up(*lease, *first, lease->last_offset(), "before the application has received it");
+      report_given_up(*lease, *first, lease->last_offset(),
+                      lease->kept == kept_for::nothing ? "before the application has received it"
+                                                       : "although no handler has finished it");
     }
-    // With dead letters, records that are being processed keep their states. The handler may still fail a record at its
-    // last delivery, and its dead letter must then be written.
-    if (context_.link->letter_attempts != 0) {
+    // Guarded records that are being processed keep their states. The handler may still fail a record at its last
+    // delivery, and its dead letter must then be written.
+    if (context_.link->letter_attempts != 0 || context_.link->is_guarded) {
       lease->is_given_up = true;
     } else {
       lease->set(lease->first_offset, lease->states.size(), acknowledged::unused);

@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "client/cluster/outages/stall_clock.hpp"
+#include "client/progress/failure_rules.hpp"
 
 namespace kafka::client {
 
@@ -215,12 +216,15 @@ void share_machine::look_for_outages(const turn& core, bool is_wanted) {
 void share_machine::step(const turn& core) {
   context_.now = core.now;
   context_.deadline = never;
+  context_.retry_counts.waiting = 0;
   if (has_ended_) return;
   const share_demand demand = present_demand();
   const bool is_wanted = demand.records > 0;
   if (is_wanted) {
     context_.active_at = core.now;
     context_.unshown_timeout = demand.unshown_timeout;
+    // The policy must know which delivery is the last, so it does not rely on the application's setting.
+    context_.needs_limit = is_on(context_.config.on_failure);
   }
   follow_user(core);
   member_.step(core);

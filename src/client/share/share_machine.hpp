@@ -33,6 +33,8 @@ class share_machine final : public attached_machine {
   /// Announces dead_letter_options::attempts, which may be the group's delivery limit; see
   /// share_link::possible_limit(). Any thread.
   void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
+  /// Sets share_link::is_guarded. Any thread.
+  void expect_guards(bool expects) noexcept { context_.link->is_guarded = expects; }
   void subscribe(std::set<std::string> topics) { subscription_ = std::move(topics); }
   /// Sets how many records the application is waiting for. This share_demand holds until it expires or is replaced, so
   /// a caller that has got its records from take_results() must end it, or fetching continues. Returns whether a step
@@ -55,6 +57,10 @@ class share_machine final : public attached_machine {
     close_by_ = std::min(until, close_by_.value_or(never));
   }
   [[nodiscard]] share_results take_results() { return std::exchange(context_.out, {}); }
+  /// The retries, and the records that wait for one, after the last step.
+  [[nodiscard]] const failure_counts& retry_counts() const noexcept { return context_.retry_counts; }
+  /// Any thread.
+  [[nodiscard]] const share_link& link() const noexcept { return *context_.link; }
 
   void step(const turn& core) override;
   std::vector<node> on_reply(reply& answer, metadata& topics, steady_time now) override;

@@ -29,6 +29,8 @@ struct board_rules {
   bool has_dead_letters = false;
   /// How long a loop waits before it retries a job for the first time.
   millis retry_delay{};
+  /// The dead letters come from consumer_config::on_failure instead of with_dead_letters.
+  bool has_policy = false;
 };
 
 /// Thread-safe. Members have numbers.

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "random/sharing/share_member.hpp"
 
+#include <optional>
 #include <stdexcept>
+
+#include <kafka/producer.hpp>
 
 #include "random/frame/client_watch.hpp"
 #include "random/frame/faults.hpp"
@@ -53,8 +56,9 @@ share_member::share_member(int number, const program_cluster& cluster, job_board
     if (meddles(5)) meddle_in_hook(false);
   };
   config_.share_retry_backoff = rules.retry_delay;
-  // With dead letters, their attempts name the limit.
-  if (!rules.has_dead_letters) config_.share_delivery_count_limit = rules.attempts_max;
+  // The attempts of with_dead_letters name the limit. The policy asks the brokers, which a fault may prevent.
+  if (!rules.has_dead_letters || (rules.has_policy && !is_calm))
+    config_.share_delivery_count_limit = rules.attempts_max;
   apply_defaults(config_);
   thread_ = std::jthread([this](const std::stop_token& stop) {
     live(stop);
@@ -70,6 +74,13 @@ void share_member::live(const std::stop_token& stop) {
     if (next) next(request);
     if (meddles(3)) meddle_in_hook(true);
   };
+  std::optional<producer> writer;
+  if (rules_.has_policy) {
+    config_.on_failure = {.attempts = one_of({0, rules_.attempts_max, rules_.attempts_max + 2}),
+                          .backoff = rules_.retry_delay,
+                          .dead_letters = dead_letters_to(writer.emplace(letter_writer()), job_board::letter_topic)};
+    if (chance(30)) config_.stop_timeout = one_of({200ms, 2000ms});
+  }
   const bool is_asynchronous = chance(40);
   note({config_.client_id, " starts with poll_records_max ", config_.poll_records_max,
         config_.exact_records ? ", exact" : "", is_asynchronous ? ", asynchronous" : ""});
@@ -176,6 +187,8 @@ loop_plan share_member::plan_loop(phase& current) {
   plan.begin = [this, &current](const acquired_record& record) { return begin_job(current, record); };
   plan.end = [this, &current](const acquired_record& record) {
     const job_result result = end_job(current, record);
+    if (result == job_result::failed && rules_.has_policy && chance(20))
+      throw error(client_errc::connection_lost, "an outage, which uses up no attempt");
     if (result == job_result::failed && chance(70)) throw std::runtime_error("the job fails");
     if (result == job_result::failed) record.release();
     if (result == job_result::rejected) record.reject();
@@ -190,13 +203,18 @@ loop_plan share_member::plan_loop(phase& current) {
     board_.stops(current.worker);
     throw error(thrown_by_on_error);
   };
-  if (rules_.has_dead_letters) plan.letters = {job_board::letter_topic, job_board::group, rules_.attempts_max};
-  plan.letter_writer = {.bootstrap_servers = config_.bootstrap_servers,
-                        .connection = cluster_.connection(),
-                        .max_block = one_of({300ms, 2000ms}),
-                        .delivery_timeout = 5s,
-                        .log = log_as("the writer of letters")};
+  if (rules_.has_dead_letters && !rules_.has_policy)
+    plan.letters = {job_board::letter_topic, job_board::group, rules_.attempts_max};
+  plan.letter_writer = letter_writer();
   return plan;
+}
+
+producer_config share_member::letter_writer() const {
+  return {.bootstrap_servers = config_.bootstrap_servers,
+          .connection = cluster_.connection(),
+          .max_block = one_of({300ms, 2000ms}),
+          .delivery_timeout = 5s,
+          .log = log_as("the writer of letters")};
 }
 
 millis share_member::begin_job(phase& current, const acquired_record& record) {

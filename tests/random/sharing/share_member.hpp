@@ -40,6 +40,7 @@ class share_member {
   acquired_records poll_during(phase& current);
   void run_during(phase& current);
   [[nodiscard]] loop_plan plan_loop(phase& current);
+  [[nodiscard]] producer_config letter_writer() const;
   void end(phase& current);
   void close(const acquired_records& held);
 

@@ -18,7 +18,7 @@ class share_program {
  public:
   void run() {
     note({rules_.attempts_max, " attempts, retries after ", rules_.retry_delay,
-          rules_.has_dead_letters ? ", dead letters" : ""});
+          rules_.has_dead_letters ? ", dead letters" : "", rules_.has_policy ? " by the policy" : ""});
     start_at_the_beginning();
     if (!rules_.has_dead_letters || chance(40)) board_.create_letter_topic();
     faults trouble(
@@ -49,10 +49,12 @@ class share_program {
 
  private:
   static board_rules any_rules() {
-    const board_rules drawn{one_of({2, 3, 5}), chance(50), one_of({0ms, 200ms, 1000ms})};
+    board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
+    drawn.has_policy = drawn.has_dead_letters && chance(60);
     if (!has_default_settings) return drawn;
     const consumer_config defaults;
-    return {defaults.share_delivery_count_limit, drawn.has_dead_letters, defaults.share_retry_backoff};
+    return {defaults.share_delivery_count_limit, drawn.has_dead_letters, defaults.share_retry_backoff,
+            drawn.has_policy};
   }
 
   static fake_cluster_options with_limits(const board_rules& rules) {

@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/share_attempt.hpp"
+
+#include <chrono>
+#include <functional>
+#include <mutex>
+#include <tuple>
+#include <utility>
+
+namespace kafka::client {
+
+namespace {
+
+/// If a write to the dead-letter topic fails faster than this, later writes are not suspended (letter_pause): it hardly
+/// delays the consumer's loop, and the cause may be specific to that record.
+constexpr std::chrono::milliseconds blocking_write{200};
+
+}  // namespace
+
+share_rules rules_of(dead_letter_options options, bool has_handler, letter_writer writer) {
+  if (options.topic.empty() || options.attempts < 1 || !has_handler)
+    throw error(client_errc::invalid_argument,
+                "dead-letter handling requires a topic, a number of attempts and a handler");
+  return {{.dead_letters = {std::move(options.topic), {}, std::make_shared<letter_writer>(std::move(writer))},
+           .classify = [](const handler_failure&) { return failure_action::retry; }},
+          std::move(options.group),
+          options.attempts};
+}
+
+void share_attempt::guard() noexcept {
+  auto& known = lease_.from->link->letter_attempts;
+  if (rules_.stated_limit != 0 && known != rules_.stated_limit) known = rules_.stated_limit;
+  acknowledged undecided = acknowledged::not_yet;
+  lease_.state_of(record_.offset()).compare_exchange_strong(undecided, acknowledged::guarded);
+  state_ = acknowledged::guarded;
+}
+
+bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted) {
+  using step = failure_verdict::step;
+  problem = thrown_ = std::move(thrown);
+  if (is_interrupted) guard();
+  if (state_ != acknowledged::guarded) return false;
+  const bool is_unwritten = !needs_handler();
+  const acknowledged undecided =
+      thrown_ || is_interrupted || is_unwritten ? acknowledged::releasing : acknowledged::not_yet;
+  if (lease_.state_of(record_.offset()).compare_exchange_strong(state_, undecided)) state_ = undecided;
+  // Nothing is left to do if the handler has succeeded, or if the record was acknowledged or released in another way.
+  if (state_ < acknowledged::guarded) return false;
+  const bool is_rejected = state_ == acknowledged::rejecting;
+  if (is_rejected && !has_letters()) return settle(acknowledged::reject), false;
+
+  const share_link& link = *lease_.from->link;
+  const int known_limit = rules_.stated_limit != 0 ? rules_.stated_limit : link.known_limit();
+  const int limit = known_limit != 0 ? known_limit : default_delivery_limit;
+  const bool is_cut_short = link.is_closed || (is_interrupted && !is_rejected);
+  reason_ = is_rejected    ? "the handler rejected the record"
+            : is_cut_short ? "the handler was interrupted on the record's last delivery"
+                           : "the handler released the record";
+  failure_count count{lease_.attempt - 1};
+  step next = is_unwritten || is_rejected ? step::write_letter : step::retry;
+  if (is_cut_short) next = step::stop;
+  if (next == step::retry && is_on(rules_.policy)) next = judge(limit, count);
+  // A member that ends leaves the record to another delivery. If there is none, a dead letter is the only way to save
+  // the record, whatever has made the handler fail.
+  const bool is_last = lease_.deliveries >= limit && lease_.may_be_last();
+  if (is_last && has_letters() && (next == step::stop || link.is_stopping)) next = step::write_letter;
+  if (is_unwritten) std::tie(thrown_, reason_) = std::tie(lease_.letter->thrown, lease_.letter->reason);
+  if (next == step::write_letter) return true;
+
+  // One delivery stays in reserve, in case this member dies. An unknown limit may be the lowest.
+  const bool may_release = known_limit != 0 ? lease_.deliveries + 2 <= limit : lease_.deliveries == 1;
+  const bool is_counted = count.attempts == lease_.attempt;
+  if (next == step::stop && is_last) {
+    lease_.keep(record_.offset(), state_, kept_for::next_loop);
+  } else if (next == step::retry && is_on(rules_.policy) && !(is_counted && may_release)) {
+    lease_.keep(record_.offset(), state_, is_counted ? kept_for::next_attempt : kept_for::same_attempt);
+  } else {
+    settle(fatal ? acknowledged::release : problem ? acknowledged::not_yet : acknowledged::retry);
+  }
+  return false;
+}
+
+failure_verdict::step share_attempt::judge(int limit, failure_count& count) {
+  const failure_policy& given = rules_.policy;
+  failure_policy policy{.attempts = given.attempts > 0 ? given.attempts : limit, .dead_letters = given.dead_letters};
+  if (given.classify) policy.classify = std::cref(given.classify);  // a copy would have state of its own
+  const auto thrown =
+      thrown_ ? thrown_ : std::make_exception_ptr(error(client_errc::handler_failed, std::string(reason_)));
+  // The verdict's wait is not used, because share_ledger times all retries.
+  const failure_verdict verdict = judge_failure(policy, record_, thrown, count, 0);
+  if (verdict.next == failure_verdict::step::stop) {
+    fatal = verdict.thrown;
+    problem = nullptr;
+  }
+  return verdict.next;
+}
+
+void share_attempt::settle(acknowledged what) noexcept {
+  if (lease_.state_of(record_.offset()).compare_exchange_strong(state_, what)) lease_.announce();
+}
+
+void share_attempt::write(steady_time now, const letter_callback& done) {
+  share_link& link = *lease_.from->link;
+  ++link.letters_in_flight;
+  due_at_ = now;
+  std::unique_lock lock(link.pause_mutex);
+  const letter_pause pause = link.pause;
+  lock.unlock();
+  // Once the consumer is closed, the write is tried even during a pause, because there is no later chance.
+  if (now < pause.until && !link.is_closed) {
+    paused_for_ = pause.until - now;
+    return done(pause.failure);
+  }
+  const dead_letter_topic& to = rules_.policy.dead_letters;
+  try {
+    write_letter(to, make_letter(to, record_, {rules_.group, lease_.attempt, thrown_, thrown_ ? "" : reason_}), done);
+  } catch (...) {
+    done(cause_of(std::current_exception()));
+  }
+}
+
+void share_attempt::on_written(const error& failure, steady_time now) {
+  share_link& link = *lease_.from->link;
+  --link.letters_in_flight;
+  if (!failure) {
+    ++link.letters_written;
+    return settle(acknowledged::reject);
+  }
+  // After a write has blocked and failed, further writes pause for as long as it took, so that the loop gets as much
+  // time for other records.
+  unwritten_letter unwritten{thrown_, reason_, failure, 0, paused_for_};
+  if (paused_for_.count() == 0) {
+    unwritten.writes = lease_.letter ? lease_.letter->writes + 1 : 1;
+    if (now - due_at_ >= blocking_write) {
+      unwritten.pause = now - due_at_;
+      const std::lock_guard lock(link.pause_mutex);
+      link.pause = {failure, now + unwritten.pause};
+    }
+  }
+  const bool is_kept = lease_.keep(record_.offset(), state_, kept_for::letter, std::move(unwritten)) && !link.is_closed;
+  problem = std::make_exception_ptr(
+      failure.with_context("could not write to the dead-letter topic " + rules_.policy.dead_letters.topic +
+                           "; the record " + (is_kept ? "stays locked" : "was released when the consumer closed")));
+}
+
+}  // namespace kafka::client

@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <exception>
+#include <memory>
+#include <string>
+#include <string_view>
+
+#include <kafka/share_consumer.hpp>
+
+#include "client/progress/failure_rules.hpp"
+#include "client/progress/letter.hpp"
+#include "client/share/acquired_queue.hpp"
+
+namespace kafka::client {
+
+/// The handler that with_dead_letters returns inside a `Function`. A consumer loop reads `attempts` with
+/// letter_attempts_of(), so that the number is known before the first record arrives.
+template <class Function>
+struct letter_handler {
+  Function call;
+  int attempts = 0;
+
+  auto operator()(const acquired_record& record) const { return call(record); }
+};
+
+/// The handler's number of attempts, or 0 if it did not come from with_dead_letters.
+template <class Function>
+[[nodiscard]] int letter_attempts_of(const Function& handler) noexcept {
+  // Without RTTI, libc++ has no std::function::target(). The number then becomes known with the first record, as it
+  // does for a wrapped handler.
+  if constexpr (requires { handler.template target<letter_handler<Function>>(); }) {
+    if (const auto* const known = handler.template target<letter_handler<Function>>()) return known->attempts;
+  }
+  return 0;
+}
+
+/// A failure_policy in a share group.
+struct share_rules {
+  failure_policy policy;
+  std::string group;
+  /// A delivery limit that takes the place of the group's, or 0.
+  int stated_limit = 0;
+};
+
+/// The rules of with_dead_letters: each exception uses up an attempt, and the attempts may be the group's limit. Throws
+/// kafka::error (invalid_argument) if the topic or the handler is missing, or `attempts` is below 1.
+[[nodiscard]] share_rules rules_of(dead_letter_options options, bool has_handler, letter_writer writer);
+
+/// Applies share_rules to one call of a handler. It "guards" the record: it holds back a rejection or release by the
+/// handler, so that the broker cannot archive the record before its dead letter is written. Pure.
+class share_attempt {
+ public:
+  /// Borrows both. Without `guards`, the handler's acknowledgements take effect at once, and only an interruption is
+  /// dealt with here.
+  share_attempt(const share_rules& rules, const acquired_record& record, bool guards = true) noexcept
+      : rules_(rules), record_(record), lease_(acquired_queue::lease_of(record)) {
+    if (guards) guard();
+  }
+
+  /// False if the handler has already failed, and only the dead letter remains to be written.
+  [[nodiscard]] bool needs_handler() const noexcept { return !lease_.letter || !has_letters(); }
+  /// Call this once, after the handler. If it returns true, call write() and then on_written(). `is_interrupted`: the
+  /// end of the loop may have cut the handler's work short, so the record is neither finished nor at fault.
+  [[nodiscard]] bool needs_letter(std::exception_ptr thrown, bool is_interrupted = false);
+  /// Calls `done` once, on any thread, and possibly inside this call. During a letter_pause, it fails at once.
+  void write(steady_time now, const letter_callback& done);
+  /// Rejects the record after a successful write. Otherwise keeps it for another write.
+  void on_written(const error& failure, steady_time now);
+
+  /// To be reported: the handler's exception, or why the dead letter was not written. Whoever gets it must retry the
+  /// record, which has no effect if the record is acknowledged or kept.
+  std::exception_ptr problem;
+  /// The loop must end with this exception.
+  std::exception_ptr fatal;
+
+ private:
+  void guard() noexcept;
+  [[nodiscard]] bool has_letters() const noexcept { return !rules_.policy.dead_letters.topic.empty(); }
+  /// Asks the policy. Sets `fatal` if the loop must end.
+  [[nodiscard]] failure_verdict::step judge(int limit, failure_count& count);
+  void settle(acknowledged what) noexcept;
+
+  const share_rules& rules_;
+  const acquired_record& record_;
+  share_lease& lease_;
+  /// The record's state as this object has last seen it.
+  acknowledged state_ = acknowledged::not_yet;
+  steady_time due_at_{};
+  /// The remaining time of the letter_pause that has prevented the write.
+  steady_time::duration paused_for_{};
+  /// Why the record has failed: an exception, or else a constant text.
+  std::exception_ptr thrown_;
+  std::string_view reason_;
+};
+
+}  // namespace kafka::client

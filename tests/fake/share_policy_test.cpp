@@ -1,0 +1,316 @@
+// SPDX-License-Identifier: Apache-2.0
+// consumer_config::on_failure, stop tokens and stop_timeout in the loops of share consumers.
+#include <algorithm>
+#include <boost/asio/io_context.hpp>
+#include <boost/asio/redirect_error.hpp>
+#include <boost/asio/steady_timer.hpp>
+#include <boost/asio/this_coro.hpp>
+#include <condition_variable>
+#include <functional>
+#include <mutex>
+#include <optional>
+#include <stdexcept>
+#include <stop_token>
+#include <string>
+#include <tuple>
+#include <vector>
+
+#include <kafka/async.hpp>
+
+#include "fake/job_queue.hpp"
+
+namespace kafka::test {
+namespace {
+
+using namespace std::chrono_literals;
+using boost::asio::awaitable;
+using job_state = fake_share_state::record;
+using job_status = fake_share_state::status;
+using std::chrono::steady_clock;
+
+/// One job, and a blocking or asynchronous member that is open until close().
+struct policy_loop : job_queue {
+  explicit policy_loop(int limit = 5, int used_deliveries = 0) : job_queue(1) {
+    cluster.create_topic("failed");
+    manager.alter_configs(
+        {{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", std::to_string(limit)}}}});
+    share_consumer earlier = member();
+    for (int used = 0; used < used_deliveries; ++used) REQUIRE(earlier.poll(30s).size() == 1);
+    policy.backoff = 10ms;
+  }
+  void write_letters(letter_headers headers = letter_headers::kafka) {
+    policy.dead_letters = dead_letters_to(writer, "failed", headers);
+  }
+
+  /// Runs until stop(), or until the job is accepted or rejected. Returns the error that has ended the loop. With
+  /// `awaits_token`, the handler then waits for its token.
+  error run(const std::function<void(const acquired_record&)>& handler, bool awaits_token = false) {
+    start();
+    const auto note = [&](const acquired_record& job) {
+      attempts.push_back(job.attempt());
+      times.push_back(steady_clock::now());
+      handler(job);
+    };
+    const auto on_error = [this](const error& problem) { problems.push_back(problem); };
+    error failure;
+    if (blocking) {
+      const auto wait = [&](const acquired_record& job, const std::stop_token& token) {
+        note(job);
+        std::mutex mutex;
+        std::unique_lock lock(mutex);
+        std::condition_variable_any().wait(lock, token, [] { return false; });
+      };
+      blocking->run(awaits_token ? share_consumer::any_handler(wait) : note, failure, {}, on_error);
+      return failure;
+    }
+    const auto plain = [&](const acquired_record& job) -> awaitable<void> { co_return note(job); };
+    const auto wait = [&](const acquired_record& job, const std::stop_token& token) -> awaitable<void> {
+      note(job);
+      while (!token.stop_requested()) {
+        boost::asio::steady_timer timer(context, 10ms);
+        co_await timer.async_wait(boost::asio::use_awaitable);
+      }
+    };
+    bool has_ended = false;
+    asynchronous->async_run({.on_error = on_error}, awaits_token ? async::share_consumer::any_handler(wait) : plain,
+                            failure, [&](boost::system::error_code) { has_ended = true; });
+    while (!has_ended) context.run_one();
+    return failure;
+  }
+  void stop() { blocking ? blocking->stop() : asynchronous->stop(); }
+  error close() {
+    if (blocking) return blocking->close();
+    error failure;
+    bool has_ended = false;
+    asynchronous->async_close(failure, [&](boost::system::error_code) { has_ended = true; });
+    while (!has_ended) context.run_one();
+    return failure;
+  }
+  [[nodiscard]] failure_counts counts() const {
+    return (blocking ? blocking->metrics() : asynchronous->metrics()).failures;
+  }
+  [[nodiscard]] std::vector<fake_record> letters() const { return cluster.records("failed", 0); }
+
+  void start() {
+    if (blocking || asynchronous) return;
+    consumer_config settings = config();
+    settings.on_failure = policy;
+    settings.stop_timeout = stop_timeout;
+    const auto on_decided = [this](const decided_range& result) {
+      if (result.decision != decision::release) stop();
+    };
+    if (is_asynchronous) {
+      asynchronous.emplace(context, settings, on_decided).subscribe({"t"});
+    } else {
+      blocking.emplace(settings, on_decided).subscribe({"t"});
+    }
+  }
+
+  const bool is_asynchronous = GENERATE(false, true);
+  failure_policy policy;
+  std::optional<std::chrono::milliseconds> stop_timeout;
+  std::vector<int> attempts;
+  std::vector<steady_clock::time_point> times;
+  std::vector<error> problems;
+  boost::asio::io_context context;
+  producer writer{{.bootstrap_servers = cluster.bootstrap_servers(), .log = [](log_level, std::string_view) {}}};
+  std::optional<share_consumer> blocking;
+  std::optional<async::share_consumer> asynchronous;
+};
+
+void poison(const acquired_record&) {
+  throw std::runtime_error("poison");
+}
+
+std::string header_of(const fake_record& letter, std::string_view name) {
+  for (const auto& [key, value] : letter.headers) {
+    if (key == name) return value.value_or("");
+  }
+  return "none";
+}
+
+TEST_CASE("a share loop writes the dead letter after the policy's attempts, whatever the group's limit is") {
+  const auto [limit, attempts, calls] = GENERATE(std::tuple(5, 0, 5), std::tuple(3, 0, 3), std::tuple(8, 0, 8),
+                                                 std::tuple(5, 1, 1), std::tuple(5, 2, 2), std::tuple(2, 7, 7));
+  policy_loop jobs(limit);
+  jobs.policy.attempts = attempts;
+  jobs.write_letters();
+  REQUIRE_FALSE(jobs.run(poison));
+  REQUIRE(std::ssize(jobs.attempts) == calls);
+  REQUIRE(jobs.attempts.back() == calls);
+  REQUIRE(std::ssize(jobs.problems) == calls);
+  REQUIRE(jobs.letters().size() == 1);
+  REQUIRE(header_of(jobs.letters()[0], "__dlq.errors.group") == "g");
+  REQUIRE(header_of(jobs.letters()[0], "__dlq.errors.delivery.count") == std::to_string(calls));
+  REQUIRE(jobs.state().start_offset == 1);
+  const failure_counts counts = jobs.counts();
+  REQUIRE(std::tuple(counts.retries, counts.waiting, counts.dead_letters) ==
+          std::tuple(static_cast<std::uint64_t>(calls - 1), 0U, 1U));
+}
+
+TEST_CASE("a share loop that cannot read the group's limit does not let the broker archive a failing record") {
+  policy_loop jobs(3);
+  jobs.cluster.control(api_key::describe_configs,
+                       [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+  jobs.write_letters();
+  REQUIRE_FALSE(jobs.run(poison));
+  REQUIRE(jobs.attempts == std::vector{1, 2, 3, 4, 5});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("an outage uses up neither attempts nor deliveries of a share group, and the policy's backoff grows") {
+  policy_loop jobs;
+  jobs.policy.backoff = 1s;
+  jobs.policy.backoff_max = 20s;
+  jobs.write_letters();
+  std::vector<job_state> last_seen;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) {
+    last_seen = jobs.state().records;
+    if (jobs.attempts.size() < 10) throw error(client_errc::connection_lost, "the registry is away");
+  }));
+  REQUIRE(jobs.attempts == std::vector(10, 1));
+  REQUIRE(last_seen == std::vector{job_state{job_status::acquired, 1}});
+  REQUIRE(jobs.times[1] - jobs.times[0] >= 800ms);
+  REQUIRE(jobs.times[9] - jobs.times[8] >= 16s);
+  REQUIRE(jobs.times[9] - jobs.times[8] < 25s);
+  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.counts().retries == 9);
+}
+
+TEST_CASE("a share loop gives up a malformed or rejected record at once, and keeps it until its letter is written") {
+  policy_loop jobs;
+  jobs.write_letters(letter_headers::connect);
+  jobs.cluster.control(
+      api_key::produce, [](fake_request& request) { return request.fail(broker_errc::invalid_record); }, 7);
+  const bool rejects = GENERATE(false, true);
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    if (!rejects) throw error(client_errc::malformed_record, std::string(2'000'000, 'x'));
+    job.reject();
+  }));
+  REQUIRE(jobs.attempts == std::vector{1});
+  REQUIRE(std::ranges::count_if(jobs.problems, [](const error& one) { return one == broker_errc::invalid_record; }) ==
+          7);
+  REQUIRE(jobs.letters().size() == 1);
+  REQUIRE(header_of(jobs.letters()[0], "__connect.errors.exception.message").size() == (rejects ? 31 : 1000));
+}
+
+TEST_CASE("without dead letters, the last attempt ends a share loop and leaves the record to the group") {
+  policy_loop jobs;
+  const auto [attempts, deliveries] = GENERATE(std::pair(2, 2), std::pair(7, 4));
+  jobs.policy.attempts = attempts;
+  const error failure = jobs.run([](const acquired_record&) { throw error(client_errc::handler_failed, "poison"); });
+  REQUIRE(failure.message().find("poison") != std::string::npos);
+  REQUIRE(std::ssize(jobs.attempts) == attempts);
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, deliveries}});
+}
+
+TEST_CASE("without dead letters, a share handler's rejection takes effect under a policy") {
+  policy_loop jobs;
+  jobs.policy.attempts = 3;
+  REQUIRE_FALSE(jobs.run([](const acquired_record& job) { job.attempt() == 1 ? job.release() : job.reject(); }));
+  REQUIRE(jobs.attempts == std::vector{1, 2});
+  REQUIRE(jobs.state().start_offset == 1);
+}
+
+TEST_CASE("a share loop that ends saves a last delivery in a letter, or keeps it and reports it at the close") {
+  enum class ending : std::uint8_t { verdict, token, outage };
+  const ending how = GENERATE(ending::verdict, ending::token, ending::outage);
+  const bool is_last = GENERATE(false, true);
+  const bool has_letters = GENERATE(false, true);
+  policy_loop jobs(5, is_last ? 4 : 0);
+  if (how != ending::token) jobs.policy.attempts = 9;
+  if (has_letters) jobs.write_letters();
+  const error failure = jobs.run(
+      [&](const acquired_record&) {
+        if (how == ending::verdict) throw error(client_errc::authentication_failed);
+        jobs.stop();
+        if (how == ending::outage) throw error(client_errc::connection_lost);
+      },
+      how == ending::token);
+  REQUIRE((how == ending::verdict ? failure == client_errc::authentication_failed : !failure));
+  if (how != ending::outage) REQUIRE((jobs.attempts.size() == 1 && jobs.problems.empty()));
+  REQUIRE(jobs.letters().size() == (is_last && has_letters ? 1 : 0));
+  if (!is_last) REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
+  const bool is_held = is_last && !has_letters;
+  if (is_held) REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 5}});
+  REQUIRE((jobs.close().message().find("offset 0 of t") != std::string::npos) == is_held);
+}
+
+TEST_CASE("the next share loop gets a last delivery that the policy has kept") {
+  policy_loop jobs(5, 4);
+  jobs.policy.classify = [](const handler_failure& failure) {
+    return failure.attempt == 5 ? failure_action::stop : failure_action::wait;
+  };
+  REQUIRE(jobs.run([](const acquired_record&) { throw error(client_errc::timed_out); }) == client_errc::timed_out);
+  REQUIRE(jobs.counts().waiting == 1);
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) {}));
+  REQUIRE(jobs.state().start_offset == 1);
+  REQUIRE_FALSE(jobs.close());
+}
+
+TEST_CASE("a share handler that accepts its record has finished it, although its token is triggered") {
+  policy_loop jobs;
+  REQUIRE_FALSE(jobs.run([](const acquired_record& job) { job.accept(); }, true));
+  REQUIRE(jobs.state().start_offset == 1);
+}
+
+TEST_CASE("stop_timeout ends a share loop's wait for a dead letter, and the record is delivered again") {
+  policy_loop jobs;
+  jobs.policy.attempts = 1;
+  jobs.write_letters();
+  jobs.stop_timeout = 2s;
+  jobs.cluster.control(api_key::produce,
+                       [](fake_request& request) { return request.fail(broker_errc::not_enough_replicas); });
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    jobs.stop();
+    poison(job);
+  }));
+  REQUIRE(steady_clock::now() - jobs.times[0] >= 2s);
+  REQUIRE(steady_clock::now() - jobs.times[0] < 10s);
+  REQUIRE(jobs.problems.at(0) == client_errc::timed_out);
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
+  jobs.writer.purge(purge::all);
+}
+
+TEST_CASE("stop_timeout cancels the coroutines of a share loop, whatever earlier ones have set, and flushes the rest") {
+  job_queue jobs(3);
+  boost::asio::io_context context;
+  consumer_config config = jobs.config();
+  config.stop_timeout = 3s;
+  async::share_consumer worker(context, config);
+  worker.subscribe({"t"});
+  steady_clock::time_point stopped_at;
+  const auto handle = [&](const acquired_record& job) -> awaitable<void> {
+    if (job.offset() == 0) {
+      co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
+      co_return;
+    }
+    if (job.offset() == 2) {
+      stopped_at = steady_clock::now();
+      worker.stop();
+    }
+    boost::asio::steady_timer timer(context, job.offset() == 1 ? 2s : 3600s);
+    boost::system::error_code ignored;
+    co_await timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, ignored));
+  };
+  std::optional<boost::system::error_code> ended;
+  worker.async_run(2, handle, [&](boost::system::error_code code) { ended = code; });
+  while (!ended) context.run_one();
+  REQUIRE_FALSE(*ended);
+  REQUIRE(steady_clock::now() - stopped_at >= 3s);
+  REQUIRE(steady_clock::now() - stopped_at < 10s);
+  REQUIRE(jobs.state().start_offset == 2);
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
+}
+
+TEST_CASE("a share consumer rejects a dead-letter topic without a producer") {
+  consumer_config config{.bootstrap_servers = fake_cluster().bootstrap_servers(), .group_id = "g"};
+  config.on_failure.dead_letters = dead_letters_to("failed");
+  error failure;
+  REQUIRE_FALSE(share_consumer::create(config, failure));
+  REQUIRE(failure == client_errc::invalid_config);
+}
+
+}  // namespace
+}  // namespace kafka::test
