@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The loops of share consumers, on threads and in coroutines: retries, stopping and dead letters.
+#include <algorithm>
+#include <atomic>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/io_context.hpp>
@@ -98,6 +100,32 @@ TEST_CASE("a loop that has stopped holds neither waiting retries nor records tha
   REQUIRE(calls == 3);
   REQUIRE(counted.accepted == 2);
   REQUIRE(counted.released == 1);
+}
+
+TEST_CASE("a loop with a quick handler waits at all brokers, and so does the next one from its first job on") {
+  fake_cluster cluster({.nodes = 8});
+  cluster.create_topic("t", 8);
+  admin({.bootstrap_servers = cluster.bootstrap_servers()})
+      .alter_configs({{{config_resource::kind::group, "g"}, {{"share.auto.offset.reset", "earliest"}}}});
+  share_consumer worker(cluster.bootstrap_servers(), "t", "g");
+  std::vector<std::chrono::steady_clock::duration> waits;
+  for (int job = 0; job < 8; ++job) {
+    std::stop_source stop;
+    std::atomic<std::chrono::steady_clock::time_point> sent_at;
+    const std::jthread sender([&] {
+      (void)client::promised<bool>().wait_until(client::after(job == 0 ? 10s : 1s));
+      sent_at = std::chrono::steady_clock::now();
+      cluster.append("t", job * 3 % 8, {{.value = "job"}});
+    });
+    worker.run(
+        [&](const acquired_record&) {
+          if (job > 0) waits.push_back(std::chrono::steady_clock::now() - sent_at.load());
+          stop.request_stop();
+        },
+        stop.get_token());
+  }
+  std::ranges::sort(waits);
+  REQUIRE(waits.at(5) < 30ms);
 }
 
 TEST_CASE("a member that stopped during a long job acquires no further record") {

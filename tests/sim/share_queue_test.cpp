@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // A share group as a queue of jobs: retries, records that wait for the user, dead letters, and ranges without jobs.
+#include "client/share/handler_speed.hpp"
 #include "client/share/poll_pace.hpp"
 #include "sim/share_world.hpp"
 
@@ -186,6 +187,89 @@ TEST_CASE("a backlog at one broker is not slowed by idle brokers, and does not s
   }
   REQUIRE(from_other == 1);
   REQUIRE(waited < 250ms);
+}
+
+/// Six brokers with a partition each, and a member whose demand is that of a loop with one worker.
+struct six_brokers : share_world {
+  explicit six_brokers(std::size_t brokers_max) : share_world(6, 6) {
+    for (int index = 0; index < 6; ++index) cluster.state().set_leader(partition("t", index), index + 1);
+    user.emplace(*this, consumer_config{.fetch_wait_max = 5s, .poll_records_max = 1});
+    user->demand.is_exact = true;
+    user->demand.brokers_max = brokers_max;
+    idle(5s);
+  }
+  void idle(std::chrono::milliseconds time) {
+    REQUIRE(user->poll_now().empty());
+    user->wait(time);
+  }
+  [[nodiscard]] std::int64_t count_jobs(job_state wanted) {
+    std::int64_t out = 0;
+    for (int index = 0; index < 6; ++index) out += std::ranges::count(state(index).records, wanted);
+    return out;
+  }
+
+  std::optional<share_user> user;
+};
+
+TEST_CASE("a member that may wait at all brokers gets a job at once, whichever broker has it") {
+  const auto brokers_max = GENERATE(as<std::size_t>(), 5, 6);
+  six_brokers world(brokers_max);
+  steady_time::duration longest{};
+  for (int job = 0; job < 30; ++job) {
+    world.idle(317ms);
+    world.fill(1, job * job % 6);
+    const steady_time sent_at = world.now();
+    const acquired_records found = world.user->poll();
+    REQUIRE(found.size() == 1);
+    found.accept_all();
+    longest = std::max(longest, world.now() - sent_at);
+  }
+  REQUIRE((longest < 10ms) == (brokers_max == 6));
+}
+
+TEST_CASE("a slow job costs at most one job of each other broker one delivery, and none if brokers take turns") {
+  const bool waits_at_all = GENERATE(false, true);
+  six_brokers world(waits_at_all ? SIZE_MAX : 1);
+  for (int index = 0; index < 6; ++index) world.fill(10, index);
+  const acquired_records slow = world.user->poll();
+  world.user->wait(1min);
+  REQUIRE(world.count_jobs({job_status::acquired, 1}) == 1);
+  REQUIRE(world.count_jobs({job_status::available, 1}) == (waits_at_all ? 5 : 0));
+  REQUIRE(world.count_jobs({job_status::available, 2}) == 0);
+}
+
+TEST_CASE("a member that waits at all brokers takes backlogs in turns, and stops within half a second") {
+  six_brokers world(SIZE_MAX);
+  world.user->demand.records = 10;
+  for (int index = 0; index < 6; ++index) world.fill(100, index);
+  const steady_time begin = world.now();
+  for (std::size_t jobs = 0; jobs < 600;) {
+    const acquired_records found = world.user->poll();
+    REQUIRE_FALSE(found.empty());
+    REQUIRE(world.user->flush().empty());
+    REQUIRE(world.count_jobs({job_status::acquired, 1}) <= 10 + 5);
+    jobs += found.size();
+    found.accept_all();
+  }
+  REQUIRE(world.now() - begin < 2s);
+  world.idle(3s);
+  const steady_time stopped_at = world.now();
+  world.user->machine.stop();
+  REQUIRE(world.user->flush().empty());
+  REQUIRE(world.now() - stopped_at < 550ms);
+}
+
+TEST_CASE("a handler counts as quick after one quick record, but needs twenty after a slow one") {
+  client::handler_speed speed;
+  speed.learn(1ms, 0);
+  REQUIRE(speed.brokers_max(2) == 2);
+  speed.learn(100ms, 1);
+  REQUIRE(speed.brokers_max(2) == SIZE_MAX);
+  speed.learn(101ms, GENERATE(0U, 1U));
+  speed.learn(1s, 19);
+  REQUIRE(speed.brokers_max(3) == 3);
+  speed.learn(1ms, 5);
+  REQUIRE(speed.brokers_max(3) == SIZE_MAX);
 }
 
 TEST_CASE("a long aborted or compacted range is passed quickly, and few records are acquired beyond the demand") {

@@ -13,6 +13,7 @@
 #include "client/engine/poll_waiter.hpp"
 #include "client/runtime/codec_workers.hpp"
 #include "client/share/acquired_queue.hpp"
+#include "client/share/handler_speed.hpp"
 #include "client/share/poll_pace.hpp"
 #include "client/share/share_machine.hpp"
 
@@ -117,6 +118,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void take(actions& step);
 
   const process_origin origin;
+  /// What all loops so far have learned.
+  handler_speed speed;
 
  private:
   bool has_ready() override;

@@ -103,12 +103,11 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       start_jobs();
       if (is_interrupted()) return end_with({});
       if (jobs_.size() >= options_.concurrency) return;
-      if (ended_jobs_ > 0) appetite_.learn(std::exchange(spent_, {}), std::exchange(succeeded_, 0));
-      ended_jobs_ = 0;
+      learn();
       supply_.reset();
       (void)engine_->take_wakeup();  // discard a wakeup(), which ends polls but not loops
-      auto polled = engine_->poll_now({appetite_.demand(*engine_, options_.concurrency - jobs_.size()),
-                                       static_cast<bool>(options_.on_error), false});
+      auto polled = engine_->poll_now(
+          {appetite_.demand(options_.concurrency - jobs_.size()), static_cast<bool>(options_.on_error), false});
       if (polled.is_final) return end_with(std::move(polled.failure));
       if (polled.failure) {
         report(polled.failure);
@@ -117,6 +116,10 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       }
       supply_ = std::make_shared<client::share_supply>(std::move(polled.records));
     }
+  }
+
+  void learn() {
+    if (std::exchange(ended_jobs_, 0) > 0) appetite_.learn(std::exchange(spent_, {}), std::exchange(succeeded_, 0));
   }
 
   [[nodiscard]] bool is_interrupted() const noexcept {
@@ -248,6 +251,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
 
   void complete() {
     phase_ = phase::over;
+    learn();  // for the next loop
     engine_->end_loop();
     engine_->end_poll();
     // Destroy the user's callbacks first, so that nothing they have captured outlives the operation.
@@ -277,7 +281,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   error outcome_;
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;
-  client::share_appetite appetite_;
+  client::share_appetite appetite_{*engine_};
   // Statistics of the handler calls that have ended since the last call of `appetite_.learn()`.
   std::size_t ended_jobs_ = 0;
   std::size_t succeeded_ = 0;

@@ -30,6 +30,7 @@ share_supply::share_supply(acquired_records polled) : owner_(std::move(polled)) 
 }
 
 void share_appetite::learn(steady_time::duration spent, std::size_t succeeded) noexcept {
+  engine_.speed.learn(spent, succeeded);
   const steady_time now = std::chrono::steady_clock::now();
   if (std::exchange(valid_until_, now + appetite_lifetime) < now || succeeded == 0) records_ = 1;
   if (succeeded == 0) return;
@@ -38,11 +39,13 @@ void share_appetite::learn(steady_time::duration spent, std::size_t succeeded) n
   records_ = std::clamp<std::size_t>(fitting, 1, std::max(records_, appetite_growth_max * succeeded));
 }
 
-share_demand share_appetite::demand(const share_engine& engine, std::size_t free_workers) const noexcept {
-  share_demand out = engine.usual_demand();
+share_demand share_appetite::demand(std::size_t free_workers) const noexcept {
+  share_demand out = engine_.usual_demand();
   const auto most = static_cast<std::size_t>(out.records);
   const std::size_t wanted = records_ * std::min(free_workers, most);
   out.records = static_cast<std::int32_t>(std::min(most, wanted));
+  // With exact_records, the application accepts no surplus record.
+  if (!out.is_exact) out.brokers_max = engine_.speed.brokers_max(free_workers);
   out.is_exact = out.is_exact || records_ < whole_batch_appetite || wanted < whole_batch_demand;
   out.shrinks_at = valid_until_;
   out.records_later = static_cast<std::int32_t>(std::min(free_workers, most));

@@ -36,12 +36,15 @@ struct share_supply {
 /// Estimates from a worker's recent speed how many records it will soon need.
 class share_appetite {
  public:
+  explicit share_appetite(share_engine& engine) noexcept : engine_(engine) {}
+
   /// Updates the estimate. Failed records count towards `spent` but not towards `succeeded`, because a quick failure
   /// says nothing about how long successful handling takes.
   void learn(steady_time::duration spent, std::size_t succeeded) noexcept;
-  [[nodiscard]] share_demand demand(const share_engine& engine, std::size_t free_workers) const noexcept;
+  [[nodiscard]] share_demand demand(std::size_t free_workers) const noexcept;
 
  private:
+  share_engine& engine_;
   std::size_t records_ = 1;
   steady_time valid_until_{};
 };

@@ -58,7 +58,7 @@ void share_workers::on_threads(std::size_t threads, const std::function<void()>&
 
 void share_workers::work() noexcept {
   try {
-    for (share_appetite appetite; const auto from = next_supply(appetite);) {
+    for (share_appetite appetite(engine_); const auto from = next_supply(appetite);) {
       const steady_time begin = std::chrono::steady_clock::now();
       std::size_t started = 0;
       std::size_t succeeded = 0;
@@ -80,8 +80,8 @@ std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& a
   const std::lock_guard lock(polling_);
   while (!is_over() && (!supply_ || supply_->is_used_up())) {
     supply_.reset();
-    auto polled = engine_.poll({appetite.demand(engine_, free_threads_), static_cast<bool>(options_.on_error), false},
-                               never, [this] { return is_over(); });
+    auto polled = engine_.poll({appetite.demand(free_threads_), static_cast<bool>(options_.on_error), false}, never,
+                               [this] { return is_over(); });
     supply_ = std::make_shared<share_supply>(std::move(polled.records));
     if (is_over()) break;
     if (polled.is_final) throw polled.failure;

@@ -6,6 +6,7 @@
 
 #include <atomic>
 #include <chrono>
+#include <cstddef>
 #include <cstdint>
 #include <exception>
 #include <functional>
@@ -48,6 +49,8 @@ struct share_demand {
   /// From this time, the application wants exactly `records_later` records.
   steady_time shrinks_at = never;
   std::int32_t records_later = 0;
+  /// An exact demand waits at all brokers if they are at most this many, and otherwise at one at a time.
+  std::size_t brokers_max = 0;
 };
 
 /// Suspends writes to the dead-letter topic after one has blocked and then failed, because the next ones would probably

@@ -13,6 +13,9 @@ namespace {
 /// If brokers are fetched from one at a time and one has a backlog, a fetch goes to an idle broker only this often,
 /// because each such fetch delays the backlog by a round trip.
 constexpr std::chrono::milliseconds probe_interval{250};
+/// The longest wait at all brokers. A fetch cannot be withdrawn, so it delays a stop, and may acquire a record for a
+/// worker that has become busy.
+constexpr std::chrono::milliseconds wait_at_all_max{500};
 /// How long share_member::why_unassigned() must return an error, although a topic exists, before that is reported as a
 /// stall. A topic may appear long after the member has joined. One heartbeat then starts the initialization of its
 /// partitions, which may have to create the share coordinator's topic, and only a later heartbeat returns the
@@ -118,6 +121,7 @@ void share_machine::fetch(const turn& core, share_demand demand) {
     }
     return;
   }
+  if (!is_link_narrow && sessions_.size() <= demand.brokers_max) return wait_at_all(core, demand);
   // Fetch from one broker at a time. Otherwise each broker would send the full number of records that the application
   // wants or, on a slow link, delay the batches of the other brokers.
   if (!context_.has_reached(asked_until_)) return;
@@ -131,6 +135,18 @@ void share_machine::fetch(const turn& core, share_demand demand) {
   }
   if (!context_.has_reached(probe_at_) || !fetch_from_next(core, demand, false, {}))
     fetch_from_next(core, demand, true, {});
+}
+
+void share_machine::wait_at_all(const turn& core, share_demand demand) {
+  // Only one broker at a time gets the whole demand. The others wait for a single record, which shows that they have a
+  // backlog. These records are not subtracted from the demand, or workers would stay idle during a burst at one broker.
+  if (context_.has_reached(asked_until_)) fetch_from_next(core, demand, true, {});
+  demand.records = 1;
+  for (auto& [id, session] : sessions_) {
+    session.share_link(sessions_.size());
+    if (!session.has_backlog())
+      (void)session.fetch(core, demand, std::min(context_.config.fetch_wait_max, wait_at_all_max));
+  }
 }
 
 bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool with_backlog,

@@ -82,6 +82,7 @@ class share_machine final : public attached_machine {
   void place_partitions(const turn& core);
   [[nodiscard]] share_demand present_demand();
   void fetch(const turn& core, share_demand demand);
+  void wait_at_all(const turn& core, share_demand demand);
   /// Fetches from the least recently used broker whose has_backlog() equals `with_backlog` and that can take a fetch.
   /// Returns false if there is none.
   bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
