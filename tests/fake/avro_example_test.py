@@ -9,7 +9,7 @@ import random
 import subprocess
 
 from cli_test import PATIENCE
-from schema_test_case import SchemaTest, frame, guid_of, main
+from schema_test_case import SchemaTest, frame, main
 
 
 def record(full_name, **fields):
@@ -55,7 +55,7 @@ class AvroExample(SchemaTest):
         newer = self.registry.add("products-value", record("shop.Product", name="string", price="Money", cost="Money", unit="string"),
                                   references=["shop.Money"])
         self.send(frame(newer, TEA + b"\x0e" + b"\x02\x06EUR\x00" + b"\x06box"))
-        self.send(TEA, headers=[("__value_schema_id", b"\1" + guid_of(self.older).bytes)])
+        self.send(TEA, headers=[("__value_schema_id", b"\1" + self.registry.guid_of(self.older).bytes)])
         self.assertEqual(self.run_example(), ([": tea, 5 USD cents per box", TEA_LINE, *OWN_LINES], []))
 
     def test_a_large_product_is_read_if_its_schema_is_not_recursive(self):
@@ -94,7 +94,7 @@ class AvroExample(SchemaTest):
             (self.written_with(tree({"type": "map", "values": "Part"}), TEA + b"\2\0" * 200_000 + b"\0" * 200_001), "exceeds"),
             (frame(999, TEA), "not registered"),
             (self.written_with("{}", kind="JSON"), "not an Avro schema"),
-            (self.written_with('"nothing"'), "nothing"),
+            (frame(self.registry.forge("products-value", '"nothing"'), TEA), "nothing"),
             (self.written_with('"string"'), "not a record"),
             (self.written_with(record("shop.Refund", customer="string")), "none of the reader's fields"),
             (self.written_with(OLDER | {"name": "shop.Service"}), "Cannot store record into Product"),

@@ -65,7 +65,7 @@ add_cli_test(SchemaCopies cli_schema_copies_test SchemaCopies)
 foreach(class IN ITEMS SchemaRules SchemaContexts DecodeErrors)
   add_cli_test(${class} cli_schema_lookups_test ${class})
 endforeach()
-foreach(class IN ITEMS RegistryLogins RegistryOutages SchemaLimits)
+foreach(class IN ITEMS FakeRegistry RegistryLogins RegistryOutages SchemaLimits)
   add_cli_test(${class} cli_registry_test ${class})
 endforeach()
 if(KAFKA_SANITIZE MATCHES "thread")  # it limits the CPU time of the codecs, which run on one thread

@@ -20,7 +20,7 @@ from pathlib import Path
 
 import cli_test
 from cli_test import PATIENCE, CliTest, Fake
-from schema_test_case import MockRegistry
+from schema_test_case import Registry
 
 PAGE = Path(__file__).resolve().parents[2] / "docs" / "kafka-cli.md"
 COLUMNS = 100
@@ -126,7 +126,7 @@ class Examples(CliTest):
     def test_no_example_of_a_help_is_a_usage_error(self):
         for topic in ("orders", "payments", "returns"):
             self.run_cli("topics", "create", topic, "--partitions", "3")
-        registry = MockRegistry()
+        registry = Registry()
         self.addCleanup(registry.stop)
         with tempfile.TemporaryDirectory() as folder:
             terminal = Terminal(self.fake.brokers, folder)

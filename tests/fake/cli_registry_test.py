@@ -7,16 +7,39 @@ Usage: cli_registry_test.py KAFKA_CLI [unittest's own arguments]
 import base64
 import resource
 import signal
+import socket
 import ssl
 import subprocess
 import threading
 
 import cli_test
-from cli_test import PATIENCE, unused_port
+from cli_test import PATIENCE, Fake, unused_port
 from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
 
 PASSWORD = "hunter2/@:,x"
 BASIC = "Basic " + base64.b64encode(f"key:{PASSWORD}".encode()).decode()
+
+
+class FakeRegistry(SchemaTest):
+    def test_the_client_files_name_the_registry_on_its_port(self):
+        port = unused_port()
+        fake = Fake("--registry", "--registry-port", str(port), "--client-files", str(self.folder))
+        self.addCleanup(fake.end)
+        self.assertEqual(fake.process.stdout.readline(), f"http://127.0.0.1:{port}\n")
+        file = ("-F", str(self.folder / "client.properties"), "-b", fake.brokers)
+        self.run_cli("produce", "t", *file, "--schema-file", self.file("pay.avsc", PAY), "--register", "-v", PAY_JSON)
+        self.assertEqual(self.out("schemas", "list", *file), b"t-value\n")
+        self.assertIn("requires --registry", self.run_cli("fake", "--port", "0", "--registry-port", "0", code=2)[1])
+
+    def test_requests_may_be_chunked_and_bad_ones_are_rejected(self):
+        post = b"POST /subjects/s/versions HTTP/1.1\r\n"
+        for request, status in ((post + b'Transfer-Encoding: chunked\r\n\r\n14\r\n{"schema":"\\"int\\""}\r\n0\r\n\r\n', 200),
+                                (post + b"Content-Length: 1\r\n\r\n{", 400), (post + b"Content-Length: x\r\n\r\n", 400), (b"\n\r\n", 400),
+                                (post + b"Content-Length: 40000000\r\n\r\n", 413), (b"x" * 100_000, 413), (b"GET /\xff HTTP/1.1\r\n\r\n", 404)):
+            with socket.create_connection(("127.0.0.1", self.registry.direct_url.rpartition(":")[2]), PATIENCE) as connection:
+                connection.sendall(request)
+                with connection.makefile("rb") as response:
+                    self.assertEqual(int(response.read().decode().split()[1]), status, request[:100])
 
 
 class RegistryLogins(SchemaTest):
@@ -43,7 +66,7 @@ class RegistryLogins(SchemaTest):
         self.assertEqual([self.registry.headers[-1][each] for each in ("target-sr-cluster", "Confluent-Identity-Pool-Id")], ["lsrc-1", "pool-2"])
 
     def test_a_token_from_a_provider_is_reused_and_replaced_once_if_it_is_rejected(self):
-        provider = self.new_registry()
+        provider = self.new_server()
         provider.intercept = lambda _: (200, {"access_token": f"token-{len(provider.requests)}", "expires_in": 3600})
         self.registry.add("s", '"int"')
         own = ("bearer.auth.credentials.source=OAUTHBEARER", f"bearer.auth.issuer.endpoint.url={provider.url}/token",
@@ -84,7 +107,7 @@ class RegistryTls(SchemaTest):
         self.keystore = f"schema.registry.ssl.keystore.location={self.folder}/client.both"
 
     def new_provider(self, certificate, client_auth=ssl.CERT_NONE, client_ca="client"):
-        provider = self.new_registry(self.folder / f"{certificate}.both")
+        provider = self.new_server(self.folder / f"{certificate}.both")
         provider.tls.load_verify_locations(self.folder / f"{client_ca}.pem")
         provider.tls.verify_mode = client_auth
         provider.intercept = lambda request: (200, {"access_token": "bound" if request.connection.getpeercert() else "plain"})
@@ -226,7 +249,7 @@ class SchemaLimits(SchemaTest):
                  ("[" + "0," * 4_000_000 + "0]", b"", "more than 1000000 values"),
                  (" " * (17 << 20), b"", "larger than 16 MiB"),
                  (" " * (33 << 20), b"", "larger than 32 MiB"))
-        self.send(*(frame(self.registry.add("s", schema), payload) for schema, payload, _ in cases))
+        self.send(*(frame(self.registry.forge("s", schema), payload) for schema, payload, _ in cases))
         told = self.limited("consume", "-e").splitlines()
         self.assertEqual(len(told), len(cases), told)
         for line, (_, _, expected) in zip(told, cases):
@@ -234,11 +257,11 @@ class SchemaLimits(SchemaTest):
 
     def test_references_are_limited_in_depth_and_number_and_cycles_end(self):
         for level in range(34):
-            deep = self.registry.add(f"deep{level}", '"int"' + " " * level, references=[f"deep{level - 1}"][:level])
+            deep = self.registry.add(f"deep{level}", '"int"', references=[f"deep{level - 1}"][:level])
         for each in range(1001):
-            self.registry.subjects[f"wide{each}"] = [1]
+            self.registry.add(f"wide{each}", '"int"')
         wide = self.registry.add("wide", '"int"', references=[f"wide{each}" for each in range(1001)])
-        cycle = self.registry.add("cycle", '"int"', references=["cycle"])
+        cycle = self.registry.forge("cycle", '"int"', references=["cycle"])
         self.send(*(frame(each, b"\2") for each in (deep, wide, deep - 1, cycle)))
         first, second = self.limited("consume", "-e").splitlines()
         self.assertIn("more than 32 levels", first)

@@ -10,7 +10,7 @@ import io
 import itertools
 import json
 
-from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, guid_of, main
+from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
 
 FORMATS = ("--json", "--csv")
 COPY_NUMBERS = itertools.count()
@@ -50,7 +50,7 @@ class SchemaCopies(SchemaTest):
         self.send_payment()
         union, text = self.registry.add("u", ["null", "int", "long"]), self.registry.add("j", "{}", "JSON")
         self.send(frame(union, b"\4\2"), frame(text, b'{ "a": "\x7f\\n" }'), None, b"", b"plain", frame(99, b"x"))
-        self.send(PAY_BYTES, headers=[("__value_schema_id", b"\1" + guid_of(2).bytes), ("value_schema", b'{"check":"1"}'), ("key_schema", b"\xff")])
+        self.send(PAY_BYTES, headers=[("__value_schema_id", b"\1" + self.registry.guid_of(2).bytes), ("value_schema", b'{"check":"1"}'), ("key_schema", b"\xff")])
         for form in FORMATS:
             for target in ((), setting(self.registry), setting(self.new_registry())):
                 with self.subTest(form=form, target=target):

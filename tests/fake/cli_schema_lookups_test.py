@@ -8,7 +8,7 @@ import json
 import time
 
 from cli_test import PATIENCE
-from schema_test_case import SchemaTest, frame, guid_of, main
+from schema_test_case import SchemaTest, frame, main
 
 ENCRYPT = {"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"}
 NESTED = "message A { int32 a = 1; } message B { int32 b = 1; } }"
@@ -28,7 +28,7 @@ class SchemaRules(SchemaTest):
         self.add("plain")
         file = ("--schema-file", self.file("s.avsc", '"string"'))
         properties = self.properties(f"schema.registry.url={self.registry.url}")
-        for options in (self.url, (*self.url, "--subject", "whole"), (*self.url, "--schema-id", str(guid_of(number))), (*self.url, *file),
+        for options in (self.url, (*self.url, "--subject", "whole"), (*self.url, "--schema-id", str(self.registry.guid_of(number))), (*self.url, *file),
                         (*properties, *file, "--schema-id", str(number)), (*self.url, "--subject", "plain", "--key-subject", "whole", "-k", '"k"')):
             with self.subTest(options):
                 self.assertIn('the rule "hide" (ENCRYPT)', self.produce(*options, lines=['"secret"'], code=1))
@@ -81,29 +81,29 @@ class SchemaRules(SchemaTest):
 class SchemaContexts(SchemaTest):
     def test_one_id_stands_for_the_schema_of_the_context_that_has_the_subject(self):
         self.registry.add("default", '"int"')
-        self.registry.context(".eu").add(f"{self.name}-value", '"boolean"')
-        self.registry.context(".us").add(f"{self.name}-key", '["int","null"]')
+        self.registry.add(f":.eu:{self.name}-value", '"boolean"')
+        self.registry.add(f":.us:{self.name}-key", '["int","null"]')
         self.produce(*self.url, "--schema-id", "1", "--key-schema-id", "1", "-k", "5", "-v", "false")
         self.run_cli("produce", "other", *self.url, "--schema-id", "1", "-k", "k", "-v", "0")
         self.assertEqual(sorted(self.consume("other", *self.url, "-f", "%k %s\\n")[0]), ["5 false", "k 0"])
 
     def test_the_references_of_a_guid_are_those_of_its_context(self):
-        for context, symbols in ((self.registry, ["PAID", "OPEN"]), (self.registry.context(".eu"), ["OPEN", "PAID"])):
-            context.add("State", {"type": "enum", "name": "State", "symbols": symbols})
-            guid = guid_of(context.guid_base + context.add("order", {"type": "array", "items": "State"}, references=["State"]))
+        for context, symbols in (("", ["PAID", "OPEN"]), (":.eu:", ["OPEN", "PAID"])):
+            self.registry.add(f"{context}State", {"type": "enum", "name": "State", "symbols": symbols})
+            guid = self.registry.guid_of(self.registry.add(f"{context}order", {"type": "array", "items": "State"}, references=["State"]), context)
             self.send(b"\2\0\0", headers=[("__value_schema_id", b"\1" + guid.bytes)])
         self.assertEqual(self.consume(*self.url), (['["PAID"]', '["OPEN"]'], []))
-        self.registry.intercept = lambda request: (404, b"") if request.path.endswith("/ids") else None
+        self.registry.intercept = lambda request: (404, {"error_code": 404}) if request.path.endswith("/ids") else None
         self.assertEqual(self.consume(*self.url)[0][0], '["PAID"]')
 
     def test_the_references_of_a_file_are_registered_in_the_context_of_its_subject(self):
-        self.registry.context(".eu").add("State", {"type": "enum", "name": "State", "symbols": ["PAID", "OPEN"]})
+        self.registry.add(":.eu:State", {"type": "enum", "name": "State", "symbols": ["PAID", "OPEN"]})
         files = ("--schema-file", self.file("state.avsc", {"type": "enum", "name": "State", "symbols": ["OPEN", "PAID"]}),
                  "--schema-file", self.file("order.avsc", {"type": "array", "items": "State"}))
         for options in (("--register",), ()):
             self.produce(*self.url, *files, "--subject", f":.eu:{self.name}-value", *options, lines=['["OPEN"]'])
         self.assertEqual(self.consume(*self.url), (['["OPEN"]'] * 2, []))
-        self.assertEqual(self.registry.subjects, {})
+        self.assertEqual(self.registry.subjects(), [":.eu:State", f":.eu:{self.name}-value"])
 
     def test_an_id_that_the_subject_lacks_is_looked_up_without_it(self):
         self.send(frame(self.registry.add("named after its type", '"int"'), b"\2"))
@@ -166,7 +166,7 @@ class DecodeErrors(SchemaTest):
             line = process.stdout.readline()
 
     def test_consume_stops_at_each_kind_of_undecodable_value_and_names_the_cause(self):
-        good, invalid = self.registry.add("good", '"int"'), self.registry.add("invalid", '"nothing"')
+        good, invalid = self.registry.add("good", '"int"'), self.registry.forge("invalid", '"nothing"')
         cases = ((frame(good, b""), "does not fit schema 1"), (frame(99, b""), "HTTP 404"), (frame(invalid, b""), "is not defined"), (b"x", "no schema ID"))
         self.send(*(each for bad, _ in cases for each in (frame(good, b"\2"), bad)))
         for registry in (self.url, self.properties(f"schema.registry.url={self.registry.url}")):

@@ -10,7 +10,7 @@ import os
 import subprocess
 
 from cli_test import PATIENCE
-from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, guid_of, main
+from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
 
 ITEM = {"type": "record", "name": "shop.Item", "fields": [{"name": "count", "type": "int"}]}
 CART = {"type": "record", "name": "shop.Cart", "fields": [{"name": "items", "type": {"type": "array", "items": "Item"}}]}
@@ -36,9 +36,9 @@ class Decoding(SchemaTest):
 
     def test_the_last_schema_id_header_takes_precedence_over_a_frame(self):
         number = self.registry.add("v", PAY)
-        self.send(PAY_BYTES, headers=[("__value_schema_id", frame(9, b"")), ("__value_schema_id", b"\1" + guid_of(number).bytes)])
+        self.send(PAY_BYTES, headers=[("__value_schema_id", frame(9, b"")), ("__value_schema_id", b"\1" + self.registry.guid_of(number).bytes)])
         self.send(PAY_BYTES, headers=[("__value_schema_id", frame(number, b""))])
-        self.send(b"\1" + guid_of(number).bytes + PAY_BYTES)
+        self.send(b"\1" + self.registry.guid_of(number).bytes + PAY_BYTES)
         self.assertEqual(self.consume(*self.url), ([PAY_JSON] * 3, []))
 
     def test_a_json_payload_is_shown_on_one_line_with_its_numbers_unchanged(self):
@@ -53,7 +53,7 @@ class Decoding(SchemaTest):
         self.assertEqual(self.values(), values * 2)
 
     def test_undecodable_records_are_shown_unchanged_with_one_notice_for_each_cause(self):
-        good, invalid = self.registry.add("v", PAY), self.registry.add("w", '"nothing"')
+        good, invalid = self.registry.add("v", PAY), self.registry.forge("w", '"nothing"')
         bad = [frame(good, PAY_BYTES[:-1]), frame(good, PAY_BYTES + b"x"), frame(99, b"x"), frame(invalid, b"x"), b"plain"]
         self.send(*bad * 3, None, frame(good, PAY_BYTES))
         lines, told = self.consume(*self.url)
@@ -115,10 +115,10 @@ class Encoding(SchemaTest):
     def test_the_schema_is_chosen_by_subject_version_or_id(self):
         first, latest = self.registry.add(f"{self.name}-value", '"int"'), self.registry.add(f"{self.name}-value", '"long"')
         other = self.registry.add("a/b c", '"double"')
-        for options in ((), ("--schema-version", "1"), ("--subject", "a/b c"), ("--schema-id", str(first)), ("--schema-id", str(guid_of(first)))):
+        for options in ((), ("--schema-version", "1"), ("--subject", "a/b c"), ("--schema-id", str(first)), ("--schema-id", str(self.registry.guid_of(first)))):
             self.produce(*self.url, *options, lines=["0"])
         self.assertEqual(self.values(), [frame(latest, b"\0"), frame(first, b"\0"), frame(other, bytes(8)), frame(first, b"\0"),
-                                         b"\1" + guid_of(first).bytes + b"\0"])
+                                         b"\1" + self.registry.guid_of(first).bytes + b"\0"])
         self.assertFalse([each for each in self.registry.requests if each.startswith("POST")])
 
     def test_keys_are_encoded_only_when_asked_and_null_stays_null(self):
@@ -191,12 +191,12 @@ class Encoding(SchemaTest):
     def test_a_schema_id_can_go_into_a_header(self):
         number = self.registry.add(f"{self.name}-value", PAY)
         self.produce(*self.url, "--schema-id-in-header", "-H", "a=b", lines=[PAY_JSON])
-        self.assertEqual(self.stored(), [(None, PAY_BYTES, [("a", b"b"), ("__value_schema_id", b"\1" + guid_of(number).bytes)])])
+        self.assertEqual(self.stored(), [(None, PAY_BYTES, [("a", b"b"), ("__value_schema_id", b"\1" + self.registry.guid_of(number).bytes)])])
 
     def test_a_copy_through_json_has_the_same_bytes(self):
         pay, optional = self.registry.add("v", PAY), self.registry.add("w", ["null", "int"])
         self.send(frame(pay, PAY_BYTES), frame(optional, b"\0"), None, b"plain", frame(pay, b"\xff"), key=frame(optional, b"\2\2"))
-        self.send(PAY_BYTES, key=b"k", headers=[("a", b"b"), ("__value_schema_id", b"\1" + guid_of(pay).bytes)])
+        self.send(PAY_BYTES, key=b"k", headers=[("a", b"b"), ("__value_schema_id", b"\1" + self.registry.guid_of(pay).bytes)])
         for index, registry in enumerate((self.url, self.properties(f"schema.registry.url={self.registry.url}"))):
             self.run_cli("produce", f"copy-{index}", "--json", *registry, "-p", "0", stdin=self.out("consume", self.name, "-e", "--json", *registry))
             self.assertEqual(self.stored(f"copy-{index}"), self.stored())
@@ -240,9 +240,9 @@ class Encoding(SchemaTest):
         address = ("--schema-file", self.file("types/address.json", {"type": "string"}))
         person = ("--schema-file", self.file("main/person.json", {"properties": {"home": {"$ref": "../types/address.json#"}}}))
         self.assertIn("cannot be resolved", self.produce(*self.url, *person, "--register", code=1))
-        self.assertEqual(self.registry.subjects, {})
+        self.assertEqual(self.registry.subjects(), [])
         self.produce(*self.url, *address, *person, "--register", lines=['{"home":"a"}'])
-        self.assertEqual(self.registry.schemas[2]["references"], [{"name": "../types/address.json", "subject": "address.json", "version": 1}])
+        self.assertEqual(self.registry.schema(2)["references"], [{"name": "../types/address.json", "subject": "address.json", "version": 1}])
         self.assertIn("field home", self.produce(*self.url, lines=['{"home":1}'], code=1))
 
     def test_one_reference_name_in_two_folders_stands_for_two_json_schemas(self):
@@ -297,10 +297,10 @@ class Encoding(SchemaTest):
     def test_schema_files_are_registered_only_when_asked(self):
         files = ("--schema-file", self.file("item.avsc", ITEM), "--schema-file", self.file("cart.avsc", CART))
         self.assertIn("--register", self.produce(*self.url, *files, lines=['{"items":[]}'], code=1))
-        self.assertEqual(self.registry.subjects, {})
+        self.assertEqual(self.registry.subjects(), [])
         self.produce(*self.url, *files, "--register", lines=['{"items":[]}'])
         self.produce(*self.url, *files, lines=['{"items":[{"count":1}]}'])
-        self.assertEqual(self.registry.schemas[2]["references"], [{"name": "shop.Item", "subject": "shop.Item", "version": 1}])
+        self.assertEqual(self.registry.schema(2)["references"], [{"name": "shop.Item", "subject": "shop.Item", "version": 1}])
         self.assertEqual(self.consume(*self.url)[0], ['{"items":[]}', '{"items":[{"count":1}]}'])
 
     def test_a_local_avro_schema_works_with_and_without_frames(self):
@@ -323,8 +323,8 @@ class SchemaFiles(SchemaTest):
     def test_comments_of_an_avro_schema_are_skipped_and_not_registered(self):
         text = '/* a "licence\n*/ {"type": "enum", // "more\r\n"name": "E", "doc": "\\"http://x/*", /**/ "symbols": ["A"]} // end'
         self.produce(*self.url, "--register", "--schema-file", self.file("e.avsc", text), lines=['"A"'])
-        self.assertEqual(json.loads(self.registry.schemas[1]["schema"])["doc"], '"http://x/*')
-        self.send(frame(self.registry.add("with comments", text), b"\0"))
+        self.assertEqual(json.loads(self.registry.schema(1)["schema"])["doc"], '"http://x/*')
+        self.send(frame(self.registry.forge("with comments", text), b"\0"))
         self.assertEqual(self.consume(*self.url), (['"A"'] * 2, []))
 
     def test_a_syntax_error_names_its_file_and_line(self):
@@ -347,7 +347,7 @@ class SchemaFiles(SchemaTest):
         line = '{"A":"X","B":"X","C":"X","D":"X"}'
         self.produce(*self.url, *files, "--register", lines=[line])
         self.produce(*self.url, *files, lines=[line])
-        self.assertEqual(list(self.registry.subjects), ["union", "B", "2.avsc", "array", "D", f"{self.name}-value"])
+        self.assertEqual(set(self.registry.subjects()), {"union", "B", "2.avsc", "array", "D", f"{self.name}-value"})
         self.assertEqual(self.consume(*self.url), ([line] * 2, []))
 
 
@@ -368,7 +368,7 @@ class Listing(SchemaTest):
         self.assertEqual(json.loads(self.out("schemas", "show", "carts", *self.url)), CART)
         self.assertEqual(json.loads(self.out("schemas", "show", "--schema-id", "1", *self.url)), ITEM)
         self.assertEqual(json.loads(self.out("schemas", "show", "carts", "--schema-version", "1", "--json", *self.url)), {
-            "subject": "carts", "version": 1, "id": 2, "guid": str(guid_of(2)), "type": "AVRO", "schema": json.dumps(CART),
+            "subject": "carts", "version": 1, "id": 2, "guid": str(self.registry.guid_of(2)), "type": "AVRO", "schema": json.dumps(CART),
             "references": [{"name": "shop.Item", "subject": "shop.Item", "version": 1}]})
 
 
@@ -380,7 +380,7 @@ class Protobuf(SchemaTest):
     def test_message_indexes_are_read_with_and_without_the_entries_of_maps(self):
         number = self.add_order()
         self.send(frame(number, b"\0\x08\1"), frame(number, b"\4\2\2" + LINE_BYTES), frame(number, b"\4\2\0" + LINE_BYTES))
-        self.send(LINE_BYTES, headers=[("__value_schema_id", b"\1" + guid_of(number).bytes + b"\4\2\2")])
+        self.send(LINE_BYTES, headers=[("__value_schema_id", b"\1" + self.registry.guid_of(number).bytes + b"\4\2\2")])
         self.assertEqual(self.consume(*self.url), (['{"id":1}', LINE_JSON, LINE_JSON, LINE_JSON], []))
 
     def test_a_damaged_message_or_index_is_shown_unchanged(self):
@@ -506,7 +506,7 @@ class Protobuf(SchemaTest):
             self.produce(*files, "--message", "Order.Line", lines=[LINE_JSON])
             self.assertEqual((set(self.values()), set(self.consume(*files, "--message", "Order.Line")[0])), ({LINE_BYTES}, {LINE_JSON}))
         self.produce(*self.url, "--schema-file", str(self.folder / "set"), "--register", "--message", "Order.Line", lines=[LINE_JSON])
-        self.assertEqual(list(self.registry.subjects), ["common/unit.proto", f"{self.name}-value"])
+        self.assertEqual(self.registry.subjects(), ["common/unit.proto", f"{self.name}-value"])
         self.assertEqual(self.consume(*self.url)[0][-1], LINE_JSON)
         self.assertIn("message Unit {", self.out("schemas", "show", "common/unit.proto", *self.url).decode())
 

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""protobuf_serde with the messages in protos/, on a mock registry. KAFKA_SERDE_PROGRAM names protobuf_serde_program.
+"""protobuf_serde with the messages in protos/, on the embedded registry. KAFKA_SERDE_PROGRAM names protobuf_serde_program.
 
 Usage: protobuf_serde_test.py KAFKA_CLI [unittest's own arguments]
 """
@@ -8,7 +8,7 @@ import os
 import subprocess
 
 from cli_test import PATIENCE
-from schema_test_case import SchemaTest, frame, guid_of, main
+from schema_test_case import SchemaTest, frame, main
 
 TEA = "0a03746561"  # field 1 is "tea", which every message of store.proto can parse
 HEAD = 'syntax = "proto3"; package typed.store; '
@@ -37,12 +37,12 @@ class ProtobufSerde(SchemaTest):
         self.assertEqual(self.serde("Order", "register", "s", lines=[TEA, "", TEA]), [value(3, "00"), value(3, "00", ""), value(3, "00")])
         self.assertEqual([each for each in self.registry.requests if each.startswith("POST") and each.endswith("/versions")],
                          [f"POST /subjects/{each}/versions" for each in ("common%2Funit.proto", "common%2Fprice.proto", "s")])
-        self.assertEqual(self.registry.schemas[3]["references"],
+        self.assertEqual(self.registry.schema(3)["references"],
                          [{"name": each, "subject": each, "version": 1} for each in ("common/price.proto", "common/unit.proto")])
 
     def test_without_auto_register_a_schema_is_only_looked_up(self):
         self.assertRegex(self.serde("Order", "find", "s")[0], "common/unit.proto without serde_config::auto_register")
-        self.assertEqual(self.registry.schemas, {})
+        self.assertEqual(self.registry.subjects(), [])
         self.assertEqual(self.serde("Order", "register", "s"), self.serde("Order", "find", "s"))
         self.assertRegex(self.serde("Order", "register")[0], "^invalid_config: serde_config::subject")
 
@@ -95,9 +95,9 @@ class ProtobufSerde(SchemaTest):
         self.assertEqual(self.read("Order", value(self.add('syntax = "proto3"; import public "store.proto";', "store.proto"), "00")), [TEA])
 
     def test_the_schema_id_may_be_a_guid_in_a_header(self):
-        header = "01" + guid_of(self.add(HEAD + "message Refund {} message Order {}")).hex
+        header = "01" + self.registry.guid_of(self.add(HEAD + "message Refund {} message Order {}")).hex
         self.assertEqual(self.read("Order", f"{TEA} {header}0202", f"{TEA} {header}00"),
-                         [TEA, mismatch("Order", f"typed.store.Refund of schema {guid_of(1)}")])
+                         [TEA, mismatch("Order", f"typed.store.Refund of schema {self.registry.guid_of(1)}")])
 
     def test_other_data_is_rejected_with_its_cause(self):
         good, avro = self.add(HEAD + "message Order {}"), self.registry.add("a", '"string"')
@@ -116,7 +116,8 @@ class ProtobufSerde(SchemaTest):
 
     def test_a_schema_with_an_encryption_rule_is_rejected_in_both_directions(self):
         written = self.serde("Order", "register", "s")
-        self.registry.schemas[3]["ruleSet"] = {"domainRules": [{"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"}]}
+        rule = {"name": "hide", "kind": "TRANSFORM", "mode": "WRITEREAD", "type": "ENCRYPT"}
+        self.registry.forged[str(self.registry.guid_of(3))] = {"ruleSet": {"domainRules": [rule]}}
         rejected = ["unsupported_feature: schema 3 has the rule hide (ENCRYPT), which protobuf_serde cannot run"] * 2
         self.assertEqual(self.serde("Order", "find", "s", lines=[TEA, TEA]), rejected)
         self.assertEqual(self.read("Order", *written * 2), rejected)
@@ -129,8 +130,7 @@ class ProtobufSerde(SchemaTest):
 
     def test_imports_are_registered_in_the_context_that_the_subject_names(self):
         self.assertEqual(self.serde("Order", "register", ":.eu:s"), [value(3, "00")])
-        self.assertEqual(list(self.registry.context(".eu").subjects), ["common/unit.proto", "common/price.proto", "s"])
-        self.assertEqual(self.registry.subjects, {})
+        self.assertEqual(self.registry.subjects(), [":.eu:common/price.proto", ":.eu:common/unit.proto", ":.eu:s"])
 
     def test_a_failure_of_the_registry_is_not_remembered(self):
         self.registry.intercept = lambda _: (409, {"error_code": 409, "message": "no"}) if len(self.registry.requests) == 1 else None

@@ -1,18 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
-// The two registry clients against an HTTP server on a loopback port.
+// The two registry clients against the embedded cluster's registry.
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
-#include <boost/asio/executor_work_guard.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/ip/tcp.hpp>
-#include <boost/asio/read_until.hpp>
-#include <boost/asio/write.hpp>
-#include <future>
-#include <list>
-#include <mutex>
-#include <thread>
+#include <optional>
+#include <string>
+#include <vector>
 
 #include <kafka/async_registry.hpp>
+#include <kafka/fake_cluster.hpp>
 
 #include "support/catch.hpp"
 #include "support/coroutine.hpp"
@@ -23,74 +19,40 @@ namespace {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
-using asio::ip::tcp;
 using boost::system::error_code;
 using Catch::Matchers::Contains;
 
-/// The id 404 and the subject `missing` do not exist. Requests for the id 0 get no response.
-class registry_server {
- public:
-  registry_server() { accept(); }
-  ~registry_server() { context_.stop(); }
+const schema second_version{schema_type::json, R"({"maximum":5})"};
 
-  [[nodiscard]] config settings() const { return {.url = "http://127.0.0.1:" + std::to_string(port_) + "/base"}; }
+/// The ids 1 to 20 exist, and 4 and 5 are the versions of the subject `s`. Requests for the id 0 get no response.
+struct registry_server {
+  registry_server() {
+    for (int id = 1; id <= 20; ++id)
+      cluster.register_schema(id == 4 || id == 5 ? "s" : "a", R"({"maximum":)" + std::to_string(id) + '}', "JSON");
+    cluster.control_registry([](auto& asked) { return asked.target.ends_with("/0") ? asked.swallow() : asked.pass(); });
+  }
+
+  [[nodiscard]] config settings() const { return {.url = cluster.registry_url()}; }
   [[nodiscard]] std::vector<std::string> requests() const {
-    const std::lock_guard lock(mutex_);
-    return requests_;
+    std::vector<std::string> out;
+    for (const fake_registry_request& each : cluster.registry_requests())
+      out.push_back(each.method + ' ' + each.target);
+    return out;
   }
 
- private:
-  struct connection {
-    tcp::socket socket;
-    std::string text = {};
-  };
-
-  void accept() {
-    acceptor_.async_accept([this](error_code, tcp::socket socket) {
-      connection& one = connections_.emplace_back(connection{std::move(socket)});
-      asio::async_read_until(one.socket, asio::dynamic_buffer(one.text), "\r\n\r\n",
-                             [this, &one](error_code failure, std::size_t) {
-                               if (!failure) respond(one);
-                             });
-      accept();
-    });
-  }
-
-  void respond(connection& to) {
-    const std::string request = to.text.substr(0, to.text.find(" HTTP/"));
-    const std::lock_guard lock(mutex_);
-    requests_.push_back(request);
-    if (request.ends_with("/ids/0")) return;
-    const bool is_missing = request.ends_with("/404") || request.find("/missing") != std::string::npos;
-    std::string body = R"({"id":5,"version":2,"schemaType":"JSON","schema":"{}"})";
-    if (is_missing) body = request.ends_with("/404") ? R"({"error_code":40403})" : R"({"error_code":40401})";
-    if (request == "GET /base/subjects") body = R"(["b","a"])";
-    if (request == "GET /base/subjects/s/versions") body = "[2,1]";
-    const std::string head = is_missing ? "HTTP/1.1 404 No\r\nContent-Length: " : "HTTP/1.1 200 OK\r\nContent-Length: ";
-    error_code ignored;
-    asio::write(to.socket, asio::buffer(head + std::to_string(body.size()) + "\r\n\r\n" + body), ignored);
-  }
-
-  asio::io_context context_;
-  tcp::acceptor acceptor_{context_, {asio::ip::address_v4::loopback(), 0}};
-  std::uint16_t port_ = acceptor_.local_endpoint().port();
-  std::list<connection> connections_;
-  mutable std::mutex mutex_;
-  std::vector<std::string> requests_;
-  asio::executor_work_guard<asio::io_context::executor_type> work_{context_.get_executor()};
-  std::jthread thread_{[this] { context_.run(); }};
+  fake_cluster cluster{{.registry = true}};
 };
 
 TEST_CASE_METHOD(registry_server,
                  "each blocking registry call returns its result, and only unchanging ones are cached") {
   client registry(settings());
   for (int round = 0; round < 2; ++round) {
-    CHECK(registry.by_id({5})->schema == schema{schema_type::json, "{}"});
+    CHECK(registry.by_id({5})->schema == second_version);
     CHECK(registry.by_subject("s", 2)->id == 5);
     CHECK(registry.by_subject("s")->version == 2);
-    CHECK(registry.find("s", {})->subject == "s");
-    CHECK(registry.register_schema("s", {})->id == 5);
-    CHECK(registry.list_subjects() == std::vector<std::string>{"a", "b"});
+    CHECK(registry.find("s", second_version)->subject == "s");
+    CHECK(registry.register_schema("s", second_version)->id == 5);
+    CHECK(registry.list_subjects() == std::vector<std::string>{"a", "s"});
     CHECK(registry.list_versions("s") == std::vector{1, 2});
   }
   CHECK(requests().size() == 12);
@@ -105,8 +67,8 @@ TEST_CASE_METHOD(registry_server, "an id is cached for each subject, and found t
   const std::string subject(40, 'a');
   const schema_ptr first = registry.by_id_in(subject, {5});
   CHECK((registry.by_id_in("b/c", {5}) != first && registry.by_id({5}) != first));
-  CHECK(requests() == std::vector<std::string>{"GET /base/schemas/ids/5?subject=" + subject,
-                                               "GET /base/schemas/ids/5?subject=b%2Fc", "GET /base/schemas/ids/5"});
+  CHECK(requests() == std::vector<std::string>{"GET /schemas/ids/5?subject=" + subject,
+                                               "GET /schemas/ids/5?subject=b%2Fc", "GET /schemas/ids/5"});
   const support::heap_watch heap;
   const schema_ptr again = registry.by_id_in(subject, {5});
   const std::size_t allocations = heap.allocations();
@@ -132,6 +94,12 @@ TEST_CASE_METHOD(registry_server, "a full schema cache drops its oldest entry") 
   client registry(chosen);
   for (const std::int32_t id : {1, 2, 1, 3, 2, 1}) (void)registry.by_id({id});
   CHECK(requests().size() == 4);
+}
+
+TEST_CASE_METHOD(registry_server, "the path of the registry's URL precedes that of each request") {
+  cluster.control_registry([](auto& asked) { return asked.respond(200, "[]"); });
+  CHECK(client({.url = cluster.registry_url() + "/base"}).list_subjects().empty());
+  CHECK(requests() == std::vector<std::string>{"GET /base/subjects"});
 }
 
 TEST_CASE_METHOD(registry_server, "an invalid id or subject is rejected without a request") {
@@ -170,7 +138,6 @@ TEST_CASE_METHOD(registry_server, "a stop request ends a blocking registry call,
 asio::awaitable<void> call_each(asio::io_context& context, config settings) {
   async_client registry(context.get_executor(), settings);
   const schema_id id{5};
-  const schema any;
   CHECK(registry.cached(id) == nullptr);
   const schema_ptr by_id = co_await registry.async_by_id(id);
   CHECK((by_id && registry.cached(id) == by_id));
@@ -178,8 +145,8 @@ asio::awaitable<void> call_each(asio::io_context& context, config settings) {
   const schema_ptr in_subject = co_await registry.async_by_id_in("s", id);
   CHECK((in_subject && registry.cached_in("s", id) == in_subject));
   const schema_ptr latest = co_await registry.async_by_subject("s");
-  const schema_ptr found = co_await registry.async_find("s", any);
-  const schema_ptr added = co_await registry.async_register_schema("s", any);
+  const schema_ptr found = co_await registry.async_find("s", second_version);
+  const schema_ptr added = co_await registry.async_register_schema("s", second_version);
   CHECK((latest->version == 2 && found->id == 5 && added->id == 5));
   const std::vector<std::string> subjects = co_await registry.async_list_subjects();
   const std::vector<std::int32_t> versions = co_await registry.async_list_versions("s");
@@ -206,7 +173,7 @@ TEST_CASE_METHOD(registry_server,
   context.run();
   CHECK((first == asio::error::operation_aborted && found == 200));
   std::vector<std::string> sent = requests();
-  std::erase(sent, "GET /base/schemas/ids/0");
+  std::erase(sent, "GET /schemas/ids/0");
   CHECK(sent.size() == 20);
 }
 

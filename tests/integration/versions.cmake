@@ -101,7 +101,9 @@ if(integration_newest IN_LIST integration_versions)
   add_test(integration/${integration_newest}/Schemas ${with_serializers} "${integration_tests}/schemas_test.py" "${integration_cli}"
     "${integration_broker}" "${integration_folder}/kafka-${integration_newest}" ${integration_newest})
   add_test(integration/SchemaPeers ${with_serializers} "${integration_tests}/schema_peers_test.py" "${integration_cli}")
-  set_tests_properties(integration/${integration_newest}/Schemas integration/SchemaPeers PROPERTIES LABELS integration SKIP_RETURN_CODE 77 TIMEOUT 600)
+  add_test(integration/RegistryPeers ${with_serializers} "${integration_tests}/registry_peers_test.py" "${integration_cli}")
+  set_tests_properties(integration/${integration_newest}/Schemas integration/SchemaPeers integration/RegistryPeers
+    PROPERTIES LABELS integration SKIP_RETURN_CODE 77 TIMEOUT 600)
   set_tests_properties(integration/${integration_newest}/Schemas PROPERTIES FIXTURES_REQUIRED integration/${integration_newest})
   mark_slow(integration/${integration_newest} Faults Telemetry Schemas)
   mark_nightly(integration/${integration_newest} VerifiableProducer)
