@@ -145,9 +145,9 @@ std::string shortened_rejection(std::string_view text) {
 }
 
 errc code_for(int status, std::int32_t error_code) {
-  if (error_code == 40401) return errc::subject_not_found;
-  if (error_code == 40402) return errc::version_not_found;
-  if (error_code == 40403) return errc::schema_not_found;
+  if (status == 404 && error_code == 40401) return errc::subject_not_found;
+  if (status == 404 && error_code == 40402) return errc::version_not_found;
+  if (status == 404 && error_code == 40403) return errc::schema_not_found;
   if (error_code == 42201) return errc::invalid_schema;
   return status == 409 ? errc::incompatible_schema : errc::rejected;
 }
@@ -261,6 +261,11 @@ std::string read_only_context(std::string_view body) {
   return context.size() > 1 && context.starts_with('.') ? ':' + context + ':' : std::string();
 }
 
+error check_json(std::string_view body) {
+  if (read_json_value(body).is != json_kind::missing) return {};
+  return malformed("JSON, or is incomplete").with_severity(error_class::retriable);
+}
+
 error read_rejection(int status, std::string_view body) {
   std::string why = "HTTP " + std::to_string(status);
   if (status == 401) return {client_errc::authentication_failed, why + ": the credentials are missing or wrong"};
@@ -268,16 +273,20 @@ error read_rejection(int status, std::string_view body) {
   if (status == 407) return {client_errc::authentication_failed, why + ": the proxy requires a user name and password"};
   json_member members[] = {{"error_code"}, {"message"}};
   const auto& [code, message] = members;
-  if (read_json_object(body, members) && message.is == json_kind::string) {
+  const bool is_json = read_json_object(body, members);
+  const std::optional<std::int32_t> own_code = is_json ? number_in(code) : std::nullopt;
+  if (is_json && message.is == json_kind::string) {
     std::string text = protocol::replace_malformed_utf8(shortened_rejection(message.text.reveal()));
     std::ranges::replace_if(text, [](char one) { return static_cast<unsigned char>(one) < ' '; }, ' ');
     why += ": " + text;
-  } else if (status == 404) {
-    why += ": check the path of schema.registry.url";
   }
+  // A proxy responds like this for a wrong path, but also while it has no registry behind it.
+  const bool is_unrouted = status == 404 && !own_code;
+  if (is_unrouted)
+    why += ": the response is not the registry's; if it is running, check the path of schema.registry.url";
   if (status >= 300 && status < 400) why += ": redirects are not followed, so configure the target URL instead";
-  const bool may_pass = status == 408 || status == 429 || status >= 500;
-  return {code_for(status, number_in(code).value_or(0)), why, may_pass ? error_class::retriable : error_class::fatal};
+  const bool may_pass = is_unrouted || status == 408 || status == 429 || status >= 500;
+  return {code_for(status, own_code.value_or(0)), why, may_pass ? error_class::retriable : error_class::fatal};
 }
 
 }  // namespace kafka::registry

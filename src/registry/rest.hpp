@@ -45,8 +45,12 @@ struct rest_request {
 /// empty.
 [[nodiscard]] std::string read_only_context(std::string_view body);
 
-/// The error for a response with another status than 2xx. It is retriable if the registry is busy or broken. The
-/// registry's text is omitted for rejected credentials, because it may repeat them.
+/// For a response with the status 2xx, which may be a proxy's maintenance page or cut short. The error is retriable.
+[[nodiscard]] error check_json(std::string_view body);
+
+/// The error for a response with another status than 2xx. It is retriable if the registry is busy or broken, or if a
+/// 404 lacks the registry's own code. The registry's text is omitted for rejected credentials, because it may repeat
+/// them.
 [[nodiscard]] error read_rejection(int status, std::string_view body);
 
 }  // namespace kafka::registry

@@ -229,7 +229,9 @@ void transport::on_response(const exchange_ptr& one, const error& why, const net
   const std::shared_ptr<void> fetch = std::move(one->fetch);
   --in_flight_;
   ready_.emplace(one->number, one);
-  if (!why && answer.is_good()) {
+  error failure = why;
+  if (!why) failure = answer.is_good() ? check_json(answer.body()) : read_rejection(answer.status(), answer.body());
+  if (!failure) {
     has_warned_ = false;
     return complete(one, {}, answer.body());
   }
@@ -238,7 +240,6 @@ void transport::on_response(const exchange_ptr& one, const error& why, const net
     if (!std::exchange(one->has_replaced_token, true)) return;
   }
   const std::string& name = endpoints_.all[one->endpoint].name;
-  error failure = why ? why : read_rejection(answer.status(), answer.body());
   // The errors of http_answer begin with the same name.
   failure = failure.with_context(answer.failure() ? one->request.name() : name + ": " + one->request.name());
   // A name that cannot be resolved now may be that of a restarting container, or of one node among several.

@@ -88,6 +88,25 @@ TEST_CASE_METHOD(registry_server, "a missing id is remembered for missing_id_ttl
   CHECK_FALSE(failure);
 }
 
+TEST_CASE_METHOD(registry_server, "a proxy's error page or a cut response is retried, and not remembered") {
+  const fake_registry_verdict outage = GENERATE(
+      fake_registry_request::respond(404, "<html>no backend</html>"), fake_registry_request::respond(200, "<html>"),
+      fake_registry_request::respond(502, R"({"error_code":40403})"), fake_registry_request::respond(200, R"({"sche)"));
+  CAPTURE(outage.status, outage.body);
+  const auto proxy = cluster.control_registry([outage](auto&) { return outage; });
+  config chosen = settings();
+  chosen.missing_id_ttl = std::chrono::milliseconds::max();
+  chosen.api_timeout = 1s;
+  client registry(chosen);
+  error failure;
+  CHECK(registry.by_id_in("s", {5}, failure) == nullptr);
+  CHECK((failure == client_errc::timed_out && failure.retriable()));
+  cluster.remove_control(proxy);
+  cluster.control_registry([outage](auto&) { return outage; }, 1);
+  CHECK(registry.by_id_in("s", {5})->schema == second_version);
+  CHECK(requests().back() == "GET /schemas/ids/5?subject=s");
+}
+
 TEST_CASE_METHOD(registry_server, "a full schema cache drops its oldest entry") {
   config chosen = settings();
   chosen.cache_bytes_max = 800;

@@ -123,8 +123,18 @@ TEST_CASE("a response of another shape is malformed") {
 }
 
 TEST_CASE("only a busy or broken registry is retried") {
-  for (const int status : {408, 429, 500, 503}) CHECK(read_rejection(status, "").retriable());
-  for (const int status : {301, 400, 401, 403, 404, 409, 422}) CHECK_FALSE(read_rejection(status, "").retriable());
+  for (const int status : {404, 408, 429, 500, 503}) CHECK(read_rejection(status, "").retriable());
+  for (const int status : {301, 400, 401, 403, 409, 422}) CHECK_FALSE(read_rejection(status, "").retriable());
+  CHECK_FALSE(read_rejection(404, R"({"error_code":404})").retriable());
+}
+
+TEST_CASE("only a 404 with the registry's own code says that a schema does not exist") {
+  CHECK(read_rejection(404, R"({"error_code":40403})").code() == errc::schema_not_found);
+  CHECK(read_rejection(502, R"({"error_code":40403})").code() == errc::rejected);
+  for (const char* const body : {"<html>404</html>", R"({"message":"no route"})", R"({"error_code":40403,"mess)"}) {
+    const error why = read_rejection(404, body);
+    CHECK((why.code() == errc::rejected && why.retriable()));
+  }
 }
 
 }  // namespace
