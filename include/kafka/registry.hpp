@@ -143,8 +143,10 @@ struct config {
   /// Three quarters of this size are for schemas that are looked up by id, and the rest is for versions of subjects.
   /// Each part of the cache drops its oldest entries when it exceeds its share.
   std::size_t cache_bytes_max = std::size_t{64} << 20U;
-  /// For how long the client remembers that an id does not exist.
-  std::chrono::milliseconds missing_id_ttl = std::chrono::minutes(1);
+  /// For how long the client remembers that an id does not exist, so that records with a wrong id do not each cause a
+  /// request. Keep it below failure_policy::backoff, so that a retry notices a schema that was registered meanwhile.
+  /// The client forgets at once when it registers a schema, or finds one in a subject.
+  std::chrono::milliseconds missing_id_ttl = std::chrono::milliseconds(50);
 
   /// Receives warnings, such as for a request that is retried. Null: they are dropped.
   log_handler log = {};

@@ -41,7 +41,8 @@ schema_ptr engine::cached(std::string_view subject, const schema_id& id, error& 
   const std::lock_guard lock(mutex_);
   const known_id* const known = ids_.find(std::tuple(id, subject));
   if (!known) return nullptr;
-  if (known->failure && std::chrono::steady_clock::now() < known->until) failure = known->failure;
+  if (known->failure && known->generation == generation_ && std::chrono::steady_clock::now() < known->until)
+    failure = known->failure;
   return known->schema;
 }
 
@@ -70,6 +71,7 @@ void engine::begin(call_id id, call&& wanted, finished&& done) {
   const schema_ptr known = !why && wanted.what == call::kind::by_id ? cached(wanted.subject, wanted.id, why) : nullptr;
   if (why || known) return done(why, {.schema = known});
   open_call& one = calls_.try_emplace(id, strand_, std::move(wanted), std::move(done)).first->second;
+  one.generation = generation_;
   one.deadline->wait_until(kafka::client::after(api_timeout_), [self = shared_from_this(), id](bool) {
     if (self->calls_.contains(id)) self->end(id, self->transport_->withdraw(id));
   });
@@ -106,17 +108,26 @@ void engine::end(call_id id, error why) {
   open_call& one = ended.mapped();
   (void)transport_->withdraw(id);
   call_result result = why ? call_result() : one.requests.finish();
-  if (one.id) remember(*one.id, why, result.schema);
+  if (one.id) remember(*one.id, one.generation, why, result.schema);
+  if (!one.id && result.schema) forget_failures(*result.schema);
   one.done(std::move(why), std::move(result));
 }
 
-void engine::remember(const scoped_id& id, const error& why, const schema_ptr& found) {
+void engine::remember(const scoped_id& id, std::uint64_t generation, const error& why, const schema_ptr& found) {
   // Other failures would also be the same for each record with this id.
   const bool is_lasting = why.code().category() == category() || why == client_errc::limit_exceeded;
-  if (why && (why.retriable() || !is_lasting)) return;
+  if (why && (why.retriable() || !is_lasting || generation != generation_)) return;
   const std::lock_guard lock(mutex_);
   const std::size_t bytes = std::get<std::string>(id).size() + (found ? bytes_of(*found) : why.message().size());
-  ids_.put(id, {found, why, kafka::client::after(missing_id_ttl_)}, bytes);
+  ids_.put(id, {found, why, kafka::client::after(missing_id_ttl_), generation}, bytes);
+}
+
+void engine::forget_failures(const registered_schema& found) {
+  // A response that is on its way may be older than the schema.
+  transport_->stop_sharing(request_by_id({.number = found.id}, {}).path);
+  if (!found.guid.is_zero()) transport_->stop_sharing(request_by_id({.guid = found.guid}, {}).path);
+  const std::lock_guard lock(mutex_);
+  ++generation_;
 }
 
 }  // namespace kafka::registry

@@ -59,11 +59,14 @@ class engine : public std::enable_shared_from_this<engine> {
     lookup requests;
     finished done;
     std::unique_ptr<io::timer> deadline;
+    /// The engine's when the call began.
+    std::uint64_t generation = 0;
   };
   struct known_id {
     schema_ptr schema = {};
     error failure = {};
     steady_time until = never;
+    std::uint64_t generation = 0;
   };
 
   void begin(call_id id, call&& wanted, finished&& done);
@@ -71,7 +74,9 @@ class engine : public std::enable_shared_from_this<engine> {
   void on_response(call_id id, const error& why, std::string_view body);
   /// Does nothing if the call has ended.
   void end(call_id id, error why);
-  void remember(const scoped_id& id, const error& why, const schema_ptr& found);
+  void remember(const scoped_id& id, std::uint64_t generation, const error& why, const schema_ptr& found);
+  /// Forgets the failures, because a subject has this schema, which may be what they lacked.
+  void forget_failures(const registered_schema& found);
 
   io::executor_ptr strand_;
   std::chrono::milliseconds api_timeout_;
@@ -88,6 +93,8 @@ class engine : public std::enable_shared_from_this<engine> {
 
   mutable std::mutex mutex_;  // guards what follows
   bounded_cache<scoped_id, known_id> ids_;
+  /// Failures of earlier generations do not count. Only the strand changes it.
+  std::uint64_t generation_ = 0;
 };
 
 }  // namespace kafka::registry

@@ -134,6 +134,12 @@ error transport::withdraw(waiter_id who) {
   return error_parts::caused_by(one.last_failure, {client_errc::timed_out, std::move(cause)});
 }
 
+void transport::stop_sharing(const std::string& path) {
+  shared_.erase(path);
+  for (auto next = shared_.lower_bound(path + '?'); next != shared_.end() && next->first.starts_with(path + '?');)
+    next = shared_.erase(next);
+}
+
 void transport::advance() {
   if (by_waiter_.empty()) {
     token_fetch_.reset();
@@ -274,7 +280,8 @@ void transport::complete(const exchange_ptr& one, const error& why, std::string_
 void transport::remove(exchange& one) {
   if (std::exchange(one.fetch, nullptr)) --in_flight_;
   ready_.erase(one.number);
-  if (one.request.body.empty()) shared_.erase(one.request.path);
+  const auto shared = shared_.find(one.request.path);
+  if (shared != shared_.end() && shared->second.get() == &one) shared_.erase(shared);
 }
 
 void transport::warn(const std::string& line) const {

@@ -36,6 +36,8 @@ class transport : public std::enable_shared_from_this<transport> {
   /// Returns timed_out with what the waiter was waiting for: the last error, or else the request without a response.
   /// No error if it was not waiting.
   error withdraw(waiter_id who);
+  /// Later requests for this path, with any query, do not share the response to an earlier one.
+  void stop_sharing(const std::string& path);
 
  private:
   /// A connection is opened for each request.

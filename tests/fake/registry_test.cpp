@@ -8,6 +8,7 @@
 #include <vector>
 
 #include <kafka/async_registry.hpp>
+#include <kafka/failure_policy.hpp>
 #include <kafka/fake_cluster.hpp>
 
 #include "support/catch.hpp"
@@ -86,6 +87,40 @@ TEST_CASE_METHOD(registry_server, "a missing id is remembered for missing_id_ttl
   CHECK(requests().size() == (chosen.missing_id_ttl == 0ms ? 2U : 1U));
   CHECK(registry.by_id({5}, failure) != nullptr);
   CHECK_FALSE(failure);
+}
+
+TEST_CASE_METHOD(registry_server, "a missing id is forgotten when the client registers a schema") {
+  config chosen = settings();
+  chosen.missing_id_ttl = std::chrono::milliseconds::max();
+  client registry(chosen);
+  CHECK_THROWS_WITH(registry.by_id({21}), Contains("not found"));
+  CHECK_THROWS_WITH(registry.by_id_in("new", {21}), Contains("not found"));
+  REQUIRE(registry.register_schema("new", {.text = R"("int")"})->id == 21);
+  CHECK((registry.by_id({21}) && registry.by_id_in("new", {21})));
+}
+
+TEST_CASE_METHOD(registry_server, "a call after a registration does not share a request from before it") {
+  cluster.control_registry([](auto& asked) { return asked.swallow(); }, 1);
+  asio::io_context context;
+  config chosen = settings();
+  chosen.request_timeout = 1h;
+  std::optional<async_client> registry(std::in_place, context.get_executor(), chosen);
+  registry->async_by_id({21}, [](error_code, const schema_ptr&) {});
+  while (requests().empty()) context.run_for(1ms);
+  schema_ptr found;
+  registry->async_register_schema("new", {.text = R"("int")"}, [&](error_code, const schema_ptr&) {
+    registry->async_by_id({21}, [&](error_code, const schema_ptr& one) {
+      found = one;
+      registry.reset();
+    });
+  });
+  context.run();
+  CHECK(found != nullptr);
+}
+
+TEST_CASE("by default a missing id is requested again by the first retry of a failure policy") {
+  CHECK(config().missing_id_ttl > 0ms);
+  CHECK(config().missing_id_ttl < failure_policy().backoff * 4 / 5);  // with its jitter
 }
 
 TEST_CASE_METHOD(registry_server, "a proxy's error page or a cut response is retried, and not remembered") {
