@@ -39,10 +39,6 @@ bool is_wrapper(const pb::Descriptor& type) {
   return type.file()->name() == "google/protobuf/wrappers.proto";
 }
 
-const pb::Descriptor* type_in_any(const pb::Descriptor& any, const std::string& url) {
-  return any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
-}
-
 template <class Integer>
 bool is_integer_of(std::string_view text) {
   const auto number = exact_number::parse(text);
@@ -215,7 +211,7 @@ class omission_search {
       return any.GetReflection()->GetString(any, any.GetDescriptor()->field(field));
     };
     const pb::Descriptor* const type = type_in_any(*any.GetDescriptor(), text_of(0));
-    // The converter reports an unknown type.
+    // protobuf_json reports an unknown type.
     if (!type) return;
     const std::unique_ptr<pb::Message> inner(factory_.GetPrototype(type)->New());
     if (!inner->ParsePartialFromString(text_of(1))) throw schema_error("an Any does not contain its type");
@@ -237,6 +233,10 @@ const proto_field* protobuf_fields::find(const pb::Descriptor& type, std::string
   }
   const auto found = known.find(name);
   return found == known.end() ? nullptr : type.field(found->second);
+}
+
+const pb::Descriptor* type_in_any(const pb::Descriptor& any, const std::string& url) {
+  return any.file()->pool()->FindMessageTypeByName(url.substr(url.rfind('/') + 1));
 }
 
 bool has_own_json(const pb::Descriptor& type) {

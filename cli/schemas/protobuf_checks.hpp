@@ -6,6 +6,7 @@
 #include <google/protobuf/message.h>
 
 #include <map>
+#include <string>
 #include <string_view>
 #include <unordered_map>
 
@@ -23,6 +24,10 @@ class protobuf_fields {
  private:
   std::map<const google::protobuf::Descriptor*, std::unordered_map<std::string_view, int>> indexes_;
 };
+
+/// The type that the last segment of the URL names; the prefix is free. Null if the pool of `any` lacks it.
+[[nodiscard]] const google::protobuf::Descriptor* type_in_any(const google::protobuf::Descriptor& any,
+                                                              const std::string& url);
 
 /// Whether it is a well-known type whose JSON is not an object with its fields.
 [[nodiscard]] bool has_own_json(const google::protobuf::Descriptor& type);

@@ -9,6 +9,7 @@
 #include <cmath>
 #include <cstdlib>
 #include <limits>
+#include <memory>
 #include <type_traits>
 #include <utility>
 #include <vector>
@@ -28,6 +29,17 @@ constexpr const char* type_prefix = "type.googleapis.com";
 
 std::string url_of(const pb::Descriptor& type) {
   return type_prefix + ('/' + std::string(type.full_name()));
+}
+
+bool is_any(const pb::Descriptor& type) {
+  return type.full_name() == "google.protobuf.Any";
+}
+
+/// An empty message of the type that the URL names.
+std::unique_ptr<pb::Message> content_of_any(const pb::Message& any, const std::string& url) {
+  const pb::Descriptor* const type = type_in_any(*any.GetDescriptor(), url);
+  if (!type) throw schema_error("a google.protobuf.Any has no JSON form", "the schema lacks the type " + url);
+  return std::unique_ptr<pb::Message>(any.GetReflection()->GetMessageFactory()->GetPrototype(type)->New());
 }
 
 /// The converter escapes these characters for HTML, which would hide them from --grep.
@@ -133,6 +145,7 @@ void protobuf_json::parse(const json_value& value, pb::Message& out) {
 
 void protobuf_json::fill(pb::Message& message, const json_value& value) {
   const pb::Descriptor& type = *message.GetDescriptor();
+  if (is_any(type)) return fill_any(message, value);
   if (has_own_json(type)) {
     std::string bytes;
     const auto status = pb::util::JsonToBinaryString(types_.get(), url_of(type), std::string(value.raw), &bytes);
@@ -141,7 +154,9 @@ void protobuf_json::fill(pb::Message& message, const json_value& value) {
     return;
   }
   for (const json_value& member : value.items) {
-    const pb::FieldDescriptor& field = *fields_.find(type, member.name);
+    const pb::FieldDescriptor* const known = fields_.find(type, member.name);
+    if (!known) continue;  // the "@type" of an Any
+    const pb::FieldDescriptor& field = *known;
     if (member.is == json_value::kind::null && !holds_null(field)) continue;
     if (!field.is_repeated()) {
       put(message, field, member);
@@ -157,6 +172,17 @@ void protobuf_json::fill(pb::Message& message, const json_value& value) {
       put(entry, *field.message_type()->field(1), item);
     }
   }
+}
+
+void protobuf_json::fill_any(pb::Message& any, const json_value& value) {
+  if (value.items.empty()) return;
+  const std::string url(value.text_of("@type"));
+  const std::unique_ptr<pb::Message> content = content_of_any(any, url);
+  fill(*content, has_own_json(*content->GetDescriptor()) ? *value.find("value") : value);
+  if (!content->IsInitialized())
+    throw schema_error("field " + content->InitializationErrorString() + " of an Any: it is missing");
+  any.GetReflection()->SetString(&any, any.GetDescriptor()->field(0), url);
+  any.GetReflection()->SetString(&any, any.GetDescriptor()->field(1), content->SerializeAsString());
 }
 
 /// Sets a field, or adds to a repeated one.
@@ -202,10 +228,30 @@ void protobuf_json::put(pb::Message& message, const pb::FieldDescriptor& field, 
 
 void protobuf_json::append(std::string& out, const pb::Message& message, std::span<const std::string> only) {
   only_ = only;
+  if (is_any(*message.GetDescriptor())) return append_any(out, message);
   if (has_own_json(*message.GetDescriptor())) return append_well_known(out, message);
+  append_members(out += '{', message);
+}
+
+void protobuf_json::append_any(std::string& out, const pb::Message& any) {
+  const std::string url = any.GetReflection()->GetString(any, any.GetDescriptor()->field(0));
+  const std::string bytes = any.GetReflection()->GetString(any, any.GetDescriptor()->field(1));
+  if (url.empty() && bytes.empty()) {
+    out += "{}";
+    return;
+  }
+  const std::unique_ptr<pb::Message> content = content_of_any(any, url);
+  if (!content->ParsePartialFromString(bytes)) throw schema_error("an Any does not contain its type");
+  append_proto_string(out += R"({"@type":)", url);
+  if (!has_own_json(*content->GetDescriptor())) return append_members(out, *content);
+  append(out += R"(,"value":)", *content, only_);
+  out += '}';
+}
+
+void protobuf_json::append_members(std::string& out, const pb::Message& message) {
+  const std::span<const std::string> only = only_;
   std::vector<const pb::FieldDescriptor*> fields;
   if (only.empty()) message.GetReflection()->ListFields(message, &fields);
-  out += '{';
   for (std::size_t at = 0; at < std::max(fields.size(), only.size()); ++at) {
     const pb::FieldDescriptor* const field =
         only.empty() ? fields[at] : fields_.find(*message.GetDescriptor(), only[at]);

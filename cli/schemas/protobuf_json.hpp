@@ -16,7 +16,7 @@ namespace kafka::cli {
 
 /// Protobuf's standard JSON for the messages of a pool. The library's converter copies all fields of each type for
 /// every message, and searches them for every value. So it is used only for the well-known types that have their
-/// own JSON. The functions throw schema_error.
+/// own JSON, except Any, for which it knows only one prefix. The functions throw schema_error.
 class protobuf_json {
  public:
   /// The pool must outlive this.
@@ -31,8 +31,12 @@ class protobuf_json {
  private:
   // The value has passed check_protobuf_json.
   void fill(google::protobuf::Message& message, const json_value& value);
+  void fill_any(google::protobuf::Message& any, const json_value& value);
   void put(google::protobuf::Message& message, const google::protobuf::FieldDescriptor& field, const json_value& value);
 
+  /// Continues an object that is open.
+  void append_members(std::string& out, const google::protobuf::Message& message);
+  void append_any(std::string& out, const google::protobuf::Message& any);
   void append_well_known(std::string& out, const google::protobuf::Message& message);
   void append_field(std::string& out, const google::protobuf::Message& message,
                     const google::protobuf::FieldDescriptor& field);

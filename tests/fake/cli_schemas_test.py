@@ -457,6 +457,19 @@ class Protobuf(SchemaTest):
         self.produce(*self.url, lines=[line])
         self.assertEqual(self.consume(*self.url, "--grep", "<b>"), ([line], []))
 
+    def test_the_type_url_of_an_any_may_have_any_prefix(self):
+        self.registry.add(f"{self.name}-value", """syntax = "proto2"; import "google/protobuf/any.proto";
+            message M { repeated google.protobuf.Any all = 1; optional int64 id = 2; } message R { required int32 r = 1; }""", "PROTOBUF")
+        lines = ['{"all":[{"@type":"example.com/a/M","all":[{"@type":"/M","id":"5"},{}]},{"@type":"x/M"}]}',
+                 '{"all":[{"@type":"x/google.protobuf.Any","value":{"@type":"y/google.protobuf.Duration","value":"1s"}}]}']
+        self.produce(*self.url, lines=lines)
+        self.assertIn(b"\n\2/M\x12\2\x10\5", self.values()[0])
+        self.assertEqual(self.consume(*self.url), (lines, []))
+        self.assertEqual(self.consume(*self.url, "--where", "/all/0/all/0/id=5")[0], lines[:1])
+        self.assertIn("field r of an Any: it is missing", self.produce(*self.url, lines=['{"all":[{"@type":"x/R"}]}'], code=1))
+        self.send(frame(1, b"\0\n\5\n\3x/N"))
+        self.assertIn("the schema lacks the type x/N", self.consume(*self.url)[1][0])
+
     def test_fields_that_json_cannot_show_are_reported_and_never_lost_in_a_copy(self):
         number = self.registry.add("s", """syntax = "proto2"; message M { optional int32 id = 1; optional group G = 2 { optional int32 a = 3; }
             optional string s = 4; extensions 100 to 200; } extend M { optional int32 more = 100; }""", "PROTOBUF")
