@@ -15,6 +15,7 @@
 #include "base/syntax/iso_time.hpp"
 #include "base/syntax/utf8.hpp"
 #include "cli/schemas/json.hpp"
+#include "cli/schemas/protobuf_names.hpp"
 
 namespace kafka::cli {
 namespace {
@@ -229,7 +230,7 @@ const proto_field* protobuf_fields::find(const pb::Descriptor& type, std::string
   if (known.empty()) {
     // A JSON name takes precedence over the name of another field.
     for (int at = 0; at < type.field_count(); ++at) known.emplace(type.field(at)->json_name(), at);
-    for (int at = 0; at < type.field_count(); ++at) known.emplace(type.field(at)->name(), at);
+    for (int at = 0; at < type.field_count(); ++at) known.emplace(declared_name(*type.field(at)), at);
   }
   const auto found = known.find(name);
   return found == known.end() ? nullptr : type.field(found->second);

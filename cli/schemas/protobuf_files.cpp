@@ -20,6 +20,7 @@
 #include "cli/schemas/json.hpp"
 #include "cli/schemas/protobuf.hpp"
 #include "cli/schemas/protobuf_known_types.hpp"
+#include "cli/schemas/protobuf_names.hpp"
 #include "cli/text/json_text.hpp"
 
 namespace kafka::cli {
@@ -157,6 +158,7 @@ class proto_builder {
     for (const std::string& imported : file.dependency()) {
       if (!pool_.FindFileByName(imported)) build(find(imported), imported, depth + 1);
     }
+    separate_similar_fields(file);
     if (nesting_) nesting_->flatten(file);
     proto_errors errors;
     const pb::FileDescriptor* const out = pool_.BuildFileCollectingErrors(file, &errors);
@@ -244,7 +246,7 @@ bool has_protobuf_message(const std::string& schema, std::string_view message) {
 std::string protobuf_text(const registry::registered_schema& source) {
   if (pb::FileDescriptorProto ignored; !parse_descriptor(source.schema.text, ignored)) return source.schema.text;
   pb::DescriptorPool pool;
-  return build_proto_file(pool, source).DebugString();
+  return with_declared_names(build_proto_file(pool, source).DebugString());
 }
 
 }  // namespace kafka::cli

@@ -46,7 +46,7 @@ if(KAFKA_HAVE_PROTOBUF)
   kafka_check_static(PROTOBUF Protobuf libprotobuf-dev protobuf::libprotobuf)
   kafka_sources(kafka_cli_parts GROUP protobuf
     schemas/protobuf_checks.cpp schemas/protobuf_codec.cpp schemas/protobuf_files.cpp schemas/protobuf_json.cpp
-    schemas/protobuf_known_types.cpp schemas/protobuf_nesting.cpp)
+    schemas/protobuf_known_types.cpp schemas/protobuf_names.cpp schemas/protobuf_nesting.cpp)
   target_link_libraries(kafka_cli_parts PRIVATE protobuf::libprotobuf)
 else()
   message(STATUS "asio-kafka: Protobuf in kafka-cli off (${why})")

@@ -10,7 +10,7 @@ import os
 import subprocess
 
 from cli_test import PATIENCE
-from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main
+from schema_test_case import PAY, PAY_BYTES, PAY_JSON, SchemaTest, frame, main, packed
 
 ITEM = {"type": "record", "name": "shop.Item", "fields": [{"name": "count", "type": "int"}]}
 CART = {"type": "record", "name": "shop.Cart", "fields": [{"name": "items", "type": {"type": "array", "items": "Item"}}]}
@@ -469,6 +469,20 @@ class Protobuf(SchemaTest):
         self.assertIn("field r of an Any: it is missing", self.produce(*self.url, lines=['{"all":[{"@type":"x/R"}]}'], code=1))
         self.send(frame(1, b"\0\n\5\n\3x/N"))
         self.assertIn("the schema lacks the type x/N", self.consume(*self.url)[1][0])
+
+    def test_field_names_may_differ_only_in_case_and_underscores(self):
+        text = """syntax = "proto3"; message M { string deleted = 1; optional string __deleted = 2; N n = 3;
+            message N { map<int32, int32> a_b = 1; map<int32, int32> ab = 2; int32 _ab = 3 [json_name = "third"]; } }"""
+        self.registry.add(f"{self.name}-value", text, "PROTOBUF")
+        line = '{"deleted":"a","Deleted":"","n":{"aB":{"1":2},"ab":{"3":4},"third":5}}'
+        self.produce(*self.url, lines=[line, line.replace("Deleted", "__deleted").replace("third", "_ab")])
+        self.assertEqual(self.consume(*self.url), ([line] * 2, []))
+        self.assertEqual(self.values()[0][:11], frame(1, b"\0\n\1a\x12\0"))
+        equal = self.file("m.proto", 'syntax = "proto3"; message M { int32 a_b = 1; int32 aB = 2; }')
+        self.assertIn("conflicts", self.produce("--schema-file", equal, code=1))
+        descriptor = b"\x22\x1a\n\1M\x12\x09\n\1a\x18\1\x20\1\x28\5\x12\x0a\n\2_a\x18\2\x20\1\x28\5\x62\6proto3"
+        self.registry.add("binary", packed(descriptor)["base64"], "PROTOBUF")
+        self.assertIn(b"int32 _a = 2", self.out("schemas", "show", "binary", *self.url))
 
     def test_fields_that_json_cannot_show_are_reported_and_never_lost_in_a_copy(self):
         number = self.registry.add("s", """syntax = "proto2"; message M { optional int32 id = 1; optional group G = 2 { optional int32 a = 3; }
