@@ -6,6 +6,8 @@
 #include <span>
 #include <utility>
 
+#include "base/text.hpp"
+
 namespace kafka::fake {
 
 namespace {
@@ -46,9 +48,9 @@ class avro_version::comparison {
     const std::size_t dot = reader.name.rfind('.') + 1;
     if (reader.name.substr(dot) == writer.name.substr(writer.name.rfind('.') + 1)) return true;
     return std::ranges::any_of(list_in(*definitions_.at(&reader), "aliases"), [&](const schemas::json_value& alias) {
-      const std::string full =
-          (alias.text.find('.') == std::string::npos ? reader.name.substr(0, dot) : "") + alias.text;
-      return full == writer.name || full == '.' + writer.name;
+      const bool is_short = alias.text.find('.', 1) == std::string::npos;
+      return (is_short ? reader.name.substr(0, dot) + std::string(trimmed_front(alias.text, ".")) : alias.text) ==
+             writer.name;
     });
   }
 
