@@ -200,6 +200,7 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
   sent_ = std::exchange(pending_, {});
   sent_through_ = commits_requested_;
   only_renews_ = has_forgotten_all_sent();
+  sent_names_.clear();
   versioned<protocol::offset_commit_request> out;
   out.request.group_id = who.group_id;
   out.request.member_id = who.member_id;
@@ -214,16 +215,11 @@ std::optional<versioned<protocol::offset_commit_request>> offsets::next_commit(c
     if (topics.empty() || topics.back().name != where.topic) {
       topics.emplace_back().name = where.topic;
       topics.back().topic_id = one.topic;
+      sent_names_.try_emplace(one.topic, where.topic);
     }
     topics.back().partitions.push_back({where.partition, one.offset, one.leader_epoch, one.metadata, {}});
   }
   return out;
-}
-
-std::string offsets::sent_topic(const uuid& id) const {
-  const auto one =
-      std::find_if(sent_.begin(), sent_.end(), [&](const auto& entry) { return entry.second.topic == id; });
-  return one == sent_.end() ? std::string() : one->first.topic;
 }
 
 offsets::caller offsets::finish(caller which, const std::map<topic_partition, error>& failures, const error& whole) {
@@ -250,7 +246,7 @@ offsets::verdicts offsets::judge(const protocol::offset_commit_response& answer,
     if (is_own_metadata(one.metadata)) longest_own_metadata = std::max(longest_own_metadata, one.metadata.size());
   }
   for (const auto& topic : answer.topics) {
-    const std::string name = topic.name.empty() ? sent_topic(topic.topic_id) : topic.name;
+    const std::string& name = topic.name.empty() ? sent_names_[topic.topic_id] : topic.name;
     for (const auto& partition : topic.partitions) {
       const auto code = static_cast<broker_errc>(partition.error_code);
       const topic_partition where{name, partition.partition_index};

@@ -227,7 +227,6 @@ class offsets {
   answered on_topics(const protocol::offset_fetch_response* answer, const error& failure, const std::string& broker,
                      steady_time now);
   [[nodiscard]] std::vector<reported> read(const protocol::offset_fetch_response& answer) const;
-  [[nodiscard]] std::string sent_topic(const uuid& id) const;
   void put_back(const std::set<topic_partition>& again) { wanted_.insert(again.begin(), again.end()); }
   /// Sends no fetch for a while. The pause grows with each failure.
   void pause_fetching(error why, steady_time now);
@@ -258,6 +257,8 @@ class offsets {
   commit_retries retries_;
   std::map<topic_partition, position> pending_;
   std::map<topic_partition, position> sent_;
+  /// The topics of the last request, for a response that has only their ids.
+  std::map<uuid, std::string> sent_names_;
   /// The calls up to this number wait for sent_, and the later ones for pending_. 0 if no commit is in flight.
   std::uint64_t sent_through_ = 0;
   open_calls<waiting> callers_;

@@ -156,13 +156,13 @@ class configs_alteration : public resource_operation {
   question ask(const items& asked) override {
     protocol::incremental_alter_configs_request request;
     request.validate_only = validate_only_;
-    for (const auto& [resource, named] : by_resource(asked)) {
+    for (auto& [resource, named] : by_resource(asked)) {
       auto& altered = request.resources.emplace_back();
       altered.resource_type = static_cast<std::int8_t>(resource.type);
       altered.resource_name = resource.name;
-      for (const config_alteration& one : alterations_) {
-        if (one.resource != resource) continue;
-        for (const config_change& change : one.changes) {
+      std::ranges::sort(named);
+      for (const std::size_t item : named) {
+        for (const config_change& change : alterations_[item].changes) {
           auto& config = altered.configs.emplace_back();
           config.name = change.name;
           config.config_operation = static_cast<std::int8_t>(change.what);
