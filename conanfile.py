@@ -12,7 +12,7 @@ from conan.tools.files import copy, rm, save
 
 # The package and target names under which cmake/kafka_dependencies.cmake looks for each codec.
 CODECS = {"zlib": ("ZLIB", "ZLIB::ZLIB"), "lz4": ("lz4", "LZ4::lz4"), "zstd": ("zstd", "zstd::libzstd"),
-          "snappy": ("Snappy", "Snappy::snappy")}
+          "snappy": ("Snappy", "Snappy::snappy"), "libdeflate": ("libdeflate", "libdeflate::libdeflate")}
 RDKAFKA_PREFIX = "lib/asio-kafka"
 
 
@@ -53,7 +53,8 @@ class AsioKafka(ConanFile):
             return
         # Asio's types cross the library's ABI, so each version of Boost needs its own binary.
         self.requires("boost/[>=1.81 <2]", transitive_headers=True, libs=False, package_id_mode="patch_mode")
-        for reference in ("openssl/[>=3 <5]", "zlib/[>=1.2.11 <2]", "lz4/[>=1.9 <2]", "zstd/[>=1.5 <2]", "snappy/[>=1.1.9 <2]"):
+        for reference in ("openssl/[>=3 <5]", "zlib/[>=1.2.11 <2]", "lz4/[>=1.9 <2]", "zstd/[>=1.5 <2]", "snappy/[>=1.1.9 <2]",
+                          "libdeflate/[>=1.19 <2]"):
             self.requires(reference)
 
     def layout(self) -> None:
@@ -68,6 +69,7 @@ class AsioKafka(ConanFile):
             toolchain.cache_variables[f"KAFKA_{switch}"] = "OFF"
         for switch in ("SNAPPY", "TLS"):
             toolchain.cache_variables[f"KAFKA_WITH_{switch}"] = "ON"
+        toolchain.cache_variables["KAFKA_WITH_LIBDEFLATE"] = "AUTO" if self.options.system_libraries else "ON"
         toolchain.cache_variables["KAFKA_BUILD_RDKAFKA"] = bool(self.options.rdkafka)
         if self.options.rdkafka:
             toolchain.cache_variables["RDKAFKA_BUILD_STATIC"] = not self.options.shared
@@ -120,6 +122,7 @@ class AsioKafka(ConanFile):
             client.builddirs = ["lib/cmake/asio_kafka"]
             if not self.options.shared:
                 client.system_libs += ["z", "lz4", "zstd", "snappy", "ssl", "crypto"]
+                client.system_libs += ["deflate" for word in words if word.rstrip(",") == "libdeflate"]
         else:
             self.cpp_info.set_property("cmake_file_name", "asio_kafka")
             client.requires = ["boost::headers", "openssl::openssl", *(f"{name}::{name}" for name in CODECS)]

@@ -2,12 +2,18 @@
 # Finds what the library stands on, tells what was decided and why, and puts KAFKA_WITH_X=0|1 on asio_kafka_internal.
 
 option(KAFKA_WITH_ZLIB "gzip compression (zlib)" ON)
-option(KAFKA_WITH_LIBDEFLATE "Compress gzip with libdeflate, which is faster; zlib still decompresses" OFF)
+# A build folder may still have the value OFF from when that was the default. A value from the command line has no such help text.
+get_property(help CACHE KAFKA_WITH_LIBDEFLATE PROPERTY HELPSTRING)
+if(help MATCHES "zlib still decompresses$" AND NOT "$CACHE{KAFKA_WITH_LIBDEFLATE}")
+  message(STATUS "asio-kafka: KAFKA_WITH_LIBDEFLATE changes from OFF to its new default, AUTO")
+  unset(KAFKA_WITH_LIBDEFLATE CACHE)
+endif()
+set(KAFKA_WITH_LIBDEFLATE AUTO CACHE STRING "faster gzip (libdeflate, beside zlib): ON (required), OFF, or AUTO (when found)")
 option(KAFKA_WITH_LZ4 "lz4 compression" ON)
 option(KAFKA_WITH_ZSTD "zstd compression" ON)
 set(KAFKA_WITH_SNAPPY AUTO CACHE STRING "snappy compression: ON (required), OFF, or AUTO (when found)")
 set(KAFKA_WITH_TLS AUTO CACHE STRING "TLS and SASL/SCRAM (OpenSSL): ON (required), OFF, or AUTO (when found)")
-set_property(CACHE KAFKA_WITH_SNAPPY KAFKA_WITH_TLS PROPERTY STRINGS AUTO ON OFF)
+set_property(CACHE KAFKA_WITH_LIBDEFLATE KAFKA_WITH_SNAPPY KAFKA_WITH_TLS PROPERTY STRINGS AUTO ON OFF)
 
 if(POLICY CMP0167)
   cmake_policy(SET CMP0167 NEW)  # Boost's own package file; FindBoost is gone
@@ -42,14 +48,15 @@ else()
 endif()
 find_package(Threads REQUIRED)
 
-# kafka_dependency(ZLIB gzip PACKAGE ZLIB TARGET ZLIB::ZLIB PC zlib HINT zlib1g-dev [BUILT_AS zlibstatic zlib])
-# BUILT_AS lists the targets of the library's own CMake files.
+# kafka_dependency(ZLIB gzip PACKAGE ZLIB TARGET ZLIB::ZLIB PC zlib HINT zlib1g-dev [VERSION 1.2] [FOR_SPEED]
+#   [BUILT_AS zlibstatic zlib])
+# BUILT_AS lists the targets of the library's own CMake files. FOR_SPEED: a build without the library has the same features.
 # Leaves KAFKA_HAVE_<switch> and appends to KAFKA_LINK_TARGETS, KAFKA_FIND_PACKAGES (the package, then its targets),
 # KAFKA_PC_REQUIRES and KAFKA_DEBIAN_PACKAGES.
 function(kafka_dependency switch what)
-  cmake_parse_arguments(PARSE_ARGV 2 arg "" "PACKAGE;HINT" "TARGET;PC;BUILT_AS")
+  cmake_parse_arguments(PARSE_ARGV 2 arg "FOR_SPEED" "PACKAGE;HINT;VERSION" "TARGET;PC;BUILT_AS")
   set(wanted "${KAFKA_WITH_${switch}}")
-  if(KAFKA_STATIC AND wanted STREQUAL "AUTO")
+  if(KAFKA_STATIC AND wanted STREQUAL "AUTO" AND NOT arg_FOR_SPEED)
     set(wanted ON)  # one file for many machines shall not lack what this machine lacks
   endif()
   set(have 0)
@@ -60,7 +67,7 @@ function(kafka_dependency switch what)
       set(CMAKE_FIND_PACKAGE_PREFER_CONFIG OFF)  # packages' own CMake files name their targets differently
       set(pkg_config_libdir "$ENV{PKG_CONFIG_LIBDIR}")
       include(kafka_target_packages)
-      find_package(${arg_PACKAGE} QUIET)
+      find_package(${arg_PACKAGE} ${arg_VERSION} QUIET)
       set(ENV{PKG_CONFIG_LIBDIR} "${pkg_config_libdir}")
       kafka_host_libraries(own ${switch} "${arg_TARGET}" ${arg_BUILT_AS})  # FetchContent may have answered
     endif()
@@ -91,6 +98,8 @@ function(kafka_dependency switch what)
           set(why "${arg_PACKAGE} ${${variable}}")
         endif()
       endforeach()
+    elseif(wanted STREQUAL "AUTO" AND arg_FOR_SPEED)
+      set(why "${arg_PACKAGE} ${arg_VERSION} or newer not found: install ${arg_HINT}")
     elseif(wanted STREQUAL "AUTO")
       set(why "${arg_PACKAGE} not found: install ${arg_HINT}; until then its use is refused at run time")
     else()
@@ -125,12 +134,12 @@ set(KAFKA_FIND_PACKAGES "")
 set(KAFKA_PC_REQUIRES "")
 set(KAFKA_DEBIAN_PACKAGES libboost${Boost_VERSION_MAJOR}.${Boost_VERSION_MINOR}-dev)
 kafka_dependency(ZLIB "gzip" PACKAGE ZLIB TARGET ZLIB::ZLIB PC zlib HINT zlib1g-dev BUILT_AS zlibstatic zlib)
-if(KAFKA_WITH_LIBDEFLATE)
-  if(NOT KAFKA_WITH_ZLIB)
-    message(FATAL_ERROR "asio-kafka: KAFKA_WITH_LIBDEFLATE needs KAFKA_WITH_ZLIB, because zlib decompresses")
-  endif()
-  kafka_dependency(LIBDEFLATE "faster gzip" PACKAGE libdeflate TARGET libdeflate::libdeflate PC libdeflate HINT libdeflate-dev
-    BUILT_AS libdeflate_static libdeflate_shared)
+if(KAFKA_WITH_ZLIB)
+  # Older versions have no pkg-config file, which ours would require.
+  kafka_dependency(LIBDEFLATE "faster gzip" PACKAGE libdeflate VERSION 1.9 FOR_SPEED TARGET libdeflate::libdeflate PC libdeflate
+    HINT libdeflate-dev BUILT_AS libdeflate_static libdeflate_shared)
+elseif(KAFKA_WITH_LIBDEFLATE AND NOT KAFKA_WITH_LIBDEFLATE STREQUAL "AUTO")
+  message(FATAL_ERROR "asio-kafka: KAFKA_WITH_LIBDEFLATE needs KAFKA_WITH_ZLIB, because only zlib reads all forms of gzip")
 endif()
 kafka_dependency(LZ4 "lz4" PACKAGE lz4 TARGET LZ4::lz4 PC liblz4 HINT liblz4-dev BUILT_AS lz4_static lz4::lz4 lz4 lz4_shared)
 kafka_dependency(ZSTD "zstd" PACKAGE zstd TARGET zstd::libzstd PC libzstd HINT libzstd-dev

@@ -9,6 +9,7 @@ SECTIONS
     *libssl.a:*(.eh_frame)
     *libzstd.a:*(.eh_frame)
     *liblz4.a:*(.eh_frame)
+    *libdeflate.a:*(.eh_frame)
     *libz.a:*(.eh_frame)
   }
 }

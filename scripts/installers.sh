@@ -8,7 +8,7 @@ cache=${XDG_CACHE_HOME:-$HOME/.cache}/asio-kafka
 boost=libboost-dev
 if grep -qs '^VERSION_CODENAME=bookworm$' /etc/os-release; then boost=libboost1.81-dev; fi
 # shellcheck disable=SC2034  # for the scripts that source this one
-libraries=("$boost" zlib1g-dev liblz4-dev libzstd-dev libsnappy-dev libssl-dev libcli11-dev)
+libraries=("$boost" zlib1g-dev liblz4-dev libzstd-dev libsnappy-dev libdeflate-dev libssl-dev libcli11-dev)
 
 # announce TEXT: says what is about to be installed. In a dry run, it lists that on standard output instead, and fails.
 announce() {

@@ -1,5 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # Finds libdeflate, which has no CMake package before 1.15; gives libdeflate::libdeflate, libdeflate_FOUND and libdeflate_VERSION.
+include("${CMAKE_CURRENT_LIST_DIR}/kafka_vcpkg.cmake")
+kafka_return_if_vcpkg_has(libdeflate libdeflate::libdeflate libdeflate::libdeflate_static libdeflate::libdeflate_shared)
+
 find_package(PkgConfig QUIET)
 if(PKG_CONFIG_FOUND)
   pkg_check_modules(PC_libdeflate QUIET libdeflate)

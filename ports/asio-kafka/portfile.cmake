@@ -20,6 +20,7 @@ vcpkg_cmake_configure(
     -DKAFKA_BUILD_TESTS=OFF
     -DKAFKA_CCACHE=OFF
     -DKAFKA_WERROR=OFF
+    -DKAFKA_WITH_LIBDEFLATE=ON
     -DKAFKA_WITH_SNAPPY=ON
     -DKAFKA_WITH_TLS=ON)
 vcpkg_cmake_install()

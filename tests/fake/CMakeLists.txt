@@ -69,9 +69,9 @@ kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     transaction_timeouts_test.cpp
     signal_mask_test.cpp
     workers_test.cpp)
-# Replaces zlib's deflate, which works only with the shared library.
-if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_HAVE_LIBDEFLATE AND NOT KAFKA_STATIC AND
-   NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$")
+# Replaces the function that compresses gzip, which works only with the shared libraries.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC AND
+   NOT "${ZLIB_LIBRARY}${ZLIB_LIBRARY_RELEASE}" MATCHES "[.]a$" AND NOT libdeflate_LIBRARY MATCHES "[.]a$")
   target_sources(fake_producer PRIVATE producer_sealing_test.cpp ${PROJECT_SOURCE_DIR}/tests/support/held_compression.cpp)
   target_link_libraries(fake_producer PRIVATE ${CMAKE_DL_LIBS})
 endif()

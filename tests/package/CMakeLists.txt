@@ -82,7 +82,7 @@ endforeach()
 add_test(NAME package/a_static_lz4_is_linked_with_xxhash COMMAND "${CMAKE_CURRENT_SOURCE_DIR}/static_lz4" "${CMAKE_CXX_COMPILER}")
 set_tests_properties(package/a_static_lz4_is_linked_with_xxhash PROPERTIES LABELS package TIMEOUT 300)
 
-# refuses(NAME MESSAGE OPTION...): configuring with these options ends with that message. Nothing is built.
+# refuses(NAME MESSAGE OPTION...): configuring with these options prints that message. Nothing is built.
 function(refuses name message)
   add_test(NAME package/${name} COMMAND "${CMAKE_COMMAND}" -S "${PROJECT_SOURCE_DIR}"
     -B "${CMAKE_CURRENT_BINARY_DIR}/${name}" -G "${CMAKE_GENERATOR}" "-DCMAKE_CXX_COMPILER=${CMAKE_CXX_COMPILER}" --fresh
@@ -93,6 +93,7 @@ endfunction()
 refuses(all_missing_packages_are_named_at_once "apt-get install libboost[0-9.]*-dev zlib1g-dev liblz4-dev"
   -DCMAKE_DISABLE_FIND_PACKAGE_Boost=ON -DCMAKE_DISABLE_FIND_PACKAGE_ZLIB=ON -DCMAKE_DISABLE_FIND_PACKAGE_lz4=ON)
 refuses(libdeflate_is_refused_without_zlib "KAFKA_WITH_LIBDEFLATE needs KAFKA_WITH_ZLIB" -DKAFKA_WITH_LIBDEFLATE=ON -DKAFKA_WITH_ZLIB=OFF)
+refuses(libdeflate_is_optional "faster gzip off .libdeflate.*Generating done" -DCMAKE_DISABLE_FIND_PACKAGE_libdeflate=ON)
 if(KAFKA_HAVE_LZ4)  # any name of a shared library does
   refuses(one_file_is_not_built_with_a_shared_library "KAFKA_STATIC needs lz4 as a static library"
     -DKAFKA_STATIC=ON -Dlz4_LIBRARY=/lib/liblz4.so)

@@ -39,7 +39,7 @@ class Demo(unittest.TestCase):
         self.program("uname", "echo Darwin")
         self.program("xcode-select", "exit 2")
         self.assert_advice("xcode-select --install", "(install Homebrew: https://brew.sh)",
-                           "brew install cmake ninja boost lz4 zstd snappy openssl@3 cli11 yaml-cpp")
+                           "brew install cmake ninja boost lz4 zstd snappy libdeflate openssl@3 cli11 yaml-cpp")
 
     def test_a_mac_on_which_cmake_fails_is_told_only_the_missing_packages(self):
         self.program("uname", "echo Darwin")
@@ -47,17 +47,17 @@ class Demo(unittest.TestCase):
         self.program("ninja")
         self.program("cmake", "exit 1")
         self.package_manager("brew", "list --versions", ["lz4", "zstd", "snappy", "openssl@3"])
-        self.assert_advice("brew install boost cli11 yaml-cpp")
+        self.assert_advice("brew install boost libdeflate cli11 yaml-cpp")
 
     def test_alpine_is_told_the_missing_apk_packages(self):
         self.program("uname", "echo Linux")
         self.package_manager("apk", "info -e", ["zlib-dev"])
-        self.assert_advice("apk add g++ cmake samurai linux-headers boost-dev lz4-dev zstd-dev snappy-dev openssl-dev cli11 yaml-cpp-dev")
+        self.assert_advice("apk add g++ cmake samurai linux-headers boost-dev lz4-dev zstd-dev snappy-dev libdeflate-dev openssl-dev cli11 yaml-cpp-dev")
 
     def test_freebsd_is_told_the_missing_packages(self):
         self.program("uname", "echo FreeBSD")
         self.package_manager("pkg", "info -e", ["zstd"])
-        self.assert_advice("pkg install cmake ninja boost-libs liblz4 snappy cli11 yaml-cpp")
+        self.assert_advice("pkg install cmake ninja boost-libs liblz4 snappy libdeflate cli11 yaml-cpp")
 
     def test_an_unknown_system_is_told_the_names_of_the_libraries(self):
         self.program("uname", "echo Linux")

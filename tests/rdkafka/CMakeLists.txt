@@ -26,8 +26,8 @@ kafka_add_test(rdkafka_programs VIRTUAL_TIME SOURCES
     subscribing_test.cpp
   LIBS asio_kafka_rdkafka)
 set_target_properties(rdkafka_programs PROPERTIES UNITY_BUILD_BATCH_SIZE 24)
-# Replaces zlib's deflate.
-if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_HAVE_LIBDEFLATE AND NOT KAFKA_STATIC)
+# Replaces the function that compresses gzip.
+if(KAFKA_LINUX AND KAFKA_HAVE_ZLIB AND NOT KAFKA_STATIC)
   target_sources(rdkafka_programs PRIVATE producing_threads_test.cpp ../support/held_compression.cpp)
   target_link_libraries(rdkafka_programs PRIVATE ${CMAKE_DL_LIBS})
 endif()

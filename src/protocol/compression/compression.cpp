@@ -59,7 +59,7 @@ error compression_unsupported(compression codec) {
 compression_levels compression_level_range(compression codec) noexcept {
   switch (codec) {
     case compression::gzip:
-      return {0, 9, 6};
+      return {0, 9, KAFKA_WITH_LIBDEFLATE != 0 ? 5 : 6};  // libdeflate's 5 compresses as well as zlib's 6
     case compression::lz4:
       return {0, 12, 0};
     case compression::zstd:
@@ -117,7 +117,9 @@ error decompress(compression codec, std::span<const std::byte> input, std::size_
       out.append(input);
       return {};
     case compression::gzip:
-#if KAFKA_WITH_ZLIB
+#if KAFKA_WITH_LIBDEFLATE
+      return codec::gzip_decompress_with_libdeflate(input, bounded);
+#elif KAFKA_WITH_ZLIB
       return codec::gzip_decompress(input, bounded);
 #else
       break;

@@ -71,6 +71,8 @@ class bounded_output {
 #endif
 #if KAFKA_WITH_LIBDEFLATE
 [[nodiscard]] error gzip_compress_with_libdeflate(int level, std::span<const std::byte> input, growable_buffer& out);
+/// Has the results of gzip_decompress(), which it calls for all input but one valid member.
+[[nodiscard]] error gzip_decompress_with_libdeflate(std::span<const std::byte> input, bounded_output& out);
 #endif
 #if KAFKA_WITH_SNAPPY
 [[nodiscard]] error snappy_compress(std::span<const std::byte> input, growable_buffer& out);

@@ -35,13 +35,8 @@ kafka_add_test(unit_records
   LIBS ZLIB::ZLIB kafka_boost_json)
 kafka_trust_strings(unit_records)
 
-# KAFKA_WITH_LIBDEFLATE is off in most builds, so this test brings the source along.
-find_package(libdeflate QUIET)
-if(libdeflate_FOUND AND KAFKA_HAVE_ZLIB AND NOT CMAKE_TOOLCHAIN_FILE)
-  kafka_add_test(unit_libdeflate SOURCES compression/libdeflate_test.cpp LIBS libdeflate::libdeflate DEFINITIONS KAFKA_WITH_LIBDEFLATE=1)
-  if(NOT KAFKA_HAVE_LIBDEFLATE)
-    target_sources(unit_libdeflate PRIVATE "${PROJECT_SOURCE_DIR}/src/protocol/compression/compression_libdeflate.cpp")
-  endif()
+if(KAFKA_HAVE_LIBDEFLATE)
+  kafka_add_test(unit_libdeflate SOURCES compression/libdeflate_test.cpp)
 endif()
 
 # Replaces operator new, so it stands alone.

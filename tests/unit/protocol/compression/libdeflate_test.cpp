@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
-// libdeflate compresses, and zlib reads the result, whether or not the library is built with KAFKA_WITH_LIBDEFLATE.
+// libdeflate beside zlib, whose functions are those of a build without libdeflate.
+#include <cstdint>
 #include <string>
+#include <string_view>
+#include <vector>
 
 #include "base/backoff.hpp"
 #include "protocol/compression/compression.hpp"
@@ -11,6 +14,8 @@ using namespace kafka;
 using namespace kafka::protocol;
 
 namespace {
+
+constexpr std::string_view front = "front";
 
 std::string random_bytes(std::size_t size) {
   random_source random(1);
@@ -38,11 +43,51 @@ std::string compressed_with(decltype(&codec::gzip_compress) function, int level,
   return text_of(out.span());
 }
 
+/// The output, or the error's message.
+std::string read_with(decltype(&codec::gzip_decompress) function, const std::string& input, std::size_t bytes_max,
+                      std::size_t* memory = nullptr) {
+  buffer_pool pool;
+  growable_buffer out(pool);
+  out.append(std::as_bytes(std::span(front)));
+  codec::bounded_output bounded(out, bytes_max, input.size());
+  const error failure = function(std::as_bytes(std::span(input)), bounded);
+  if (memory) *memory = pool.held_bytes();
+  REQUIRE(text_of(out.span().first(front.size())) == front);
+  return failure ? failure.message() : text_of(out.span().subspan(front.size()));
+}
+
 }  // namespace
 
-TEST_CASE("zlib reads what libdeflate appends to a buffer, at each level and size") {
+TEST_CASE("libdeflate gives zlib's result for several members, further bytes, damage and limits") {
+  const std::string text = json_orders(3000);
+  const std::string member = compressed_with(codec::gzip_compress, 6, text);
+  const std::string empty = compressed_with(codec::gzip_compress, 6, "");
+  std::vector<std::string> inputs{member,         member + member,   member + empty,
+                                  empty + member, member + "junk\n", member + member.substr(member.size() - 4)};
+  for (std::size_t at = 0; at < member.size(); ++at) {
+    inputs.push_back(member.substr(0, at));
+    inputs.push_back(member);
+    inputs.back()[at] = static_cast<char>(~member[at]);
+  }
+  for (const std::size_t limit : {text.size() - 1, text.size(), 2 * text.size()}) {
+    for (const std::string& input : inputs) {
+      REQUIRE(read_with(codec::gzip_decompress_with_libdeflate, input, limit) ==
+              read_with(codec::gzip_decompress, input, limit));
+    }
+  }
+  CHECK(read_with(codec::gzip_decompress_with_libdeflate, member + member, SIZE_MAX) == text + text);
+}
+
+TEST_CASE("a gzip member that announces a gigabyte gets no memory for it") {
+  std::string member = compressed_with(codec::gzip_compress, 6, json_orders(3000));
+  member.back() = '\x40';
+  std::size_t memory = 0;
+  CHECK_THAT(read_with(codec::gzip_decompress_with_libdeflate, member, SIZE_MAX, &memory), Catch::Contains("corrupt"));
+  CHECK(memory < 100'000);
+}
+
+TEST_CASE("zlib and libdeflate read what the other writes, at each level and size") {
   const compression_levels levels = compression_level_range(compression::gzip);
-  const std::string front = "front";
   for (const std::size_t size : {0U, 1U, 13U, 1000U, 32768U, 65535U, 65536U, 65537U, 400000U}) {
     for (const std::string& input : {json_orders(size), random_bytes(size), std::string(size, '\0')}) {
       for (int level = levels.min; level <= levels.max; ++level) {
@@ -52,9 +97,9 @@ TEST_CASE("zlib reads what libdeflate appends to a buffer, at each level and siz
         batch.append(std::as_bytes(std::span(front)));
         REQUIRE_FALSE(codec::gzip_compress_with_libdeflate(level, std::as_bytes(std::span(input)), batch));
         REQUIRE(text_of(batch.span().first(front.size())) == front);
-        growable_buffer read(pool);
-        REQUIRE_FALSE(decompress(compression::gzip, batch.span().subspan(front.size()), size, read));
-        REQUIRE(text_of(read.span()) == input);
+        REQUIRE(read_with(codec::gzip_decompress, text_of(batch.span().subspan(front.size())), size) == input);
+        const std::string of_zlib = compressed_with(codec::gzip_compress, level, input);
+        REQUIRE(read_with(codec::gzip_decompress_with_libdeflate, of_zlib, size) == input);
       }
     }
   }
@@ -82,11 +127,12 @@ TEST_CASE("at each level, libdeflate's output for integers is at most five perce
   }
 }
 
-TEST_CASE("at the default level, libdeflate's output for JSON is at most two percent larger than zlib's") {
+TEST_CASE("at the default levels, libdeflate's output for JSON is at most two percent larger than zlib's") {
   const int level = compression_level_range(compression::gzip).standard;
+  CHECK(level == 5);
   for (const std::size_t size : {16000U, 1000000U}) {
     const std::string input = json_orders(size);
     CHECK(compressed_with(codec::gzip_compress_with_libdeflate, level, input).size() * 100 <=
-          compressed_with(codec::gzip_compress, level, input).size() * 102);
+          compressed_with(codec::gzip_compress, 6, input).size() * 102);
   }
 }
