@@ -87,6 +87,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP consuming
   engine/offering_engine.cpp
   engine/poll_waiter.cpp
   engine/unpacking.cpp
+  progress/acknowledged_commits.cpp
   progress/partition_failover.cpp
   progress/partition_progress.cpp
   progress/partition_table.cpp

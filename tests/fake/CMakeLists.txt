@@ -50,6 +50,7 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     processor_callbacks_test.cpp
     processor_errors_test.cpp
     running_handler_test.cpp
+    unchanged_offsets_test.cpp
     static_members_test.cpp
     topic_id_checks_test.cpp
     transactional_processor_test.cpp)

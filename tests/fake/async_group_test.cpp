@@ -29,6 +29,27 @@ using namespace std::chrono_literals;
 
 struct async_group_fixture : group_cluster {};
 
+TEST_CASE_METHOD(async_group_fixture, "async_commit without offsets leaves out those that the group has") {
+  write(0, 2);
+  consumer_config config = settings();
+  config.auto_commit = false;
+  std::string request;
+  run([&](asio::io_context& context) -> asio::awaitable<void> {
+    async::consumer reader(context.get_executor(), config);
+    reader.subscribe({"t"});
+    for (std::size_t count = 0; count < 2;) count += (co_await reader.async_poll()).size();
+    co_await reader.async_commit();
+    write(3, 4);
+    (void)co_await reader.async_poll();
+    cluster.control(
+        api_key::offset_commit, [&](fake_request& one) { return request = one.body_json(), one.pass(); }, 1);
+    co_await reader.async_commit();
+    co_await reader.async_close();
+  });
+  CHECK(stored(1) == 2);
+  CHECK_THAT(request, Catch::Contains(R"("partitionIndex":1)") && !Catch::Contains(R"("partitionIndex":0)"));
+}
+
 TEST_CASE_METHOD(async_group_fixture, "a coroutine reads as a member, commits what it has handled, and leaves") {
   write(0, 10);
   consumer_config config = settings();

@@ -164,6 +164,8 @@ class consumer_engine final : public consumer_reader {
   }
   /// What commit() does. `done` is called on the strand.
   void commit_received(steady_time deadline, commit_callback done);
+  /// What commit() would send now, for commit_offsets().
+  [[nodiscard]] group::offsets::positions offsets_to_commit();
   /// Commits explicit offsets. A running loop's later commits do not fall below them for records that it has handed
   /// out, and a commit that it holds back goes first.
   operation_id commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done,
@@ -278,6 +280,7 @@ class consumer_engine final : public consumer_reader {
                                                         const assigned_partition& one) const;
   /// Offsets are read and posted under one lock, so that older ones never overtake newer ones of another thread.
   void post_commit(group::offsets::positions what, steady_time deadline, commit_callback done);
+  [[nodiscard]] group::offsets::positions received_offsets();
   void post_automatic_commit(group::offsets::positions what);
   bool commit_first_positions() override;
   /// Commits the beginning of assignment_change::appeared without waiting for a poll. Call it when no listener can

@@ -14,12 +14,26 @@ void consumer_engine::post_commit(group::offsets::positions what, steady_time de
   runtime_->post(commit_of(std::move(what), std::move(heard), deadline, std::move(done)));
 }
 
+group::offsets::positions consumer_engine::received_offsets() {
+  const progress_stage stage = stage_of_caller();
+  // The partition_table does not see what transactions commit.
+  if (stage != progress_stage::received || may_send_offsets_) return partitions_.offsets_of(partitions_.all(), stage);
+  return partitions_.unacknowledged_offsets(after({}));
+}
+
+group::offsets::positions consumer_engine::offsets_to_commit() {
+  update_progress();
+  const auto guard = lock();
+  release_held_commit();
+  return received_offsets();
+}
+
 void consumer_engine::commit_received(steady_time deadline, commit_callback done) {
   const auto self = shared_from_this();  // the callback may destroy the consumer
   update_progress();
   if (const auto guard = lock(); !is_closed()) {
     release_held_commit();
-    return post_commit(partitions_.offsets_of(partitions_.all(), stage_of_caller()), deadline, std::move(done));
+    return post_commit(received_offsets(), deadline, std::move(done));
   }
   commit({}, deadline, std::move(done));  // fails with `closed`
 }

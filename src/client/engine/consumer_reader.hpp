@@ -248,7 +248,7 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// member waits because the coordinator would reject the commits once the member has left.
   [[nodiscard]] static steady_time commits_deadline(steady_time closed_by);
   /// Builds the event that makes the core commit `what`. On completion, the commit is counted in the metrics, and
-  /// `done` is called.
+  /// `done` is called. Call it with the lock held, and post the event before releasing that.
   [[nodiscard]] event::commit_requested commit_of(group::offsets::positions what, ownership_ids heard,
                                                   steady_time deadline, std::function<void(error)> done);
 

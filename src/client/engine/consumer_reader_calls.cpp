@@ -129,7 +129,7 @@ void consumer_reader::cancel(operation_id id) {
 void consumer_reader::take_stored(group::offsets::committed& done) {
   if (!done.failure && !done.what.empty()) {
     const auto guard = lock();
-    if (partitions_.on_committed(done.what)) commit_failure_ = {};
+    if (partitions_.on_committed(done.what, done.done)) commit_failure_ = {};
   }
   if (done.failure) locked([&] { partitions_.on_commit_failed(done.failure); });
   if (const auto call = commits_.take(done.done)) call(std::move(done.failure));
@@ -137,17 +137,14 @@ void consumer_reader::take_stored(group::offsets::committed& done) {
 
 operation_id consumer_reader::commit(group::offsets::positions what, steady_time deadline,
                                      std::function<void(error)> done, const std::stop_token& stop) {
-  group::offsets::positions replaced;
-  ownership_ids heard = locked([&] {
-    ownership_ids out = ownership_ids_of(what);
-    replaced = partitions_.on_commit_requested(what);
-    for (const auto& [where, offset] : what) {
-      assigned_partition* const one = partitions_.find(where);
-      if (one) one->at.last = position_state::event::committed;
-      if (one) partitions_.note_choice(*one);
-    }
-    return out;
-  });
+  auto guard = lock();  // until the commit is posted, so that the core sees commits in the order of the partition_table
+  ownership_ids heard = ownership_ids_of(what);
+  group::offsets::positions replaced = partitions_.on_commit_requested(what);
+  for (const auto& [where, offset] : what) {
+    assigned_partition* const one = partitions_.find(where);
+    if (one) one->at.last = position_state::event::committed;
+    if (one) partitions_.note_choice(*one);
+  }
   if (!replaced.empty() && stop.stop_possible()) {
     // The partition_table has remembered these offsets, and commits them again when it removes run_parallel's progress
     // from the commit metadata. So a cancellation must restore the previous offsets. Otherwise that later commit would
@@ -160,8 +157,10 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   if (!is_closed()) {
     event::commit_requested request = commit_of(std::move(what), std::move(heard), deadline, std::move(done));
     const operation_id id = request.operation;
-    return post_call(id, std::move(request), stop);
+    runtime_->post(std::move(request), stop);
+    return id;
   }
+  guard.unlock();
   const auto self = shared_from_this();  // the callback may destroy the consumer
   if (done) guarded(config_.log, "a commit callback", [&] { done(end_of_use()); });
   return 0;
@@ -175,6 +174,7 @@ event::commit_requested consumer_reader::commit_of(group::offsets::positions wha
     if (counts) metrics_.count_commit(std::chrono::steady_clock::now() - begun, static_cast<bool>(failure));
     if (done) guarded(config_.log, "a commit callback", [&] { done(std::move(failure)); });
   });
+  partitions_.on_commit_posted(id, what);
   return {id, std::move(what), deadline, std::move(heard)};
 }
 

@@ -220,7 +220,7 @@ std::vector<group_offset> consumer::positions() const {
   // Offsets that are read outside a loop's strand could be sent after newer ones of the loop.
   const auto loop = engine_->async_poll().running_loop();
   if (loop && !loop->is_inside() && !engine_->is_leaving()) return {};
-  return offsets_of(engine_->offsets_of(engine_->assignment_now(), engine_->stage_of_caller()));
+  return offsets_of(engine_->offsets_to_commit());
 }
 std::vector<group_offset> consumer::ends_of(const records& processed) {
   return offsets_of(client::ends_of(processed));

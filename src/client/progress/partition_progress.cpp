@@ -211,15 +211,20 @@ bool partition_table::add_offset(const topic_partition& where, const assigned_pa
   const auto end = progress_of(one, stage);
   if (!end) return false;
   if (const auto missing = missing_.find(where); missing != missing_.end() && missing->second) return true;
-  const progress_place place{config_.group_id, one.log.topic_id, where.partition, end->offset};
+  out[where] = offset_at(where, one, *end);
+  return true;
+}
+
+group::stored_offset partition_table::offset_at(const topic_partition& where, const assigned_partition& one,
+                                                progress_mark end) const {
+  const progress_place place{config_.group_id, one.log.topic_id, where.partition, end.offset};
   std::string metadata;
   if (has_unprocessed(one) && one.at.progress.beyond) {
     metadata = text_of(*one.at.progress.beyond, place);
   } else if (one.log.filter) {
     metadata = one.log.filter->metadata_for(place);
   }
-  out[where] = {end->offset, end->leader_epoch, std::move(metadata), one.topic_id_for(end->offset)};
-  return true;
+  return {end.offset, end.leader_epoch, std::move(metadata), one.topic_id_for(end.offset)};
 }
 
 partition_table::positions partition_table::offsets_of(const partitions& which, progress_stage stage) const {

@@ -57,6 +57,7 @@ std::size_t append_unhandled(record_chunk whole, skip_filter& filter, std::vecto
 }  // namespace
 
 assigned_partition& partition_table::start(const topic_partition& where) {
+  unsettle_all();
   assigned_partition& made = states_[where] = {};
   made.version = made.seek_version = next_version_++;
   made.read_cluster = failover_.cluster_number();
@@ -71,6 +72,7 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
   ++choices_;
   whole_topics_ = 0;
   paused_early_.clear();
+  unsettle_all();
   std::erase_if(states_, [&](const auto& one) { return !kept.contains(one.first); });
   for (auto& [where, one] : states_) one.paused = false;
   uncommitted_.clear();
@@ -144,6 +146,7 @@ bool partition_table::unsubscribe() {
   ++choices_;
   whole_topics_ = 0;
   subscribed_.emplace();
+  unsettle_all();
   if (by_application) states_.clear();
   return by_application;
 }
@@ -177,6 +180,7 @@ partition_table::partitions partition_table::give_up_all() {
 }
 
 void partition_table::remove(const partitions& which) {
+  unsettle_all();
   for (const topic_partition& where : which) {
     const assigned_partition* const one = find(where);
     if (one && one->ownership_id != 0 && one->at.unfinished_move &&
@@ -438,19 +442,22 @@ std::size_t partition_table::skip_handled(const fetched& set, std::vector<record
   return skipped;
 }
 
+void partition_table::note_commit(assigned_partition& one, const group::stored_offset& offset) const {
+  // This commit makes it unnecessary to commit the partition's start position. The exception is a failover or a
+  // recreation of the topic that is still in progress: this offset may then belong to the former log.
+  if (!one.log.recreation && !one.former_log && !one.at.unfinished_move) one.log.first = log_state::first_commit::none;
+  one.uses_group = !config_.group_id.empty();
+  one.at.group_offset.reset();
+  keep_committed(one, offset);
+  if (one.log.ranges_commit || group::is_own_metadata(offset.metadata)) one.log.ranges_commit = offset;
+}
+
 partition_table::positions partition_table::on_commit_requested(const positions& what) {
   positions before;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
-    // This commit makes it unnecessary to commit the partition's start position. The exception is a failover or a
-    // recreation of the topic that is still in progress: this offset may then belong to the former log.
-    if (one && !one->log.recreation && !one->former_log && !one->at.unfinished_move)
-      one->log.first = log_state::first_commit::none;
-    if (one) one->uses_group = !config_.group_id.empty();
-    if (one) one->at.group_offset.reset();
-    if (one) keep_committed(*one, offset);
     if (one && one->log.ranges_commit) before[where] = *one->log.ranges_commit;
-    if (one && (one->log.ranges_commit || group::is_own_metadata(offset.metadata))) one->log.ranges_commit = offset;
+    if (one) note_commit(*one, offset);
   }
   return before;
 }
@@ -462,10 +469,11 @@ void partition_table::on_commit_cancelled(const positions& what, const positions
   }
 }
 
-bool partition_table::on_committed(const positions& what) {
+bool partition_table::on_committed(const positions& what, operation_id commit) {
   bool has_progress = false;
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = find(where);
+    if (one && commit != 0 && one->at.last_commit == commit) one->at.acknowledged = offset;
     if (one && one->at.group_offset == offset.offset) continue;
     has_progress = true;
     if (!one) continue;
@@ -475,6 +483,12 @@ bool partition_table::on_committed(const positions& what) {
   return has_progress;
 }
 
+void partition_table::name_log(const assigned_partition& one, group::stored_offset& offset) const {
+  // After a seek, the caller may still know the topic of its offset, while the new position has none yet.
+  if (const uuid& id = one.topic_id_for(offset.offset); !id.is_zero()) offset.topic = id;
+  offset.cluster = offset.offset == one.at.offset ? failover_.cluster_number() : one.read_cluster;
+}
+
 ownership_ids partition_table::ownership_ids_of(positions& what) const {
   ownership_ids out;
   for (auto& [where, offset] : what) {
@@ -482,9 +496,7 @@ ownership_ids partition_table::ownership_ids_of(positions& what) const {
     offset.cluster = failover_.cluster_number();
     if (!one) continue;
     out[where] = one->ownership_id;
-    // After a seek, the caller may still know the topic of its offset, while the new position has none yet.
-    if (const uuid& id = one->topic_id_for(offset.offset); !id.is_zero()) offset.topic = id;
-    if (offset.offset != one->at.offset) offset.cluster = one->read_cluster;
+    name_log(*one, offset);
   }
   return out;
 }

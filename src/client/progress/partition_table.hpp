@@ -16,6 +16,7 @@
 #include <kafka/consumer.hpp>
 #include <kafka/error.hpp>
 
+#include "base/time.hpp"
 #include "client/consume/assignment_change.hpp"
 #include "client/consume/consume_messages.hpp"
 #include "client/progress/partition_failover.hpp"
@@ -91,6 +92,9 @@ struct position_state {
   /// The group's committed offset, if a manual assignment has started there and this consumer has committed nothing
   /// since, apart from committing the same offset again to keep it from expiring.
   std::optional<std::int64_t> group_offset = {};
+  /// This consumer's latest commit of the partition, and its offset once the coordinator has acknowledged it.
+  operation_id last_commit = 0;
+  std::optional<group::stored_offset> acknowledged = {};
 };
 
 /// One assigned partition as the application sees it. Events such as a seek or a recreation of the topic replace `at`
@@ -126,6 +130,8 @@ struct assigned_partition {
   /// The number of the cluster whose records were last returned. A commit of any offset other than the current position
   /// is taken to refer to that cluster.
   std::uint64_t read_cluster = 0;
+  /// unacknowledged_offsets() has left the partition out, and nothing can have changed it since.
+  bool is_settled = false;
   log_state log;
   position_state at;
 
@@ -205,7 +211,9 @@ class partition_table {
   /// Null if the partition is not assigned.
   [[nodiscard]] assigned_partition* find(const topic_partition& where) {
     const auto found = states_.find(where);
-    return found == states_.end() ? nullptr : &found->second;
+    if (found == states_.end()) return nullptr;
+    if (std::exchange(found->second.is_settled, false)) unsettled_.push_back(found);
+    return &found->second;
   }
   [[nodiscard]] const assigned_partition* find(const topic_partition& where) const {
     const auto found = states_.find(where);
@@ -219,7 +227,7 @@ class partition_table {
   }
   [[nodiscard]] partitions all() const;
   [[nodiscard]] std::size_t size() const noexcept { return states_.size(); }
-  [[nodiscard]] auto begin() noexcept { return states_.begin(); }
+  [[nodiscard]] auto begin() noexcept { return unsettle_all(), states_.begin(); }
   [[nodiscard]] auto end() noexcept { return states_.end(); }
   [[nodiscard]] auto begin() const noexcept { return states_.begin(); }
   [[nodiscard]] auto end() const noexcept { return states_.end(); }
@@ -337,7 +345,16 @@ class partition_table {
   void on_commit_cancelled(const positions& what, const positions& before);
   /// Records a successful commit. Returns false if the commit has only repeated offsets to keep them from expiring,
   /// which says nothing about the application's progress.
-  bool on_committed(const positions& what);
+  bool on_committed(const positions& what, operation_id commit = 0);
+
+  // --- which offsets the group already has (acknowledged_commits.cpp)
+
+  /// Call it for each commit, in the order in which the core gets them.
+  void on_commit_posted(operation_id commit, const positions& what);
+  /// offsets_of(all(), progress_stage::received), without the offsets that equal position_state::acknowledged. That
+  /// counts for a few seconds only, so that offsets do not expire. One offset remains in any case, so that the
+  /// coordinator can reject the member. The cost depends on the partitions that have changed.
+  [[nodiscard]] positions unacknowledged_offsets(steady_time now);
 
   // --- the application's progress, which all commits without explicit offsets read (partition_progress.cpp)
 
@@ -443,6 +460,13 @@ class partition_table {
   /// Remembers an explicit commit of records that still count as unprocessed, so that an automatic commit does not move
   /// the offset back before them.
   void keep_committed(assigned_partition& one, const group::stored_offset& offset) const;
+  /// on_commit_requested() and ownership_ids_of(), for one offset.
+  void note_commit(assigned_partition& one, const group::stored_offset& offset) const;
+  void name_log(const assigned_partition& one, group::stored_offset& offset) const;
+  /// Call it when partitions are added or removed, or any of them may change without find().
+  void unsettle_all() noexcept { are_all_unsettled_ = true; }
+  [[nodiscard]] group::stored_offset offset_at(const topic_partition& where, const assigned_partition& one,
+                                               progress_mark end) const;
   /// Adds the partition's offset for a commit to `out`, unless the partition counts as deleted. Returns false, and adds
   /// nothing, if the position is not known.
   bool add_offset(const topic_partition& where, const assigned_partition& one, progress_stage stage,
@@ -504,6 +528,11 @@ class partition_table {
   std::map<std::string, uuid> recreated_;
   std::map<topic_partition, uuid> restarted_;
   std::map<topic_partition, std::int64_t> looked_up_;
+  /// The partitions without assigned_partition::is_settled, unless `are_all_unsettled_`. It has room for all.
+  std::vector<decltype(states_)::iterator> unsettled_;
+  bool are_all_unsettled_ = true;
+  /// When the acknowledged offsets cease to count. Unset until unacknowledged_offsets() is first called.
+  std::optional<steady_time> acknowledged_until_;
 };
 
 }  // namespace kafka::client

@@ -39,6 +39,36 @@ struct table_of_member {
   const topic_partition second{"t", 1};
 };
 
+TEST_CASE_METHOD(table_of_member, "an offset counts as acknowledged only by its latest commit, and only in its log") {
+  REQUIRE(table.subscribe({"t"}));
+  table.add(first, {7}, 1);
+  table.add(second, {8}, 2);
+  const steady_time now{};
+  partition_table::positions both = table.unacknowledged_offsets(now);
+  REQUIRE(both.size() == 2);
+  table.on_commit_posted(1, both);
+  CHECK(table.unacknowledged_offsets(now) == both);
+  table.on_commit_posted(2, {{second, {3}}});
+  table.on_committed({{second, {3}}}, 2);
+  table.on_committed(both, 1);  // it has waited for a retry of the other partition
+  CHECK(table.unacknowledged_offsets(now) == partition_table::positions{{second, {8}}});
+  CHECK(table.begin()->second.is_settled);
+
+  SECTION("a loss") {
+    table.mark_lost({first});
+  }
+  SECTION("a failover") {
+    table.failover().enter_cluster(1, {});
+    for (auto& [where, one] : table) (void)table.carry_over(where, one, true);
+  }
+  SECTION("another topic id") {
+    fetched result = result_of(first, 99);
+    result.topic_id.bytes[0] = 1;
+    table.on_returned(*table.find(first), result, false);
+  }
+  CHECK(table.unacknowledged_offsets(now).size() == 2);
+}
+
 TEST_CASE_METHOD(table_of_member, "records that were fetched before a seek are outdated") {
   REQUIRE(table.begin_assignment());
   table.assign(first, position::at(5));
