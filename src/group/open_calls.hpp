@@ -24,7 +24,6 @@ class open_calls {
 
   /// `number` is higher than all earlier ones.
   void add(std::uint64_t number, Call call) {
-    ids_.emplace_hint(ids_.end(), call.done, number);
     if (call.deadline != never) deadlines_.emplace_hint(deadlines_.end(), call.deadline, number);
     calls_.emplace_hint(calls_.end(), number, std::move(call));
   }
@@ -48,6 +47,10 @@ class open_calls {
   [[nodiscard]] std::size_t size() const noexcept { return calls_.size(); }
   /// The number of the call with this id; 0 if there is none.
   [[nodiscard]] std::uint64_t number_of(std::uint64_t id) const {
+    for (auto next = calls_.upper_bound(indexed_through_); next != calls_.end(); ++next) {
+      if (next->second.done != detached) ids_.emplace_hint(ids_.end(), next->second.done, next->first);
+      indexed_through_ = next->first;
+    }
     const auto found = ids_.lower_bound({id, 0});
     return found != ids_.end() && found->first == id ? found->second : 0;
   }
@@ -63,7 +66,9 @@ class open_calls {
 
  private:
   std::map<std::uint64_t, Call> calls_;
-  std::set<std::pair<std::uint64_t, std::uint64_t>> ids_;
+  /// Few programs cancel calls, so number_of() enters them here only when it is called.
+  mutable std::set<std::pair<std::uint64_t, std::uint64_t>> ids_;
+  mutable std::uint64_t indexed_through_ = 0;
   std::set<std::pair<steady_time, std::uint64_t>> deadlines_;
 };
 

@@ -2,6 +2,8 @@
 #include "rdkafka/base/partitions.hpp"
 
 #include <algorithm>
+#include <bit>
+#include <cstdint>
 #include <cstdlib>
 #include <cstring>
 #include <string>
@@ -13,19 +15,9 @@ namespace kafka::rdkafka {
 
 namespace {
 
-/// What an entry has beyond the public layout.
-struct hidden_part {
-  std::int32_t leader_epoch = -1;
-};
-
-hidden_part* hidden_of(const rd_kafka_topic_partition_t& entry) noexcept {
-  return static_cast<hidden_part*>(entry._private);
-}
-
 void clear(rd_kafka_topic_partition_t& entry) noexcept {
   std::free(entry.topic);
   std::free(entry.metadata);
-  delete hidden_of(entry);
 }
 
 void copy(const rd_kafka_topic_partition_t& from, rd_kafka_topic_partition_t& to) {
@@ -33,7 +25,7 @@ void copy(const rd_kafka_topic_partition_t& from, rd_kafka_topic_partition_t& to
   to.opaque = from.opaque;
   to.err = from.err;
   if (from.metadata) set_metadata(to, {static_cast<const char*>(from.metadata), from.metadata_size});
-  if (const hidden_part* const hidden = hidden_of(from)) to._private = new hidden_part(*hidden);
+  to._private = from._private;
 }
 
 int index_of(const rd_kafka_topic_partition_list_t& list, const char* topic, int32_t partition) {
@@ -56,7 +48,7 @@ list_ptr list_of(const std::vector<topic_partition>& partitions) {
   return out;
 }
 
-list_ptr list_of(const std::vector<group_offset>& offsets) {
+list_ptr list_of(std::span<const group_offset> offsets) {
   list_ptr out(rd_kafka_topic_partition_list_new(static_cast<int>(offsets.size())));
   for (const group_offset& one : offsets) {
     rd_kafka_topic_partition_t& entry = add(*out, one.partition);
@@ -107,16 +99,13 @@ void rd_kafka_topic_partition_destroy(rd_kafka_topic_partition_t* entry) {
   clear(*entry);
   std::free(entry);
 }
+// The bits of `_private` are the leader epoch plus one, so that a zeroed entry has none.
 void rd_kafka_topic_partition_set_leader_epoch(rd_kafka_topic_partition_t* entry, int32_t leader_epoch) {
-  if (!entry->_private) {
-    if (leader_epoch < 0) return;
-    entry->_private = new hidden_part;
-  }
-  hidden_of(*entry)->leader_epoch = leader_epoch;
+  if (!entry->_private && leader_epoch < 0) return;
+  entry->_private = std::bit_cast<void*>(std::uintptr_t{static_cast<std::uint32_t>(leader_epoch) + 1U});
 }
 int32_t rd_kafka_topic_partition_get_leader_epoch(const rd_kafka_topic_partition_t* entry) {
-  const hidden_part* const hidden = hidden_of(*entry);
-  return hidden ? hidden->leader_epoch : -1;
+  return static_cast<std::int32_t>(std::bit_cast<std::uintptr_t>(entry->_private) - 1U);
 }
 
 rd_kafka_topic_partition_list_t* rd_kafka_topic_partition_list_new(int size) {

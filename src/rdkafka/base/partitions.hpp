@@ -31,7 +31,7 @@ using list_ptr = std::unique_ptr<rd_kafka_topic_partition_list_t, list_deleter>;
 /// An entry, appended to the list; its offset is RD_KAFKA_OFFSET_INVALID.
 rd_kafka_topic_partition_t& add(rd_kafka_topic_partition_list_t& list, const topic_partition& what);
 [[nodiscard]] list_ptr list_of(const std::vector<topic_partition>& partitions);
-[[nodiscard]] list_ptr list_of(const std::vector<group_offset>& offsets);
+[[nodiscard]] list_ptr list_of(std::span<const group_offset> offsets);
 [[nodiscard]] list_ptr copy_of(const rd_kafka_topic_partition_list_t* list);
 
 [[nodiscard]] topic_partition partition_of(const rd_kafka_topic_partition_t& entry);

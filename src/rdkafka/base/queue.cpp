@@ -86,12 +86,19 @@ void queue::target::follow() {
 void queue::insert(const iterator& place, op_ptr what) {
   weight_ += what->weight();
   what->has_messages() ? messages_ += what->message_count() : ++others_;
+  overtaking_ = std::min(overtaking_, static_cast<std::size_t>(place - ops_.begin()));
   ops_.insert(place, std::move(what));
   may_have_some_.store(true, std::memory_order_release);
 }
 
+queue::iterator queue::first_keeping_place() {
+  while (overtaking_ < ops_.size() && !ops_[overtaking_]->keeps_its_place()) ++overtaking_;
+  return ops_.begin() + static_cast<std::ptrdiff_t>(overtaking_);
+}
+
 op_ptr queue::remove(const iterator& which) {
   op_ptr out = std::move(*which);
+  if (std::cmp_less(which - ops_.begin(), overtaking_)) --overtaking_;
   ops_.erase(which);
   weight_ -= out->weight();
   if (refill_) drain_.add(out->weight());
@@ -154,9 +161,8 @@ void queue::push(op_ptr what, deferred_wakeup* later) {
   if (at->is_closed_) return;
   std::deque<op_ptr>& all = at->ops_;
   const bool was_empty = all.empty();
-  const auto keeps_place = [](const op_ptr& one) { return one->keeps_its_place(); };
-  const auto place =
-      !keeps_place(what) && !was_empty && keeps_place(all.back()) ? std::ranges::find_if(all, keeps_place) : all.end();
+  auto place = all.end();
+  if (!what->keeps_its_place() && !was_empty && all.back()->keeps_its_place()) place = at->first_keeping_place();
   at->insert(place, std::move(what));
   // Under the lock, so that nothing is written once the application has switched that off and closed its descriptor.
   if (was_empty && at->write_signal_) at->write_signal_();
@@ -289,7 +295,7 @@ void queue::close() {
   std::deque<op_ptr> dropped;
   const std::lock_guard lock(mutex_);
   dropped.swap(ops_);
-  weight_ = messages_ = others_ = 0;
+  weight_ = messages_ = others_ = overtaking_ = 0;
   is_closed_ = true;
   filled_.notify_all();
 }

@@ -194,6 +194,7 @@ class queue : public std::enable_shared_from_this<queue> {
   void set_signal(std::function<void()> write, std::shared_ptr<listener> call);
   // With the lock.
   void insert(const iterator& place, op_ptr what);
+  [[nodiscard]] iterator first_keeping_place();
   [[nodiscard]] op_ptr remove(const iterator& which);
   /// The first element that is no message; null: there is none.
   [[nodiscard]] op_ptr take_other();
@@ -218,6 +219,8 @@ class queue : public std::enable_shared_from_this<queue> {
   std::deque<op_ptr> ops_;
   /// Sums over ops_.
   std::size_t weight_ = 0, messages_ = 0, others_ = 0;
+  /// So many elements at the front are known not to keep their place, and need not be searched again.
+  std::size_t overtaking_ = 0;
   std::shared_ptr<queue> forward_;
   std::function<void()> write_signal_;
   std::shared_ptr<listener> listener_;

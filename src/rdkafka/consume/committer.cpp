@@ -3,6 +3,8 @@
 
 #include <algorithm>
 #include <chrono>
+#include <memory>
+#include <string>
 #include <system_error>
 #include <utility>
 #include <vector>
@@ -37,17 +39,19 @@ class commit_op final : public rd_kafka_op_s {
 };
 
 /// Calls the application.
-void report_commit(rd_kafka_t& client, const rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code,
-                   const std::string& cause, const commit_reply& reply, bool is_closing) {
+void report_commit(rd_kafka_t& client, list_ptr offsets, rd_kafka_resp_err_t code, const std::string& cause,
+                   const commit_reply& reply, bool is_closing) {
   if (code == RD_KAFKA_RESP_ERR_FENCED_INSTANCE_ID) client.fail(code, cause);
-  if (code != RD_KAFKA_RESP_ERR__NO_OFFSET) client.interceptors.on_commit.call(&client, &offsets, code);
+  if (code != RD_KAFKA_RESP_ERR__NO_OFFSET) client.interceptors.on_commit.call(&client, offsets.get(), code);
   const rd_kafka_conf_t& conf = *client.conf;
   const bool has_listener =
       !reply.call && (conf.on_commit || (!reply.to && client.wants(RD_KAFKA_EVENT_OFFSET_COMMIT)));
-  if (has_listener)
-    client.main->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), conf.on_commit, conf.opaque));
+  if (has_listener) {
+    list_ptr own = reply.to ? copy_of(offsets.get()) : std::exchange(offsets, nullptr);
+    client.main->push(std::make_unique<commit_op>(client, code, std::move(own), conf.on_commit, conf.opaque));
+  }
   if (reply.to)
-    return reply.to->push(std::make_unique<commit_op>(client, code, copy_of(&offsets), reply.call, reply.opaque));
+    return reply.to->push(std::make_unique<commit_op>(client, code, std::move(offsets), reply.call, reply.opaque));
   if ((!has_listener || is_closing) && code != RD_KAFKA_RESP_ERR_NO_ERROR && code != RD_KAFKA_RESP_ERR__NO_OFFSET)
     client.log(severity::warning, "COMMITFAIL", cause);
 }
@@ -119,7 +123,7 @@ steady_time committer::tick(steady_time now, bool is_rebalancing) {
     for (const consumed_partition* const one : due) {
       if (is_simple) interval = std::min(interval, one->topic->conf.texts.number("auto.commit.interval.ms"));
     }
-    if (interval > 0 && open_commits_ == 0 && (is_simple || !is_rebalancing))
+    if (interval > 0 && open_commits_.empty() && (is_simple || !is_rebalancing))
       commit_automatically(std::move(due), occasion::timer);
     return interval > 0 ? now + std::chrono::milliseconds(interval) : never;
   };
@@ -157,6 +161,7 @@ rd_kafka_resp_err_t committer::write_file(consumed_partition& of, occasion why) 
 void committer::commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal) {
   group::offsets::positions what;
   for (rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
+    if (one.offset == RD_KAFKA_OFFSET_INVALID) continue;  // as are most of stored_offsets()
     const group_offset wanted = offset_of(one);
     const consumed_partition* const of = partitions_.find_read(wanted.partition);
     if (of && of->is_of_replaced_topic(one.offset)) one.offset = RD_KAFKA_OFFSET_INVALID;
@@ -166,36 +171,46 @@ void committer::commit(list_ptr offsets, const commit_reply& reply, rd_kafka_res
     if (of) topic_id = of->commits.topic_id.is_zero() ? of->topic_id : of->commits.topic_id;
     what[wanted.partition] = {wanted.offset, wanted.leader_epoch, wanted.metadata, topic_id};
   }
-  const std::shared_ptr<rd_kafka_topic_partition_list_t> kept = std::move(offsets);
   if (context_.client.has_failed) refusal = RD_KAFKA_RESP_ERR__FATAL;
   if (refusal == RD_KAFKA_RESP_ERR_NO_ERROR && what.empty()) refusal = RD_KAFKA_RESP_ERR__NO_OFFSET;
-  if (refusal != RD_KAFKA_RESP_ERR_NO_ERROR) return on_committed(kept, refusal, rd_kafka_err2str(refusal), reply);
-  ++open_commits_;
-  const auto done = [this, reply, kept](const error& why) {
-    const consumer_context::turn mine(context_);
-    --open_commits_;
-    // The engine itself rejects offsets of lost partitions. Programs know what a broker responds then.
-    const bool is_lost = why == broker_errc::illegal_generation && context_.engine().is_losing();
-    on_committed(kept,
-                 why == client_errc::timed_out ? RD_KAFKA_RESP_ERR__WAIT_COORD
-                 : is_lost                     ? RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID
-                                               : code_of(why),
-                 why.message(), reply);
-  };
-  context_.engine().commit(std::move(what), client::after(context_.engine().config().session_timeout), done);
+  if (refusal != RD_KAFKA_RESP_ERR_NO_ERROR) {
+    note_result(*offsets, refusal);
+    return outside_locks([of = &context_.client, kept = std::make_shared<list_ptr>(std::move(offsets)), refusal, reply,
+                          is_closing = is_closing_] {
+      report_commit(*of, std::move(*kept), refusal, rd_kafka_err2str(refusal), reply, is_closing);
+    });
+  }
+  const auto open = open_commits_.insert(open_commits_.end(), {std::move(offsets), reply});
+  context_.engine().commit(std::move(what), client::after(context_.engine().config().session_timeout),
+                           [this, open](const error& why) { on_committed(open, why); });
 }
 
-void committer::on_committed(const std::shared_ptr<rd_kafka_topic_partition_list_t>& offsets, rd_kafka_resp_err_t code,
-                             const std::string& cause, const commit_reply& reply) {
-  for (rd_kafka_topic_partition_t& one : entries_of(offsets.get())) {
+void committer::on_committed(std::list<open_commit>::iterator open, const error& why) {
+  open_commit ended;
+  rd_kafka_resp_err_t code = why == client_errc::timed_out ? RD_KAFKA_RESP_ERR__WAIT_COORD : code_of(why);
+  bool is_closing = false;
+  {
+    const consumer_context::turn mine(context_);
+    ended = std::move(*open);
+    open_commits_.erase(open);
+    // The engine itself rejects offsets of lost partitions. Programs know what a broker responds then.
+    if (why == broker_errc::illegal_generation && context_.engine().is_losing())
+      code = RD_KAFKA_RESP_ERR_UNKNOWN_MEMBER_ID;
+    note_result(*ended.offsets, code);
+    is_closing = is_closing_;
+  }
+  report_commit(context_.client, std::move(ended.offsets), code, why ? why.message() : std::string(), ended.reply,
+                is_closing);
+}
+
+void committer::note_result(rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code) {
+  for (rd_kafka_topic_partition_t& one : entries_of(&offsets)) {
     one.err = one.offset < 0 ? RD_KAFKA_RESP_ERR_NO_ERROR : code;
+    if (one.offset < 0 || code != RD_KAFKA_RESP_ERR_NO_ERROR) continue;
     consumed_partition* const of = partitions_.find(partition_of(one));
-    if (of && one.offset >= 0 && code == RD_KAFKA_RESP_ERR_NO_ERROR && !of->is_of_replaced_topic(one.offset))
+    if (of && !of->is_of_replaced_topic(one.offset))
       of->commits.last = {one.offset, rd_kafka_topic_partition_get_leader_epoch(&one)};
   }
-  outside_locks([of = &context_.client, offsets, code, cause, reply, is_closing = is_closing_] {
-    report_commit(*of, *offsets, code, cause, reply, is_closing);
-  });
 }
 
 }  // namespace kafka::rdkafka

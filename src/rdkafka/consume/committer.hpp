@@ -2,10 +2,8 @@
 // Offsets: stored in the consumer, and committed to the group or written to files.
 #pragma once
 
-#include <cstddef>
 #include <cstdint>
-#include <memory>
-#include <string>
+#include <list>
 
 #include "rdkafka/consume/assignment.hpp"
 
@@ -34,7 +32,7 @@ class committer {
   /// With a `refusal`, that is the result.
   void commit(list_ptr offsets, const commit_reply& reply, rd_kafka_resp_err_t refusal = RD_KAFKA_RESP_ERR_NO_ERROR);
   rd_kafka_resp_err_t write_file(consumed_partition& of, occasion why = occasion::call);
-  [[nodiscard]] bool has_open_commits() const noexcept { return open_commits_ > 0; }
+  [[nodiscard]] bool has_open_commits() const noexcept { return !open_commits_.empty(); }
 
   /// Whether release() would commit a message of this partition that the application may still be processing.
   [[nodiscard]] static bool has_unfinished(const consumed_partition& of) noexcept;
@@ -51,15 +49,21 @@ class committer {
   void on_closing() noexcept { is_closing_ = true; }
 
  private:
+  struct open_commit {
+    list_ptr offsets;
+    commit_reply reply;
+  };
+
   void commit_automatically(assignment::partitions which, occasion why);
-  void on_committed(const std::shared_ptr<rd_kafka_topic_partition_list_t>& offsets, rd_kafka_resp_err_t code,
-                    const std::string& cause, const commit_reply& reply);
+  /// Call it outside a turn.
+  void on_committed(std::list<open_commit>::iterator open, const error& why);
+  void note_result(rd_kafka_topic_partition_list_t& offsets, rd_kafka_resp_err_t code);
 
   consumer_context& context_;
   assignment& partitions_;
   steady_time commit_at_;
   steady_time simple_commit_at_{};
-  std::size_t open_commits_ = 0;
+  std::list<open_commit> open_commits_;
   bool is_closing_ = false;
 };
 

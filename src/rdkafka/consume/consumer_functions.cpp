@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The functions for consumers, of groups and of single partitions.
+#include <array>
 #include <optional>
 #include <string>
 #include <utility>
@@ -161,19 +162,22 @@ char* rd_kafka_memberid(const rd_kafka_t* client) {
 
 rd_kafka_resp_err_t rd_kafka_commit(rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, int is_async) {
   if (is_async == 0 || !member_of(client)) return rd_kafka_commit_queue(client, offsets, nullptr, nullptr, nullptr);
-  consumer_of(*client)->commit(offsets, {});
+  consumer_of(*client)->commit(copy_of(offsets), {});
   return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_commit_message(rd_kafka_t* client, const rd_kafka_message_t* message, int is_async) {
   if (!message || message->err != RD_KAFKA_RESP_ERR_NO_ERROR) return RD_KAFKA_RESP_ERR__INVALID_ARG;
-  return rd_kafka_commit(client, list_of(std::vector{offset_behind(*message)}).get(), is_async);
+  list_ptr offsets = list_of(std::array{offset_behind(*message)});
+  if (is_async == 0 || !member_of(client)) return rd_kafka_commit(client, offsets.get(), is_async);
+  consumer_of(*client)->commit(std::move(offsets), {});
+  return RD_KAFKA_RESP_ERR_NO_ERROR;
 }
 rd_kafka_resp_err_t rd_kafka_commit_queue(
     rd_kafka_t* client, const rd_kafka_topic_partition_list_t* offsets, rd_kafka_queue_t* queue,
     void (*call)(rd_kafka_t*, rd_kafka_resp_err_t, rd_kafka_topic_partition_list_t*, void*), void* opaque) {
   if (const rd_kafka_resp_err_t why = why_unanswered(client)) return why;
   const queue_ptr to = queue ? queue->to : std::make_shared<kafka::rdkafka::queue>(client);
-  consumer_of(*client)->commit(offsets, {to, call, opaque});
+  consumer_of(*client)->commit(copy_of(offsets), {to, call, opaque});
   if (queue) return RD_KAFKA_RESP_ERR_NO_ERROR;
   const op_ptr result = to->pop_event(call_timeout(-1));
   result->serve();

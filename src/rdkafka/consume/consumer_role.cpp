@@ -330,10 +330,10 @@ rd_kafka_resp_err_t consumer_role::store(const group_offset& offset) {
   return commits_.store(offset);
 }
 
-void consumer_role::commit(const rd_kafka_topic_partition_list_t* offsets, const commit_reply& reply) {
+void consumer_role::commit(list_ptr offsets, const commit_reply& reply) {
   const turn mine(context_);
-  commits_.commit(offsets ? copy_of(offsets) : committer::stored_offsets(partitions_.read()), reply,
-                  group_.commit_refusal(offsets == nullptr));
+  const rd_kafka_resp_err_t refusal = group_.commit_refusal(offsets == nullptr);
+  commits_.commit(offsets ? std::move(offsets) : committer::stored_offsets(partitions_.read()), reply, refusal);
 }
 
 rd_kafka_resp_err_t consumer_role::committed(rd_kafka_topic_partition_list_t& which, int timeout_ms) {

@@ -77,7 +77,7 @@ class consumer_role final : public client_role {
 
   rd_kafka_resp_err_t store(const group_offset& offset);
   /// Null `offsets`: those that are stored.
-  void commit(const rd_kafka_topic_partition_list_t* offsets, const commit_reply& reply);
+  void commit(list_ptr offsets, const commit_reply& reply);
   rd_kafka_resp_err_t committed(rd_kafka_topic_partition_list_t& which, int timeout_ms);
   /// Whether the calling thread may use query().
   [[nodiscard]] bool can_query() const;
