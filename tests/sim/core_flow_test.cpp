@@ -54,6 +54,19 @@ TEST_CASE("batches do not pile up if a broker needs more than two percent of the
   CHECK(tested.send_for(30s) <= 1510ms);
 }
 
+TEST_CASE("while thousands of small batches are in flight, each partition waits for its response") {
+  const auto [partitions, batches_of_each] = GENERATE(std::pair(1000, 3), std::pair(3200, 2));
+  slowed_producer tested({.acks = acks::leader}, partitions, 100ms);
+  tested.client.run_for(1s);
+  for (int round = 0; round < 3; ++round) {
+    for (std::int32_t partition = 0; partition < partitions; ++partition) tested.send("t", "v", partition);
+    tested.client.run_for(10ms);
+  }
+  tested.client.run_for(1s);
+  CHECK(std::ssize(tested.completed()) == partitions * batches_of_each);
+  CHECK(tested.values("t", partitions - 1).size() == 3);
+}
+
 TEST_CASE("partitions take turns if a request to a slow broker cannot hold a batch of each") {
   slowed_producer tested({.batch_bytes_max = 1000, .request_bytes_max = 2000}, 4, 200ms);
   for (std::int32_t partition = 0; partition < 4; ++partition) {

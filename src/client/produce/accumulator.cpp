@@ -300,12 +300,12 @@ accumulator::append_result accumulator::append(queue& to, std::span<const messag
       ++result.count;
       if (sender == no_sender) continue;
       ++to.appended_for_flush_;
-      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      producer_batch& batch = to.open_ ? *to.open_ : to.closed_.back();
       if (batch.last_sender != sender) add_sender(batch, sender);
     }
     to.appended_ += result.count;
     if (permit.watch && result.count > 0) {
-      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      producer_batch& batch = to.open_ ? *to.open_ : to.closed_.back();
       batch.watches.emplace_back(batch.writer.record_count() - 1, permit.watch);
     }
     if (to.open_.get() != before) due = needed_by(to);
@@ -344,7 +344,7 @@ accumulator::append_result accumulator::append(queue& to, const message& record,
       full.push_back(close_early(to, since));
     result.status = append_one(to, record, record.timestamp, nullptr, full, result);
     if (result.status == append_status::appended) {
-      producer_batch& batch = to.open_ ? *to.open_ : *to.closed_.back();
+      producer_batch& batch = to.open_ ? *to.open_ : to.closed_.back();
       batch.add_note(record, note);
       result.count = 1;
       ++to.appended_;
@@ -400,7 +400,7 @@ void accumulator::describe(queue& of, produce_status::partition& out) {
   out.appended = of.appended_;
   if (of.open_) out.queued += of.open_->amount();
   // Not amount(): another thread may be sealing them.
-  for (const batch_ptr& batch : of.closed_)
+  for (const producer_batch* batch = of.closed_.front().get(); batch; batch = batch->next_closed.get())
     out.queued += {static_cast<std::uint64_t>(batch->records_seen), batch->content_bytes};
 }
 
@@ -484,9 +484,8 @@ accumulator::head accumulator::take_head(queue& from, std::uint64_t flush_before
         out.sealing_until = until;
         return out;
       }
-      out.ready = std::move(from.closed_.front());
+      out.ready = from.closed_.pop_front();
       out.ready->taken_after_purge = purges_;
-      from.closed_.pop_front();
       from.backlog_.fetch_sub(1, std::memory_order_relaxed);
       return out;
     }
@@ -546,8 +545,7 @@ void accumulator::purge(kafka::purge what, const error& why) {
   std::vector<purged_batch> taken;
   for (queue* const from : includes(purge::queued) ? all_queues() : std::vector<queue*>()) {
     const std::lock_guard lock(from->mutex_);
-    for (batch_ptr& batch : from->closed_) taken.push_back({from, std::move(batch), false, why});
-    from->closed_.clear();
+    while (!from->closed_.empty()) taken.push_back({from, from->closed_.pop_front(), false, why});
     from->backlog_.store(0, std::memory_order_relaxed);
     if (!from->open_) continue;
     taken.push_back({from, std::exchange(from->open_, nullptr), true, why});

@@ -6,7 +6,6 @@
 #include <chrono>
 #include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <functional>
 #include <map>
 #include <memory>
@@ -99,6 +98,8 @@ struct producer_batch {
   std::size_t refused_capacity = 0;
   /// In its queue: the place in room_claims of the record that is being appended.
   const std::uint64_t* place = nullptr;
+  /// In closed_batches: the batch that was closed after this one.
+  std::shared_ptr<producer_batch> next_closed;
   /// A caller waits for one of its records: the batch does not linger.
   bool urgent = false;
   std::atomic<sealer> sealed_by{sealer::its_holder};
@@ -157,6 +158,33 @@ void seal(producer_batch& batch, compression codec, std::optional<std::int32_t> 
 void clear_old_stamp(producer_batch& batch);
 
 using batch_ptr = std::shared_ptr<producer_batch>;
+
+/// A partition's closed batches, oldest first. They link to each other, so that closing one cannot fail, and a
+/// partition without any needs no memory for them.
+class closed_batches {
+ public:
+  closed_batches() = default;
+  closed_batches(const closed_batches&) = delete;
+  closed_batches& operator=(const closed_batches&) = delete;
+  ~closed_batches() {
+    while (first_) (void)pop_front();  // without recursion
+  }
+
+  [[nodiscard]] bool empty() const noexcept { return !first_; }
+  /// Null if there is none.
+  [[nodiscard]] const batch_ptr& front() const noexcept { return first_; }
+  [[nodiscard]] producer_batch& back() const noexcept { return *last_; }
+  void push_back(batch_ptr batch) noexcept {
+    batch_ptr& end = first_ ? last_->next_closed : first_;
+    last_ = batch.get();
+    end = std::move(batch);
+  }
+  [[nodiscard]] batch_ptr pop_front() noexcept { return std::exchange(first_, std::move(first_->next_closed)); }
+
+ private:
+  batch_ptr first_;
+  producer_batch* last_ = nullptr;
+};
 
 /// The place where user threads put records. It has one open batch per partition, and a record is encoded into it at
 /// once, under a lock held only for that. The strand is woken when a batch is closed or its linger time ends, never per
@@ -219,7 +247,7 @@ class accumulator {
     std::atomic<bool> is_suspended_{false};
     std::mutex mutex_;
     batch_ptr open_;
-    std::deque<batch_ptr> closed_;       // sealed or being sealed
+    closed_batches closed_;              // sealed or being sealed
     steady_time announced_for_ = never;  // guarded by the accumulator's mutex
     std::size_t bytes_limit_ = SIZE_MAX;
     std::size_t last_size_ = 0;  // of the batch closed last: the expected size of the next

@@ -148,7 +148,7 @@ void accumulator::await_sealing() {
   std::unique_lock moving(purge_mutex_);
   for (queue* const one : all_queues()) {
     const std::lock_guard lock(one->mutex_);
-    closed.insert(closed.end(), one->closed_.begin(), one->closed_.end());
+    for (batch_ptr batch = one->closed_.front(); batch; batch = batch->next_closed) closed.push_back(batch);
   }
   std::unique_lock lock(mutex_);
   moving.unlock();

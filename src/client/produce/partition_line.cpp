@@ -147,7 +147,7 @@ void partition_line::renumber_from(std::size_t index, std::int32_t sequence) {
 partition_line::gaps partition_line::release_reported(std::vector<batch_ptr>& released) {
   const std::optional<std::int32_t> recut = std::exchange(recut_at_, std::nullopt);
   gaps out;
-  std::deque<batch_ptr> kept;
+  std::vector<batch_ptr> kept;
   for (batch_ptr& batch : line_) {
     const bool open_end = batch->reported && batch->stamped();
     if (open_end && batch->may_be_in_log()) {

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <deque>
 #include <optional>
 #include <vector>
 
@@ -36,7 +35,7 @@ class partition_line {
  public:
   explicit partition_line(bool sequenced) : sequenced_(sequenced) {}
 
-  [[nodiscard]] const std::deque<batch_ptr>& batches() const noexcept { return line_; }
+  [[nodiscard]] const std::vector<batch_ptr>& batches() const noexcept { return line_; }
   [[nodiscard]] bool empty() const noexcept { return line_.empty(); }
   [[nodiscard]] std::size_t under_way() const noexcept { return under_way_; }
   /// The oldest batch whose result was not reported to the user; null if there is none.
@@ -133,7 +132,7 @@ class partition_line {
   void end_sequence(bool (*is_lost)(const batch_ptr&), std::vector<batch_ptr>& lost);
 
   bool sequenced_;
-  std::deque<batch_ptr> line_;
+  std::vector<batch_ptr> line_;  // short, because batches wait in their queue until they can be sent
   std::size_t under_way_ = 0;
   bool renumbering_is_due_ = false;
   bool numbers_lost_ = false;

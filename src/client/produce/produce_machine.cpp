@@ -22,6 +22,11 @@ constexpr auto rest_max = std::chrono::seconds(5);
 constexpr std::chrono::milliseconds produce_timeout_min = std::chrono::seconds(1);
 /// From this time per request on, a timeout calls the broker slow.
 constexpr auto slow_service = std::chrono::milliseconds(100);
+/// Each batch needs nearly 1 KB that buffer.memory does not count, and costs the broker about as much as a large one.
+/// So while `small_batches_max` below `small_batch_bytes` are in flight, open batches wait for their partition's
+/// response.
+constexpr std::size_t small_batch_bytes = 4096;
+constexpr std::size_t small_batches_max = 3072;
 
 }  // namespace
 
@@ -50,7 +55,10 @@ produce_machine::sent_request produce_machine::take_request(
   sent_request request = std::move(found->second);
   load_of(request.node_id).flow->on_ended(found->first, how, now);
   in_flight_.erase(found);
-  for (const sent_batch& sent : request.batches) sent.state->rests = false;
+  for (const sent_batch& sent : request.batches) {
+    sent.state->rests = false;
+    if (sent.is_small) --small_batches_;
+  }
   return request;
 }
 
@@ -178,14 +186,16 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
       const bool is_blocked = !state.line.may_send(config_.in_flight_max) && state.line.oldest_unreported();
       const bool has_failed = stopped_ || (transaction_ && transaction_->fatal());
       const std::int32_t full = is_blocked || has_failed ? -1 : full_broker(state, cluster, out, now);
+      const bool awaits_response = is_blocked || (small_batches_ >= small_batches_max && state.line.under_way() > 0);
       accumulator::lingering waits = ends_linger ? none : usual;
-      if (is_blocked) waits = blocked;
+      if (awaits_response) waits = blocked;
       if (full >= 0) waits = queued;
       accumulator::head head =
           records_.take_head(state.queue, flush_before_, now, waits, service_time(full >= 0 ? full : state.node_id));
       state.wake_at = std::min(state.wake_at, head.linger_until);
       // A request holds only one batch per partition.
-      state.lingers = head.linger_until != never && !is_blocked && !head.waits_for_broker && state.next_request == 0;
+      state.lingers =
+          head.linger_until != never && !awaits_response && !head.waits_for_broker && state.next_request == 0;
       has_lingered = head.has_lingered;
       if (head.sealing_until != never) await_workers(state, head, cluster, out, now);
       if (!head.ready) return {.batch = nullptr, .waits_for = head.waits_for_broker ? full : -1};
@@ -362,7 +372,8 @@ void produce_machine::add_to_plan(produce_state& state, batch_ptr batch, std::in
   plan.bytes += bytes;
   plan.whole_bytes += framed_size(state, bytes);
   plan.largest_bytes = std::max(plan.largest_bytes, framed_size(state, bytes));
-  plan.batches.push_back({&state, std::move(batch)});
+  plan.batches.push_back({.state = &state, .batch = std::move(batch), .is_small = bytes < small_batch_bytes});
+  if (plan.batches.back().is_small) ++small_batches_;
   out.all -= before;
   out.all += amount_of(plan);
   state.next_request = at + 1;
@@ -474,7 +485,7 @@ void produce_machine::apply_purge(steady_time now) {
   disturb_all_ = true;
   for (const request_id id : requests_to(any_node)) recall(id, now);
   for (produce_state* state : active_) {
-    const std::deque<batch_ptr> line = state->line.batches();
+    const std::vector<batch_ptr> line = state->line.batches();
     for (const batch_ptr& batch : line) {
       if (!batch->reported && batch->taken_after_purge < (batch->under_way ? purged.in_flight : purged.queued))
         give_up(*state, batch, purged.why, now);
@@ -497,10 +508,11 @@ void produce_machine::purge(kafka::purge what, const error& why, steady_time now
 void produce_machine::fail_all(const error& why, steady_time now) {
   given_up_ = why;
   purge(purge::all, why, now);
-  for (produce_state* state : active_) release({state->line.batches().begin(), state->line.batches().end()});
+  for (produce_state* state : active_) release(state->line.batches());
   active_.clear();
   states_.clear();
   in_flight_.clear();
+  small_batches_ = 0;
   loads_.clear();
 }
 

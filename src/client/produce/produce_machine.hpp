@@ -135,6 +135,8 @@ class produce_machine {
     produce_state* state = nullptr;
     batch_ptr batch;
     bool is_answered = false;
+    /// It counts in small_batches_.
+    bool is_small = false;
   };
   /// All its batches have the same acks and acks_timeout.
   struct request_plan {
@@ -277,6 +279,8 @@ class produce_machine {
   std::unordered_map<accumulator::queue*, std::unique_ptr<produce_state>> states_;
   std::vector<produce_state*> active_;  // partitions that have, or may soon have, something to send
   std::unordered_map<request_id, sent_request> in_flight_;
+  /// How many small batches are in flight, or planned for this step's requests.
+  std::size_t small_batches_ = 0;
   std::map<std::int32_t, broker_load> loads_;
   std::unordered_map<std::int32_t, steady_time> paused_until_;  // because of a quota, by broker
   std::unordered_map<std::int32_t, std::uint64_t> node_retries_;

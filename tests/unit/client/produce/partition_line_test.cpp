@@ -230,7 +230,7 @@ TEST_CASE_METHOD(line_fixture,
   REQUIRE(renumbered.released == batches{sent[1]});
   REQUIRE(renumbered.lost == batches{sent[0], sent[3]});
   REQUIRE(renumbered.wants_epoch);
-  REQUIRE(line.batches() == std::deque<batch_ptr>{sent[2], waiting});
+  REQUIRE(line.batches() == std::vector<batch_ptr>{sent[2], waiting});
   line.use(id, 1);
   REQUIRE(send_all() == batches{sent[2]});  // a new epoch is not established: one at a time
   line.acknowledged(sent[2]);
