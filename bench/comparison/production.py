@@ -25,8 +25,8 @@ DEFAULT_WORKERS = {OURS: "0", LIBRARY: "auto"}
 # With large records, TLS limits the IO thread. This column has a client for each broker, as librdkafka has a thread for each.
 BROKERS, LARGE_SIZE = 6, 100_000
 SEVERAL = f"{OURS} x{BROKERS}"
-# franz-go's default level, at which zlib writes about as much. A target checks that, because levels differ between implementations.
-GZIP_LEVEL, SIZE_TOLERANCE = 5, 0.03
+# The default levels of gzip differ, so a target checks that our clients save no time by writing more than the fastest peer.
+SIZE_TOLERANCE = 0.03
 
 
 class Job(NamedTuple):
@@ -79,7 +79,7 @@ def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("production")
     group.add_argument("--workers", type=worker_counts, default="0,auto,8",
                        help="values of compression.threads for our clients: numbers, auto (-1) or default (default: %(default)s)")
-    group.add_argument("--scale", type=scale_factor, default=1.0, help="multiplies the 40 to 400 MB of a run (default: %(default)s)")
+    group.add_argument("--scale", type=scale_factor, default=1.0, help="multiplies the 40 to 400 MB of a run, and the sizes of the scaled jobs (default: %(default)s)")
 
 
 def settings_of(arguments: argparse.Namespace) -> Settings:
@@ -197,8 +197,7 @@ class Topic:
 
     def send(self, column: str) -> Figures:
         """Each run has a new topic, so that the topic's size shows how well this client has compressed."""
-        level = properties(f"compression.level={GZIP_LEVEL}") if self.job.codec == "gzip" and column != "franz-go" else []
-        figures = self.create_and_write(column, *level)
+        figures = self.create_and_write(column)
         retained = json.loads(self.cli("topics", "list", "--sizes", "--json"))
         self.cli("topics", "delete", self.job.name, "--yes")
         return figures | {"stored_bytes_per_record": retained["bytes"] / retained["offsets"]}
@@ -233,9 +232,8 @@ def targets(job: Job) -> Iterator[Target]:
         if job.sends:
             yield Target("longest_send_ms", job.name, "<=", 1.0, client=automatic)
         if job.sends and job.codec == "gzip":
-            for peer in PEERS:
-                yield Target("stored_bytes_per_record", job.name, "<=", 1 + SIZE_TOLERANCE, [peer], automatic)
-                yield Target("stored_bytes_per_record", job.name, ">=", 1 - SIZE_TOLERANCE, [peer], automatic)
+            yield Target("cpu_seconds_per_gb", job.name, "<=", 1.2, PEERS, automatic)
+            yield Target("stored_bytes_per_record", job.name, "<=", 1 + SIZE_TOLERANCE, ["franz-go"], automatic)
 
 
 def run_job(settings: Settings, job: Job) -> Summary:

@@ -37,6 +37,10 @@ TABLES: dict[str, list[tuple[str, str, Sequence[str]]]] = {
         ("share-wait-", "{}: ShareFetch requests per second", ["requests_per_second"]),
         ("await-each", "{}: CPU per record, µs", ["cpu_us_per_record"]),
         ("many-partitions", "{}: peak memory, MiB", ["peak_mib"]),
+        ("commit-blocking", "{}: CPU per record, µs", ["cpu_us_per_record"]),
+    ],
+    "Ten times the size": [
+        ("scaled-", "{}: CPU for each, µs", ["small_us", "large_us"]),
     ],
     "Far": [
         ("far-", "{}: until acknowledged, p90, ms", ["acknowledged_p90_ms"]),

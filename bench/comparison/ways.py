@@ -20,7 +20,7 @@ SIZE = 100
 LOOP_RATE, RARE_COMMITS_MS = 2000, 5000
 SHARE_RATE, SHARE_BROKERS = 10, (3, 8)
 COROUTINES = 1000
-MANY_PARTITIONS = 3000
+MANY_PARTITIONS, COMMITTED_PARTITIONS = 3000, 300
 # franz-go waits for the response to each commit before it sends the next, so larger runs would take minutes.
 FRANZ_COMMITS_MAX = 50_000
 
@@ -31,20 +31,25 @@ class Settings(NamedTuple):
     runs: int
     seconds: float
     commits: Sequence[int]
+    blocking_commits: int
     sends: int
+    spread_records: int
     share_seconds: float
 
 
 def add_options(parser: argparse.ArgumentParser) -> None:
     group = parser.add_argument_group("jobs for other ways of use")
     group.add_argument("--commits", type=counts, default="50000,500000", help="records of commit-each (default: %(default)s)")
-    group.add_argument("--sends", type=count, default=500_000, help="records of await-each, and half of those of many-partitions (default: %(default)s)")
+    group.add_argument("--blocking-commits", type=count, default=20_000, help="records of commit-blocking (default: %(default)s)")
+    group.add_argument("--sends", type=count, default=500_000, help="records of await-each (default: %(default)s)")
+    group.add_argument("--spread-records", type=count, default=300_000, help="records of many-partitions (default: %(default)s)")
     group.add_argument("--share-seconds", type=duration, default=10, help="how long share-wait measures (default: %(default)s)")
 
 
 def settings_of(arguments: argparse.Namespace) -> Settings:
     return Settings(arguments.bin, [client for client in arguments.clients if client != JAVA], arguments.service_runs,
-                    arguments.seconds, arguments.commits, arguments.sends, arguments.share_seconds)
+                    arguments.seconds, arguments.commits, arguments.blocking_commits, arguments.sends, arguments.spread_records,
+                    arguments.share_seconds)
 
 
 def flat_out(here: Stage, job: str, records: int, *options: str) -> dict[str, Any]:
@@ -72,10 +77,11 @@ def expect_written(here: Stage, wanted: int) -> None:
     expect(here, "written", sum(each["newest"] for each in json.loads(here.cli("topics", "describe", TOPIC, "--json"))["partitions"]), wanted)
 
 
-def measure_commits(settings: Settings, records: int, client: str) -> Figures:
-    with stage(settings.folder, client) as here:
+def measure_commits(settings: Settings, records: int, client: str, is_blocking: bool = False) -> Figures:
+    flags = [*(["--blocking"] if is_blocking else []), *(["--gogc", "100"] if client == "franz-go" else [])]
+    with stage(settings.folder, client, partitions=COMMITTED_PARTITIONS if is_blocking else PARTITIONS) as here:
         flat_out(here.of(COMMON_PRODUCER), "produce", records, "--warm-up", "0", "--partitions-key", "random", "--size", str(SIZE))
-        read = flat_out(here, "consume", records, "--group", TOPIC, "--commit-each", *(["--gogc", "100"] if client == "franz-go" else []))
+        read = flat_out(here, "consume", records, "--group", TOPIC, "--commit-each", *flags)
         if read["failed_commits"] == 0:
             lag = json.loads(here.cli("groups", "lag", TOPIC, "--json"))
             expect(here, "committed", sum(each["committed"] or 0 for each in lag["partitions"]), records)
@@ -92,6 +98,16 @@ def commit_each(settings: Settings) -> Iterator[Summary]:
         if clients:
             yield summary(job, f"an asynchronous commit for each of {records:,} records",
                           in_turns(job, clients, settings.runs, partial(measure_commits, settings, records)), targets)
+
+
+def commit_blocking(settings: Settings) -> Iterator[Summary]:
+    job = "commit-blocking"
+    # In librdkafka's interface, the result of such a commit lists all partitions, which franz-go's need not.
+    targets = [target for client, peers in ((OURS, PEERS), (LIBRARY, ("librdkafka",))) for target in
+               (Target("cpu_us_per_record", job, "<=", 1.0, peers, client), Target("failed_commits", job, "<=", 0, (), client))]
+    measure = partial(measure_commits, settings, settings.blocking_commits, is_blocking=True)
+    yield summary(job, f"a blocking commit for each record, {COMMITTED_PARTITIONS} partitions",
+                  in_turns(job, settings.clients, settings.runs, measure), targets)
 
 
 def measure_reading(settings: Settings, way: str) -> Figures:
@@ -160,16 +176,16 @@ def await_each(settings: Settings) -> Iterator[Summary]:
 
 def measure_partitions(settings: Settings, client: str) -> Figures:
     with stage(settings.folder, client, partitions=MANY_PARTITIONS) as here:
-        sent = burst(here, 2 * settings.sends)
+        sent = burst(here, settings.spread_records)
     return {"peak_mib": sent["peak_rss_kib"] / 1024, "cpu_us_per_record": sent["cpu_us_per_record"]}
 
 
 def many_partitions(settings: Settings) -> Iterator[Summary]:
-    yield summary("many-partitions", f"sending flat out to {MANY_PARTITIONS:,} partitions",
+    yield summary("many-partitions", f"sending {settings.spread_records:,} records flat out to {MANY_PARTITIONS:,} partitions",
                   in_turns("many-partitions", settings.clients, settings.runs, partial(measure_partitions, settings)),
-                  [Target("peak_mib", "many-partitions", "<=", 2.0, ("librdkafka",), LIBRARY)])
+                  [Target("peak_mib", "many-partitions", "<=", 1.5, PEERS, client) for client in (OURS, LIBRARY)])
 
 
 JOBS: dict[str, Callable[[Settings], Iterator[Summary]]] = {
     "commit-each": commit_each, "rare-commits": rare_commits, "share-wait": share_wait, "await-each": await_each,
-    "many-partitions": many_partitions}
+    "many-partitions": many_partitions, "commit-blocking": commit_blocking}

@@ -3,7 +3,7 @@
  * usage: rdkafka_bench produce|latency --brokers B --topic T --records N --warm-up N --size S --payload FILE
  *                      [--span N] [--borrow] [--keys] [--first-ack] [--thread-times] [-X key=value]...
  *        rdkafka_bench consume --brokers B --topic T --records N [--group G] [--partitions N] [--span N] [--callback]
- *                      [--look-up] [--commit-each] [--thread-times] [-X key=value]... */
+ *                      [--look-up] [--commit-each [--blocking]] [--thread-times] [-X key=value]... */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <glob.h>
@@ -32,7 +32,7 @@ static struct {
   const char *brokers, *topic, *payload;
   const char* group;
   long records, warm_up, size, span, partitions;
-  int latency, consume, callback, first_ack, borrow, keys, look_up, thread_times, commit_each;
+  int latency, consume, callback, first_ack, borrow, keys, look_up, thread_times, commit_each, blocking;
 } options = {.records = 1000000, .warm_up = 1000, .size = 100, .span = 1000, .partitions = 1};
 
 static rd_kafka_t* producer;
@@ -266,7 +266,8 @@ static rd_kafka_resp_err_t on_new(rd_kafka_t* client, const rd_kafka_conf_t* con
   return rd_kafka_interceptor_add_on_request_sent(client, "commits", on_request_sent, NULL);
 }
 
-/* Commits each message without waiting, as confluent-kafka's commit(message) does. Returns after the last result. */
+/* Commits each message without waiting, as confluent-kafka's commit(message) does, or with --blocking the stored offsets.
+ * Returns after the last result. */
 static void commit_each(rd_kafka_t* consumer) {
   while (commits.ended < options.records) {
     rd_kafka_message_t* message = rd_kafka_consumer_poll(consumer, 10);
@@ -274,8 +275,10 @@ static void commit_each(rd_kafka_t* consumer) {
     if (consumed.records < options.records) {
       if (!consumed.first_at) consumed.first_at = nanoseconds();
       look_at(message);
-      const rd_kafka_resp_err_t error = rd_kafka_commit_message(consumer, message, 1);
-      if (error) die("commit", rd_kafka_err2str(error));
+      const rd_kafka_resp_err_t error =
+          options.blocking ? rd_kafka_commit(consumer, NULL, 0) : rd_kafka_commit_message(consumer, message, 1);
+      if (options.blocking) on_commit(consumer, error, NULL, NULL);
+      else if (error) die("commit", rd_kafka_err2str(error));
     }
     rd_kafka_message_destroy(message);
   }
@@ -297,7 +300,7 @@ static rd_kafka_t* consume(rd_kafka_conf_t* conf) {
   set(conf, "group.id", options.group ? options.group : "none");
   if (!options.group || options.commit_each) set(conf, "enable.auto.commit", "false");
   if (options.commit_each) {
-    rd_kafka_conf_set_offset_commit_cb(conf, on_commit);
+    if (!options.blocking) rd_kafka_conf_set_offset_commit_cb(conf, on_commit);
     rd_kafka_conf_interceptor_add_on_new(conf, "commits", on_new, NULL);
   }
   set(conf, "auto.offset.reset", "earliest");
@@ -413,6 +416,7 @@ static void parse(int argc, char** argv, rd_kafka_conf_t* conf) {
     if (strcmp(name, "--callback") == 0) { options.callback = 1; continue; }
     if (strcmp(name, "--look-up") == 0) { options.look_up = 1; continue; }
     if (strcmp(name, "--thread-times") == 0) { options.thread_times = 1; continue; }
+    if (strcmp(name, "--blocking") == 0) { options.blocking = 1; continue; }
     if (strcmp(name, "--commit-each") == 0) { options.commit_each = 1; continue; }
     if (++i == argc) die(name, "needs a value");
     char* value = argv[i];

@@ -20,7 +20,7 @@ from xml.etree import ElementTree
 
 BENCH = Path(__file__).resolve().parents[2] / "bench"
 sys.path.insert(0, str(BENCH))
-from comparison import crowded_start, links, production, service, tables  # noqa: E402
+from comparison import crowded_start, links, production, scaled, service, tables  # noqa: E402
 from comparison.chart import cpu_by_rate  # noqa: E402
 from comparison.results import BASELINE, BASELINE_LIBRARY, LIBRARY, OURS, PEERS, Target, in_turns, summary  # noqa: E402
 from comparison.slow_proxy import FETCH, METADATA, PRODUCE, Link, Request, address_of, only, slow_proxy  # noqa: E402
@@ -246,12 +246,12 @@ class Production(unittest.TestCase):
         self.assertEqual(set(sent) - set(read), {"longest_send_ms", "stored_bytes_per_record"})
         self.assertGreater(min(each["median"] for each in (*sent.values(), *read.values())), 0)
 
-    def test_gzip_misses_a_target_if_a_peer_stores_clearly_more_or_less(self) -> None:
+    def test_gzip_misses_a_target_if_a_peer_stores_clearly_less(self) -> None:
         job = production.JOBS["send-gzip-24"]
-        for size, is_equal in ((170, False), (184, True), (195, False)):
+        for size, is_met in ((170, True), (184, True), (195, False)):
             results = {client: [dict.fromkeys(tables.PRODUCTION, value)] for client, value in ((LIBRARY, size), ("franz-go", 182))}
             verdicts = summary(job.name, job.about, results, production.targets(job))["targets"]
-            self.assertEqual(all(each["met"] for each in verdicts if each["figure"] == "stored_bytes_per_record"), is_equal, size)
+            self.assertEqual(all(each["met"] for each in verdicts if each["figure"] == "stored_bytes_per_record"), is_met, size)
 
     def test_large_records_also_run_on_several_clients_and_their_stored_size_survives_retention(self) -> None:
         done = compare("--clients", OURS, "--jobs", "*-100k-24", "--workers", "default", "--scale", "0.25", "--json")
@@ -317,14 +317,24 @@ class Runs(unittest.TestCase):
 
     def test_a_short_run_of_the_other_ways_of_use_gives_a_table(self):
         done = compare("--clients", OURS, "--jobs", "ways", "--runs", "1", "--commits", "500", "--sends", "2000", "--seconds", "1",
-                       "--share-seconds", "2", "--json")
+                       "--share-seconds", "2", "--blocking-commits", "500", "--spread-records", "4000", "--json")
         self.assertEqual(done.returncode, 0, done.stderr)
         run = json.loads(done.stdout)
         ours = {each["job"]: each["clients"][OURS] for each in run["results"]}
-        self.assertEqual(list(ours), ["commit-each-500", "rare-commits", "share-wait-3", "share-wait-8", "await-each", "many-partitions"])
+        self.assertEqual(list(ours), ["commit-each-500", "rare-commits", "share-wait-3", "share-wait-8", "await-each", "many-partitions",
+                                      "commit-blocking"])
+        self.assertGreaterEqual(ours["commit-blocking"]["commit_requests"]["median"], 500)
         self.assertGreater(ours["commit-each-500"]["commit_requests"]["median"], 0)
         self.assertGreater(ours["share-wait-8"]["requests_per_second"]["median"], 0)
         self.assertIn("### Other ways of use", tables.markdown(run))
+
+    def test_a_short_run_of_the_scaled_jobs_has_both_sizes_of_each_part(self) -> None:
+        done = compare("--clients", OURS, "--jobs", "scaled", "--runs", "1", "--scale", "0.01", "--json")
+        self.assertEqual(done.returncode, 0, done.stderr)
+        run = json.loads(done.stdout)
+        self.assertEqual(len(run["results"]), sum(len(job.parts) for job in scaled.JOBS.values()))
+        self.assertGreater(min(figure["median"] for each in run["results"] for figure in each["clients"][OURS].values()), 0)
+        self.assertIn("| a commit of 8 / 80 topics: CPU for each, µs |", tables.markdown(run))
 
     def test_a_baseline_is_a_further_client_with_targets_in_the_flat_out_jobs(self):
         done = compare("--clients", OURS, "--fake", "--jobs", "produce,consume", "--records", "2000", "--runs", "1", "--baseline", FOLDER,

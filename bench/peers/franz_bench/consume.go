@@ -100,8 +100,12 @@ func consume(o options) {
 	records, bytes, checksum := 0, 0, uint64(0)
 	var first time.Duration
 	background := context.Background()
+	pollMax := 0 // no limit
+	if o.blocking {
+		pollMax = 1
+	}
 	for records < o.records {
-		fetches := client.PollFetches(background)
+		fetches := client.PollRecords(background, pollMax)
 		for _, failure := range fetches.Errors() {
 			die("consume", failure.Err)
 		}
@@ -120,7 +124,11 @@ func consume(o options) {
 						if o.shareGroup != "" {
 							record.Ack(kgo.AckAccept)
 						}
-						if o.commitEach {
+						if o.blocking {
+							if client.CommitUncommittedOffsets(background) != nil {
+								counted.failed.Add(1)
+							}
+						} else if o.commitEach {
 							counted.add(client, record)
 						}
 						if o.pools {

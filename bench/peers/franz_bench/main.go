@@ -43,6 +43,7 @@ type options struct {
 	group                    string
 	partitions               int
 	pools, commitEach        bool
+	blocking                 bool
 	fetchBytes               int
 	gogc                     int
 	ca                       string
@@ -217,6 +218,7 @@ func parse(arguments []string) options {
 	flags.IntVar(&o.partitions, "partitions", 1, "that the topic has")
 	flags.BoolVar(&o.pools, "pools", false, "reuse the memory of consumed records")
 	flags.BoolVar(&o.commitEach, "commit-each", false, "commit each record without waiting, instead of automatically")
+	flags.BoolVar(&o.blocking, "blocking", false, "with -commit-each: poll single records, and wait for each commit")
 	flags.StringVar(&o.ca, "ca", "", "a file of certificates to trust: speaks TLS")
 	flags.IntVar(&o.fetchBytes, "partition-bytes", 1<<20, "that one fetch brings of a partition")
 	_ = flags.Parse(arguments)

@@ -52,6 +52,7 @@ struct consume_options {
   bool thread_times = false;
   bool runs = false;
   bool commits_each = false;
+  bool waits_for_commits = false;
 };
 
 constexpr std::chrono::milliseconds check_interval{100};
@@ -97,6 +98,8 @@ void add_options(CLI::App& app, consume_options& options) {
   app.add_flag("--commit-each", options.commits_each, "Commit each record with commit_async, without auto-commit")
       ->needs("--group")
       ->excludes("--run", "--threads");
+  app.add_flag("--blocking", options.waits_for_commits, "Poll single records, and commit each with commit()")
+      ->needs("--commit-each");
 }
 
 consumer_config make_config(const consume_options& options, const CLI::App& app) {
@@ -108,6 +111,7 @@ consumer_config make_config(const consume_options& options, const CLI::App& app)
                                  .read_committed = false};
   return options.cluster.configure(defaults, [&](consumer_config& config) {
     if (options.commits_each) config.auto_commit = false;
+    if (options.waits_for_commits) config.poll_records_max = 1;
     // A share group has an isolation level of its own.
     if (app.count("--isolation") != 0 || !options.share_group.empty())
       config.read_committed = options.isolation == "read_committed";
@@ -294,6 +298,12 @@ class reader {
   }
 
   void commit(const record_view& record) {
+    if (shared_.options.waits_for_commits) {
+      error failure;
+      from_.commit(failure);
+      if (failure) ++commits_failed_;
+      return;
+    }
     const group_offset next{{shared_.options.topic, record.partition()}, record.offset() + 1};
     ++commits_begun_;
     from_.commit_async({&next, 1}, [this](const error& failure) {
