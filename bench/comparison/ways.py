@@ -130,14 +130,18 @@ def rare_commits(settings: Settings) -> Iterator[Summary]:
                   {OURS: rounds}, [Target("run_to_poll", "rare-commits", "<=", 1.1)])
 
 
-def measure_share(settings: Settings, brokers: int, client: str) -> Figures:
-    with stage(settings.folder, client, partitions=4 * brokers, nodes=brokers) as here:
-        here.of(COMMON_PRODUCER).start("producer", rate=SHARE_RATE, tick_us=0, warm_up=0, seconds=PATIENCE)
-        read = here.start("consumer", "--share", warm_up=2 * WARM_UP, seconds=settings.share_seconds).figures()
+def wait_for_jobs(here: Stage, settings: Settings, group: str = TOPIC) -> Figures:
+    here.of(COMMON_PRODUCER).start("producer", rate=SHARE_RATE, tick_us=0, warm_up=0, seconds=PATIENCE)
+    read = here.start("consumer", "--share", group=group, warm_up=2 * WARM_UP, seconds=settings.share_seconds).figures()
     if read["records"] == 0:
-        sys.exit(f"compare: {client}: no job arrived while measuring")
+        sys.exit(f"compare: {here.client}: no job arrived while measuring")
     return {"wait_p50_ms": read["latency_us"]["p50"] / 1000, "wait_p99_ms": read["latency_us"]["p99"] / 1000,
             "requests_per_second": read["requests_per_second"], "cpu_us_per_record": read["cpu_us_per_record"]}
+
+
+def measure_share(settings: Settings, brokers: int, client: str) -> Figures:
+    with stage(settings.folder, client, partitions=4 * brokers, nodes=brokers) as here:
+        return wait_for_jobs(here, settings)
 
 
 def share_wait(settings: Settings) -> Iterator[Summary]:
