@@ -31,7 +31,7 @@ void append_canonical(std::string& out, schemas::json_value& json, bool sorts, s
   if (is_named && json.find("namespace")) space = json.text_of("namespace");
   if (const std::size_t dot = json.text_of("name").rfind('.'); is_named && dot != std::string_view::npos)
     space = json.text_of("name").substr(0, dot);
-  if (sorts) std::ranges::stable_sort(json.items, {}, &schemas::json_value::name);
+  if (sorts && json.is == json_kind::object) std::ranges::sort(json.items, {}, &schemas::json_value::name);
   out += json.raw.front();
   for (schemas::json_value& each : json.items) {
     if (is_named && each.name == "namespace") continue;
