@@ -55,6 +55,7 @@ void consumer_member::subscription_changed(steady_time now) {
     if (state_ == state::revoking && after_revoking_ == state::leaving && after_leaving_ != state::gone) {
       after_revoking_ = state::stable;
     }
+    returns_ = state_ == state::leaving;
     return;
   }
   if (after_leaving_ != state::gone) after_leaving_ = state::idle;
@@ -242,7 +243,7 @@ std::optional<member_request> consumer_member::next_request(steady_time now) {
     case state::leaving:
       if (!known_to_coordinator_) {
         on_left(nullptr, {}, now);
-        return std::nullopt;
+        return state_ == state::joining ? next_request(now) : std::nullopt;
       }
       in_flight_ = true;
       return make_leave();

@@ -140,7 +140,7 @@ void consumer_member::on_left(const protocol::consumer_group_heartbeat_response*
   epoch_ = -1;
   known_to_coordinator_ = false;
   if (after_leaving_ == state::joining && refused && (failure || code != broker_errc::none)) return fail(refused);
-  state_ = after_leaving_;
+  end_leaving(after_leaving_, now);
   if (state_ != state::gone) after_leaving_ = state::idle;
 }
 

@@ -18,6 +18,7 @@ member::member(member_settings settings, std::uint64_t seed) : member_base(std::
 
 void member::subscribe(std::set<std::string> topics, steady_time now) {
   if (state_ == state::gone || topics == subscribed_) return;
+  if (subscribed_.empty() && state_ != state::idle) returns_ = true;
   subscribed_ = std::move(topics);
   update_wanted();
   if (subscribed_.empty()) {
@@ -210,8 +211,8 @@ std::optional<member_request> member::next_request(steady_time now) {
       // leave, too, because the coordinator waits for it.
       if (member_id_.empty() || settings_.instance_id) {
         forget_membership(true);
-        state_ = leaving_for_good_ ? state::gone : state::idle;
-        return std::nullopt;
+        end_leaving(leaving_for_good_ ? state::gone : state::idle, now);
+        return next_request(now);
       }
       in_flight_ = leave_asked_ = true;
       return protocol::leave_group_request{settings_.group_id, member_id_, {}, {}};

@@ -292,7 +292,7 @@ bool member::on_reply(const member_response& answer, const error& failure, const
   seen_ = now;
   if (std::exchange(leave_asked_, false)) {  // the response does not matter: this member id is not used again
     forget_membership(false);
-    state_ = leaving_for_good_ ? state::gone : state::idle;
+    end_leaving(leaving_for_good_ ? state::gone : state::idle, now);
     return false;
   }
   if (std::exchange(drop_answer_, false)) {

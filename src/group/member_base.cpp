@@ -1,12 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "group/member_base.hpp"
 
+#include <utility>
+
 namespace kafka::group {
 
 void member_base::polled(steady_time now) {
   polled_at_ = now;
   ever_polled_ = true;
   if (state_ == state::idle) begin(now);
+}
+
+void member_base::end_leaving(state next, steady_time now) {
+  state_ = next;
+  if (std::exchange(returns_, false) && next == state::idle) begin(now);
 }
 
 steady_time member_base::expiry() const {

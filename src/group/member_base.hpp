@@ -33,6 +33,8 @@ class member_base : public membership {
 
   /// Starts to join the group if there is a subscription and the application has polled. Called in the state `idle`.
   virtual void begin(steady_time now) = 0;
+  /// The member has left. A waiting poll would not tell it to join for a new subscription, so it does that at once.
+  void end_leaving(state next, steady_time now);
   /// Gives up all assigned partitions and reports them as lost.
   virtual void lose_all(const error& why) = 0;
   /// Gives up all partitions like lose_all(), and then joins as a member that the coordinator does not know.
@@ -52,6 +54,8 @@ class member_base : public membership {
   bool in_flight_ = false;
   bool drop_answer_ = false;
   bool ever_polled_ = false;
+  /// The application has subscribed again while the member was leaving.
+  bool returns_ = false;
   steady_time next_heartbeat_{};
   early_heartbeats early_{settings_.first_heartbeat};
   /// When the member considers its session expired; see member_settings::times_own_session. Applies only in the state

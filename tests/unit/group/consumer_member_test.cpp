@@ -532,6 +532,16 @@ TEST_CASE("unsubscribing leaves, subscribing again joins, and another topic is t
   REQUIRE(group.expect().member_epoch == 0);
 }
 
+TEST_CASE_METHOD(script, "a member that subscribes again while it leaves joins without a further poll") {
+  join({0});
+  self.subscribe({}, now);
+  self.revoked(now);
+  REQUIRE(expect().member_epoch == -1);
+  self.subscribe({"t"}, now);
+  answer(broker_errc::none);
+  REQUIRE(expect().member_epoch == 0);
+}
+
 TEST_CASE("a pattern is the coordinator's to match, and taken back when names follow it") {
   script group;
   REQUIRE(group.self.subscribe_matching("t.*", group.now));

@@ -663,6 +663,22 @@ TEST_CASE("a member that leaves while it gives one partition up keeps none of th
   group.expect<leave_group_request>();
 }
 
+TEST_CASE("a classic member that subscribes again while it leaves joins without a further poll") {
+  const bool is_static = GENERATE(false, true);
+  member_settings settings = settings_with("range");
+  if (is_static) settings.instance_id = "desk-7";
+  classic_script group(settings);
+  group.join({0});
+  group.self.subscribe({}, group.now);
+  group.self.subscribe({"t"}, group.now);
+  group.self.revoked(group.now);
+  if (!is_static) {
+    group.expect<leave_group_request>();
+    group.answer(protocol::leave_group_response{});
+  }
+  group.expect<join_group_request>();
+}
+
 TEST_CASE("a member that unsubscribes while joining goes as soon as the group has let it in, and is given nothing") {
   const bool while_syncing = GENERATE(false, true);
   INFO("while syncing: " << while_syncing);
