@@ -152,26 +152,26 @@ class consumer {
   /// is read again. Like stop(), partial and total cancellation let the handler finish its record. Terminal
   /// cancellation, destroying the consumer, and closing it from outside the loop cancel the handler, whose record is
   /// then read again even if it returns. With the default token, the exception's text has the cause: the record, and
-  /// what the handler threw.
+  /// what the handler threw. consumer_config::on_failure applies as in kafka::consumer::run. However the loop ends,
+  /// handlers that are still running at consumer_config::stop_timeout are cancelled, which does not change the result.
   ///
   /// With a concurrency above 1, it is the loop of kafka::consumer::run_parallel, without threads. Up to that many
   /// handlers are in progress on the strand, in the order that consumer_config::processing_order asks for. A commit
   /// never passes an unfinished record, not even an async_commit without offsets, and lists the finished records after
-  /// it, which the next owner skips. A slow key delays no other until the records that wait fill the room for reading
-  /// ahead: a thousand per handler at most, within prefetch_bytes_max.
-  /// - After stop(), a partial or total cancellation, or an exception, the running handlers finish. The records between
-  ///   theirs are processed as well, for up to 5 s, except for a failed record and those that wait for it. The first
-  ///   exception is the result.
+  /// it, which the next owner skips. A slow or failing key delays no other until that list is full, or the records that
+  /// wait fill their partition's share of the room for reading ahead. It then holds up its partition.
+  /// - After stop(), a partial or total cancellation, or an exception, the running handlers finish, and no other
+  ///   starts. The first exception is the result.
   /// - A terminal cancellation and the destructor cancel all handlers, and start no more. So does async_close, which
   ///   does not wait for them, and spares a handler that calls it. The loop completes when all have ended.
   /// - Revoked partitions are finished as after stop(), and committed before the listener is called. Lost ones start no
-  ///   more records. Either way, the rebalance waits for their handlers, and nothing more is read meanwhile.
+  ///   more records. Either way, the rebalance waits for their handlers, while the partitions that stay go on.
   /// - After seek or pause, no earlier record of the partition starts. Running handlers go on, and still block their
   ///   keys. If a handler seeks back to its record, earlier unfinished records are read again too. Any other seek drops
   ///   the unfinished records before its target.
   /// - A handler that never returns blocks its key and its partition's committed offset, and appears in
   ///   consumer_metrics::slow_handlers. The consumer stays in its group. A rebalance goes on without the handler after
-  ///   two thirds of max_poll_interval, but stop() waits for it, so follow that with a terminal cancellation.
+  ///   two thirds of max_poll_interval, but stop() waits for it, unless stop_timeout is set.
   ///
   /// `async_run([options or concurrency], handler, [error&], [token])` completes with `void(error_code)`.
   template <class... Token, class A = omitted, class B = omitted>

@@ -207,10 +207,14 @@ class consumer {
 
   /// Polls, passes each record to `handler`, and commits a record only after its handler has returned. Runs until
   /// `stop` is requested or the handler throws. run() rethrows that exception, and the record is read again.
-  /// Recoverable errors, and those of single partitions, go to `on_error`, or to config.log without one; other errors
-  /// are thrown. Without `on_error`, run() also throws errors that someone must fix before the group accepts this
-  /// consumer (group_authorization_failed). Like poll with an `error&`, run() also reports brokers that do not respond
-  /// and topics that do not exist.
+  /// With consumer_config::on_failure, it retries the record instead or writes a dead letter, while the record's
+  /// partition waits and the others go on. See also consumer_config::stop_timeout.
+  ///
+  /// Recoverable errors, and those of
+  /// single partitions, go to `on_error`, or to config.log without one; other errors are thrown. Without `on_error`,
+  /// run() also throws errors that someone must fix before the group accepts this consumer
+  /// (group_authorization_failed). Like poll with an `error&`, run() also reports brokers that do not respond and
+  /// topics that do not exist.
   ///
   /// Processed records are committed at once if the last commit is older than loop_commit_interval, and otherwise at
   /// the end of that interval. Slow processing is safe: between records, every 100 ms, run() reports its progress and
@@ -228,7 +232,8 @@ class consumer {
   /// Like run(), but passes all records of a poll at once. If the handler throws, the whole batch is read again. If its
   /// iteration ends early, so are the records that it has not reached. If one call takes longer than max_poll_interval,
   /// the consumer loses its partitions and the batch is read again. After a call that took more than a quarter of
-  /// max_poll_interval, batches become smaller.
+  /// max_poll_interval, batches become smaller. With consumer_config::on_failure, a failed batch is retried in batches
+  /// of one record, and only these use up attempts. The batch's stop token is triggered by any of its partitions.
   void run_batches(const loop_handler<void, const records&>& handler, std::stop_token stop = {},
                    const std::function<void(const error& failure)>& on_error = {});
   void run_batches(const loop_handler<void, const records&>& handler, error& failure, const std::stop_token& stop = {},
@@ -236,14 +241,16 @@ class consumer {
   /// Like run(), but calls `handler` from this many threads at the same time. Records with the same key are processed
   /// one after the other, in order, and so are the records of a partition that have no key.
   ///
-  /// Any free thread takes the earliest record whose key no other thread is busy with. A position is committed only
-  /// when all records before it have been processed. The commit also lists the records that were processed after that
-  /// position, so that the next owner skips them (docs/stored-progress.md). At most about a thousand records per thread
-  /// are read ahead of one partition, and all together stay within prefetch_bytes_max.
+  /// The partitions take turns, and a free thread takes the earliest record whose key no other thread is busy with. A
+  /// position is committed only when all records before it have been processed. The commit also lists the records that
+  /// were processed after that position, so that the next owner skips them (docs/parallel-processing.md). That list has
+  /// room for some hundred gaps. Once it is full, a slow or failing key holds up its whole partition, instead of
+  /// causing repeats. About two thousand records per thread are read ahead at most, within prefetch_bytes_max, and each
+  /// partition gets its share of that.
   ///
-  /// Before partitions are revoked, and before run_parallel ends, the records that were started are finished, and those
-  /// between them are processed as well, for up to 5 s; the new owner reads the others. `on_error` and the rebalance
-  /// listeners are called on the calling thread. A handler may call close(), which then follows at the end.
+  /// When partitions are revoked, or run_parallel ends, the running handlers finish, and no other record of these
+  /// partitions starts. Partitions that stay go on meanwhile. `on_error` and the rebalance listeners are called on the
+  /// calling thread. A handler may call close(), which then follows at the end.
   void run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler,
                     std::stop_token stop = {}, const std::function<void(const error& failure)>& on_error = {});
   void run_parallel(std::size_t threads, const loop_handler<void, const record_view&>& handler, error& failure,

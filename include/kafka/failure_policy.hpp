@@ -76,7 +76,7 @@ struct handler_failure {
   /// - retry for anything else, including a record that a producer or a broker has rejected.
   failure_action usual;
 
-#if defined(__cpp_exceptions) || defined(_CPPUNWIND)
+#ifdef KAFKA_WITH_EXCEPTIONS
   /// Whether `catch (const Exception&)` would catch what the handler threw.
   template <class Exception>
   [[nodiscard]] bool is() const noexcept {

@@ -22,6 +22,11 @@
 #define KAFKA_END_EXPORTS
 #endif
 
+/// Defined unless the application is compiled without exceptions.
+#if defined(__cpp_exceptions) || defined(_CPPUNWIND)
+#define KAFKA_WITH_EXCEPTIONS
+#endif
+
 /// Marks a parameter that the result borrows from. clang then warns if it is a temporary.
 #if defined(__clang__) && __has_cpp_attribute(clang::lifetimebound)
 #define KAFKA_BORROWED [[clang::lifetimebound]]

@@ -13,8 +13,8 @@ KAFKA_BEGIN_EXPORTS
 namespace kafka {
 
 /// The type of a loop's handler parameter: pass any function of `Arguments`, with or without a std::stop_token after
-/// them. The token is triggered when the loop is stopped, and when the record's partition is revoked or lost. Callbacks
-/// on it may run on the client's IO thread, so they must not block.
+/// them. The token is triggered when the loop is stopped or fails, and when the record's partition is revoked or lost.
+/// Callbacks on it may run on the client's IO thread, so they must not block.
 ///
 /// The loop cannot know whether a handler has finished its work or has given up because of the token. So if a handler
 /// takes the token and ends after it was triggered, its record is read again, and its exception is no failure. Leave

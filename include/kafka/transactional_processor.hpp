@@ -108,13 +108,18 @@ class transactional_processor {
   /// processor recovers from, and each error of a partition. Calls that keep failing are retried less and less often,
   /// down to once a second. A coordinator that is only slow counts as an error after ten seconds.
   ///
-  /// Rethrows what the handler throws, after aborting the transaction; the next run() processes its records again.
-  /// The same holds for `on_error`. Throws kafka::error:
+  /// With consumer_config::on_failure, a failed record is retried while the other partitions go on, and its dead letter
+  /// is written in the transaction that commits its offset. If a handler has sent output before it fails or is
+  /// interrupted by its stop token, the transaction is aborted, so its other records are processed again. That is also
+  /// why nothing is committed while a handler is running, even after consumer_config::stop_timeout.
+  ///
+  /// Otherwise, rethrows what the handler throws, after aborting the transaction; the next run() processes its records
+  /// again. The same holds for `on_error`. Throws kafka::error:
   /// - invalid_state: one of its callbacks has called run().
   /// - producer_fenced or invalid_producer_epoch: another producer uses this transactional id now.
   /// - The group's error, if the group rejects this member.
   /// - An error that persists with a new producer.
-  /// - The error of a record that can never be sent.
+  /// - The error of a record or a dead letter that can never be sent.
   /// - Without `on_error`: other errors that retries cannot solve, such as a missing permission. The rest is logged.
   /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
   void run(const any_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});

@@ -79,6 +79,8 @@ class shared_bytes {
 
   /// How many bytes of memory this slice keeps alive: the whole block. For memory limits.
   [[nodiscard]] std::size_t pinned_bytes() const noexcept { return block_ ? block_->capacity : 0; }
+  /// Equal for the slices of one block.
+  [[nodiscard]] const void* block_id() const noexcept { return block_; }
 
   void swap(shared_bytes& other) noexcept {
     std::swap(block_, other.block_);

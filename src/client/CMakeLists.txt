@@ -101,9 +101,12 @@ kafka_sources(asio_kafka_consumer_fast GROUP loops
   loops/consumer_workers.cpp
   loops/consumer_workers_threads.cpp
   loops/kept_batch.cpp
+  loops/loop_control.cpp
   loops/parallel_loop.cpp
+  loops/parallel_loop_failures.cpp
   loops/parallel_loop_reading.cpp
   loops/poll_in_hand.cpp
+  loops/poll_in_hand_failures.cpp
   progress/key_schedule.cpp)
 kafka_sources(asio_kafka_consumer_cold GROUP failures
   progress/failure_rules.cpp

@@ -55,6 +55,11 @@ kafka_add_test(fake_groups VIRTUAL_TIME SOURCES
     topic_id_checks_test.cpp
     transactional_processor_test.cpp)
 
+# What all loops of a group have in common.
+kafka_add_test(fake_loops VIRTUAL_TIME SOURCES
+    loop_endings_test.cpp
+    loop_failures_test.cpp)
+
 kafka_add_test(fake_producer VIRTUAL_TIME SOURCES
     producer_batches_test.cpp
     producer_callbacks_test.cpp
@@ -145,7 +150,7 @@ if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCO
   target_compile_definitions(fake_system PRIVATE KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()
 
-kafka_trust_strings(fake_async fake_clients fake_consumer fake_groups fake_memory fake_mistakes fake_producer)
+kafka_trust_strings(fake_async fake_clients fake_consumer fake_groups fake_loops fake_memory fake_mistakes fake_producer)
 
 add_subdirectory(costs)
 

@@ -226,7 +226,7 @@ TEST_CASE_METHOD(concurrent_loop, "a concurrent async_run skips what run_paralle
 
 // --- the end
 
-TEST_CASE_METHOD(concurrent_loop, "stop and a partial cancellation finish the running handlers and the gaps") {
+TEST_CASE_METHOD(concurrent_loop, "stop and a partial cancellation finish the running handlers and start no others") {
   const bool stops = GENERATE(true, false);
   append("aabcd");
   held = {0, 2};
@@ -237,21 +237,21 @@ TEST_CASE_METHOD(concurrent_loop, "stop and a partial cancellation finish the ru
   CHECK_FALSE(loop.is_over);
   held = {};
   CHECK(await(loop).code == (stops ? boost::system::error_code() : boost::asio::error::operation_aborted));
-  CHECK(started == offsets{0, 2, 1});
-  await_stored(3);
+  CHECK(started == offsets{0, 2});
+  await_stored(1);
   std::int64_t first = -1;
   reader->async_poll([&](boost::system::error_code, const records& found) { first = found.begin()->offset(); });
   REQUIRE(run_until([&] { return first >= 0; }));
-  CHECK(first == 3);
+  CHECK(first == 1);
 }
 
-TEST_CASE_METHOD(concurrent_loop, "after stop, a concurrent async_run leaves the gaps that remain after five seconds") {
+TEST_CASE_METHOD(concurrent_loop, "after stop, a concurrent async_run leaves its gaps to the next owner") {
   append("aab");
   held = {0};
   call& loop = run();
   await_handled(1);
   reader->stop();
-  run_for(6s);
+  run_for(1s);
   held = {};
   CHECK_FALSE(await(loop).code);
   CHECK(handled == offsets{2, 0});
@@ -383,7 +383,7 @@ TEST_CASE_METHOD(concurrent_loop, "an on_error that throws ends a concurrent asy
 
 // --- rebalances
 
-TEST_CASE_METHOD(concurrent_loop, "a revocation waits for concurrent handlers and gaps, and follows their commit") {
+TEST_CASE_METHOD(concurrent_loop, "a revocation waits for concurrent handlers, and follows their commit") {
   append("aabcd");
   held = {0, 2};
   std::optional<offsets> at_revocation;
@@ -396,8 +396,8 @@ TEST_CASE_METHOD(concurrent_loop, "a revocation waits for concurrent handlers an
   held = {};
   REQUIRE(run_until([&] { return at_revocation.has_value(); }));
   std::ranges::sort(*at_revocation);
-  CHECK(*at_revocation == offsets{0, 1, 2});
-  CHECK(run_until([&] { return stored() >= 3; }));
+  CHECK(*at_revocation == offsets{0, 2});
+  CHECK(run_until([&] { return stored() >= 1; }));
 }
 
 TEST_CASE_METHOD(concurrent_loop, "a handler that never returns delays a rebalance, but does not end the membership") {

@@ -67,14 +67,12 @@ TEST_CASE_METHOD(marker_fixture, "run_parallel keeps a commit after a marker if 
   std::atomic<bool> went_as_planned = false;
   const auto handle = [&](const record_view& record) {
     if (record.topic() != "revoked") return;
-    bool is_ready = until([&] { return stored() == 2; });
+    went_as_planned = until([&] { return stored() == 2; });
     other.subscribe({"revoked"});
-    (void)other.poll(0ms);
-    // The position goes back to this record when the loop waits for it. That same poll then reads the next one of t.
-    is_ready = is_ready && until([&] { return reader.position_of({"revoked", 0}) == 0; });
-    cluster.append("t", 0, {{.value = "after"}});
-    went_as_planned = is_ready && until([&] { return reader.lag_of({"t", 0}) == 1; });
+    (void)other.poll(1s);  // the loop begins to wait for this handler
     stop.request_stop();
+    cluster.append("t", 0, {{.value = "after"}});
+    (void)other.poll(1s);
   };
   reader.run_parallel(2, handle, stop.get_token());
   REQUIRE(went_as_planned);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the next owner of a partition skips, and what it must not skip: docs/stored-progress.md.
+// What the next owner of a partition skips, and what it must not skip: docs/parallel-processing.md#stored-progress.
 #include <atomic>
 #include <map>
 #include <mutex>

@@ -206,9 +206,8 @@ TEST_CASE_METHOD(workers_fixture, "a slow key does not block other records and p
       3,
       [&](const record_view& record) {
         if (record.key().view() != "slow") return void(++others);
-        if (went_on) return;
-        went_on = until([&] { return others == batches * 41; });
-        stop.request_stop();
+        if (record.offset() == 0) went_on = until([&] { return others == batches * 41; });
+        if (record.offset() == std::int64_t{batches - 1} * 21) stop.request_stop();
       },
       stop.get_token());
   REQUIRE(went_on);
@@ -298,8 +297,7 @@ TEST_CASE_METHOD(workers_fixture,
   REQUIRE(times.size() == 80);
 }
 
-TEST_CASE_METHOD(workers_fixture,
-                 "a loop that is stopped during a revocation still processes the gaps in the revoked partitions") {
+TEST_CASE_METHOD(workers_fixture, "a loop that is stopped during a revocation leaves only the gaps to the next owner") {
   cluster.append("t", 0, {{.key = "a"}, {.key = "a"}, {.key = "b"}});
   consumer first = member();
   consumer second(settings());
@@ -318,9 +316,16 @@ TEST_CASE_METHOD(workers_fixture,
         stop.request_stop();
       },
       stop.get_token());
-  REQUIRE(is_closed);
+  REQUIRE_FALSE(is_closed);
   REQUIRE_FALSE(first.close());
-  REQUIRE(stored() == 3);
+  REQUIRE(stored() == 1);
+  std::vector<std::int64_t> rest;
+  write(1);
+  second.run([&](const record_view& record) {
+    rest.push_back(record.offset());
+    if (record.offset() == 3) second.stop();
+  });
+  REQUIRE(rest == std::vector<std::int64_t>{1, 3});
 }
 
 TEST_CASE_METHOD(workers_fixture, "a new member gets partitions promptly, and no record is processed twice",
@@ -371,13 +376,14 @@ TEST_CASE_METHOD(workers_fixture, "a handler on another thread may close the con
   error ended;
   std::mutex mutex;
   std::condition_variable closed;
-  std::int64_t handled = 0, last_started = -1;
+  std::int64_t handled = 0;
+  handled_offsets seen;
   try {
     reader.run_parallel(3, [&](const record_view& record) {
       // The 20th and 21st calls wait for the 22nd, so that no thread is between two records when it closes.
       std::unique_lock lock(mutex);
-      if (++handled <= 22) last_started = std::max(last_started, record.offset());
-      if (handled == 22) {
+      seen.add(record);
+      if (++handled == 22) {
         (void)reader.close();
         closed.notify_all();
       }
@@ -387,8 +393,12 @@ TEST_CASE_METHOD(workers_fixture, "a handler on another thread may close the con
     ended = why;
   }
   REQUIRE(ended == client_errc::closed);
-  REQUIRE(handled == last_started + 1);
-  REQUIRE(stored() == handled);
+  REQUIRE(handled == 22);
+  consumer next = member();
+  next.run([&](const record_view& record) {
+    if (seen.add(record) == 100) next.stop();
+  });
+  REQUIRE(seen.repeated() == 0);
 }
 
 TEST_CASE_METHOD(workers_fixture, "a handler on a worker thread gets no stale records after it pauses or seeks") {

@@ -33,6 +33,22 @@ consumer member_of(const std::string& servers, const std::string& group) {
   return {servers, "t", group, offset_reset::earliest};
 }
 
+TEST_CASE("a child's loop ends instead of waiting for a dead letter of the parent's producer") {
+  fake_cluster cluster;
+  cluster.create_topic("t", 1);
+  cluster.append("t", 0, {{.value = "poison"}});
+  producer sender({.bootstrap_servers = cluster.bootstrap_servers()});
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .log = [](log_level, std::string_view) {}};
+  config.on_failure.dead_letters = dead_letters_to(sender, "dead");
+  REQUIRE(result_in_child([&] {
+            consumer reader(config);
+            reader.assign({{"t", 0, position::oldest()}});
+            error failure;
+            reader.run([](const record_view&) { throw error(client_errc::malformed_record); }, failure);
+            return failure == client_errc::invalid_state;
+          }) == "true");
+}
+
 TEST_CASE("a child destroys inherited clients and records, and the parent's clients continue") {
   std::optional<fake_cluster> cluster(std::in_place);
   cluster->create_topic("t", 1);

@@ -58,7 +58,7 @@ TEST_CASE("every metric has a name that fits its kind and unit and its values ar
     CHECK(one.help.ends_with('.'));
     CHECK(one.labels.front().name == "client_id");
   });
-  CHECK(names.size() == 79);
+  CHECK(names.size() == 85);
 }
 
 TEST_CASE("the Prometheus text has base units and labels and whole numbers") {
@@ -92,6 +92,18 @@ TEST_CASE("the Prometheus text has broker states as numbers, moved positions and
                                         Contains("kafka_consumer_slow_handlers 2\n"));
   CHECK_THAT(prometheus_text(share_metrics{.broker_states = {{7, broker_state::throttled}}}),
              Contains("kafka_share_consumer_broker_state{node_id=\"7\"} 2\n"));
+}
+
+TEST_CASE("the Prometheus text of both consumers has retries, waiting records and dead letters") {
+  consumer_metrics read;
+  share_metrics shared;
+  read.failures = shared.failures = {.retries = 3, .waiting = 2, .dead_letters = 1};
+  const std::string text = prometheus_text(read) + prometheus_text(shared);
+  for (const std::string prefix : {"kafka_consumer_", "kafka_share_consumer_"}) {
+    CHECK_THAT(text, Contains(prefix + "handler_retries_total 3\n") &&
+                         Contains(prefix + "failed_records_waiting 2\n") &&
+                         Contains(prefix + "dead_letters_total 1\n"));
+  }
 }
 
 TEST_CASE("the Prometheus text has the current limits of flow control beside the configured ones") {

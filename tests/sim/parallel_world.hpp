@@ -51,13 +51,13 @@ class parallel_member {
     if (!going_ && !is_leaving_) client_.post(client::event::user_polled{});
     hear();
     const bool is_overtaken = std::any_of(news_.begin(), news_.end(), [](const auto& one) { return one.why; });
-    if (going_ && (is_overtaken || is_done(going_->partitions, going_->until))) give_up(!is_overtaken);
+    if (going_ && (is_overtaken || is_done(going_->partitions))) give_up(!is_overtaken);
     while (!going_ && !news_.empty() && !is_leaving_) {
       client::assignment_change one = std::move(news_.front());
       news_.erase(news_.begin());
       obey(one);
     }
-    if (is_leaving_ && !going_ && !has_asked_ && is_done(all(), leave_at_)) leave();
+    if (is_leaving_ && !going_ && !has_asked_ && is_done(all())) leave();
     if (!is_leaving_) read();
     if (now() >= store_at_ && !has_asked_) {
       store_at_ = now() + (loop_ == loop::poll ? config_.auto_commit_interval : std::chrono::milliseconds(100));
@@ -65,11 +65,10 @@ class parallel_member {
     }
     work();
   }
-  /// Closes gaps, stores, and leaves the group.
+  /// Lets the running handlers finish, stores, and leaves the group.
   void close() {
     if (std::exchange(is_leaving_, true)) return;
-    drop_tails(all());
-    leave_at_ = now() + closing_time;
+    freeze(all());
   }
   /// Whether it uses `poll` and is in the middle of its records.
   [[nodiscard]] bool is_polling() const noexcept { return loop_ == loop::poll && !running_.empty(); }
@@ -77,7 +76,6 @@ class parallel_member {
 
  private:
   using kind = group::membership_news::kind;
-  static constexpr std::chrono::seconds closing_time{5};
   static constexpr std::size_t threads = 4;
 
   struct reading {
@@ -101,7 +99,6 @@ class parallel_member {
   };
   struct going {
     std::vector<topic_partition> partitions;
-    steady_time until{};
   };
 
   static client::core_config settings(std::uint64_t seed) {
@@ -220,19 +217,18 @@ class parallel_member {
       }
       if (!added.partitions.empty()) client_.post(std::move(added));
     } else if (news.what == kind::revoking && !news.why) {
-      drop_tails(news.partitions);
-      going_ = {std::move(news.partitions), now() + closing_time};
+      freeze(news.partitions);
+      going_ = {std::move(news.partitions)};
     } else {
       lose_running(news.partitions);
       forget(news.partitions);
       client_.post(client::event::partitions_given_up{news.partitions, news.what == kind::revoking, {}, never});
     }
   }
-  void drop_tails(const std::vector<topic_partition>& which) {
-    std::vector<client::key_schedule::ticket> dropped;
+  void freeze(const std::vector<topic_partition>& which) {
     for (const topic_partition& where : which) {
       const auto found = readings_.find(where);
-      if (found != readings_.end() && found->second.is_open) schedule_.drop_tail(found->second.number, dropped);
+      if (found != readings_.end() && found->second.is_open) schedule_.freeze(found->second.number);
     }
   }
   void lose_running(const std::vector<topic_partition>& which) {
@@ -248,18 +244,12 @@ class parallel_member {
     }
     table_.remove(which);
   }
-  /// Whether all gaps are closed. From `until` on none is begun any more, but what runs is waited for.
-  [[nodiscard]] bool is_done(const std::vector<topic_partition>& which, steady_time until) {
-    const bool is_late = now() >= until;
-    bool out = true;
-    for (const topic_partition& where : which) {
+  /// Whether no record of these partitions is running.
+  [[nodiscard]] bool is_done(const std::vector<topic_partition>& which) const {
+    return std::ranges::all_of(which, [this](const topic_partition& where) {
       const auto found = readings_.find(where);
-      if (found == readings_.end() || !found->second.is_open) continue;
-      const line one = found->second.number;
-      if (is_late) schedule_.freeze(one);
-      out = out && (is_late ? schedule_.in_hand(one) : schedule_.of(one).records) == 0;
-    }
-    return out;
+      return found == readings_.end() || !found->second.is_open || schedule_.in_hand(found->second.number) == 0;
+    });
   }
   [[nodiscard]] group::offsets::positions progress(const std::vector<topic_partition>& which) const {
     group::offsets::positions out;
@@ -327,7 +317,6 @@ class parallel_member {
   std::optional<going> going_;
   client::operation_id next_operation_ = 1;
   steady_time store_at_{};
-  steady_time leave_at_{};
   bool is_leaving_ = false;
   bool has_asked_ = false;
   bool has_left_ = false;

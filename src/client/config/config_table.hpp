@@ -13,6 +13,7 @@
 #include <span>
 #include <string>
 #include <string_view>
+#include <type_traits>
 #include <variant>
 #include <vector>
 
@@ -31,20 +32,26 @@ struct config_word {
 /// The value of a word that leaves an optional member unset.
 inline constexpr std::int64_t config_unset = std::numeric_limits<std::int64_t>::min();
 
+/// A number in consumer_config::on_failure.
+template <class Value>
+using policy_member = Value failure_policy::*;
+
 /// The member of `Config` that a row describes.
 template <class Config>
-using config_member = std::variant<
-    std::string Config::*, secret Config::*, std::chrono::milliseconds Config::*, std::size_t Config::*,
-    std::int32_t Config::*, std::optional<std::int32_t> Config::*, double Config::*, bool Config::*,
-    oauth_grant Config::*, assertion_algorithm Config::*, metadata_authentication Config::*,
-    security_protocol Config::*, token_provider Config::*, credentials_provider Config::*, metadata_recovery Config::*,
-    address_family Config::*, kafka::acks Config::*, kafka::compression Config::*, kafka::partitioning Config::*,
-    kafka::idempotence Config::*, offset_reset Config::*, kafka::group_protocol Config::*, log_handler Config::*,
-    partition_function Config::*, delivery_batch_handler Config::*, produce_observer Config::*,
-    request_observer Config::*, send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*,
-    rebalance_listener Config::*, partition_end_handler Config::*, position_move_handler Config::*,
-    work_executor Config::*, thread_start_handler Config::*, std::optional<std::chrono::milliseconds> Config::*,
-    kafka::processing_order Config::*, true_by_default Config::*>;
+using config_member =
+    std::variant<std::string Config::*, secret Config::*, std::chrono::milliseconds Config::*, std::size_t Config::*,
+                 std::int32_t Config::*, std::optional<std::int32_t> Config::*, double Config::*, bool Config::*,
+                 oauth_grant Config::*, assertion_algorithm Config::*, metadata_authentication Config::*,
+                 security_protocol Config::*, token_provider Config::*, credentials_provider Config::*,
+                 metadata_recovery Config::*, address_family Config::*, kafka::acks Config::*,
+                 kafka::compression Config::*, kafka::partitioning Config::*, kafka::idempotence Config::*,
+                 offset_reset Config::*, kafka::group_protocol Config::*, log_handler Config::*,
+                 partition_function Config::*, delivery_batch_handler Config::*, produce_observer Config::*,
+                 request_observer Config::*, send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*,
+                 rebalance_listener Config::*, partition_end_handler Config::*, position_move_handler Config::*,
+                 work_executor Config::*, thread_start_handler Config::*,
+                 std::optional<std::chrono::milliseconds> Config::*, kafka::processing_order Config::*,
+                 true_by_default Config::*, policy_member<std::int32_t>, policy_member<std::chrono::milliseconds>>;
 
 template <class Config>
 struct config_row {
@@ -74,6 +81,18 @@ struct config_row {
   /// key.
   std::string_view text_keys = {};
 };
+
+/// What one alternative of a config_member points to.
+template <class Config, class Value, class Owner>
+[[nodiscard]] auto* member_of(Config& config, Value Owner::* member) noexcept {
+  if constexpr (!std::is_same_v<Owner, failure_policy>) {
+    return &(config.*member);
+  } else if constexpr (requires { config.on_failure; }) {
+    return &(config.on_failure.*member);
+  } else {
+    return static_cast<Value*>(nullptr);  // only a consumer has such rows
+  }
+}
 
 /// The rows of a struct's own members: security_config, connection_config, producer_config, consumer_config,
 /// admin_config. The members `connection` and `security` have no rows, because their structs have rows of their own.

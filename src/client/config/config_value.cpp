@@ -269,8 +269,8 @@ constexpr value_kind kind_of_value{
           return same_value(*static_cast<const Value*>(left), *static_cast<const Value*>(right));
         }};
 
-template <class Config, class... Values>
-const value_kind& kind_of(const std::variant<Values Config::*...>& member) {
+template <class... Owners, class... Values>
+const value_kind& kind_of(const std::variant<Values Owners::*...>& member) {
   static constexpr std::array kinds{&kind_of_value<Values>...};
   return *kinds.at(member.index());
 }
@@ -279,7 +279,7 @@ const value_kind& kind_of(const std::variant<Values Config::*...>& member) {
 /// members, and again for each struct.
 template <class Config>
 const void* member_in(const config_row<Config>& row, const Config& config) {
-  return std::visit([&config](auto member) -> const void* { return &(config.*member); }, row.member);
+  return std::visit([&config](auto member) -> const void* { return member_of(config, member); }, row.member);
 }
 
 }  // namespace

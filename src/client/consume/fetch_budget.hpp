@@ -76,10 +76,17 @@ class fetch_budget {
   }
   /// How many bytes in flight keep the window filled if responses come at once. They may arrive when it is full.
   [[nodiscard]] std::size_t refill_bytes() const noexcept { return std::max(window_.load(), usual_window_max) / 2; }
+  /// For a parallel loop, which needs records of all partitions at a time, and so an equal share for each.
+  void set_shared(bool is_shared) noexcept { is_shared_ = is_shared; }
+  /// How many bytes of one partition a response should have. A partition may have about three such parts waiting.
+  [[nodiscard]] std::size_t share_among(std::size_t partitions) const noexcept {
+    return is_shared_.load(std::memory_order_relaxed) ? std::max(limit_ / 8 / partitions, share_min) : SIZE_MAX;
+  }
 
  private:
   static constexpr std::size_t first_window = std::size_t{8} << 20U;
   static constexpr std::size_t usual_window_max = 2 * first_window;
+  static constexpr std::size_t share_min = std::size_t{16} << 10U;
 
   /// Why a poll found no records: few were left, or the window is filled with those that it cannot return.
   enum class shortage : std::uint8_t { none, drained, blocked };
@@ -94,6 +101,7 @@ class fetch_budget {
   std::atomic<std::size_t> used_{0};
   std::atomic<bool> full_{false};
   std::atomic<bool> held_back_{false};
+  std::atomic<bool> is_shared_{false};
   std::atomic<shortage> ran_out_{shortage::none};
   std::mutex mutex_;
   std::function<void()> wake_;

@@ -209,6 +209,8 @@ class fetch_machine {
     std::uint64_t missing_in = 0;
     /// The number of the last response with records for this partition. Partitions with lower numbers are served first.
     std::uint64_t served = 0;
+    /// The size of the largest batch that was fetched since the position was set.
+    std::size_t batch_bytes = 0;
     /// A response whose records may belong to another topic of the same name.
     std::optional<deferred_response> deferred;
     /// Since when fetches have followed each other without a gap or an error, and when the last one ended.
@@ -354,6 +356,8 @@ class fetch_machine {
   /// A request without partitions.
   [[nodiscard]] protocol::fetch_request blank_fetch(const source& from, std::int32_t bytes_max, steady_time now) const;
   [[nodiscard]] fetch_wish wish_for(entry& partition, const source& from) const;
+  /// How many bytes to fetch of a partition whose batches have up to this size.
+  [[nodiscard]] std::size_t partition_limit(std::size_t batch_bytes) const noexcept;
   void ask_fetch(std::int32_t node_id, protocol::fetch_request&& request, steady_time now, request_id id,
                  std::vector<outgoing>& out);
   /// Adds the request to `out`. The caller may change the returned request until the next call.

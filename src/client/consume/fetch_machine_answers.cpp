@@ -491,6 +491,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     }
     const protocol::record_batch& batch = reader.batch();
     const bool wanted = filter.keeps(batch) && batch.next_offset() > state.offset;
+    state.batch_bytes = std::max(state.batch_bytes, batch.bytes().size());
     if (wanted) result.batches.push_back(batch);
     // Compaction may have emptied the batch's end: its header, not its last record, says where to continue.
     state.offset = std::max(state.offset, batch.next_offset());
@@ -500,7 +501,10 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   if (!failure && state.offset == begin && reader.valid_bytes() > 0) return on_standstill(partition, now);
   state.standstills = 0;
   state.reported_failure = {};
-  if (!failure && reader.valid_bytes() == 0 && !set.empty()) {
+  const bool is_cut = !failure && reader.valid_bytes() == 0 && !set.empty();
+  if (is_cut && std::cmp_less(partition_limit(state.batch_bytes), config_.partition_fetch_bytes_max)) {
+    state.batch_bytes = partition_limit(state.batch_bytes);  // only the partition's share was too small
+  } else if (is_cut) {
     failure = {client_errc::limit_exceeded,
                "the batch at offset " + std::to_string(state.offset) + " is larger than max.partition.fetch.bytes"};
     failure = failure.with_partition(partition.first, state.offset + 1);

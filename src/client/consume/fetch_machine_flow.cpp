@@ -38,6 +38,12 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
   return static_cast<std::int32_t>(std::clamp(share, least, whole));
 }
 
+std::size_t fetch_machine::partition_limit(std::size_t batch_bytes) const noexcept {
+  const std::size_t share = budget_->share_among(std::max<std::size_t>(states_.size(), 1));
+  const std::size_t useful = std::max({share, 2 * batch_bytes, static_cast<std::size_t>(config_.fetch_bytes_min)});
+  return std::min(useful, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
+}
+
 void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
   std::size_t left_out = std::exchange(from.backlogs, 0);
   const auto count = [&](fetch_state& state) {
@@ -70,8 +76,7 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   const steady_time::duration explained = had_backlog ? others : others + config_.fetch_wait_max;
   if (had_backlog || from.backlogs > 0) seen.backlog_wait = seen.timing.wait - std::min(explained, seen.timing.wait);
   if (from.backlogs > 0) seen.limit = static_cast<std::size_t>(from.bytes_max);
-  const auto per_partition = static_cast<std::size_t>(config_.partition_fetch_bytes_max);
-  seen.is_cut_short = 2 * bytes < std::min(seen.limit, from.backlogs * per_partition) && !is_throttled;
+  seen.is_cut_short = 2 * bytes < std::min(seen.limit, from.backlogs * partition_limit(0)) && !is_throttled;
   const auto served = std::ranges::count_if(from.named, [this](const entry* one) {
     return one->second.state.has_backlog && one->second.state.served == turn_;
   });

@@ -19,6 +19,9 @@ consumer_engine::~consumer_engine() {
 std::shared_ptr<consumer_engine> consumer_engine::make(consumer_config config, std::shared_ptr<runtime> running,
                                                        bool helps, const consumer_rules& rules) {
   const core_config settings = checked_core_config(config, config.allow_auto_create_topics);
+  const dead_letter_topic& letters = config.on_failure.dead_letters;
+  if (!letters.topic.empty() && !letters.writer && !rules.has_first_positions)
+    throw error(client_errc::invalid_config, "on_failure: dead letters need a producer; pass one to dead_letters_to");
   auto made = std::make_shared<consumer_engine>(std::move(config), std::move(running), helps);
   made->is_of_processor_ = rules.has_first_positions;
   made->start(settings, rules);
@@ -146,6 +149,7 @@ consumer_metrics consumer_engine::metrics() const {
   out.prefetch_bytes_used = budget_->used();
   out.prefetch_bytes_limit = budget_->window();
   out.prefetch_bytes_max = config_.prefetch_bytes_max;
+  out.failures = {failures.retries, failures.waiting, failures.dead_letters};
   const std::lock_guard attached(loop_mutex_);
   if (loop_) out.slow_handlers = loop_->slow_handlers(std::chrono::steady_clock::now());
   for (const stall& one : out.slow_handlers) {
@@ -174,6 +178,7 @@ void consumer_engine::take_group_changes(actions& step) {
     commit_overdue();
     commit_held();
   }
+  if (watches_loop_) watch_loop();
   runtime_->wake_at(schedule_.deadline());
 }
 
@@ -198,8 +203,8 @@ void consumer_engine::take_outage(outage&& reported) {
 // --- polls
 
 bool consumer_engine::has_ready() {
-  return !is_applying_ &&
-         (!inbox_.is_empty() || partitions_.may_have_first_positions() || consumer_reader::has_ready());
+  return !is_applying_ && ((!inbox_.is_empty() && !is_postponed_) || (signals_ && signals_->has_news) ||
+                           partitions_.may_have_first_positions() || consumer_reader::has_ready());
 }
 
 bool consumer_engine::poll_nothing() {

@@ -15,6 +15,7 @@
 #include "client/engine/consumer_reader.hpp"
 #include "client/engine/group_inbox.hpp"
 #include "client/progress/commit_schedule.hpp"
+#include "client/progress/loop_signals.hpp"
 #include "client/progress/record_loop.hpp"
 #include "client/runtime/transaction_watch.hpp"
 
@@ -120,7 +121,8 @@ class consumer_engine final : public consumer_reader {
   /// progress is committed, and reading goes back to what it has not processed.
   class loop_scope {
    public:
-    loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style);
+    loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style,
+               std::shared_ptr<loop_signals> signals);
     loop_scope(const loop_scope&) = delete;
     loop_scope& operator=(const loop_scope&) = delete;
     ~loop_scope();
@@ -135,6 +137,25 @@ class consumer_engine final : public consumer_reader {
   }
   /// The partitions of which the loop has read records that it has not reported as processed.
   [[nodiscard]] std::vector<topic_partition> unprocessed_partitions() const;
+  /// Where the reading of one partition stands.
+  struct standing {
+    /// Changes with each seek, rewind and assignment; 0 if the partition is not assigned.
+    std::uint64_t seek_version = 0;
+    /// What a commit would store while the loop has unprocessed records; otherwise INT64_MAX.
+    std::int64_t first_unprocessed = INT64_MAX;
+  };
+  [[nodiscard]] standing standing_of(const topic_partition& partition) const;
+  /// Wakes the loop after loop_signals::has_news was set. Any thread.
+  void wake_loop() {
+    nudge();
+    wake_waiter();
+  }
+  /// For consumer_metrics::failures.
+  struct {
+    std::atomic<std::uint64_t> retries{0};
+    std::atomic<std::uint64_t> waiting{0};
+    std::atomic<std::uint64_t> dead_letters{0};
+  } failures;
   /// For run_parallel, whose polls say nothing about its threads: the share of their capacity that is in use.
   void set_load(double share) { metrics_.set_load(share, true, std::chrono::steady_clock::now()); }
   /// The records of this partition that were read but not processed are read again.
@@ -245,8 +266,15 @@ class consumer_engine final : public consumer_reader {
   void take_group_changes(actions& step) override;
   void commit_overdue();
   void commit_held();
+  /// A signal handler cannot trigger tokens or wake the strand, so the strand looks for its stop. At stop_timeout, it
+  /// commits what is processed, whatever the polling thread does.
+  void watch_loop();
   void take_outage(outage&& reported);
   void queue_group_change(action::change_group& changed);
+  /// Null without a loop. Takes the lock.
+  [[nodiscard]] std::shared_ptr<loop_signals> signals() const {
+    return locked([&] { return signals_; });
+  }
 
   // Polls
   [[nodiscard]] bool has_ready() override;
@@ -352,11 +380,15 @@ class consumer_engine final : public consumer_reader {
   /// The latest lookup or commit of renew_group_offsets(), or 0.
   operation_id renewal_ = 0;
   error loop_failure_;
+  std::shared_ptr<loop_signals> signals_;
+  /// The first change in the inbox waits for the loop, which looks again by itself.
+  bool is_postponed_ = false;
 
   /// The strand tells the group of a poll after its next step; see notify_poll().
   std::atomic<bool> has_unreported_poll_{false};
   std::atomic<bool> is_applying_{false};
   std::atomic<bool> leaving_{false};
+  std::atomic<bool> watches_loop_{false};
   // Only the strand.
   bool reported_unstored_ = false;
 };

@@ -14,15 +14,22 @@ namespace {
 
 using kind = group::membership_news::kind;
 
+bool is_going(const action::change_group& change) {
+  return !change.renamed && change.news.what != kind::assigned && change.news.what != kind::failed;
+}
+
 }  // namespace
 
 void consumer_engine::queue_group_change(action::change_group& changed) {
   metrics_.count_generation(changed.generation);
+  // The tokens come first, so that the polling thread cannot have renewed them yet.
+  if (const auto loop = signals(); loop && is_going(changed)) loop->stop(changed.news.partitions);
   {
     const auto guard = lock();
     if (changed.is_loss()) partitions_.mark_lost(changed.news.partitions);
     if (!config_.on_rebalance.on_assigned) commit_appeared(changed.news);
     if (!inbox_.add(std::move(changed))) return;
+    is_postponed_ = false;
   }
   wake_waiter();
 }
@@ -78,10 +85,12 @@ bool consumer_engine::serve_group(steady_time now, bool is_poll) {
   if (config_.auto_commit && !loop_) stores ? commit_by(never) : schedule_overdue_commit(now);
   if (changes.empty() && !stores) return true;
   is_applying_ = !changes.empty();
-  if (is_applying_) release_held_commit();  // listeners and running handlers may take long
+  if (is_applying_ && !std::exchange(is_postponed_, false))
+    release_held_commit();  // listeners and running handlers may take long
   guard.unlock();
   const auto self = shared_from_this();  // a listener may destroy the consumer
-  if (!changes.empty() && !apply_all(changes)) return false;
+  // While a revocation is postponed, the partitions that stay are read and committed.
+  if (!changes.empty() && !apply_all(changes) && locked([&] { return inbox_.has_loss(); })) return false;
   if (!stores) return true;
   update_progress();
   // Includes positions that did not move: brokers forget an offset that is not stored again for
@@ -95,9 +104,11 @@ bool consumer_engine::apply_all(std::vector<action::change_group>& changes) {
   std::span rest(changes);
   for (; !rest.empty() && !is_closed(); rest = rest.subspan(1)) {  // a listener may close the consumer
     const assignment_change& news = rest.front().news;
-    const bool is_going = !rest.front().renamed && news.what != kind::assigned && news.what != kind::failed;
-    if (is_going && loop_ && !loop_->may_give_up(news.partitions, news.what == kind::revoking && !news.why)) {
-      locked([&] { inbox_.put_back(rest); });
+    if (is_going(rest.front()) && loop_ &&
+        !loop_->may_give_up(news.partitions, news.what == kind::revoking && !news.why)) {
+      const auto guard = lock();
+      inbox_.put_back(rest);
+      is_postponed_ = true;
       is_applying_ = false;
       return false;
     }
@@ -222,6 +233,7 @@ void consumer_engine::release_from_loop(const std::vector<topic_partition>& part
 void consumer_engine::on_going(assignment_change& news) {
   const bool asked_for = news.what == kind::revoking;
   const bool may_store = asked_for && !news.why;
+  if (const auto loop = signals()) loop->forget(news.partitions);
   const auto known = locked([&] { return partitions_.take_going(news.partitions); });
   if (!may_store) metrics_.count_lost(known.size());
   release_from_loop(news.partitions, may_store);
@@ -272,6 +284,7 @@ void consumer_engine::leave(steady_time deadline, std::function<void()> done) {
     for (action::change_group& one : changes) commit_appeared(one.news);
   }
   leaving_ = true;
+  if (const auto loop = signals()) loop->stop_all(after({}));
   // The listener hears of the losses that no poll has reported yet.
   for (action::change_group& one : changes) {
     const bool is_overtaken = one.news.what == kind::revoking && one.news.why;

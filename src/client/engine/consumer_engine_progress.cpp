@@ -8,7 +8,8 @@
 
 namespace kafka::client {
 
-consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style)
+consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& loop, record_loop::style style,
+                                        std::shared_ptr<loop_signals> signals)
     : engine_(engine), transactions_(engine.config_.group_id, [&engine] { engine.stop_holding_commits(); }) {
   const std::lock_guard attaching(engine_.loop_mutex_);
   const auto guard = engine_.lock();
@@ -19,6 +20,10 @@ consumer_engine::loop_scope::loop_scope(consumer_engine& engine, record_loop& lo
   engine_.loop_ = &loop;
   engine_.loop_style_ = style;
   engine_.loop_failure_ = {};
+  engine_.signals_ = std::move(signals);
+  engine_.watches_loop_ = engine_.signals_->is_watched;
+  if (engine_.watches_loop_) engine_.runtime_->wake();
+  engine_.budget_->set_shared(style == record_loop::style::parallel);
   engine_.schedule_.begin_loop(style != record_loop::style::transactional && !engine_.config_.group_id.empty(),
                                after({}));
   engine_.commit_first_positions();
@@ -33,7 +38,32 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.post_loop_commit(engine_.partitions_.take_uncommitted());
   engine_.schedule_.end_loop(after({}));
   engine_.loop_ = nullptr;
+  engine_.signals_.reset();
+  engine_.watches_loop_ = engine_.is_postponed_ = false;
+  engine_.budget_->set_shared(false);
+  engine_.set_saturated(false);
+  (void)engine_.partitions_.set_suspended(engine_.partitions_.all(), false);
+  engine_.fetched_.look_again();
+  engine_.pace_fetching();
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
+}
+
+void consumer_engine::watch_loop() {
+  constexpr std::chrono::milliseconds interval{20};
+  const std::shared_ptr<loop_signals> loop = signals();
+  if (!loop) return;
+  const steady_time now = after({});
+  if (loops_stopped()) loop->stop_all(now);
+  if (config_.stop_timeout && now >= deadline_after(loop->stopped_at(), *config_.stop_timeout) && !is_rebalancing())
+    commit_loop_now();
+  runtime_->wake_at(now + interval);
+}
+
+consumer_engine::standing consumer_engine::standing_of(const topic_partition& partition) const {
+  return read(partition, [this](const assigned_partition& one) {
+    const auto first = partitions_.progress_of(one, progress_stage::processed);
+    return standing{one.seek_version, first && partitions_.has_unprocessed(one) ? first->offset : INT64_MAX};
+  });
 }
 
 std::vector<topic_partition> consumer_engine::unprocessed_partitions() const {

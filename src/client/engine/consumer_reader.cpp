@@ -2,6 +2,7 @@
 #include "client/engine/consumer_reader.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <utility>
 
 #include "client/engine/consumer_arguments.hpp"
@@ -121,9 +122,29 @@ uuid consumer_reader::tell_topic_of(const topic_partition& partition) {
 
 void consumer_reader::set_suspended(const std::vector<topic_partition>& partitions, bool suspended) {
   const auto guard = lock();
-  event::partitions_paused changed{partitions_.set_suspended(partitions, suspended), suspended};
+  (void)partitions_.set_suspended(partitions, suspended);
   fetched_.look_again();
-  if (!changed.partitions.empty()) runtime_->post(std::move(changed));
+  is_pacing_ = true;  // for the next poll or fetch result
+}
+
+void consumer_reader::pace_fetching() {
+  if (!is_pacing_) return;
+  bool goes_on = false;
+  std::unordered_map<std::uint64_t, std::size_t> queued;  // by version, which differs for each partition
+  for (const fetched_set& one : fetched_.sets()) ++queued[one.what().version];
+  event::partitions_paused changed[] = {{{}, false}, {{}, true}};
+  for (auto& [where, one] : partitions_) {
+    if (!one.suspended && !one.is_held) continue;
+    goes_on = true;
+    // A suspended partition without fetch results is held too, or what drop_unwanted() drops would come again at once.
+    const std::size_t count = queued[one.version];
+    const bool holds = count > 1 || (count == 0 && one.suspended);
+    if (std::exchange(one.is_held, holds) != holds && !one.paused) changed[holds ? 1 : 0].partitions.push_back(where);
+  }
+  is_pacing_ = goes_on;
+  for (event::partitions_paused& one : changed) {
+    if (!one.partitions.empty()) runtime_->post(std::move(one));
+  }
 }
 
 void consumer_reader::set_paused(const std::vector<topic_partition>& partitions, bool paused) {
@@ -212,6 +233,7 @@ void consumer_reader::deliver(std::vector<fetched>&& results) {
       if (where) has_news = keep(result, *where) || has_news;
     }
     has_news = commit_first_positions() || has_news;
+    pace_fetching();
   }
   if (!has_news) return;
   open_ahead();
@@ -293,12 +315,13 @@ void consumer_reader::log_moves() {
 }
 
 void consumer_reader::drop_unwanted() {
-  if (!budget_->is_full()) return;
+  if (!budget_->is_full() || is_saturated_) return;
   const auto guard = lock();
   // Dropped records must be fetched again, so drop them only as a last resort: when polls have nothing to return, all
   // queued records belong to paused or otherwise unwanted partitions, and the prefetch limit cannot grow any more.
   if (has_ready() || !fetched_.has_only_unwanted() || budget_->run_out() || budget_->may_widen()) return;
   for (fetch_start& one : fetched_.drop_unwanted()) runtime_->post(event::position_sought{std::move(one)});
+  pace_fetching();
 }
 
 std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size_t records_max, bool only_unhandled,
@@ -324,6 +347,7 @@ std::vector<record_chunk> consumer_reader::read_chunks(error& failure, std::size
     if (only_unhandled) room += locked([&] { return partitions_.skip_handled(next->what(), out, first); });
     failure = finish(std::move(*next), std::move(unopened), {offset, leader_epoch}, out, first);
   }
+  if (is_pacing_) locked([&] { pace_fetching(); });
   log_moves();
   if (!removals.empty()) remove_ranges(std::move(removals));
   const auto awaits_workers = [&] { return fetched_.has_had_work() && locked([&] { return fetched_.has_wanted(); }); };

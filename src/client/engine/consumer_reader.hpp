@@ -63,6 +63,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// when the loop has no room for more of its records. This is independent of set_paused(), which is the application's
   /// decision.
   void set_suspended(const std::vector<topic_partition>& partitions, bool suspended);
+  /// While all handlers of a loop have work, the records of suspended partitions are not dropped to make room for
+  /// others: they will be wanted soon.
+  void set_saturated(bool is_saturated) noexcept { is_saturated_.store(is_saturated, std::memory_order_relaxed); }
 
   // --- the state of partitions; the result is empty or 0 for a partition that is not assigned
 
@@ -78,6 +81,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   void put_back(error failure);
   [[nodiscard]] std::vector<topic_partition> assignment_now() const {
     return locked([&] { return partitions_.all(); });
+  }
+  [[nodiscard]] std::size_t assigned_count() const {
+    return locked([&] { return partitions_.size(); });
   }
   /// Identifies the assignment or seek that was in effect when a poll last read from the partition. Records that were
   /// polled before and after a seek therefore have different values.
@@ -220,6 +226,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// position in the partition_table has changed. The event for the core is posted under the lock, so that the core
   /// sees the seeks of several threads in the same order as the partition_table.
   void fetch_from(const topic_partition& partition, const assigned_partition& moved, position to);
+  /// Stops and resumes the fetching of partitions that a loop suspends. They get enough to go on at once, but must not
+  /// fill the prefetch budget, which would stop all other partitions. Call it with the lock held.
+  void pace_fetching();
   /// Calls consumer_config::on_position_moved and on_partition_end for what has happened since the last call.
   void give_notices();
   /// Calls the application's code, unless it has destroyed the consumer. Returns whether that has run and returned. The
@@ -287,6 +296,8 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   /// Guarded by the lock. `has_thrown_` says whether it is set.
   std::exception_ptr thrown_;
   std::atomic<bool> has_thrown_{false};
+  std::atomic<bool> is_saturated_{false};
+  std::atomic<bool> is_pacing_{false};  // some partition is suspended or held
 
   [[nodiscard]] error join_group(event::topics_subscribed wanted);
 

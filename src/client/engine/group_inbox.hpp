@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <deque>
 #include <iterator>
@@ -26,6 +27,7 @@ class group_inbox {
   enum class error_filter : std::uint8_t { all, thrown_only, none };
 
   [[nodiscard]] bool is_empty() const noexcept { return changes_.empty() && errors_.empty(); }
+  [[nodiscard]] bool has_loss() const noexcept { return std::ranges::any_of(changes_, &action::change_group::is_loss); }
 
   // --- assignment changes
 

@@ -2,10 +2,12 @@
 // async::consumer::async_run: the loop of consumer::run, with a coroutine as its handler.
 #include "client/facade/async_run.hpp"
 
+#include <algorithm>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/post.hpp>
+#include <boost/asio/this_coro.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <optional>
 #include <utility>
@@ -18,6 +20,7 @@ run_operation::run_operation(arguments&& given)
     : engine_(std::move(given.engine)),
       options_(std::move(given.options)),
       handler_(std::move(given.handler)),
+      control_(*engine_, {}, handler_.takes_token()),
       strand_(boost::asio::make_strand(executor_of(*engine_))),
       owner_(strand_, never),
       pause_(strand_),
@@ -44,6 +47,7 @@ error run_operation::start() {
 }
 
 void run_operation::wake() {
+  if (engine_->loops_stopped()) control_.stop();
   boost::asio::post(strand_, [self = shared_from_this()] { self->advance(); });
 }
 
@@ -60,6 +64,7 @@ void run_operation::interrupt(error why, bool cancels_handlers, std::function<vo
         if (cancels_handlers) self->cancel_handlers();
         self->advance();
       });
+  control_.stop();
 }
 
 void run_operation::end_with(const std::exception_ptr& thrown, const record_view* record) {
@@ -77,11 +82,18 @@ void run_operation::advance_by(steady_time when) {
   });
 }
 
-void run_operation::wait_for_records(std::chrono::milliseconds longest) {
-  advance_by(client::after(std::min(engine_->sign_interval(), longest)));
+void run_operation::wait_for_records(steady_time by) {
+  advance_by(std::min(by, client::after(std::min(engine_->sign_interval(), std::chrono::milliseconds(1000)))));
   engine_->on_ready([weak = weak_from_this()] {
     if (const auto self = weak.lock()) self->wake();
   });
+}
+
+void run_operation::heed_deadline() {
+  if (client::after({}) < control_.deadline()) return;
+  if (!is_interrupted_) end_with({});
+  detach();
+  cancel_handlers();
 }
 
 void run_operation::complete() {
@@ -124,21 +136,38 @@ class sequential_run final : public run_operation {
       end_with(closed());
       cancel_handlers();
     }
+    if (is_attached_ && (is_ending_ || must_stop()) && !wind_down()) return;
     if (is_handling_) return;
     // If interrupt() has been called, its posted function sets the result, so the loop must not report success first.
     if (engine_->loops_stopped() && !is_interrupted_) end_with({});
     if (!is_ending_) return;
     next_ = {};
-    if (is_attached_) steps_->end_poll();
     detach();
     steps_.reset();
     complete();
   }
 
+  /// Returns false while the loop waits for its handler or for dead letters.
+  [[nodiscard]] bool wind_down() {
+    control_.stop();
+    if (is_handling_) {
+      advance_by(control_.deadline());
+      return heed_deadline(), false;
+    }
+    try {
+      next_ = {};
+      steps_->end_poll();
+      if (steps_->wind_down() || is_cut_short_) return true;
+    } catch (...) {
+      end_with(std::current_exception(), nullptr);
+    }
+    return advance_by(client::after(client::loop_steps::letter_interval)), false;
+  }
+
   /// Starts the handler on the remaining records of the last poll, or polls for more. An exception ends the loop.
   void work() try {
     if (!steps_) {
-      steps_.emplace(*engine_, options_, [this] { return strand_.running_in_this_thread(); });
+      steps_.emplace(*engine_, options_, control_, [this] { return strand_.running_in_this_thread(); });
       is_attached_ = true;
     }
     if (next_ == std::default_sentinel || must_stop()) return poll();
@@ -158,7 +187,7 @@ class sequential_run final : public run_operation {
       next_ = steps_->in_hand().all().begin();
       return start_handler();
     }
-    wait_for_records();
+    wait_for_records(steps_->in_hand().look_at());
   }
 
   void start_handler() {
@@ -176,13 +205,21 @@ class sequential_run final : public run_operation {
     client::poll_in_hand& in_hand = steps_->in_hand();
     for (; next_ != std::default_sentinel && !must_stop(); ++next_) {
       if (!in_hand.receive(*next_)) continue;
-      co_await handler_(*next_, options_.stop);
+      // A handler must not inherit what an earlier one has set.
+      co_await boost::asio::this_coro::throw_if_cancelled(true);
+      co_await boost::asio::this_coro::reset_cancellation_state();
+      std::exception_ptr thrown;
+      try {
+        co_await handler_(*next_, in_hand.stop());
+      } catch (...) {
+        thrown = std::current_exception();
+      }
       // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
       // Return to the loop's strand.
       if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (has_cancelled_) throw client::cancelled_by_user();
-      in_hand.finish();
+      in_hand.settle(thrown);
       if (in_hand.is_sign_due()) {
         ++next_;
         break;
@@ -192,10 +229,7 @@ class sequential_run final : public run_operation {
 
   void end_handler(const std::exception_ptr& thrown) {
     is_handling_ = false;
-    if (thrown) {
-      end_with(thrown, next_ != std::default_sentinel ? &*next_ : nullptr);
-      detach();
-    }
+    if (thrown) end_with(thrown, next_ != std::default_sentinel ? &*next_ : nullptr);
     advance();
   }
 

@@ -12,6 +12,7 @@
 
 #include "client/async/async_operation.hpp"
 #include "client/engine/consumer_engine.hpp"
+#include "client/loops/loop_control.hpp"
 #include "client/progress/loop_options.hpp"
 
 namespace kafka::async {
@@ -60,14 +61,17 @@ class run_operation : public client::async_loop, public std::enable_shared_from_
   void end_with(const std::exception_ptr& thrown, const record_view* record);
   /// Calls advance() at this time, instead of the time that was given before.
   void advance_by(steady_time when);
-  /// The same when the engine has something, and after `longest` even without records. That keeps max.poll.interval.ms
-  /// from expiring, and only a poll reports a failed commit.
-  void wait_for_records(std::chrono::milliseconds longest = std::chrono::seconds(1));
+  /// The same when the engine has something, and at `by` or after a second even without records. That keeps
+  /// max.poll.interval.ms from expiring, and only a poll reports a failed commit.
+  void wait_for_records(steady_time by);
+  /// For a loop that is ending and not detached. At stop_timeout, detaches it and cancels its handlers.
+  void heed_deadline();
   void complete();
 
   const std::shared_ptr<client::consumer_engine> engine_;
   client::loop_options options_;
   consumer::any_handler handler_;
+  client::loop_control control_;
   const boost::asio::strand<boost::asio::any_io_executor> strand_;
   /// Set as soon as a cancellation or a close is requested, before the strand processes the request, so that the
   /// handler gets no further record.

@@ -11,6 +11,7 @@
 #include <map>
 #include <new>
 #include <optional>
+#include <stop_token>
 #include <utility>
 
 #include "base/assertion.hpp"
@@ -28,8 +29,8 @@ class concurrent_run final : public run_operation, private client::parallel_loop
  public:
   explicit concurrent_run(arguments&& given)
       : run_operation(std::move(given)),
-        parallel_loop(*run_operation::engine_, options_,
-                      records_max_of(options_.concurrency, run_operation::engine_->config())),
+        parallel_loop(*run_operation::engine_, options_, run_operation::control_,
+                      records_max_of(options_.concurrency, run_operation::engine_->config()), 2 * options_.concurrency),
         turn_(std::clamp(engine_.config().max_poll_interval / 10, std::chrono::milliseconds(2),
                          std::chrono::milliseconds(100))) {
     idle_.emplace_back().place = &idle_;
@@ -59,6 +60,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   }
 
  private:
+  using parallel_loop::control_;
   using parallel_loop::engine_;
   using ticket_type = client::key_schedule::ticket;
   static constexpr ticket_type none = client::key_schedule::none;
@@ -69,6 +71,9 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     std::list<runner>* place = nullptr;
     ticket_type ticket = none;
     record_view record;
+    const std::stop_token* stop = nullptr;
+    /// Set if the handler has ended without finishing the record.
+    std::optional<client::setback> failure;
     steady_time begun_at;
     std::optional<client::tagged_strand<>> executor;
     boost::asio::cancellation_signal cancel;
@@ -92,15 +97,6 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   [[nodiscard]] std::size_t busy_handlers() const override {
     return std::min(handlers_max_, active_ + schedule_.ready());
   }
-  /// Reading no further than this keeps the schedule small, unless records wait for their keys.
-  [[nodiscard]] bool has_enough() const override { return schedule_.ready() >= 2 * handlers_max_; }
-  /// The search takes about 0.1 µs per record, so this gives it a fortieth of the time at most.
-  [[nodiscard]] bool may_squeeze() override {
-    const steady_time now = std::chrono::steady_clock::now();
-    if (now < squeeze_at_) return false;
-    squeeze_at_ = now + std::chrono::microseconds(4 * schedule_.all().records);
-    return true;
-  }
   [[nodiscard]] bool is_handling(const std::vector<topic_partition>& partitions) const override {
     return std::ranges::any_of(partitions, [this](const topic_partition& where) {
       const auto found = running_.find(where);
@@ -117,23 +113,10 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     return out;
   }
 
-  [[nodiscard]] bool may_give_up(const std::vector<topic_partition>& partitions, bool may_store) override {
-    if (!handover_) handover_ = begin_handover(partitions, may_store);
-    has_lost_ = !may_store;  // also if a loss has overtaken the revocation
-    const bool is_ready = is_over(*handover_, has_lost_);
-    if (!is_ready) advance_by(client::after(turn_ / 2));  // a handler's keep_alive() may have got here
-    return is_ready;
-  }
-  void give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) override {
-    end_handover(partitions);
-    handover_.reset();
-    has_lost_ = false;
+  void give_up(const std::vector<topic_partition>& partitions, bool may_store) override {
+    parallel_loop::give_up(partitions, may_store);
     const std::lock_guard lock(mutex_);
     std::erase_if(running_, [](const auto& one) { return one.second.empty(); });
-  }
-  [[nodiscard]] bool is_over(wind_down& waits, bool leaves_gaps) {
-    const std::lock_guard lock(mutex_);
-    return is_wound_down(waits, leaves_gaps, spent_);
   }
 
   // --- the loop
@@ -156,32 +139,26 @@ class concurrent_run final : public run_operation, private client::parallel_loop
       }
     }
     if (!scope_) return;
-    const bool reads = goes_on() && !handover_;
-    const bool must_begin_ending = !goes_on() && !ending_;
-    if (must_begin_ending || (reads && (result == polled::records || result == polled::again))) return wake_once();
-    if (!reads || result == polled::full) return advance_by(client::after(turn_ / 2));
-    if (active_ > 0 || is_busy()) return wait_for_records(turn_ / 2);
-    wait_for_records();
+    if (!goes_on() || result == polled::full) return advance_by(look_by(turn_ / 2));
+    if (result != polled::nothing) return wake_once();
+    wait_for_records(look_by(active_ > 0 || is_busy() ? turn_ / 2 : std::chrono::milliseconds::max()));
   }
 
-  /// Polls, or else serves the group while partitions go or the loop ends. An exception ends the loop.
+  /// Polls, or else serves the group while the loop ends. An exception ends the loop.
   [[nodiscard]] polled work() try {
     if (!std::exchange(has_begun_, true) && !is_ending_) {
-      scope_.emplace(engine_, static_cast<record_loop&>(*this), style::parallel);
+      scope_.emplace(engine_, static_cast<record_loop&>(*this), style::parallel, control_.signals());
       engine_.set_load(0);
       begin();
     }
     if (!scope_) return polled::nothing;
-    if (goes_on() && !handover_) {
+    if (goes_on()) {
       (void)engine_.take_wakeup();  // discard a wakeup(), which ends polls but not loops
       polled result = step();
       while (result == polled::records && client::after({}) < turn_ends_at_) result = step();
-      had_enough_ = has_enough();
       return result;
     }
-    if (!goes_on() && !ending_) ending_ = begin_ending();
-    serve(!has_lost_);
-    if (ending_ && is_over(*ending_, is_cut_short())) detach();
+    wind_down(!is_cut_short()) ? detach() : heed_deadline();
     return polled::again;
   } catch (...) {
     has_failed_ = true;
@@ -257,17 +234,24 @@ class concurrent_run final : public run_operation, private client::parallel_loop
 
   boost::asio::awaitable<void> handle_records(runner_ref self) {
     do {
+      std::exception_ptr thrown;
       try {
-        co_await handler_(self->record, options_.stop);
+        if (!control_.is_interrupted(*self->stop)) co_await handler_(self->record, *self->stop);
       } catch (...) {
-        has_failed_ = true;  // at once, because end_runner() may be posted
-        throw;
+        thrown = std::current_exception();
+        if (!control_.has_policy() && !control_.is_interrupted(*self->stop)) {
+          has_failed_ = true;  // at once, because end_runner() may be posted
+          throw;
+        }
       }
       // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
       if (!strand_.running_in_this_thread()) co_await boost::asio::post(boost::asio::use_awaitable);
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (self->is_cancelled) throw client::cancelled_by_user();
-      // A handler that has disabled cancellation must not do so for later ones.
+      if (thrown || control_.is_interrupted(*self->stop))
+        self->failure = judge(self->ticket, self->record, thrown, *self->stop);
+      // A handler must not inherit what an earlier one has set.
+      co_await boost::asio::this_coro::throw_if_cancelled(true);
       co_await boost::asio::this_coro::reset_cancellation_state();
     } while (next_record(self));
   }
@@ -277,12 +261,11 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     spent_.clear();
     const std::lock_guard lock(mutex_);
     if (self->ticket != none) {
-      settle(std::exchange(self->ticket, none), nullptr, spent_);
+      const ticket_type ended = std::exchange(self->ticket, none);
+      self->failure ? set_back(ended, *std::exchange(self->failure, {}), spent_) : finish(ended, spent_);
       move(self, leaving_);
-      if (has_room() || needs_look() || handover_ || ending_ || parts_) wake_once();
+      if (needs_look() || parts_) wake_once();
     }
-    // Each handler may take one more record before advance() runs.
-    if (schedule_.ready() <= handlers_max_ && std::exchange(had_enough_, false)) wake_once();
     if (schedule_.ready() == 0 || !may_begin() || is_cut_short()) return false;
     // If advance() is overdue, handlers that never suspend must not keep the executor from its other work. One has
     // suspended if another runner has begun a record meanwhile.
@@ -290,6 +273,7 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     if (std::exchange(latest_, &*self) == &*self && self->begun_at >= turn_ends_at_) return wake_once(), false;
     self->ticket = schedule_.take();
     self->record = tasks_[self->ticket].record;
+    self->stop = &tasks_[self->ticket].of->stop;
     where_.topic = self->record.topic();
     where_.partition = self->record.partition();
     move(self, running_[where_]);
@@ -302,21 +286,20 @@ class concurrent_run final : public run_operation, private client::parallel_loop
     if (thrown && self->ticket == none) fail(thrown);
     {
       const std::lock_guard lock(mutex_);
-      if (self->ticket != none) settle(self->ticket, thrown, spent_);
+      if (self->ticket != none) set_back(self->ticket, {.thrown = thrown}, spent_);
       self->ticket = none;
       move(self, idle_);
       --active_;
       if (scope_) report_load();
     }
     spent_.clear();
-    if (!goes_on() || !may_begin() || schedule_.ready() > 0) wake_once();
+    if (!may_begin() || schedule_.ready() > 0) wake_once();
   }
 
   const std::uint64_t id_ = client::next_operation_id();
   /// How long handlers may follow each other without a call of advance(). While any runs, that is due in half the time.
   const std::chrono::milliseconds turn_;
   steady_time turn_ends_at_;
-  steady_time squeeze_at_;
 
   /// With the lock: the runners that have a record, by its partition, and in the order in which they began it.
   std::map<topic_partition, std::list<runner>> running_;
@@ -332,12 +315,6 @@ class concurrent_run final : public run_operation, private client::parallel_loop
   /// Batches without records, to be freed without the lock.
   batches spent_;
 
-  std::optional<wind_down> handover_;
-  std::optional<wind_down> ending_;
-  /// The partitions of `handover_` cannot be committed.
-  bool has_lost_ = false;
-  /// Polling has paused for has_enough().
-  bool had_enough_ = false;
   bool has_begun_ = false;
   bool is_woken_ = false;
   std::optional<client::consumer_engine::loop_scope> scope_;

@@ -170,7 +170,8 @@ class consumer_facade : public std::enable_shared_from_this<consumer_facade> {
     std::exception_ptr thrown;
     parallel_by_ = std::this_thread::get_id();
     try {
-      consumer_workers(*engine_, handler, options).run();
+      loop_control control(*engine_, options.stop, handler.takes_token());
+      consumer_workers(*engine_, handler, options, control).run();
     } catch (...) {
       thrown = std::current_exception();
     }

@@ -77,6 +77,12 @@ class metric_lister {
     add({names[2], "{connection}", "Attempts to connect that failed."}, counts.failed);
     add({names[3], "{login}", "SASL logins and reauthentications that failed."}, counts.logins_failed);
   }
+  /// `names` has the metric names for retries, waiting records and dead letters, in this order.
+  void failures(const failure_counts& counts, const std::array<std::string_view, 3>& names) const {
+    add({names[0], "{retry}", "Retries that were scheduled after a handler had failed."}, counts.retries);
+    add({names[1], in_records, "Failed records that wait for their retry or their dead letter."}, counts.waiting);
+    add({names[2], in_records, "Dead letters that were written."}, counts.dead_letters);
+  }
   void io_thread(std::string_view name, std::uint64_t microseconds) const {
     add({name, in_seconds, "The CPU time of the client's IO thread.", microseconds_per_second}, microseconds);
   }
@@ -195,6 +201,8 @@ void for_each_metric(const consumer_metrics& snapshot, const metric_visitor& vis
            snapshot.stalls.size());
   list.add({"kafka_consumer_slow_handlers", in_partitions, "Partitions whose records wait for a slow handler."},
            snapshot.slow_handlers.size());
+  list.failures(snapshot.failures, {"kafka_consumer_handler_retries_total", "kafka_consumer_failed_records_waiting",
+                                    "kafka_consumer_dead_letters_total"});
   list.add(
       {"kafka_consumer_positions_moved_total", "{move}", "How many times the consumer moved a position by itself."},
       snapshot.positions_moved);
@@ -251,6 +259,9 @@ void for_each_metric(const share_metrics& snapshot, const metric_visitor& visit)
            snapshot.rejected);
   list.add({"kafka_share_consumer_acknowledgements_failed_total", in_records, "Records whose acknowledgement failed."},
            snapshot.failed_decisions);
+  list.failures(snapshot.failures,
+                {"kafka_share_consumer_handler_retries_total", "kafka_share_consumer_failed_records_waiting",
+                 "kafka_share_consumer_dead_letters_total"});
   list.connections(snapshot.connections,
                    {"kafka_share_consumer_connections_created_total", "kafka_share_consumer_connections_closed_total",
                     "kafka_share_consumer_connections_failed_total", "kafka_share_consumer_logins_failed_total"});

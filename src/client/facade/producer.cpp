@@ -147,7 +147,10 @@ class producer_facade {
     return unless_inherited(origin_, [&] { return engine_->metrics(); });
   }
   [[nodiscard]] std::vector<stall> stalls() const { return engine_->stalls(); }
-  [[nodiscard]] const std::shared_ptr<producer_engine>& engine() const noexcept { return engine_; }
+  [[nodiscard]] const std::shared_ptr<producer_engine>& engine() const {
+    throw_if_inherited(origin_);
+    return engine_;
+  }
   [[nodiscard]] runtime& running() const noexcept { return engine_->running(); }
 
  private:

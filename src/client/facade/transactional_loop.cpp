@@ -8,7 +8,9 @@
 #include "client/engine/client_base.hpp"
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/tool_producer.hpp"
+#include "client/loops/loop_control.hpp"
 #include "client/loops/poll_in_hand.hpp"
+#include "client/progress/letter.hpp"
 #include "system/random.hpp"
 
 namespace kafka::client {
@@ -185,7 +187,9 @@ void transactional_loop::run(const transactional_processor::any_handler& handler
   stopped_at_.reset();
   std::exception_ptr thrown;
   try {
-    poll_in_hand in_hand(engine(), record_loop::style::transactional);
+    loop_control control(engine(), options_.stop, handler.takes_token(), true);
+    poll_in_hand in_hand(engine(), control, record_loop::style::transactional);
+    control_ = &control;
     in_hand_ = &in_hand;
     run_rounds(handler);
   } catch (const abandoned&) {
@@ -194,6 +198,7 @@ void transactional_loop::run(const transactional_processor::any_handler& handler
     thrown = std::current_exception();
   }
   in_hand_ = nullptr;
+  control_ = nullptr;
   options_.on_error = nullptr;
   to_throw_ = nullptr;
   retries_.end();
@@ -314,9 +319,9 @@ void transactional_loop::forget_replaced() {
 }
 
 std::vector<record_chunk> transactional_loop::poll(error& failure) {
-  const std::stop_callback wake(options_.stop, [this] { engine().nudge(); });
+  if (std::vector<record_chunk> due = in_hand_->take_due(); !due.empty()) return due;
   const auto is_ending = [this] { return must_stop() || is_abandoned_ || to_throw_; };
-  const steady_time until = after(poll_timeout());
+  const steady_time until = std::min(after(poll_timeout()), in_hand_->look_at());
   while (!is_ending()) {
     std::vector<record_chunk> polled = engine().poll_ahead(failure, consumer_engine::error_filter::all);
     if (!polled.empty() || failure || engine().may_have_first_positions()) return polled;
@@ -351,21 +356,17 @@ void transactional_loop::read(const transactional_processor::any_handler& handle
   }
   if (commit_first_positions() && !fatal_ && !close_then_) work_on(handler);
   in_hand_->end();
+  control_->report(options_.on_error ? loop_options::error_handler([this](const error& why) {
+    if (!to_throw_) call_on_error(why);
+  })
+                                     : nullptr);
 }
 
 void transactional_loop::work_on(const transactional_processor::any_handler& handler) {
   const raised_flag until_all_is_handled(in_the_middle_);
-  const topic_partition* at = nullptr;
   for (const record_view& record : in_hand_->all()) {
     if (!in_hand_->receive(record)) continue;
-    if (!open_) at = nullptr;
-    if (!begin()) return;
-    if (!handle(handler, record)) return;
-    in_hand_->finish();
-    if (!at || at->partition != record.partition() || at->topic != record.topic()) {
-      at = &*done_.insert({std::string(record.topic()), record.partition()}).first;
-    }
-    ++handled_count_;
+    if (!begin() || !handle(handler, record)) return;
     if (must_stop()) {
       if (end(false)) go_back();
       return;
@@ -386,23 +387,60 @@ bool transactional_loop::keep_alive() {
 }
 
 bool transactional_loop::handle(const transactional_processor::any_handler& handler, const record_view& record) {
-  transactional_output output(*this);
-  try {
-    handler(record, output, {});
-  } catch (...) {
-    if (!send_failure_ || is_abandoned_) throw;
+  setback* const before = in_hand_->last_setback();
+  const bool is_retry = before != nullptr;
+  has_retry_ = has_retry_ || is_retry;
+  has_sent_ = false;
+  std::exception_ptr thrown;
+  if (before && before->letter) {
+    if (!write_letter(before->letter->content)) return false;
+  } else {
+    transactional_output output(*this);
+    try {
+      handler(record, output, in_hand_->stop());
+    } catch (...) {
+      if (is_abandoned_) throw;
+      thrown = std::current_exception();
+    }
   }
   check_abandoned();
-  if (!send_failure_) return true;
-  const error why = send_failure_;
-  if (can_never_be_sent(why)) throw error(why);
-  give_up(why);
+  if (!open_) return false;  // see send()
+  if (const error why = send_failure_) {
+    if (!can_never_be_sent(why)) return give_up(why), false;
+    thrown = std::make_exception_ptr(why);
+  }
+  if (!in_hand_->settle(thrown)) {
+    if (!has_sent_) return true;
+    give_up({});
+    went_back_ = false;  // only the record's partition has to wait
+    return false;
+  }
+  if (done_.empty() || last_done_->partition != record.partition() || last_done_->topic != record.topic())
+    last_done_ = &*done_.insert(record.to_topic_partition()).first;
+  ++handled_count_;
+  has_retry_ = has_retry_ || is_retry;
+  return true;
+}
+
+bool transactional_loop::write_letter(record& letter) try {
+  has_sent_ = true;
+  producer_->send(letter, detached);
+  ++letters_;
+  return true;
+} catch (const error& why) {
+  const bool is_shorter = shorten_letter(letter, why);
+  const bool is_missing = why.underlying_code() == broker_errc::unknown_topic_or_partition;
+  if (!is_shorter && (can_never_be_sent(why) || is_permanent(why, config_.producer.connection) || is_missing))
+    throw letter_failure(config_.consumer.on_failure.dead_letters, why);
+  give_up(is_shorter ? error() : why);
   return false;
 }
 
 void transactional_loop::send(const message& record) {
   if (!open_) throw error(client_errc::invalid_state, "send was called outside the processor's handler");
   if (send_failure_) throw error(send_failure_);
+  if (!std::exchange(has_sent_, true) && has_retry_ && handled_count_ > 0 && !(end(false) && begin()))
+    throw error(broker_errc::transaction_abortable, "the transaction before this record was aborted");
   try {
     producer_->send(record, detached);
   } catch (const error& failure) {
@@ -422,7 +460,8 @@ bool transactional_loop::begin() {
   open_ = true;
   spans_recreation_ = false;
   opened_at_ = clock::now();
-  handled_count_ = 0;
+  handled_count_ = letters_ = 0;
+  has_retry_ = false;
   send_failure_ = {};
   return true;
 }
@@ -542,6 +581,7 @@ bool transactional_loop::commit(std::vector<group_offset>& stored) {
   retries_.end();
   done_.clear();
   records_ += handled_count_;
+  engine().failures.dead_letters += letters_;
   ++committed_;
   return true;
 }
@@ -559,6 +599,10 @@ void transactional_loop::give_up(const error& why) {
   }
   if (in_hand_ && !options_.on_error && is_permanent(why, config_.producer.connection))
     to_throw_ = std::make_exception_ptr(why);
+  const dead_letter_topic& letters = config_.consumer.on_failure.dead_letters;
+  if (letters_ > 0 && why.partition() && why.partition()->topic == letters.topic &&
+      is_permanent(why, config_.producer.connection))
+    to_throw_ = std::make_exception_ptr(letter_failure(letters, why));
   if (why) report(why);
 }
 

@@ -24,6 +24,7 @@
 namespace kafka::client {
 
 class consumer_engine;
+class loop_control;
 class poll_in_hand;
 struct record_chunk;
 
@@ -89,6 +90,8 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool keep_alive();
   /// False: the transaction was aborted, and the records of the poll are read again.
   bool handle(const transactional_processor::any_handler& handler, const record_view& record);
+  /// The same for the record's dead letter, in place of its handler.
+  bool write_letter(record& letter);
   [[nodiscard]] bool begin();
   [[nodiscard]] bool is_due() const;
   [[nodiscard]] bool must_store_again() const { return clock::now() >= store_again_at_; }
@@ -146,6 +149,15 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   std::map<topic_partition, group_offset> restart_;
   /// The partitions of which the transaction has handled records.
   std::set<topic_partition> done_;
+  /// The one of the last record, unless `done_` is empty.
+  const topic_partition* last_done_ = nullptr;
+  /// The dead letters in the transaction.
+  std::size_t letters_ = 0;
+  /// Whether the running handler has sent output. If it fails then, only an abort takes that back.
+  bool has_sent_ = false;
+  /// The transaction has reached a record that has failed before. It is committed before the next handler's output, so
+  /// that failures never undo each other's attempts, nor the same records again and again.
+  bool has_retry_ = false;
   /// First positions that were taken from the engine, until they are committed.
   std::map<topic_partition, group_offset> first_;
   /// An input topic was recreated since the transaction began.
@@ -159,6 +171,7 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// The records of the last poll are being handled, and some of them wait.
   bool in_the_middle_ = false;
   poll_in_hand* in_hand_ = nullptr;  // null outside run()
+  loop_control* control_ = nullptr;  // the same
   const std::chrono::milliseconds store_again_;
   clock::time_point store_again_at_;
   unsigned failures_ = 0;  // transactions that failed since the last one that was committed

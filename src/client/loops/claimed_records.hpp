@@ -3,6 +3,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <stop_token>
 #include <vector>
 
 #include <kafka/record.hpp>
@@ -19,6 +20,7 @@ class claimed_records {
   struct entry {
     key_schedule::ticket ticket = key_schedule::none;
     record_view record;
+    const std::stop_token* stop = nullptr;
   };
 
   // --- for the worker thread, without the lock

@@ -2,6 +2,10 @@
 #include "client/loops/consumer_loop.hpp"
 
 #include <algorithm>
+#include <exception>
+#include <list>
+#include <stop_token>
+#include <string>
 #include <utility>
 
 #include "protocol/records/iteration_mark.hpp"
@@ -25,15 +29,98 @@ void note(group::offsets::positions& done, group::offsets::positions::value_type
 
 /// The blocking loop. `handle` processes the records in hand, and returns how many the next poll may have.
 template <class Handle>
-void run_polls(consumer_engine& engine, const loop_options& options, const Handle& handle) {
-  loop_steps steps(engine, options);
-  const std::stop_callback wake(options.stop, [&] { engine.nudge(); });
-  const std::function<bool()> must_stop = [&] { return options.stop.stop_requested() || engine.loops_stopped(); };
-  for (std::size_t records_max = engine.config().poll_records_max; !must_stop();) {
-    const loop_steps::polled result = steps.poll(records_max, must_stop);
-    if (result == loop_steps::polled::nothing) (void)engine.wait(after(patience), must_stop);
-    if (result == loop_steps::polled::records && !must_stop()) records_max = handle(steps);
+void run_polls(consumer_engine& engine, const loop_options& options, loop_control& control, const Handle& handle) {
+  loop_steps steps(engine, options, control);
+  const std::function<bool()> must_stop = [&] { return control.is_stopped(); };
+  std::exception_ptr thrown;
+  for (std::size_t records_max = engine.config().poll_records_max;;) try {
+      if (thrown || must_stop()) {
+        if (steps.wind_down()) break;
+        (void)engine.wait_for([] { return false; }, engine.wakeups(), after(loop_steps::letter_interval), {});
+        continue;
+      }
+      const loop_steps::polled result = steps.poll(records_max, must_stop);
+      if (result == loop_steps::polled::nothing)
+        (void)engine.wait(std::min(after(patience), steps.in_hand().look_at()), must_stop);
+      if (result == loop_steps::polled::records && !must_stop()) records_max = handle(steps);
+    } catch (...) {
+      if (!thrown) thrown = std::current_exception();
+    }
+  if (thrown) std::rethrow_exception(thrown);
+}
+
+/// Calls `handle` with each record in hand and its index. It returns false if the record is to be read again.
+template <class Handle>
+void handle_each(consumer_engine& engine, const loop_control& control, loop_steps& steps, const Handle& handle) {
+  poll_in_hand& in_hand = steps.in_hand();
+  std::size_t count = 0;
+  for (const record_view& record : in_hand.all()) {
+    if (control.is_stopped() || engine.is_closed()) break;
+    const std::size_t index = count++;
+    if (!in_hand.receive(record)) continue;
+    std::exception_ptr thrown;
+    bool is_handled = true;
+    try {
+      is_handled = handle(record, index);
+    } catch (...) {
+      thrown = std::current_exception();
+    }
+    is_handled ? void(in_hand.settle(thrown)) : in_hand.leave();
+    if (in_hand.is_sign_due()) steps.keep_alive();
   }
+}
+
+using batch_handler = loop_handler<void, const records&>;
+
+/// How many records of a batch its handler has processed. An iteration that ends early counts as in a poll loop: before
+/// its next poll, or before it closes.
+std::size_t processed_of(const records& batch, const iteration_mark& iterated, const loop_control& control) {
+  return !iterated.has_begun() ? batch.size() : control.is_stopped() ? iterated.passed() : iterated.reached();
+}
+
+/// Passes all records in hand at once. Returns false if they are to be retried one by one.
+bool handle_batch(poll_in_hand& in_hand, loop_control& control, const batch_handler& handler) {
+  std::stop_source source(std::nostopstate);
+  std::list<std::stop_callback<std::function<void()>>> links;
+  in_hand.for_each_token([&](const std::stop_token& one) {
+    if (!one.stop_possible()) return;
+    if (links.empty()) source = {};
+    links.emplace_back(one, [&source] { source.request_stop(); });
+  });
+  const std::stop_token stop = source.get_token();
+  for (const record_view& record : in_hand.all()) (void)in_hand.receive(record);
+  const auto iterated = in_hand.watch_iteration();
+  try {
+    if (!control.is_interrupted(stop)) handler(in_hand.all(), stop);
+    if (!control.is_interrupted(stop)) in_hand.finish_first(processed_of(in_hand.all(), *iterated, control));
+  } catch (...) {
+    if (control.excuses(stop)) return true;
+    if (!control.has_policy()) throw;
+    control.add_report(cause_of(std::current_exception())
+                           .with_context("a batch of " + std::to_string(in_hand.all().size()) +
+                                         " records is retried record by record"));
+    in_hand.restart();
+    return false;
+  }
+  return true;
+}
+
+/// Passes each record in hand as a batch of its own.
+void handle_singly(consumer_engine& engine, const loop_control& control, loop_steps& steps,
+                   const batch_handler& handler) {
+  auto next = steps.in_hand().chunks().begin();
+  record_chunk rest;
+  std::size_t at = 0;  // the index of the first record of `rest`
+  handle_each(engine, control, steps, [&](const record_view&, std::size_t index) {
+    for (; index >= at + rest.count; rest = *next++) at += rest.count;
+    rest.skip(index - std::exchange(at, index));
+    std::vector<record_chunk> one{rest};
+    one.front().count = 1;
+    records batch(std::move(one));
+    const auto iterated = iteration_mark::attach_to(batch);
+    handler(batch, steps.in_hand().stop());
+    return processed_of(batch, *iterated, control) == 1;
+  });
 }
 
 }  // namespace
@@ -64,19 +151,23 @@ void loop_errors::check(const error& failed_poll) {
   if (const log_handler& log = engine_.config().log) log(log_level::error, failed_poll.what());
 }
 
-loop_steps::loop_steps(consumer_engine& engine, const loop_options& options, std::function<bool()> is_on_strand)
+loop_steps::loop_steps(consumer_engine& engine, const loop_options& options, loop_control& control,
+                       std::function<bool()> is_on_strand)
     : engine_(engine),
+      control_(control),
       errors_(engine, options),
-      in_hand_(engine, record_loop::style::sequential, std::move(is_on_strand)) {
+      in_hand_(engine, control, record_loop::style::sequential, std::move(is_on_strand)) {
   errors_.begin();
 }
 
 loop_steps::polled loop_steps::poll(std::size_t records_max, const std::function<bool()>& must_stop) {
   end_poll();
+  errors_.report(control_);
   errors_.check({});
   if (must_stop()) return polled::again;
   error failure;
-  std::vector<record_chunk> chunks = engine_.poll_unhandled(failure, records_max);
+  std::vector<record_chunk> chunks = in_hand_.take_due();
+  if (chunks.empty()) chunks = engine_.poll_unhandled(failure, records_max);
   if (!chunks.empty()) {
     failure = in_hand_.begin(std::move(chunks));
     if (in_hand_.all().size() > 1) engine_.commit_by(after(overdue));
@@ -89,6 +180,7 @@ loop_steps::polled loop_steps::poll(std::size_t records_max, const std::function
 
 void loop_steps::keep_alive() {
   in_hand_.report_progress();
+  errors_.report(control_);
   if (engine_.config().group_id.empty()) return;
   engine_.commit_progress();
   engine_.keep_alive();
@@ -102,37 +194,38 @@ void loop_steps::end_poll() {
   engine_.commit_progress();
 }
 
+bool loop_steps::wind_down() {
+  control_.stop();
+  const bool is_over = !control_.awaits_letters(control_.signals()->stopped_at(), nullptr);
+  in_hand_.note_letters();
+  errors_.report(control_);
+  return is_over;
+}
+
 void run_records(consumer_engine& engine, const loop_handler<void, const record_view&>& handler,
                  const loop_options& options) {
-  run_polls(engine, options, [&](loop_steps& steps) {
-    poll_in_hand& in_hand = steps.in_hand();
-    for (const record_view& record : in_hand.all()) {
-      if (options.stop.stop_requested() || engine.loops_stopped() || engine.is_closed()) break;
-      if (!in_hand.receive(record)) continue;
-      handler(record, options.stop);
-      in_hand.finish();
-      if (in_hand.is_sign_due()) steps.keep_alive();
-    }
+  loop_control control(engine, options.stop, handler.takes_token());
+  run_polls(engine, options, control, [&](loop_steps& steps) {
+    handle_each(engine, control, steps,
+                [&](const record_view& record, std::size_t) { return handler(record, steps.in_hand().stop()), true; });
     steps.end_poll();
     return engine.config().poll_records_max;
   });
 }
 
-void run_batches(consumer_engine& engine, const loop_handler<void, const records&>& handler,
-                 const loop_options& options) {
+void run_batches(consumer_engine& engine, const batch_handler& handler, const loop_options& options) {
   const auto longest = engine.config().max_poll_interval / 4;
   std::size_t size = engine.config().poll_records_max;
-  run_polls(engine, options, [&](loop_steps& steps) {
+  loop_control control(engine, options.stop, handler.takes_token());
+  run_polls(engine, options, control, [&](loop_steps& steps) {
     poll_in_hand& in_hand = steps.in_hand();
     const std::size_t count = in_hand.all().size();
     const steady_time begun = std::chrono::steady_clock::now();
-    for (const record_view& record : in_hand.all()) (void)in_hand.receive(record);
-    const auto iterated = in_hand.watch_iteration();
-    handler(in_hand.all(), options.stop);
-    // An iteration that ends early counts as in a poll loop: before its next poll, or before it closes.
-    const bool is_last = options.stop.stop_requested() || engine.loops_stopped();
-    in_hand.finish_first(!iterated->has_begun() ? count : is_last ? iterated->passed() : iterated->reached());
+    const bool is_single = control.has_policy() && (count == 1 || in_hand.has_failures());
+    const bool is_handled = !is_single && handle_batch(in_hand, control, handler);
+    if (!is_handled) handle_singly(engine, control, steps, handler);
     steps.end_poll();
+    if (!is_handled && count > 1) return size;
     // The handler is too slow for such batches: the group would revoke the same one again and again.
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - begun;
     if (took > longest) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -10,6 +11,7 @@
 #include <kafka/record.hpp>
 
 #include "client/engine/consumer_engine.hpp"
+#include "client/loops/loop_control.hpp"
 #include "client/loops/poll_in_hand.hpp"
 #include "client/progress/loop_options.hpp"
 #include "group/offsets.hpp"
@@ -27,6 +29,7 @@ class loop_errors {
   /// thrown, and so are those that a person must fix if there is no error handler to report them to. So is the
   /// exception of a listener.
   void check(const error& failed_poll);
+  void report(loop_control& control) const { control.report(on_error_); }
 
  private:
   consumer_engine& engine_;
@@ -38,11 +41,12 @@ class loop_errors {
 class loop_steps {
  public:
   /// Throws if the membership has already ended. For `is_on_strand` see poll_in_hand.
-  loop_steps(consumer_engine& engine, const loop_options& options, std::function<bool()> is_on_strand = nullptr);
+  loop_steps(consumer_engine& engine, const loop_options& options, loop_control& control,
+             std::function<bool()> is_on_strand = nullptr);
 
   enum class polled : std::uint8_t {
     records,  ///< They are in hand.
-    nothing,  ///< Wait until the engine has something.
+    nothing,  ///< Wait until the engine has something, or until poll_in_hand::look_at().
     again,    ///< An error was reported, or the loop must stop.
   };
   /// Commits the last poll, reports errors, and takes at most this many records in hand unless `must_stop`.
@@ -52,14 +56,19 @@ class loop_steps {
   void keep_alive();
   /// Commits the processed records of the last poll. The others are read again.
   void end_poll();
+  /// For a loop that is ending. Returns false while it waits for dead letters; call it again after `letter_interval`
+  /// then, and also after an exception.
+  [[nodiscard]] bool wind_down();
+  static constexpr std::chrono::milliseconds letter_interval{10};
 
  private:
   consumer_engine& engine_;
+  loop_control& control_;
   loop_errors errors_;
   poll_in_hand in_hand_;
 };
 
-/// consumer::run and run_batches. They end when a stop is requested or the handler throws.
+/// consumer::run and run_batches. They end when a stop is requested or an exception ends the loop.
 void run_records(consumer_engine& engine, const loop_handler<void, const record_view&>& handler,
                  const loop_options& options);
 void run_batches(consumer_engine& engine, const loop_handler<void, const records&>& handler,

@@ -2,13 +2,13 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <condition_variable>
 #include <cstdint>
 #include <deque>
 #include <exception>
 #include <functional>
 #include <mutex>
-#include <stop_token>
 #include <thread>
 #include <vector>
 
@@ -27,12 +27,13 @@ class consumer_workers final : public parallel_loop {
  public:
   using record_handler = loop_handler<void, const record_view&>;
 
-  consumer_workers(consumer_engine& engine, const record_handler& handler, const loop_options& options);
+  consumer_workers(consumer_engine& engine, const record_handler& handler, const loop_options& options,
+                   loop_control& control);
   consumer_workers(const consumer_workers&) = delete;
   consumer_workers& operator=(const consumer_workers&) = delete;
-  ~consumer_workers();
+  ~consumer_workers() = default;
 
-  /// Runs until a stop is requested or a handler throws; rethrows the handler's exception.
+  /// Runs until a stop is requested or an exception ends the loop, which it rethrows.
   void run();
 
   /// What consumer::seek does, on any thread.
@@ -49,21 +50,21 @@ class consumer_workers final : public parallel_loop {
     std::size_t pace = 1;
     /// When it began the first of these.
     std::atomic<steady_time> begun_at{};
-    std::exception_ptr thrown;
+    /// The record that it has begun and not finished, if any.
     key_schedule::ticket failed = key_schedule::none;
+    setback failure;
     /// Batches without records, to be freed without the lock.
     batches spent;
   };
 
-  [[nodiscard]] bool is_stopped() const noexcept override { return stop_.stop_requested() || engine_.loops_stopped(); }
+  [[nodiscard]] bool is_stopped() const noexcept override { return control_.is_stopped(); }
   [[nodiscard]] bool is_polling_thread() const override { return std::this_thread::get_id() == polling_thread_; }
 
   // --- the polling thread
 
-  void wait_for_room(std::unique_lock<std::mutex>& lock) override;
-  /// Waits until is_wound_down(). `serves`: and serves the group. Meanwhile threads report each record at once.
-  void await(wind_down waits, bool serves);
-  void end();
+  void poll_records();
+  /// Waits for call_polling_thread(), a stop or a choice. `for_records`: also until the engine has something.
+  void wait(std::chrono::milliseconds longest, bool for_records = false);
 
   // --- the threads
 
@@ -84,8 +85,7 @@ class consumer_workers final : public parallel_loop {
   void on_failure(const std::exception_ptr& thrown, const record_view* record) override;
   void report(worker& of, batches& spent);
   void take_back(worker& of, batches& spent);
-  /// Calls the polling thread if it waits for room.
-  void notify_of_room();
+  void call_polling_thread();
   void collect(batches& spent) override;
   void gather(batches& spent) override;
   void call_thread();
@@ -94,12 +94,10 @@ class consumer_workers final : public parallel_loop {
   void resume_handlers() override { ready_.notify_all(); }
 
   const record_handler& handler_;
-  const std::stop_token stop_;
   const std::thread::id polling_thread_ = std::this_thread::get_id();
 
   // With the lock.
   std::condition_variable ready_;
-  std::condition_variable polling_wakeup_;
   std::deque<worker> workers_;
   std::size_t idle_ = 0;
   /// How many of the idle threads were called and have not come yet.
@@ -112,8 +110,6 @@ class consumer_workers final : public parallel_loop {
   std::exception_ptr thrown_;
 
   std::atomic<bool> must_look_{false};
-  /// How often await() is running.
-  std::atomic<std::size_t> awaited_{0};
   const consumer_engine::loop_scope scope_;  // last, because its destructor asks for the progress
 };
 

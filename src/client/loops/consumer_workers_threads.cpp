@@ -65,16 +65,19 @@ void consumer_workers::handle(worker& self) {
   while (may_begin()) {
     const claimed_records::entry* const next = self.taken.begin_next();
     if (!next) break;
+    std::exception_ptr thrown;
     try {
-      handler_(next->record, {});
+      if (!control_.is_interrupted(*next->stop)) handler_(next->record, *next->stop);
     } catch (...) {
-      self.thrown = std::current_exception();
+      thrown = std::current_exception();
+    }
+    if (thrown || control_.is_interrupted(*next->stop)) {
+      self.failure = judge(next->ticket, next->record, thrown, *next->stop);
       self.failed = next->ticket;
       return;
     }
     self.taken.finish();
     ++count;
-    if (awaited_.load() > 0) break;
   }
   if (count == 0) return;
   const auto each = (std::chrono::steady_clock::now() - begun) / static_cast<std::int64_t>(count);
@@ -84,15 +87,16 @@ void consumer_workers::handle(worker& self) {
 
 bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
   report(self, self.spent);
-  if (self.thrown) settle(self.failed, std::exchange(self.thrown, nullptr), self.spent);
+  if (self.failed != key_schedule::none) {
+    set_back(std::exchange(self.failed, key_schedule::none), std::exchange(self.failure, {}), self.spent);
+    if (needs_look()) call_polling_thread();
+  }
   take_back(self, self.spent);
   self.taken.clear();
   pace_ = self.pace;
-  if (awaited_ > 0) polling_wakeup_.notify_one();
   while (!is_over_) {
     if (!may_begin()) {
-      engine_.nudge();  // the polling thread must handle a stop, an exception, a seek or another change
-      polling_wakeup_.notify_one();
+      call_polling_thread();  // it must handle a stop, an exception, a seek or another change
     } else if (fill(self)) {
       return true;
     }
@@ -102,7 +106,7 @@ bool consumer_workers::take(worker& self, std::unique_lock<std::mutex>& lock) {
       lock.unlock();
       self.spent.clear();
       lock.lock();
-      notify_of_room();
+      if (needs_look()) call_polling_thread();
     }
   }
   return false;
@@ -112,13 +116,12 @@ bool consumer_workers::fill(worker& self) {
   // Take a fair share of the ready records, but at least as many as would justify waking another worker.
   const std::size_t pace = std::min(self.pace, pace_);
   const std::size_t share = std::max({schedule_.ready() / workers_.size(), pace / call_part, std::size_t{1}});
-  const std::size_t most = awaited_ > 0 ? 1 : pace;
   key_schedule::ticket last = key_schedule::none;
-  while (self.taken.size() < most) {
+  while (self.taken.size() < pace) {
     key_schedule::ticket one = self.taken.size() < share ? schedule_.take() : key_schedule::none;
     if (one == key_schedule::none && last != key_schedule::none) one = schedule_.take_next(last);
     if (one == key_schedule::none) break;
-    self.taken.add({one, tasks_[one].record});
+    self.taken.add({one, tasks_[one].record, &tasks_[one].of->stop});
     last = one;
   }
   if (self.taken.size() == 0) return false;
@@ -155,13 +158,11 @@ void consumer_workers::on_failure(const std::exception_ptr& thrown, const record
 }
 
 void consumer_workers::report(worker& of, batches& spent) {
-  of.taken.report([&](key_schedule::ticket one) { settle(one, nullptr, spent); });
-  notify_of_room();
+  of.taken.report([&](key_schedule::ticket one) { finish(one, spent); });
+  if (needs_look()) call_polling_thread();
 }
 
-void consumer_workers::notify_of_room() {
-  if (has_room()) polling_wakeup_.notify_one();
-  if (!needs_look()) return;
+void consumer_workers::call_polling_thread() {
   must_look_ = true;
   engine_.nudge();
 }
@@ -208,7 +209,8 @@ void consumer_workers::call_thread() {
 }
 
 void consumer_workers::wake_handlers() {
-  const std::size_t worth = awaited_ > 0 ? 1 : std::max<std::size_t>(pace_ / call_part, 1);
+  if (!may_begin()) return;
+  const std::size_t worth = std::max<std::size_t>(pace_ / call_part, 1);
   const std::size_t wanted = std::min(idle_, (schedule_.ready() + worth - 1) / worth);
   while (called_ < wanted) call_thread();
 }

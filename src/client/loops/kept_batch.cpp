@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/loops/kept_batch.hpp"
 
-#include <cstdlib>
 #include <limits>
 #include <utility>
 
@@ -11,22 +10,21 @@
 namespace kafka::client {
 
 std::shared_ptr<const kept_memory::lease> kept_memory::keep(const shared_bytes& bytes) {
-  const std::size_t size = bytes.pinned_bytes();
-  // Assume that `bytes` is in the same buffer as in the last call if the buffer sizes are equal, and the addresses are
-  // less than that size apart.
-  const bool is_near =
-      last_at_ && size == last_size_ && static_cast<std::size_t>(std::abs(bytes.data() - last_at_)) < size;
-  auto out = is_near ? last_.lock() : nullptr;
-  if (out) return out;
-  out = std::make_shared<const lease>(bytes_, size);
-  last_ = out;
-  last_at_ = bytes.data();
-  last_size_ = size;
+  if (leases_.size() >= sweep_at_) {
+    std::erase_if(leases_, [](const auto& one) { return one.second.expired(); });
+    sweep_at_ = 2 * leases_.size() + 64;
+  }
+  std::weak_ptr<const lease>& known = leases_[bytes.block_id()];
+  auto out = known.lock();
+  if (!out) known = out = std::make_shared<const lease>(bytes_, bytes.pinned_bytes());
   return out;
 }
 
-kept_batch::kept_batch(record_chunk chunk, kept_memory& memory)
-    : content(std::move(chunk)), counted(memory.keep(content.data.bytes())), left(content.count) {}
+kept_batch::kept_batch(record_chunk chunk, kept_memory& memory, std::stop_token token)
+    : content(std::move(chunk)),
+      counted(memory.keep(content.data.bytes())),
+      left(content.count),
+      stop(std::move(token)) {}
 
 std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<record_view>& which, buffer_pool& pool,
                                     kept_memory& memory) {
@@ -63,7 +61,7 @@ std::unique_ptr<kept_batch> copy_of(const kept_batch& from, const std::vector<re
   if (open_batch(reader.batch(), origin, pool, chunk)) return nullptr;
   chunk.timestamp_type = from.content.timestamp_type;
   chunk.data.describe_as(from.content.data.description());
-  return std::make_unique<kept_batch>(std::move(chunk), memory);
+  return std::make_unique<kept_batch>(std::move(chunk), memory, from.stop);
 }
 
 }  // namespace kafka::client

@@ -4,6 +4,8 @@
 #include <atomic>
 #include <cstddef>
 #include <memory>
+#include <stop_token>
+#include <unordered_map>
 #include <vector>
 
 #include <kafka/record.hpp>
@@ -31,27 +33,29 @@ class kept_memory {
   };
 
   /// Adds the size of the buffer that holds `bytes` to bytes(), until the last copy of the returned pointer is
-  /// destroyed. Consecutive calls for one buffer, such as for the uncompressed batches of one response, return the same
-  /// `lease` object, so that buffer is counted once.
+  /// destroyed. Calls for one buffer, such as for the uncompressed batches of one response, return the same `lease`
+  /// object, so that buffer is counted once.
   [[nodiscard]] std::shared_ptr<const lease> keep(const shared_bytes& bytes);
   [[nodiscard]] std::size_t bytes() const noexcept { return bytes_.load(std::memory_order_relaxed); }
 
  private:
   std::atomic<std::size_t> bytes_{0};
-  std::weak_ptr<const lease> last_;
-  const std::byte* last_at_ = nullptr;
-  std::size_t last_size_ = 0;
+  /// By buffer. Expired entries are removed when there are `sweep_at_` entries.
+  std::unordered_map<const void*, std::weak_ptr<const lease>> leases_;
+  std::size_t sweep_at_ = 0;
 };
 
 /// Keeps the polled records of one batch alive until the last of them is finished or dropped.
 struct kept_batch {
-  kept_batch(record_chunk chunk, kept_memory& memory);
+  kept_batch(record_chunk chunk, kept_memory& memory, std::stop_token token = {});
 
   /// This is a record_chunk, because a kafka::records object would also keep a view of each finished record in memory.
   record_chunk content;
   std::shared_ptr<const kept_memory::lease> counted;
   /// The number of records that are not yet finished or dropped.
   std::size_t left = 0;
+  /// For the handlers of these records.
+  std::stop_token stop;
 };
 
 /// Copies the records in `which` into a new batch that keeps no other memory alive. They must belong to `from`, and be

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // What a parallel loop stores, and how partitions and the whole end. parallel_loop_reading.cpp has what it does with
-// records.
+// records, and parallel_loop_failures.cpp with those that fail.
 #include "client/loops/parallel_loop.hpp"
 
 #include <algorithm>
@@ -16,8 +16,8 @@ using namespace std::chrono_literals;
 constexpr auto store_interval = 100ms;
 /// What is handled beyond a position that stays is stored less often.
 constexpr auto metadata_interval = 1000ms;
-/// The time for closing gaps. The rest of the group waits meanwhile, or somebody who wants to stop.
-constexpr std::chrono::milliseconds closing_time{5000};
+/// How often the loop looks whether the handlers and letters that it waits for have ended.
+constexpr auto ending_interval = 10ms;
 
 }  // namespace
 
@@ -28,15 +28,18 @@ void parallel_loop::begin() {
 
 parallel_loop::polled parallel_loop::step() {
   heed_choices(true);
+  errors_.report(control_);
+  resume_waiting();
+  if (has_lost_) return engine_.keep_alive(), polled::full;
   store_handled();
   share_room();
   return goes_on() ? poll() : polled::again;
 }
 
-void parallel_loop::serve(bool stores) {
-  engine_.keep_alive();
-  heed_choices(true);
-  if (stores) store_handled();
+steady_time parallel_loop::look_by(std::chrono::milliseconds longest) {
+  if (going_since_ != never || !goes_on()) return after(std::min(longest, ending_interval));
+  const std::lock_guard lock(mutex_);
+  return std::min(after(longest), retries_.empty() ? never : retries_.begin()->first);
 }
 
 bool parallel_loop::is_busy() {
@@ -136,94 +139,74 @@ void parallel_loop::store_handled() {
 
 // --- the end of partitions, and of all -------------------------------------------------------------------------------
 
-void parallel_loop::begin_closing() {
-  if (is_closing_) return;
-  batches spent;
-  const std::lock_guard lock(mutex_);
-  gather(spent);
-  for (const auto& [where, one] : readings_) {
-    if (engine_.is_abandoned()) {
-      schedule_.freeze(one.number);
-      continue;
-    }
-    std::vector<key_schedule::ticket> dropped;
-    schedule_.drop_tail(one.number, dropped);
-    release(dropped, spent);
-  }
-  is_closing_ = true;
-  resume_handlers();
-}
-
-parallel_loop::wind_down parallel_loop::begin_handover(const std::vector<topic_partition>& partitions, bool may_store) {
-  if (!goes_on()) begin_closing();
-  const auto longest = engine_.config().max_poll_interval;
-  // The group counts a member out that takes longer than max_poll_interval for this. Then all of it would be repeated.
-  wind_down out{partitions, after(std::min(closing_time, longest / 4)), after(longest - longest / 3)};
-  batches spent;
-  const std::lock_guard lock(mutex_);
-  gather(spent);
-  std::vector<key_schedule::ticket> dropped;
-  for (const topic_partition& where : partitions) {
-    if (const auto found = readings_.find(where); found != readings_.end())
-      schedule_.drop_tail(found->second.number, dropped);
-  }
-  release(dropped, spent);
-  if (!may_store) freeze(out, spent);
-  wake_handlers();
-  return out;
-}
-
-parallel_loop::wind_down parallel_loop::begin_ending() {
-  begin_closing();
-  const bool closes_gaps = !engine_.is_abandoned() && !engine_.is_closed();
-  const auto time = std::min(closing_time, engine_.config().max_poll_interval / 4);
-  return {std::nullopt, closes_gaps ? after(time) : steady_time()};
-}
-
-void parallel_loop::freeze(wind_down& waits, batches& spent) {
-  if (std::exchange(waits.is_frozen, true)) return;
-  gather(spent);
-  if (!waits.partitions) {
-    for (const auto& [where, one] : readings_) schedule_.freeze(one.number);
-    return;
-  }
-  for (const topic_partition& where : *waits.partitions) {
-    if (const auto found = readings_.find(where); found != readings_.end()) schedule_.freeze(found->second.number);
-  }
-  wake_handlers();
-}
-
-bool parallel_loop::is_wound_down(wind_down& waits, bool leaves_gaps, batches& spent) {
-  collect(spent);
-  if (leaves_gaps) freeze(waits, spent);
-  const auto all_going = [&](const auto& is_true) {
-    return waits.partitions && std::ranges::all_of(*waits.partitions, [&](const topic_partition& where) {
-             const auto found = readings_.find(where);
-             return found == readings_.end() || is_true(found->second.number);
-           });
-  };
+bool parallel_loop::may_give_up(const std::vector<topic_partition>& partitions, bool may_store) {
   const steady_time now = std::chrono::steady_clock::now();
-  const auto is_finished = [this](key_schedule::line one) { return schedule_.of(one).records == 0; };
-  if (!waits.is_frozen && now < waits.gaps_until && !schedule_.is_still() && !all_going(is_finished)) return false;
-  freeze(waits, spent);
-  if (!waits.partitions) return schedule_.is_still();
-  const auto is_idle = [this](key_schedule::line one) { return schedule_.in_hand(one) == 0; };
-  return now >= waits.handlers_until || (all_going(is_idle) && !is_handling(*waits.partitions));
-}
-
-void parallel_loop::end_handover(const std::vector<topic_partition>& partitions) {
+  going_ = partitions;
+  going_since_ = std::min(going_since_, now);
+  has_lost_ = !may_store;  // also if a loss has overtaken the revocation
+  engine_.set_suspended(partitions, true);
   batches spent;
   const std::lock_guard lock(mutex_);
+  gather(spent);
+  bool is_idle = !is_handling(partitions);
   for (const topic_partition& where : partitions) {
     const auto found = readings_.find(where);
     if (found == readings_.end()) continue;
-    advance(where, found->second);
-    forget(found, spent);
+    schedule_.freeze(found->second.number);
+    is_idle = is_idle && schedule_.in_hand(found->second.number) == 0;
   }
   wake_handlers();
+  // The group counts a member out that takes longer than max_poll_interval for this. Then all of it would be repeated.
+  const auto longest = engine_.config().max_poll_interval;
+  if (now >= deadline_after(going_since_, longest - longest / 3)) return true;
+  return is_idle && (has_lost_ || !control_.awaits_letters(going_since_, &partitions));
+}
+
+void parallel_loop::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
+  resume_waiting();
+  for (const topic_partition& where : partitions) {
+    const auto found = readings_.find(where);
+    if (found == readings_.end()) continue;
+    batches spent;
+    const std::lock_guard lock(mutex_);
+    collect(spent);
+    advance(where, found->second);
+    forget(found, spent);
+    wake_handlers();
+  }
+  // Those that the application has assigned itself in the meantime stay.
+  for (const topic_partition& where : going_) {
+    if (const auto found = readings_.find(where); found != readings_.end()) hand_back(found);
+  }
+  engine_.set_suspended(std::exchange(going_, {}), false);
+  going_since_ = never;
+  has_lost_ = false;
+}
+
+bool parallel_loop::wind_down(bool awaits_letters) try {
+  control_.stop();
+  batches spent;
+  std::unique_lock lock(mutex_);
+  gather(spent);
+  const bool is_idle = schedule_.in_hand() == 0;
+  lock.unlock();
+  const bool is_over =
+      is_idle && !(awaits_letters && control_.awaits_letters(control_.signals()->stopped_at(), nullptr));
+  errors_.report(control_);
+  if (is_over) return true;
+  engine_.keep_alive();
+  heed_choices(true);
+  resume_waiting();
+  if (!has_lost_) store_handled();
+  return false;
+} catch (...) {
+  const std::lock_guard lock(mutex_);
+  fail(std::current_exception());
+  return false;
 }
 
 void parallel_loop::hand_back_all() {
+  resume_waiting();
   heed_choices(false);
   for (auto next = readings_.begin(); next != readings_.end();) next = hand_back(next);
 }
@@ -275,8 +258,10 @@ void parallel_loop::heed_choices(bool serves) {
       gather(spent);
       schedule_.freeze(one.number);
     }
-    const bool is_done = one.is_parting && schedule_.in_hand(one.number) == 0;  // only then it is known where to go on
-    parts_ = parts_ || (one.is_parting && !is_done);
+    if (made == partition_change::none && std::exchange(one.is_parting, false)) schedule_.freeze(one.number, false);
+    const bool is_idle = schedule_.in_hand(one.number) == 0;  // only then it is known where to go on
+    const bool is_done = one.is_parting && is_idle && setbacks_.empty();
+    parts_ = parts_ || (one.is_parting && !is_idle);
     lock.unlock();
     next = is_done ? hand_back(next) : std::next(next);
   }

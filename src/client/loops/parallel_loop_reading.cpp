@@ -14,6 +14,8 @@ namespace {
 
 /// How many records are added to the key_schedule each time that the lock is taken.
 constexpr std::size_t records_at_once = 256;
+/// Smaller polls would cost too much for each record.
+constexpr std::size_t poll_records_least = 64;
 
 /// Records for which this returns the same value are handled in order. With `key`, these are records with equal keys,
 /// and those of one partition that have no key. With `none`, only a record that is read again while its handler runs
@@ -37,19 +39,10 @@ std::size_t parallel_loop::bytes_max() const {
   return limit - std::min(limit / 2, engine_.bytes_waiting());
 }
 
-bool parallel_loop::is_full() const {
-  return memory_.bytes() >= bytes_max() || schedule_.all().records >= records_max_ || has_enough();
-}
-
-bool parallel_loop::has_room() {
-  if (schedule_.all().records >= room_below_ || is_full()) return false;
+bool parallel_loop::needs_look() {
+  if (!needs_look_ && (schedule_.all().records >= room_below_ || is_full())) return false;
+  needs_look_ = false;
   room_below_ = 0;
-  return true;
-}
-
-bool parallel_loop::needs_look() noexcept {
-  if (schedule_.all().records >= look_again_below_) return false;
-  look_again_below_ = 0;
   return true;
 }
 
@@ -63,18 +56,19 @@ parallel_loop::polled parallel_loop::poll() {
     std::size_t moving = 0;
     for (const auto& [where, one] : readings_) moving += one.is_suspended ? 0 : schedule_.of(one.number).records;
     room_below_ = std::max<std::size_t>(schedule_.all().records - moving / 4, 1);
-    wait_for_room(waiting);
     waiting.unlock();
     engine_.keep_alive();
     return polled::full;
   };
   if (is_full()) return pause();
   room_below_ = 0;
+  const bool is_scarce = 2 * schedule_.all().records >= records_max_;
+  const std::size_t share = std::max(records_max_ / (is_scarce ? 4 * partitions_ : 2), poll_records_least);
   waiting.unlock();
   error failure;
   const std::size_t limit = bytes_max();
   const std::size_t room = (limit - std::min(limit, memory_.bytes())) / (2 * record_bytes_) + 1;
-  const std::size_t wanted = std::min({room, engine_.config().poll_records_max, records_max_});
+  const std::size_t wanted = std::min({room, engine_.config().poll_records_max, share});
   try {
     // Allocate before the poll: if an allocation failed afterwards, polled records that never reached the key_schedule
     // would count as processed.
@@ -113,20 +107,18 @@ bool parallel_loop::hold_back(const error& failure) {
 parallel_loop::reading& parallel_loop::reading_of(const topic_partition& where, const record_view& first) {
   const std::uint64_t seek_version = engine_.seek_version_of(where);
   auto found = readings_.find(where);
-  if (found != readings_.end()) {
-    const bool is_moved = found->second.seek_version != seek_version;  // by a seek since the last heed_choices()
-    // A closing loop adds no records to the key_schedule, so an existing `reading` would keep reporting the offset
-    // after its last record. An automatic commit may already have passed transaction markers after that offset, and
-    // must not be undone. So such a `reading` is replaced.
-    const bool is_passed = is_closing_ && !found->second.is_open;
-    if (!is_moved && !is_passed) return found->second;
-  }
+  // There may have been a seek since the last heed_choices().
+  if (found != readings_.end() && found->second.seek_version == seek_version) return found->second;
+  std::stop_token stop = control_.token_of(where);
   batches spent;
   const std::lock_guard lock(mutex_);
   if (found != readings_.end()) forget(found, spent);
+  over_share_.resize(std::max(over_share_.size(), readings_.size() + 1));
   reading& made = readings_[where];
-  made.number = schedule_.open(first.offset(), first.leader_epoch());
   made.topic = engine_.topic_of(where);
+  const bool is_stored = !engine_.config().group_id.empty() && !made.topic.is_zero();
+  made.number = schedule_.open(first.offset(), first.leader_epoch(), is_stored);
+  made.stop = std::move(stop);
   made.seek_version = seek_version;
   made.stored = first.offset();
   return made;
@@ -168,6 +160,7 @@ void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
         to = &reading_of({*content.topic, content.partition}, views.front());
         if (views.front().offset() < to->polled_end) rewind(*to, views.front());
         to->is_open = true;
+        batch->stop = to->stop;
       }
       some.clear();
       for (const record_view& one : views) {
@@ -176,9 +169,6 @@ void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
       }
       count += some.size();
       to->polled_end = some.back().record.offset() + 1;
-      // A closing loop schedules no more records, because earlier ones may have been dropped. hand_back() rewinds the
-      // partition, so these records are read again.
-      if (is_closing_) continue;
       const std::lock_guard lock(mutex_);
       for (const fresh& one : some) {
         const key_schedule::ticket ticket =
@@ -189,9 +179,20 @@ void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
       wake_handlers();
       report_load();
     }
-    if (!is_closing_) (void)batch.release();  // parallel_loop::release() frees the batch with its last record
+    (void)batch.release();  // parallel_loop::release() frees the batch with its last record
   }
   record_bytes_ = bytes / count + 64;
+}
+
+bool parallel_loop::exceeds_share(key_schedule::line of, std::size_t weight) const noexcept {
+  const auto exceeds = [&](std::uint64_t all, std::uint64_t own, std::size_t limit) {
+    return weight * all >= limit && weight * own * partitions_ >= limit;
+  };
+  const key_schedule::load& own = schedule_.of(of);
+  const std::size_t waiting = own.records - schedule_.in_hand(of);
+  return waiting > 0 && (exceeds(schedule_.ready(), schedule_.ready(of), ready_max_) ||
+                         exceeds(schedule_.all().records, 2 * waiting, records_max_ / 2) ||
+                         exceeds(schedule_.all().bytes, own.bytes, bytes_max_ / 2));
 }
 
 void parallel_loop::share_room() {
@@ -199,25 +200,16 @@ void parallel_loop::share_room() {
   std::vector<topic_partition> suspended;
   std::vector<topic_partition> resumed;
   {
-    // A partition is suspended once it has as many unfinished records or bytes as are still free under the limits. That
-    // keeps a partition with a slow key from using up the limits alone.
     const std::lock_guard lock(mutex_);
-    const key_schedule::load all = schedule_.all();
-    const std::size_t limit = bytes_max();
-    const std::size_t records_free = records_max_ - std::min(records_max_, all.records);
-    const std::size_t bytes_free = limit - std::min(limit, all.bytes);
+    partitions_ = std::max<std::size_t>(engine_.assigned_count(), 1);
+    bytes_max_ = bytes_max();
     for (auto& [where, one] : readings_) {
-      const key_schedule::load& its = schedule_.of(one.number);
-      // Hysteresis, so that a partition is not suspended and resumed with each record.
-      const std::size_t weight = one.is_suspended ? 2 : 1;
       if (!has_unfinished_before(one, one.suspended_before)) one.suspended_before = 0;
-      const bool is_over =
-          one.suspended_before > 0 || weight * its.records >= records_free || weight * its.bytes >= bytes_free;
+      over_share_[one.number] = exceeds_share(one.number, one.is_suspended ? 2 : 1);
+      const bool is_over = one.suspended_before > 0 || over_share_[one.number];
       if (std::exchange(one.is_suspended, is_over) != is_over) (is_over ? suspended : resumed).push_back(where);
     }
-    const bool any =
-        std::any_of(readings_.begin(), readings_.end(), [](const auto& one) { return one.second.is_suspended; });
-    look_again_below_ = any ? all.records - all.records / 4 : 0;
+    engine_.set_saturated(schedule_.ready() >= handlers_max_);
   }
   if (!suspended.empty()) engine_.set_suspended(suspended, true);
   if (!resumed.empty()) engine_.set_suspended(resumed, false);
@@ -226,7 +218,7 @@ void parallel_loop::share_room() {
 void parallel_loop::squeeze() {
   const std::size_t limit = bytes_max();
   const std::size_t kept = memory_.bytes();
-  if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16) || !may_squeeze()) return;
+  if (kept < limit / 2 || (kept < limit && kept < squeezed_at_ + limit / 16) || after({}) < may_squeeze_at_) return;
   // The batches in one buffer, and their records that no handler has started.
   struct buffer {
     std::map<kept_batch*, std::vector<key_schedule::ticket>> batches;
@@ -236,6 +228,8 @@ void parallel_loop::squeeze() {
   batches spent;
   {
     const std::lock_guard lock(mutex_);
+    // The search takes about 0.1 µs per record, so this gives it a fortieth of the time at most.
+    may_squeeze_at_ = after({}) + std::chrono::microseconds(4 * schedule_.all().records);
     gather(spent);
     std::vector<key_schedule::ticket> waiting;
     for (const auto& [where, one] : readings_) schedule_.append_waiting(one.number, waiting);

@@ -9,11 +9,14 @@
 
 namespace kafka::client {
 
-poll_in_hand::poll_in_hand(consumer_engine& engine, style how, std::function<bool()> is_on_strand)
+poll_in_hand::poll_in_hand(consumer_engine& engine, loop_control& control, style how,
+                           std::function<bool()> is_on_strand)
     : engine_(engine),
+      control_(control),
+      style_(how),
       is_on_strand_(std::move(is_on_strand)),
       interval_(std::min(std::chrono::milliseconds(100), engine.config().max_poll_interval / 10)),
-      scope_(std::in_place, engine, *this, how) {}
+      scope_(std::in_place, engine, *this, how, control.signals()) {}
 
 error poll_in_hand::begin(std::vector<record_chunk> polled) try {
   const std::lock_guard lock(mutex_);
@@ -22,12 +25,15 @@ error poll_in_hand::begin(std::vector<record_chunk> polled) try {
     if (!last || last->partition != chunk.partition || last->topic != chunk.topic) {
       auto& [where, one] = *parts_.try_emplace({*chunk.topic, chunk.partition}).first;
       one.seek_version = engine_.seek_version_of(where);
+      one.has_failure = failures_.contains(where);
+      one.stop = control_.token_of(where);
       runs_.push_back({&one, 0});
     }
     runs_.back().count += chunk.count;
     runs_.back().of->count += chunk.count;
     last = &chunk;
   }
+  chunks_ = polled;
   records_ = records(std::move(polled));
   due_at_ = std::chrono::steady_clock::now() + interval_;
   stalls_from_.store(due_at_, std::memory_order_relaxed);
@@ -42,6 +48,18 @@ void poll_in_hand::begin_run(const record_view& first) noexcept {
   current_ = next.of;
   left_in_run_ = next.count;
   if (current_->received.count == 0) current_->processed.end = {first.offset(), first.leader_epoch()};
+}
+
+void poll_in_hand::leave() {
+  current_->received = current_->processed;
+  heed_choices();
+  current_->is_gone = true;
+}
+
+void poll_in_hand::restart() {
+  for (auto& [where, one] : parts_) one.received = one.processed;
+  next_run_ = left_in_run_ = 0;
+  report();
 }
 
 std::shared_ptr<iteration_mark> poll_in_hand::watch_iteration() {
@@ -77,10 +95,13 @@ void poll_in_hand::end() {
   if (engine_.choices() != choices_) heed_choices();
   report();
   for (const auto& [where, one] : parts_) {
-    if (one.is_gone || one.processed.count < one.count) engine_.rewind(where);
+    if (!one.is_kept && (one.is_gone || one.processed.count < one.count)) rewind(where);
+    const auto found = one.processed.count > 0 ? failures_.find(where) : failures_.end();
+    if (found != failures_.end() && one.processed.end.offset > std::get<0>(found->second.which)) failures_.erase(found);
   }
   const std::lock_guard lock(mutex_);
   records_ = {};
+  chunks_ = {};
   parts_.clear();
   runs_.clear();
   next_run_ = left_in_run_ = 0;
@@ -120,9 +141,17 @@ void poll_in_hand::report() {
   }
 }
 
+bool poll_in_hand::may_give_up(const std::vector<topic_partition>& partitions, bool may_store) {
+  going_since_ = std::min(going_since_, after({}));
+  return !may_store || !control_.awaits_letters(going_since_, &partitions);
+}
+
 void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
+  going_since_ = never;
   report();
+  note_letters();
   for (const topic_partition& where : partitions) {
+    failures_.erase(where);
     if (const auto found = parts_.find(where); found != parts_.end()) found->second.is_gone = true;
   }
 }

@@ -3,7 +3,7 @@
 
 #include <algorithm>
 #include <bit>
-#include <functional>
+#include <utility>
 
 namespace kafka::client {
 
@@ -50,7 +50,7 @@ void key_schedule::key_table::grow() {
 
 // --- partitions ------------------------------------------------------------------------------------------------------
 
-key_schedule::line key_schedule::open(std::int64_t from, std::int32_t leader_epoch) {
+key_schedule::line key_schedule::open(std::int64_t from, std::int32_t leader_epoch, bool is_stored) {
   line out = static_cast<line>(lines_.size());
   if (free_lines_.empty()) {
     lines_.emplace_back();
@@ -58,26 +58,33 @@ key_schedule::line key_schedule::open(std::int64_t from, std::int32_t leader_epo
     out = free_lines_.back();
     free_lines_.pop_back();
   }
+  const line next_turn = lines_[out].next_turn;  // a closed partition stays in that queue until its turn
   lines_[out] = {};
+  lines_[out].next_turn = next_turn;
+  lines_[out].is_stored = is_stored;
   lines_[out].end = lines_[out].handled_end = from;
   lines_[out].leader_epoch = leader_epoch;
   return out;
 }
 
 void key_schedule::forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped) {
-  std::vector<ticket> going;
-  for (ticket one = lines_[which].last; one != none && slots_[one].offset >= offset;) {
-    slot& each = slots_[one];
-    const ticket next = each.same_line.before;
-    if (each.now == state::in_hand) {
-      leave_line(each);
+  partition& of = lines_[which];
+  of.ready = none;
+  of.ready_count = 0;
+  of.gaps_taken = of.gaps;
+  // From the end, so that no record becomes ready that is about to be dropped.
+  while (of.last != none && slots_[of.last].offset >= offset) {
+    if (slots_[of.last].now == state::in_hand) {
+      leave_line(slots_[of.last]);
     } else {
-      going.push_back(one);
+      dropped.push_back(of.last);
+      remove(of.last);
     }
-    one = next;
   }
-  drop(going);
-  dropped.insert(dropped.end(), going.begin(), going.end());
+  for (ticket one = of.first; one != none; one = slots_[one].same_line.after) {
+    if (slots_[one].now == state::ready) make_ready(one);
+  }
+  offer(which);
 }
 
 void key_schedule::close(line which, std::vector<ticket>& dropped) {
@@ -94,22 +101,6 @@ void key_schedule::rewind(line which, std::int64_t offset, std::int32_t leader_e
   of.end = offset;
   of.leader_epoch = leader_epoch;
   of.handled_end = std::min(of.handled_end, offset);
-}
-
-void key_schedule::drop_tail(line which, std::vector<ticket>& dropped) {
-  std::vector<ticket> going;
-  for (ticket one = lines_[which].last; one != none; one = slots_[one].same_line.before) {
-    const slot& each = slots_[one];
-    const bool is_begun = each.now == state::in_hand || each.now == state::failed;
-    if (is_begun || each.offset < lines_[which].handled_end) break;
-    going.push_back(one);
-  }
-  if (going.empty()) return;
-  // The partition's queue now ends before the dropped records, as if they had never been added.
-  lines_[which].end = slots_[going.back()].offset;
-  lines_[which].leader_epoch = slots_[going.back()].epoch_before;
-  drop(going);
-  dropped.insert(dropped.end(), going.begin(), going.end());
 }
 
 key_schedule::position key_schedule::position_of(line which) const noexcept {
@@ -143,37 +134,70 @@ processed_ranges key_schedule::beyond(line which, std::int64_t skipped_end) cons
 
 // --- records ---------------------------------------------------------------------------------------------------------
 
-void key_schedule::freeze(line which) {
-  lines_[which].is_frozen = true;
-  for (ticket one = lines_[which].first; one != none; one = slots_[one].same_line.after) {
-    if (slots_[one].now != state::ready) continue;
-    slots_[one].now = state::frozen;
-    ++outdated_;
-  }
-}
-
 void key_schedule::append_waiting(line which, std::vector<ticket>& out) const {
   for (ticket one = lines_[which].first; one != none; one = slots_[one].same_line.after) {
     if (slots_[one].now != state::in_hand) out.push_back(one);
   }
 }
 
-void key_schedule::make_ready(ticket one) {
-  if (slots_[one].of != none && lines_[slots_[one].of].is_frozen) {
-    slots_[one].now = state::frozen;
-    return;
+key_schedule::ticket key_schedule::merge(ticket one, ticket other) noexcept {
+  ticket root = none;
+  ticket* place = &root;
+  while (one != none && other != none) {
+    if (slots_[other].offset < slots_[one].offset) std::swap(one, other);
+    links& children = slots_[*place = one].heap;
+    one = std::exchange(children.after, children.before);
+    place = &children.before;
   }
-  if (outdated_ > 0 && ready_.size() == ready_.capacity()) clean_ready();  // reserve() has not counted them
-  slots_[one].now = state::ready;
-  ready_.emplace_back(slots_[one].turn, one);
-  std::push_heap(ready_.begin(), ready_.end(), std::greater<>());
+  *place = std::min(one, other);
+  return root;
+}
+
+void key_schedule::make_ready(ticket one) {
+  slot& each = slots_[one];
+  partition& of = lines_[each.of];
+  each.now = state::ready;
+  each.heap = {};
+  // Records mostly become ready in order. They then form a chain, which costs nothing to extend or to shorten.
+  if (of.ready_count++ > 0 && each.offset < slots_[of.last_ready].offset) {
+    of.ready = merge(of.ready, one);
+  } else {
+    (of.ready == none ? of.ready : slots_[of.last_ready].heap.before) = one;
+    of.last_ready = one;
+  }
+  offer(each.of);
+}
+
+void key_schedule::offer(line which) noexcept {
+  partition& of = lines_[which];
+  ready_ -= of.offered;
+  ready_ += of.offered = of.ready != none && may_take(slots_[of.ready]) ? of.ready_count : 0;
+  if (of.offered == 0 || of.next_turn != none) return;
+  (first_turn_ == none ? first_turn_ : lines_[last_turn_].next_turn) = which;
+  last_turn_ = of.next_turn = which;
+}
+
+int key_schedule::runs_added_by(const slot& one) const noexcept {
+  const auto waits_at = [this](ticket other, std::int64_t offset) {
+    return other != none && slots_[other].offset == offset && slots_[other].now != state::in_hand ? 1 : 0;
+  };
+  return waits_at(one.same_line.before, one.offset - 1) + waits_at(one.same_line.after, one.offset + 1) - 1;
+}
+
+bool key_schedule::may_take(const slot& one) const noexcept {
+  const partition& of = lines_[one.of];
+  if (of.is_frozen || of.runs < ranges_always_stored || !of.is_stored) return !of.is_frozen;
+  const int added = runs_added_by(one);
+  if (added <= 0 && one.gaps <= of.gaps_taken) return true;
+  // Gaps in the offsets, such as transaction markers, are listed only up to the last handled record.
+  const std::int64_t ranges = of.runs + added - (of.gaps - std::max(one.gaps, of.gaps_taken));
+  return can_store(ranges, std::max(one.offset, of.handled_end) - slots_[of.first].offset);
 }
 
 std::size_t key_schedule::reserve(std::size_t more) {
   const std::size_t tickets = std::bit_ceil(slots_.size() + more - std::min(more, free_.size()));
   slots_.reserve(tickets);
   free_.reserve(tickets);
-  ready_.reserve(tickets);
   last_of_key_.reserve(more);
   return tickets;
 }
@@ -191,7 +215,6 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   ticket& last_of_key = last_of_key_.at(key);
   slot& made = slots_[out];
   made.offset = offset;
-  made.turn = next_turn_++;
   made.key = key;
   made.same_key = {last_of_key, none};
   made.same_line = {of.last, none};
@@ -202,6 +225,8 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
   made.epoch_before = offset > of.end ? leader_epoch : of.leader_epoch;
   made.bytes = bytes;
   made.now = state::waiting;
+  made.gaps = of.gaps += offset > of.end ? 1U : 0U;
+  of.runs -= runs_added_by(made);
   if (of.last != none) slots_[of.last].same_line.after = out;
   if (of.first == none) of.first = out;
   of.last = out;
@@ -222,36 +247,41 @@ key_schedule::ticket key_schedule::add(line to, std::int64_t offset, std::int32_
 }
 
 key_schedule::ticket key_schedule::take() {
-  if (ready() == 0) return none;
-  if (outdated_ > 0) clean_ready();
-  std::pop_heap(ready_.begin(), ready_.end(), std::greater<>());
-  const ticket out = ready_.back().second;
-  ready_.pop_back();
-  put_in_hand(slots_[out]);
-  return out;
+  while (ready_ > 0) {
+    const line which = first_turn_;
+    partition& of = lines_[which];
+    const line next = std::exchange(of.next_turn, none);
+    first_turn_ = next == which ? none : next;
+    if (of.offered == 0) continue;
+    const ticket out = of.ready;
+    of.ready = merge(slots_[out].heap.before, slots_[out].heap.after);
+    --of.ready_count;
+    put_in_hand(slots_[out]);
+    return out;
+  }
+  return none;
 }
 
 key_schedule::ticket key_schedule::take_next(ticket after) {
   const ticket out = slots_[after].same_key.after;
-  if (out == none || slots_[out].now != state::waiting || lines_[slots_[out].of].is_frozen) return none;
+  if (out == none || slots_[out].now != state::waiting || !may_take(slots_[out])) return none;
   put_in_hand(slots_[out]);
   return out;
 }
 
 void key_schedule::put_in_hand(slot& one) {
+  partition& of = lines_[one.of];
+  of.runs += runs_added_by(one);
+  of.gaps_taken = std::max(of.gaps_taken, one.gaps);
   one.now = state::in_hand;
   ++in_hand_;
-  ++lines_[one.of].in_hand;
+  ++of.in_hand;
+  offer(one.of);
 }
 
 bool key_schedule::put_back(ticket one) {
+  if (!fail(one)) return false;
   slot& each = slots_[one];
-  --in_hand_;
-  if (each.of == none) {
-    remove(one);
-    return false;
-  }
-  --lines_[each.of].in_hand;
   each.now = state::waiting;
   if (each.same_key.before == none) make_ready(one);
   return true;
@@ -260,12 +290,14 @@ bool key_schedule::put_back(ticket one) {
 void key_schedule::finish(ticket one) {
   const slot& each = slots_[one];
   --in_hand_;
-  if (each.of != none) {
-    partition& of = lines_[each.of];
+  const line which = each.of;
+  if (which != none) {
+    partition& of = lines_[which];
     of.handled_end = std::max(of.handled_end, each.offset + 1);
     ++of.finished;
   }
   remove(one);
+  if (which != none && lines_[which].offered < lines_[which].ready_count) offer(which);
 }
 
 bool key_schedule::fail(ticket one) {
@@ -277,12 +309,15 @@ bool key_schedule::fail(ticket one) {
   }
   each.now = state::failed;
   --lines_[each.of].in_hand;
+  lines_[each.of].runs -= runs_added_by(each);
+  offer(each.of);
   return true;
 }
 
 void key_schedule::leave_line(slot& one) {
   if (one.of == none) return;
   partition& of = lines_[one.of];
+  if (one.now != state::in_hand) of.runs += runs_added_by(one);
   const auto [before, after] = one.same_line;
   (before == none ? of.first : slots_[before].same_line.after) = after;
   (after == none ? of.last : slots_[after].same_line.before) = before;
@@ -309,21 +344,6 @@ void key_schedule::remove(ticket one) {
   }
   each.now = state::free;
   free_.push_back(one);
-}
-
-void key_schedule::drop(const std::vector<ticket>& which) {
-  // First mark them all, so that none of them becomes ready.
-  for (const ticket one : which) outdated_ += std::exchange(slots_[one].now, state::free) == state::ready ? 1U : 0U;
-  for (const ticket one : which) remove(one);
-}
-
-void key_schedule::clean_ready() {
-  outdated_ = 0;
-  std::erase_if(ready_, [this](const auto& one) {
-    const slot& each = slots_[one.second];
-    return each.turn != one.first || each.now != state::ready;
-  });
-  std::make_heap(ready_.begin(), ready_.end(), std::greater<>());
 }
 
 }  // namespace kafka::client

@@ -3,7 +3,6 @@
 
 #include <cstddef>
 #include <cstdint>
-#include <utility>
 #include <vector>
 
 #include "client/progress/processed_ranges.hpp"
@@ -16,8 +15,10 @@ namespace kafka::client {
 ///
 /// What always holds:
 /// - Records with equal keys are taken in the order in which they were added, and by only one thread at a time.
-/// - take() returns the record that was added first among those whose key is free, so that the offset that can be
-///   committed advances soon.
+/// - The partitions take turns. Of each, take() returns the first record whose key is free, so that the offset that can
+///   be committed advances soon.
+/// - No record is taken whose result would not fit into the stored progress. Its partition then waits for the records
+///   before it.
 /// - Everything below the position of a partition is handled, and the record at the position is not.
 /// - Only records that are not handled take memory: one slot each, which is reused afterwards.
 class key_schedule {
@@ -27,8 +28,9 @@ class key_schedule {
   using line = std::uint32_t;
   static constexpr std::uint32_t none = UINT32_MAX;
 
-  /// `from` is the offset of the first record that will be added, or lower.
-  [[nodiscard]] line open(std::int64_t from, std::int32_t leader_epoch);
+  /// `from` is the offset of the first record that will be added, or lower. `is_stored`: beyond() must fit into a
+  /// commit.
+  [[nodiscard]] line open(std::int64_t from, std::int32_t leader_epoch, bool is_stored = true);
   /// Forgets the partition. Its records that threads have taken stay taken until they are finished, and other records
   /// with their keys wait until then. The tickets of the partition's remaining records are appended to `dropped`.
   void close(line which, std::vector<ticket>& dropped);
@@ -54,21 +56,22 @@ class key_schedule {
   bool put_back(ticket one);
   /// Marks a record as handled. All earlier records with its key must be handled too. The ticket may then be reused.
   void finish(ticket one);
-  /// Marks a record whose handler has started and failed. Later records with its key are blocked until close() or
-  /// rewind() drops the failed record. Returns false, and drops the record, if close() or rewind() has already removed
+  /// Marks a record whose handler has started and failed. Later records with its key are blocked until retry(),
+  /// give_up(), close() or rewind(). Returns false, and drops the record, if close() or rewind() has already removed
   /// it from its partition's queue.
   bool fail(ticket one);
-  /// finish() or fail(). Returns whether the record has left the schedule, so that the caller may free it.
-  [[nodiscard]] bool settle(ticket one, bool is_handled) {
-    if (!is_handled) return !fail(one);
+  /// Lets a failed record be taken again.
+  void retry(ticket one) { make_ready(one); }
+  /// Marks a failed record as handled.
+  void give_up(ticket one) {
+    put_in_hand(slots_[one]);
     finish(one);
-    return true;
   }
-  /// Drops the partition's records after the last one that is handled, failed or taken by a thread. The records that
-  /// remain are those needed to close the gaps between handled records.
-  void drop_tail(line which, std::vector<ticket>& dropped);
-  /// Stops the partition: no more of its records can be taken. close() ends this state.
-  void freeze(line which);
+  /// While a partition is frozen, none of its records can be taken.
+  void freeze(line which, bool is_frozen = true) {
+    lines_[which].is_frozen = is_frozen;
+    offer(which);
+  }
 
   /// The number of records that are not handled yet, whether taken or waiting, and the sum of their bytes. Taken
   /// records that close() or rewind() has removed do not count.
@@ -78,13 +81,15 @@ class key_schedule {
   };
   [[nodiscard]] const load& all() const noexcept { return all_; }
   [[nodiscard]] const load& of(line which) const noexcept { return lines_[which].unfinished; }
-  /// How many records are ready for take() now.
-  [[nodiscard]] std::size_t ready() const noexcept { return ready_.size() - outdated_; }
+  /// How many records have a free key, in partitions that are not held up. take() succeeds unless this is 0.
+  [[nodiscard]] std::size_t ready() const noexcept { return ready_; }
+  [[nodiscard]] std::size_t ready(line which) const noexcept { return lines_[which].offered; }
+  /// `none` after close() or rewind() has removed the record from its partition's queue.
+  [[nodiscard]] line line_of(ticket one) const noexcept { return slots_[one].of; }
   /// How many records of this partition threads have taken and not yet finished, failed or put back.
   [[nodiscard]] std::size_t in_hand(line which) const noexcept { return lines_[which].in_hand; }
-  /// Whether no thread has a record, and no record can be taken. Records may still be waiting, such as after a failed
-  /// record.
-  [[nodiscard]] bool is_still() const noexcept { return in_hand_ == 0 && ready() == 0; }
+  /// The same for all partitions, including closed ones.
+  [[nodiscard]] std::size_t in_hand() const noexcept { return in_hand_; }
   /// Appends the tickets of the partition's unfinished records, except those that a thread has at present.
   void append_waiting(line which, std::vector<ticket>& out) const;
   /// How many records of the partition were finished since open().
@@ -104,18 +109,20 @@ class key_schedule {
   [[nodiscard]] processed_ranges beyond(line which, std::int64_t skipped_end = 0) const;
 
  private:
-  enum class state : std::uint8_t { free, waiting, ready, in_hand, failed, frozen };
+  enum class state : std::uint8_t { free, waiting, ready, in_hand, failed };
   struct links {
     ticket before = none;
     ticket after = none;
   };
   struct slot {
     std::int64_t offset = 0;
-    /// The record's sequence number among all added records.
-    std::uint64_t turn = 0;
     std::uint64_t key = 0;
     links same_key;
     links same_line;
+    /// Its children in partition::ready.
+    links heap;
+    /// How many gaps in the offsets precede it in its partition.
+    std::uint32_t gaps = 0;
     line of = none;
     std::int32_t epoch_before = -1;
     std::uint32_t bytes = 0;
@@ -135,6 +142,20 @@ class key_schedule {
     std::size_t in_hand = 0;
     std::uint64_t finished = 0;
     bool is_frozen = false;
+    bool is_stored = true;
+    /// The records whose keys are free: a skew heap by offset, which needs no allocation, with its root, its last
+    /// record and its size. `offered` is that size, or 0 while the root must not be taken.
+    ticket ready = none;
+    ticket last_ready = none;
+    std::size_t ready_count = 0;
+    std::size_t offered = 0;
+    /// The sequences of consecutive offsets that are neither handled nor in hand. Stored progress has a range for each.
+    std::int64_t runs = 0;
+    /// slot::gaps of the last record that was added, and of the last one that was taken.
+    std::uint32_t gaps = 0;
+    std::uint32_t gaps_taken = 0;
+    /// The next partition in the queue for take(), or this one if it is the last; `none` if it is not in the queue.
+    line next_turn = none;
   };
   /// Maps each key with unfinished records to its last record. This is a hash table with linear probing, so that a key
   /// needs no allocation of its own.
@@ -164,28 +185,29 @@ class key_schedule {
   };
 
   void make_ready(ticket one);
+  [[nodiscard]] ticket merge(ticket one, ticket other) noexcept;
+  /// Updates what take() knows of a partition. Call it after each change of the partition.
+  void offer(line which) noexcept;
+  /// How partition::runs changes when this record is taken.
+  [[nodiscard]] int runs_added_by(const slot& one) const noexcept;
+  [[nodiscard]] bool may_take(const slot& one) const noexcept;
   void put_in_hand(slot& one);
   /// Removes the record from the lists of its key and of its partition, and frees its slot.
   void remove(ticket one);
   void leave_line(slot& one);
-  void drop(const std::vector<ticket>& which);
   /// Takes the records from this offset on out of the partition's queue. Records that a thread has taken keep blocking
   /// their keys; the others are dropped.
   void forget_from(line which, std::int64_t offset, std::vector<ticket>& dropped);
-  /// Removes the outdated entries from `ready_`. That waits until `ready_` is used, so that stopping many partitions
-  /// searches it only once.
-  void clean_ready();
 
   std::vector<slot> slots_;
   std::vector<ticket> free_;
   std::vector<partition> lines_;
   std::vector<line> free_lines_;
   key_table last_of_key_;
-  /// The records that can be taken, as a heap with the lowest slot::turn in front.
-  std::vector<std::pair<std::uint64_t, ticket>> ready_;
-  /// The entries of `ready_` whose records have left the state `ready` other than by take().
-  std::size_t outdated_ = 0;
-  std::uint64_t next_turn_ = 0;
+  /// The ends of the queue of partitions for take().
+  line first_turn_ = none;
+  line last_turn_ = none;
+  std::size_t ready_ = 0;
   std::size_t in_hand_ = 0;  // the records that threads have taken, including those of closed partitions
   load all_;
 };

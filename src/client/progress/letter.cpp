@@ -2,13 +2,12 @@
 #include "client/progress/letter.hpp"
 
 #include <algorithm>
-#include <boost/core/demangle.hpp>
 #include <memory>
-#include <typeinfo>
 #include <utility>
 
 #include "base/syntax/utf8.hpp"
 #include "protocol/records/header_numbers.hpp"
+#include "system/exception_type.hpp"
 
 namespace kafka::client {
 
@@ -23,9 +22,7 @@ std::pair<std::string, std::string> describe(const letter_reason& why) {
   try {
     if (why.thrown) std::rethrow_exception(why.thrown);
   } catch (const std::exception& known) {
-#ifdef __cpp_rtti
-    type = boost::core::demangle(typeid(known).name());
-#endif
+    type = system::current_exception_type();
     if (text.empty()) text = std::string_view(known.what()).substr(0, reason_bytes_max);
   } catch (...) {
     if (text.empty()) text = "the handler threw an exception";

@@ -36,6 +36,10 @@ struct letter_reason {
 [[nodiscard]] record make_letter(const dead_letter_topic& to, const record_view& failed, const letter_reason& why);
 /// For a letter that was rejected with `failure`. Returns true if it was too large, and is now without its reason.
 [[nodiscard]] bool shorten_letter(record& letter, const error& failure);
+/// The error that ends a loop whose letter was rejected with `failure`.
+[[nodiscard]] inline error letter_failure(const dead_letter_topic& to, const error& failure) {
+  return failure.with_context("writing a dead letter to " + to.topic);
+}
 /// Writes a letter with `to.writer`, which must be set. `done` is called as by letter_writer::enqueue.
 void write_letter(const dead_letter_topic& to, record letter, letter_callback done);
 

@@ -74,7 +74,7 @@ bool partition_table::begin_assignment(const std::set<topic_partition>& kept) {
   paused_early_.clear();
   unsettle_all();
   std::erase_if(states_, [&](const auto& one) { return !kept.contains(one.first); });
-  for (auto& [where, one] : states_) one.paused = false;
+  for (auto& [where, one] : states_) one.paused = one.is_held = false;
   uncommitted_.clear();
   subscribed_.reset();
   return true;
@@ -217,6 +217,7 @@ void partition_table::set_paused(const partitions& which, bool paused) {
   for (const topic_partition& where : which) {
     if (assigned_partition* const one = find(where)) {
       one->paused = paused;
+      one->is_held = false;
     } else if (!paused) {
       paused_early_.erase(where);
     } else if (whole_topics_ != 0) {

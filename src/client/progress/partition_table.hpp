@@ -117,6 +117,7 @@ struct assigned_partition {
   std::uint64_t chosen_in = 0;
   bool paused = false;
   bool suspended = false;  // see partition_table::set_suspended
+  bool is_held = false;    // see consumer_reader::pace_fetching
   /// The partition is being revoked or is lost, and the rebalance listener is being told.
   bool is_going = false;
   /// The member has lost the partition, but no poll has reported that yet.

@@ -2,6 +2,7 @@
 #include "client/progress/processed_ranges.hpp"
 
 #include <algorithm>
+#include <bit>
 #include <cstddef>
 #include <limits>
 
@@ -96,6 +97,14 @@ void processed_ranges::extend(const processed_ranges& earlier, std::int64_t from
       ranges.push_back({begin, one.end});
     }
   }
+}
+
+bool can_store(std::int64_t ranges, std::int64_t offsets) noexcept {
+  if (ranges <= ranges_always_stored) return true;
+  // A number x takes at most 1 + log2(x) / 7 bytes, so the list is longest if its numbers are equal.
+  const auto numbers = static_cast<std::uint64_t>(2 * ranges);
+  const auto bits = static_cast<std::uint64_t>(std::bit_width(static_cast<std::uint64_t>(offsets) / numbers));
+  return numbers + numbers * bits / 7 + 2 * protocol::varlong_bytes_max <= content_bytes_max;
 }
 
 std::string text_of(const processed_ranges& handled, const progress_place& where) {

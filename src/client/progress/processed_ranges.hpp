@@ -56,6 +56,11 @@ struct progress_place {
   std::int64_t offset = 0;
 };
 
+/// Whether text_of() has room for this many ranges among `offsets` consecutive offsets, wherever they lie.
+[[nodiscard]] bool can_store(std::int64_t ranges, std::int64_t offsets) noexcept;
+/// can_store() is true up to this many ranges, however many offsets they span.
+inline constexpr std::int64_t ranges_always_stored = 48;
+
 /// Encodes the ranges as the metadata of an offset commit. Ranges below `where.offset` are left out. If there are too
 /// many ranges, the first are kept, because a later record must not be skipped when an earlier one is repeated. Empty
 /// if no range lies beyond the offset, or if the topic has no id by which it could be recognized.

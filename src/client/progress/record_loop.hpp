@@ -27,11 +27,9 @@ class record_loop {
   /// not reported yet. Reporting only on request saves taking a lock for each record. Called from any thread. Reporting
   /// too little is safe: records may be repeated, but are not lost.
   virtual void report_progress() = 0;
-  /// Called before give_up(), with the same arguments. A loop that cannot wait there for its handlers returns false
-  /// until they have ended. Meanwhile, this change and all later ones stay queued, and polls return nothing.
-  [[nodiscard]] virtual bool may_give_up(const std::vector<topic_partition>& /*partitions*/, bool /*may_store*/) {
-    return true;
-  }
+  /// Called before give_up(), with the same arguments. Returns false while the loop waits for handlers or dead
+  /// letters of these partitions. Meanwhile, this change and all later ones stay queued, and each poll asks again.
+  [[nodiscard]] virtual bool may_give_up(const std::vector<topic_partition>& partitions, bool may_store) = 0;
   /// Called when these partitions are being revoked or are lost. The loop reports their progress for the last time, and
   /// starts no more of their records. `may_store` is false if they are lost, so that no commit is possible. Called on
   /// the polling thread, before the rebalance listener.

@@ -7,21 +7,27 @@
 
 #include <kafka/failure_policy.hpp>
 
+#include "base/process.hpp"
 #include "client/engine/producer_engine.hpp"
 #include "client/progress/letter.hpp"
+#include "client/runtime/inherited.hpp"
 
 namespace kafka::client {
 
 /// Writes with this producer, but does not keep it alive.
 [[nodiscard]] inline std::shared_ptr<const letter_writer> writer_of(const std::shared_ptr<producer_engine>& engine) {
-  return std::make_shared<letter_writer>(
-      letter_writer{[weak = std::weak_ptr(engine)](const message& letter, letter_callback done) {
-        const auto alive = weak.lock();
-        if (!alive) return done({client_errc::closed, "the producer was destroyed"});
-        alive->enqueue(
-            letter, [done = std::move(done)](const delivery_result& result) { done(result.error()); },
-            limit_of_operations(alive->config()));
-      }});
+  const auto enqueue = [weak = std::weak_ptr(engine), origin = process_origin()](const message& letter,
+                                                                                 letter_callback done) {
+    if (origin.is_inherited()) return done(inherited_client());
+    // A producer that is destroyed, or whose executor is, drops the callbacks that it has only posted.
+    const std::shared_ptr<letter_callback> once(new letter_callback(std::move(done)), [](letter_callback* left) {
+      if (const std::unique_ptr<letter_callback> owned(left); *owned)
+        (*owned)({client_errc::closed, "the producer was destroyed"});
+    });
+    const auto finish = [once](const delivery_result& result) { std::exchange(*once, nullptr)(result.error()); };
+    if (const auto alive = weak.lock()) alive->enqueue(letter, finish, limit_of_operations(alive->config()));
+  };
+  return std::make_shared<letter_writer>(letter_writer{enqueue});
 }
 
 /// What dead_letters_to does for both producers.

@@ -48,7 +48,8 @@ template <class Config>
 std::set<const void*> addresses(const Config& config) {
   std::set<const void*> found;
   for (const config_row<Config>& row : config_rows<Config>()) {
-    found.insert(std::visit([&](auto member) { return static_cast<const void*>(&(config.*member)); }, row.member));
+    found.insert(std::visit([&](auto member) { return static_cast<const void*>(client::member_of(config, member)); },
+                            row.member));
   }
   return found;
 }
@@ -88,8 +89,9 @@ TEST_CASE("every member of every configuration has exactly one row") {
   CHECK(config_rows<connection_config>().size() + 1 == member_count<connection_config>());
   CHECK(addresses(producer_config{}).size() + 1 == member_count<producer_config>());
   CHECK(config_rows<producer_config>().size() + 1 == member_count<producer_config>());
-  CHECK(addresses(consumer_config{}).size() + 1 == member_count<consumer_config>());
-  CHECK(config_rows<consumer_config>().size() + 1 == member_count<consumer_config>());
+  // `on_failure` has three rows, for its numbers.
+  CHECK(addresses(consumer_config{}).size() + 2 == member_count<consumer_config>() + 3);
+  CHECK(config_rows<consumer_config>().size() + 2 == member_count<consumer_config>() + 3);
   CHECK(addresses(admin_config{}).size() + 1 == member_count<admin_config>());
   CHECK(config_rows<admin_config>().size() + 1 == member_count<admin_config>());
 }
@@ -179,6 +181,18 @@ TEST_CASE("a group's protocol is set by Java's names, and what Java refuses with
     REQUIRE_FALSE(set_property(both, "group.protocol", "automatic"));
     CHECK_FALSE(client::validate(both));
   }
+}
+
+TEST_CASE("properties set the numbers of the failure policy and stop_timeout") {
+  consumer_config config;
+  for (const char* key : {"handler.attempts", "handler.backoff.ms", "handler.backoff.max.ms", "loop.stop.timeout.ms"}) {
+    CHECK(set_property(config, key, "-1") == client_errc::invalid_config);
+    REQUIRE_FALSE(set_property(config, key, std::to_string(std::string_view(key).size())));
+  }
+  CHECK(config.on_failure.attempts == 16);
+  CHECK(config.on_failure.backoff == 18ms);
+  CHECK(config.on_failure.backoff_max == 22ms);
+  CHECK(config.stop_timeout == 20ms);
 }
 
 TEST_CASE("acks=-1 is all, and is printed as all") {

@@ -58,28 +58,52 @@ TEST_CASE("the position stays at the first unprocessed record, and later process
   REQUIRE(schedule.beyond(one).ranges.empty());
 }
 
-TEST_CASE("an ending line keeps the records that fill its gaps and drops later ones that have not started") {
+TEST_CASE("the partitions take turns, however many records one of them has") {
   key_schedule schedule;
-  const auto one = schedule.open(0, -1);
-  for (std::int64_t offset = 0; offset < 10; ++offset) {
-    (void)schedule.add(one, offset, 0, static_cast<std::uint64_t>(offset % 3), 1);
+  const auto backlog = schedule.open(0, -1);
+  const auto quiet = schedule.open(0, -1);
+  for (std::int64_t offset = 0; offset < 100; ++offset)
+    (void)schedule.add(backlog, offset, 0, static_cast<std::uint64_t>(offset), 1);
+  const auto late = schedule.add(quiet, 0, 0, 100, 1);
+  CHECK(schedule.line_of(schedule.take()) == backlog);
+  CHECK(schedule.take() == late);
+  CHECK(schedule.ready() == 99);
+}
+
+TEST_CASE("whatever keys are stuck, all handled records fit into the stored progress, and none is left behind") {
+  for (const std::uint64_t seed : test::seeds(40)) {
+    INFO("again: KAFKA_SIM_FIRST=" << seed << " KAFKA_SIM_SEEDS=1");
+    random_source random(seed);
+    const std::uint64_t stuck_percent = 1 + random.below(90);
+    const std::uint64_t gap_max = std::uint64_t{1} << random.below(12);
+    key_schedule schedule;
+    const auto one = schedule.open(0, 0);
+    const auto stuck = schedule.add(one, 0, 0, 0, 1);
+    REQUIRE(schedule.take() == stuck);
+    for (std::uint64_t index = 1; index < 4000; ++index) {
+      const std::int64_t offset =
+          schedule.end(one) + static_cast<std::int64_t>(random.below(2) * random.below(gap_max));
+      (void)schedule.add(one, offset, 0, random.below(100) < stuck_percent ? 0 : 1 + random.below(50), 1);
+    }
+    while (schedule.ready() > 0) schedule.finish(schedule.take());
+    progress_place place{"g", {}, 0, 0};
+    place.topic.bytes[0] = 1;
+    CHECK(schedule.finished(one) > 10);
+    CHECK(read_handled(text_of(schedule.beyond(one), place), place) == schedule.beyond(one));
+    schedule.finish(stuck);
+    while (schedule.ready() > 0) schedule.finish(schedule.take());
+    CHECK(schedule.finished(one) == 4000);
   }
-  const auto zero = schedule.take();
-  const auto first = schedule.take();
-  schedule.finish(first);               // offset 1
-  const auto second = schedule.take();  // offset 2
-  const auto fourth = schedule.take();  // offset 4, of the same key as 1
-  std::vector<key_schedule::ticket> dropped;
-  schedule.drop_tail(one, dropped);
-  REQUIRE(dropped.size() == 5);
-  REQUIRE(schedule.of(one).records == 4);  // 0, 2, 3 and 4
-  schedule.finish(fourth);
-  schedule.finish(second);
-  REQUIRE(schedule.take() == none);  // 3 waits for 0
-  schedule.finish(zero);
-  schedule.finish(schedule.take());
-  REQUIRE(schedule.position_of(one).offset == 5);
-  REQUIRE(schedule.is_still());
+}
+
+TEST_CASE("records run ahead of a stuck key without a limit if no progress is stored") {
+  key_schedule schedule;
+  const auto one = schedule.open(0, 0, false);
+  for (std::int64_t offset = 0; offset < 4000; ++offset)
+    (void)schedule.add(one, offset, 0, static_cast<std::uint64_t>(offset % 2), 1);
+  (void)schedule.take();
+  while (schedule.ready() > 0) schedule.finish(schedule.take());
+  CHECK(schedule.finished(one) == 2000);
 }
 
 TEST_CASE("in-progress records of a closed line still block other records with the same keys") {
@@ -107,27 +131,31 @@ TEST_CASE("nothing follows a record that failed until its line is closed") {
   (void)schedule.add(one, 0, 0, 'k', 1);
   const auto later = schedule.add(other, 7, 0, 'k', 1);
   REQUIRE(schedule.fail(schedule.take()));
-  REQUIRE(schedule.is_still());
+  REQUIRE(schedule.take() == none);
   REQUIRE(schedule.position_of(one).offset == 0);
   std::vector<key_schedule::ticket> dropped;
   schedule.close(one, dropped);
   REQUIRE(schedule.take() == later);
 }
 
-TEST_CASE("a settled record leaves the schedule, unless it has failed and its line is open") {
+TEST_CASE("a failed record blocks its key and the position until it is retried or given up") {
   key_schedule schedule;
   const auto one = schedule.open(0, -1);
-  for (std::int64_t offset = 0; offset < 3; ++offset)
-    (void)schedule.add(one, offset, 0, static_cast<std::uint64_t>(offset), 1);
-  CHECK(schedule.settle(schedule.take(), true));
-  const auto failed = schedule.take();
-  CHECK_FALSE(schedule.settle(failed, false));
+  const auto failed = schedule.add(one, 0, 0, 'k', 1);
+  const auto later = schedule.add(one, 1, 0, 'k', 1);
+  REQUIRE(schedule.fail(schedule.take()));
+  schedule.retry(failed);
+  REQUIRE(schedule.take() == failed);
+  REQUIRE(schedule.fail(failed));
+  CHECK(schedule.ready() == 0);
+  CHECK(schedule.position_of(one).offset == 0);
+  schedule.give_up(failed);
   CHECK(schedule.position_of(one).offset == 1);
-  const auto running = schedule.take();
+  REQUIRE(schedule.take() == later);
   std::vector<key_schedule::ticket> dropped;
   schedule.close(one, dropped);
-  CHECK(dropped == std::vector{failed});
-  CHECK(schedule.settle(running, false));
+  CHECK_FALSE(schedule.fail(later));
+  CHECK(schedule.in_hand() == 0);
 }
 
 TEST_CASE("a thread may take several records with one key, and those it does not start keep their place") {
@@ -162,7 +190,7 @@ TEST_CASE("records of frozen and closed lines are not ready, even if their ticke
   std::vector<key_schedule::ticket> dropped;
   schedule.close(closed, dropped);
   schedule.close(frozen, dropped);
-  CHECK(schedule.is_still());
+  CHECK(schedule.ready() == 0);
   const auto reused = schedule.add(going_on, 0, 0, 3, 1);
   CHECK(schedule.ready() == 1);
   CHECK(schedule.take() == reused);
@@ -230,12 +258,13 @@ class plain_model {
     bool handled = false;
   };
 
-  [[nodiscard]] std::optional<std::size_t> next() const {
+  /// Of any line if `of` is `none`.
+  [[nodiscard]] std::optional<std::size_t> next(key_schedule::line of) const {
     std::set<std::uint64_t> busy;
     for (std::size_t index = 0; index < records.size(); ++index) {
       const record& one = records[index];
       if (one.handled) continue;
-      if (!one.in_hand && !busy.contains(one.key)) return index;
+      if (!one.in_hand && !busy.contains(one.key) && (of == none || one.of == of)) return index;
       busy.insert(one.key);
     }
     return std::nullopt;
@@ -279,7 +308,7 @@ TEST_CASE("keys keep their order and only processed records count as processed, 
         to->second = offset + 1;
       } else if (what < 70) {
         const key_schedule::ticket got = schedule.take();
-        const auto expected = model.next();
+        const auto expected = model.next(got == none ? none : schedule.line_of(got));
         REQUIRE((got != none) == expected.has_value());
         if (got == none) continue;
         REQUIRE(tickets.at(got) == *expected);
