@@ -3,10 +3,8 @@
 // error, the service commits the finished records and leaves the group. It stops within seconds, even during an outage.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/co_spawn.hpp>
-#include <boost/asio/experimental/awaitable_operators.hpp>
 #include <boost/asio/io_context.hpp>
 #include <boost/asio/signal_set.hpp>
-#include <boost/asio/steady_timer.hpp>
 #include <chrono>
 #include <csignal>
 #include <exception>
@@ -18,7 +16,6 @@ namespace {
 
 namespace asio = boost::asio;
 using namespace std::chrono_literals;
-using asio::experimental::awaitable_operators::operator||;
 
 /// With this token, operations return their error instead of throwing it.
 constexpr auto as_result = asio::as_tuple(asio::use_awaitable);
@@ -27,17 +24,8 @@ void report(const kafka::error& failure) {
   if (failure) std::cerr << failure.what() << '\n';
 }
 
-/// Stops the loop on a signal, and returns when the handler's time to finish its record is over.
-asio::awaitable<void> stop_on(asio::signal_set& signals, kafka::async::consumer& consumer) {
-  co_await signals.async_wait(asio::use_awaitable);
-  consumer.stop();
-  asio::steady_timer deadline(consumer.get_executor(), 3s);
-  co_await deadline.async_wait(asio::use_awaitable);
-}
-
 /// Returns the exit code.
-asio::awaitable<int> run_billing(kafka::async::consumer& consumer, kafka::async::producer& producer,
-                                 asio::signal_set& signals) {
+asio::awaitable<int> run_billing(kafka::async::consumer& consumer, kafka::async::producer& producer) {
   const auto bill = [&](const kafka::record_view& order) -> asio::awaitable<void> {
     const kafka::message invoice{.topic = "invoices", .key = order.key(), .value = order.value()};
     kafka::error failure;
@@ -48,7 +36,7 @@ asio::awaitable<int> run_billing(kafka::async::consumer& consumer, kafka::async:
   consumer.subscribe({"orders"});
 
   kafka::error loop_error, consumer_error, producer_error;
-  co_await (consumer.async_run(options, bill, loop_error, as_result) || stop_on(signals, consumer));
+  co_await consumer.async_run(options, bill, loop_error, as_result);
   co_await consumer.async_close(3s, consumer_error, as_result);
   co_await producer.async_close(1s, producer_error, as_result);
 
@@ -65,10 +53,12 @@ int main(int argc, char** argv) try {
   // The handler waits for each invoice, so no other record could join a lingering batch. The log names unreachable
   // brokers.
   kafka::async::producer producer(context, {.bootstrap_servers = brokers, .linger = 0ms, .log = kafka::log_to_stderr});
-  kafka::async::consumer consumer(context, {.bootstrap_servers = brokers, .group_id = "billing"});
+  kafka::async::consumer consumer(context, {.bootstrap_servers = brokers, .group_id = "billing", .stop_timeout = 3s});
+  signals.async_wait([&](boost::system::error_code, int) { consumer.stop(); });
   int exit_code = 1;
-  asio::co_spawn(context, run_billing(consumer, producer, signals), [&](const std::exception_ptr& thrown, int code) {
+  asio::co_spawn(context, run_billing(consumer, producer), [&](const std::exception_ptr& thrown, int code) {
     if (thrown) std::rethrow_exception(thrown);
+    signals.cancel();
     exit_code = code;
   });
   context.run();

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The service of async_loop.cpp on a thread pool. One strand protects the service's state, and computation runs on the
-// pool's other threads. Three seconds after SIGTERM, a cancellation signal ends a handler that is still waiting.
+// pool's other threads. Three seconds after SIGTERM, the loop cancels a handler that is still waiting.
 #include <boost/asio/as_tuple.hpp>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/cancellation_signal.hpp>
@@ -46,32 +46,27 @@ class billing {
   billing(asio::thread_pool& pool, const std::string& brokers)
       : strand_(asio::make_strand(pool)),
         producer_(strand_, {.bootstrap_servers = brokers, .linger = 0ms, .log = kafka::log_to_stderr}),
-        consumer_(strand_, {.bootstrap_servers = brokers, .group_id = "billing"}) {
+        consumer_(strand_, {.bootstrap_servers = brokers, .group_id = "billing", .stop_timeout = 3s}) {
     consumer_.subscribe({"orders"});
   }
 
   /// The result is the exit code.
-  std::future<int> start() {
-    return asio::co_spawn(strand_, run(), asio::bind_cancellation_slot(cancel_.slot(), asio::use_future));
-  }
+  std::future<int> start() { return asio::co_spawn(strand_, run(), asio::use_future); }
 
  private:
   asio::awaitable<int> run() {
-    stop_on_signal();
+    signals_.async_wait([this](boost::system::error_code, int) { consumer_.stop(); });
     print_progress();
     const kafka::async::consumer::run_options options{.on_error = report};
     const auto handler = [this](const kafka::record_view& order) { return bill(order); };
 
     kafka::error loop_error, consumer_error, producer_error;
     co_await consumer_.async_run(options, handler, loop_error, as_result);
-    // Without this, a cancelled coroutine would throw at its next co_await.
-    co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());
     co_await consumer_.async_close(3s, consumer_error, as_result);
     co_await producer_.async_close(1s, producer_error, as_result);
 
     is_closed_ = true;
     signals_.cancel();
-    deadline_.cancel();
     progress_timer_.cancel();
     for (const kafka::error& failure : {loop_error, consumer_error, producer_error}) report(failure);
     co_return loop_error || consumer_error || producer_error ? 1 : 0;
@@ -98,26 +93,13 @@ class billing {
     });
   }
 
-  void stop_on_signal() {
-    signals_.async_wait([this](boost::system::error_code, int) {
-      if (is_closed_) return;
-      consumer_.stop();
-      deadline_.expires_after(3s);
-      deadline_.async_wait([this](boost::system::error_code) {
-        if (!is_closed_) cancel_.emit(asio::cancellation_type::terminal);
-      });
-    });
-  }
-
   asio::strand<asio::thread_pool::executor_type> strand_;
   kafka::async::producer producer_;
   kafka::async::consumer consumer_;
   asio::signal_set signals_{strand_, SIGTERM, SIGINT};
-  asio::steady_timer deadline_{strand_};
   asio::steady_timer progress_timer_{strand_};
-  asio::cancellation_signal cancel_;
   std::uint64_t billed_ = 0;
-  /// The waits check this flag instead of their error code, because cancel() misses a wait that has just completed.
+  /// The timer checks this flag instead of its error code, because cancel() misses a wait that has just completed.
   bool is_closed_ = false;
 };
 
