@@ -8,5 +8,8 @@ target_link_libraries(scaled_work PRIVATE asio_kafka::client)
 
 # The consumer of bench/concurrency.
 add_executable(waiting_handlers EXCLUDE_FROM_ALL waiting_handlers.cpp)
-set_target_properties(waiting_handlers PROPERTIES CXX_EXTENSIONS OFF)
-target_link_libraries(waiting_handlers PRIVATE asio_kafka::client)
+add_executable(loop_cases EXCLUDE_FROM_ALL loop_cases.cpp)
+foreach(program waiting_handlers loop_cases)
+  set_target_properties(${program} PROPERTIES CXX_EXTENSIONS OFF)
+  target_link_libraries(${program} PRIVATE asio_kafka::client)
+endforeach()
