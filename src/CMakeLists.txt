@@ -127,8 +127,8 @@ kafka_add_parts(kafka_client_objects asio_kafka_fast asio_kafka_consumer_fast as
 kafka_add_parts(kafka_mock_objects asio_kafka_fake_cold)
 kafka_add_parts(kafka_fake_objects asio_kafka_fake_facade_cold)
 list(PREPEND kafka_fake_objects ${kafka_mock_objects})
-kafka_add_parts(kafka_registry_objects asio_kafka_registry_async_cold asio_kafka_registry_cold
-  asio_kafka_registry_schemas_fast)
+kafka_add_parts(kafka_registry_objects asio_kafka_registry_fast asio_kafka_registry_typed_fast asio_kafka_registry_schemas_fast
+  asio_kafka_registry_async_cold asio_kafka_registry_cold)
 set(KAFKA_PARTS ${KAFKA_PARTS} PARENT_SCOPE)
 
 add_library(asio_kafka_client ${kafka_client_objects})
@@ -200,7 +200,7 @@ foreach(floor IN LISTS kafka_floors)
   endif()
 endforeach()
 
-# kafka_blocking: all three libraries without the asynchronous clients, so that kafka-cli need not wait for those.
+# kafka_blocking: all three libraries without the asynchronous clients and the typed codecs, so that kafka-cli need not wait for those.
 if(BUILD_SHARED_LIBS)
   # The tools link their own copy of the private code that they use, because the shared libraries do not export it. It has no state.
   add_library(kafka_tool_inside STATIC EXCLUDE_FROM_ALL $<TARGET_OBJECTS:asio_kafka_registry_schemas_fast>
@@ -211,7 +211,7 @@ if(BUILD_SHARED_LIBS)
   target_link_libraries(kafka_blocking INTERFACE kafka_tool_inside asio_kafka_fake asio_kafka_registry)
 else()
   set(blocking_objects ${kafka_client_objects} ${kafka_fake_objects} ${kafka_registry_objects})
-  list(FILTER blocking_objects EXCLUDE REGEX "_async_")
+  list(FILTER blocking_objects EXCLUDE REGEX "_(async|typed)_")
   add_library(kafka_blocking STATIC EXCLUDE_FROM_ALL ${blocking_objects})
   kafka_ensure_source(kafka_blocking)
   kafka_library(kafka_blocking kafka_blocking)

@@ -112,6 +112,8 @@ class async_client {
   }
 
  private:
+  friend class async_serde_core;
+
   using engine_ptr = std::shared_ptr<engine>;
   using schema_handler = async::result_handler<schema_ptr>;
 

@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
-// What the serdes of all formats share. Only serde_config is for applications; the rest may change in any release.
+// What the serdes of all formats share. Applications use what is in kafka::registry; the rest may change in any
+// release.
 #pragma once
 
 #include <array>
 #include <cstdint>
 #include <functional>
-#include <map>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <span>
 #include <stop_token>
 #include <string>
 #include <string_view>
+#include <utility>
 #include <vector>
 
 #include <kafka/error.hpp>
@@ -21,15 +21,51 @@
 #include <kafka/registry.hpp>
 #include <kafka/schema_frame.hpp>
 
+namespace kafka::registry {
+class serde_state;
+}
+
 KAFKA_BEGIN_EXPORTS
 namespace kafka::registry {
 
-struct serde_config {
-  /// The subject of the message's .proto file. Confluent's serializers use `TOPIC-value` or `TOPIC-key`. deserialize
-  /// needs it only to choose among schema contexts; see client::by_id_in.
+/// How a subject is named, as by the strategies of Confluent's serializers.
+enum class subject_naming : std::uint8_t {
+  topic,         ///< `TOPIC-value` or `TOPIC-key`
+  record,        ///< The full name of the record or message; in JSON Schema, its title.
+  topic_record,  ///< `TOPIC-NAME`, with the same name.
+};
+
+/// A schema that serde_config::schema uses.
+struct serde_reference {
+  /// A full type name in Avro, or a `$ref` in JSON Schema.
+  std::string name = {};
+  std::string schema = {};
+  /// Empty: the same as `name`.
   std::string subject = {};
-  /// Whether to register the file and its imports if the registry lacks them. If false, a missing schema is an error.
+};
+
+/// To serialize, a serde needs a subject, and the id of a schema in it. By default, it looks up its own schema; see
+/// `auto_register` and `use_latest`. deserialize uses the subject only to choose among schema contexts, as
+/// client::by_id_in does. If the settings are wrong, each call that needs them fails with invalid_config.
+struct serde_config {
+  /// Overrides `topic` and `naming`.
+  std::string subject = {};
+  /// Whether to register the schema and its references if the registry lacks them. If false, that is an error.
   bool auto_register = false;
+  /// The topic from which `naming` makes the subject. `:.CONTEXT:TOPIC` also names a schema context.
+  std::string topic = {};
+  subject_naming naming = subject_naming::topic;
+  /// Whether to write with the version that is the subject's latest at the first serialize. Not with `auto_register`.
+  bool use_latest = false;
+  /// The application's own Avro or JSON schema, which supplies defaults, aliases and scales. Empty: it follows from the
+  /// type, and only optional members have defaults. Protobuf messages have their own.
+  std::string schema = {};
+  /// Each comes after those that it uses.
+  std::vector<serde_reference> references = {};
+  /// Whether the serde is for keys. It then reads the key of a record, and the subject ends with `-key`.
+  bool is_key = false;
+  /// Whether json_serde checks each value against the schema that its id names. Takes several times longer.
+  bool validate = false;
 };
 
 }  // namespace kafka::registry
@@ -63,57 +99,120 @@ registry::schema_ptr resolve_schemas(
 [[nodiscard]] std::string text_of_descriptor(std::string_view bytes);
 [[nodiscard]] std::optional<std::string> descriptor_in(std::string_view text);
 
-/// The part of a serde that does not depend on its format: frames, requests to the registry, the check of rules, and
-/// what is remembered for each schema id. Thread-safe. No failure is remembered. `failure` must be clear before a call.
+/// "expected TYPE, but found FOUND".
+[[nodiscard]] error unexpected_record(client_errc code, const std::string& type_name, const std::string& found);
+
+/// How a serde converts its type. The functions are called on several threads at once, with a clear `failure`.
+struct serde_format {
+  using reader = std::function<void(const registry::frame& from, void* to, error& failure)>;
+  /// Returns the frame and the payload.
+  using writer = std::function<std::string(const void* from, error& failure)>;
+
+  registry::schema_type type = registry::schema_type::avro;
+  /// For errors: the names of the serde and of the application's type.
+  std::string serde_name = {};
+  std::string type_name = {};
+  /// For subject_naming. Empty if the schema has no name.
+  std::string record_name = {};
+  /// Set if the settings do not fit the type. The functions are then not called.
+  error failure = {};
+  std::function<local_schemas()> own_schemas = {};
+  /// Prepare for the data of one schema.
+  std::function<reader(const registry::schema_ptr& written, error& failure)> make_reader = {};
+  std::function<writer(const registry::schema_ptr& written, error& failure)> make_writer = {};
+  /// Also for a type that C++ cannot copy.
+  std::function<void(const void* from, void* to, error& failure)> copy = {};
+};
+
+/// The calls of basic_serde without their type. They clear `failure` first.
 class serde_core {
  public:
-  /// The functions may be called on several threads at once, and again after a success.
-  struct format {
-    registry::schema_type type;
-    /// For errors: the names of the serde and of the application's type.
-    std::string serde_name;
-    std::string type_name;
-    std::function<local_schemas()> own_schemas;
-    /// The message indexes of the application's type in its registered schema. Unset if the format has none.
-    std::function<std::vector<std::int32_t>(const registry::registered_schema&, error&)> message_indexes;
-    /// Prepares for reading the data of a writer's schema.
-    std::function<std::shared_ptr<const void>(const registry::registered_schema&, error&)> compile;
-  };
-  struct opened {
-    registry::frame frame = {};
-    /// The result of format::compile for the frame's id. Null after a failure.
-    std::shared_ptr<const void> compiled = {};
-  };
+  serde_core(registry::client& schemas KAFKA_BORROWED, const registry::serde_config& settings, serde_format format);
+  serde_core(const serde_core&) = default;
+  serde_core& operator=(const serde_core&) = default;
 
-  serde_core(registry::client& schemas KAFKA_BORROWED, registry::serde_config settings, format of);
-
-  /// The bytes that precede each payload. Blocks until it has succeeded once.
-  [[nodiscard]] std::string prefix(error& failure, const std::stop_token& stop);
-  /// Splits a key or value. Blocks for a new schema id, and allocates no memory for a known one.
-  [[nodiscard]] opened open(bytes_view data, std::optional<bytes_view> header, error& failure,
-                            const std::stop_token& stop);
-
-  [[nodiscard]] const std::string& type_name() const noexcept { return format_.type_name; }
-  /// "expected TYPE, but found FOUND".
-  [[nodiscard]] error mismatch(const std::string& found) const;
-  /// Adds the record's partition and offset to an error.
-  [[nodiscard]] static error at_record(const error& failure, const record_view& record);
+  [[nodiscard]] std::string write(const void* from, error& failure, const std::stop_token& stop) const;
+  void read(const record_view& record, void* to, error& failure, const std::stop_token& stop) const;
+  void read(bytes_view data, const std::optional<bytes_view>& header, void* to, error& failure,
+            const std::stop_token& stop) const;
 
  private:
-  [[nodiscard]] registry::schema_ptr own_schema(error& failure, const std::stop_token& stop);
-  [[nodiscard]] std::shared_ptr<const void> compile(const registry::schema_id& id, error& failure,
-                                                    const std::stop_token& stop);
-  [[nodiscard]] error cannot_run(const registry::schema_rule& rule, const registry::schema_id& id) const;
-
-  registry::client& schemas_;
-  const registry::serde_config settings_;
-  const format format_;
-
-  /// Guards the members below. It is held neither during requests nor while the format's functions run.
-  std::mutex mutex_;
-  std::string prefix_;
-  std::map<registry::schema_id, std::shared_ptr<const void>> compiled_;
+  registry::client* schemas_;
+  std::shared_ptr<registry::serde_state> state_;
 };
 
 }  // namespace kafka::client
+
+namespace kafka::registry {
+
+/// The calls of avro_serde, json_serde and protobuf_serde. Thread-safe; copies share what they have learned.
+///
+/// The first serialize, and the first deserialize for each schema id, block while they query the registry. They fail
+/// like the calls of registry::client, and a later call tries again. Calls throw kafka::error, or store it in their
+/// `error&` and return an empty result.
+///
+/// The rules of a schema's rule set (see schema_rule) are not run. A schema with a rule for writing, or with one that
+/// changes the data when it is read, causes client_errc::unsupported_feature.
+template <class T>
+class basic_serde {
+ public:
+  /// Returns the schema id and the payload. Besides the registry client's errors, fails with invalid_config if there is
+  /// no subject or the schema does not fit T, and with invalid_argument if the schema cannot hold this value.
+  [[nodiscard]] std::string serialize(const T& value, const std::stop_token& stop = {}) const {
+    error failure;
+    std::string out = core_.write(std::addressof(value), failure, stop);
+    if (failure) kafka::client::throw_if_set(failure);
+    return out;
+  }
+  [[nodiscard]] std::string serialize(const T& value, error& failure, const std::stop_token& stop = {}) const {
+    return core_.write(std::addressof(value), failure, stop);
+  }
+
+  /// Reads the record's value, or with serde_config::is_key its key. The schema id may be in a header. Besides the
+  /// registry client's errors, fails with malformed_record if the data has no schema id or violates its schema, and
+  /// with incompatible_record if it is null or does not fit T. If the registry lacks the id, the error has
+  /// error::concerns_record().
+  [[nodiscard]] T deserialize(const record_view& record, const std::stop_token& stop = {}) const {
+    return read_or_throw(stop, record);
+  }
+  [[nodiscard]] T deserialize(const record_view& record, error& failure, const std::stop_token& stop = {}) const {
+    return read(failure, stop, record);
+  }
+
+  /// Like the overload for a record, but for any key or value and its schema id header:
+  /// `deserialize(record.key(), record.headers().find(key_schema_header))`.
+  [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header,
+                              const std::stop_token& stop = {}) const {
+    return read_or_throw(stop, data, header);
+  }
+  [[nodiscard]] T deserialize(bytes_view data, std::optional<bytes_view> header, error& failure,
+                              const std::stop_token& stop = {}) const {
+    return read(failure, stop, data, header);
+  }
+
+ protected:
+  basic_serde(client& schemas, const serde_config& settings, kafka::client::serde_format format)
+      : core_(schemas, settings, std::move(format)) {}
+
+ private:
+  template <class... Source>
+  T read(error& failure, const std::stop_token& stop, const Source&... source) const {
+    T out = T();
+    core_.read(source..., std::addressof(out), failure, stop);
+    if (failure) out = T();
+    return out;
+  }
+  template <class... Source>
+  T read_or_throw(const std::stop_token& stop, const Source&... source) const {
+    error failure;
+    T out = T();
+    core_.read(source..., std::addressof(out), failure, stop);
+    if (failure) kafka::client::throw_if_set(failure);
+    return out;
+  }
+
+  kafka::client::serde_core core_;
+};
+
+}  // namespace kafka::registry
 KAFKA_END_EXPORTS

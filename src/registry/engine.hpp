@@ -10,6 +10,7 @@
 #include <string>
 #include <string_view>
 #include <tuple>
+#include <utility>
 
 #include "base/time.hpp"
 #include "client/runtime/completion_order.hpp"
@@ -42,6 +43,11 @@ class engine : public std::enable_shared_from_this<engine> {
   void cancel(call_id id);
   /// Ends all calls with client_errc::closed.
   void close();
+  /// Calls `function` with this engine, on the strand.
+  template <class Function>
+  void post(Function function) {
+    strand_->post([self = shared_from_this(), function = std::move(function)] { function(*self); });
+  }
 
   /// For the asynchronous operations, which may outlive the engine.
   const std::shared_ptr<kafka::client::completion_order> completions =

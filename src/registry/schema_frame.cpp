@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 #include <kafka/schema_frame.hpp>
 
+#include <utility>
+
 #include <kafka/serde_core.hpp>
 
 #include "base/syntax/uuid_text.hpp"
@@ -13,8 +15,7 @@ namespace {
 constexpr char number_form = 0;
 constexpr char guid_form = 1;
 
-std::optional<schema_id> take_id(std::string_view& from) noexcept {
-  schema_id id;
+bool take_id(std::string_view& from, schema_id& id) noexcept {
   if (from.size() > sizeof id.number && from[0] == number_form) {
     std::uint32_t number = 0;
     for (const char byte : from.substr(1, sizeof number)) number = number << 8U | static_cast<unsigned char>(byte);
@@ -25,8 +26,7 @@ std::optional<schema_id> take_id(std::string_view& from) noexcept {
       id.guid.bytes[at] = static_cast<std::uint8_t>(from[1 + at]);
     from.remove_prefix(1 + id.guid.bytes.size());
   }
-  if (id.number < 0 && id.guid.is_zero()) return std::nullopt;
-  return id;
+  return id.number >= 0 || !id.guid.is_zero();
 }
 
 /// A zigzag varint that is not negative.
@@ -70,12 +70,12 @@ std::optional<schema_id> schema_id::parse(std::string_view text) noexcept {
 }
 
 std::optional<frame> read_frame(bytes_view data, std::optional<bytes_view> header) noexcept {
-  if (data.is_null()) return std::nullopt;
-  const bool is_in_header = header && !header->is_null();
-  std::string_view rest = is_in_header ? header->view() : data.view();
-  const std::optional<schema_id> id = take_id(rest);
-  if (!id) return std::nullopt;
-  return is_in_header ? frame{*id, data.view(), rest} : frame{*id, rest, std::nullopt};
+  // Filled in place, because copying a frame that has just been written takes longer than decoding a small record.
+  std::optional<frame> out(std::in_place);
+  out->payload = data.view();
+  if (header && !header->is_null()) out->header_rest = header->view();
+  if (data.is_null() || !take_id(out->header_rest ? *out->header_rest : out->payload, out->id)) out.reset();
+  return out;
 }
 
 bool take_message_indexes(frame& from, std::vector<std::int32_t>& indexes) {

@@ -2,10 +2,12 @@
 #include <kafka/serde_core.hpp>
 
 #include <algorithm>
+#include <map>
 #include <utility>
 
 #include "base/syntax/base64.hpp"
 #include "registry/lookup.hpp"
+#include "registry/serde_state.hpp"
 
 namespace kafka::client {
 
@@ -39,86 +41,45 @@ std::optional<std::string> descriptor_in(std::string_view text) {
   return decode_any_base64(digits, out) ? std::optional(std::move(out)) : std::nullopt;
 }
 
-serde_core::serde_core(registry::client& schemas, registry::serde_config settings, format of)
-    : schemas_(schemas), settings_(std::move(settings)), format_(std::move(of)) {}
-
-std::string serde_core::prefix(error& failure, const std::stop_token& stop) {
-  if (const std::lock_guard lock(mutex_); !prefix_.empty()) return prefix_;
-  const registry::schema_ptr own = own_schema(failure, stop);
-  if (!own) return {};
-  // Unlike a reader, a writer must not skip a condition.
-  const auto rule = std::ranges::find(own->rules, true, &registry::schema_rule::applies_to_writing);
-  if (rule != own->rules.end()) failure = cannot_run(*rule, {own->id});
-  std::vector<std::int32_t> indexes;
-  if (!failure && format_.message_indexes) indexes = format_.message_indexes(*own, failure);
-  if (failure) return {};
-  std::string out;
-  registry::append_frame(out, {own->id}, indexes);
-  const std::lock_guard lock(mutex_);
-  return prefix_ = out;
+error unexpected_record(client_errc code, const std::string& type_name, const std::string& found) {
+  return {code, "expected " + type_name + ", but found " + found};
 }
 
-registry::schema_ptr serde_core::own_schema(error& failure, const std::stop_token& stop) {
-  if (settings_.subject.empty()) {
-    failure = {client_errc::invalid_config, "serde_config::subject is needed to serialize " + type_name()};
-    return nullptr;
-  }
-  const auto find_or_register = [&](const registry::resolved_reference& one) {
-    if (settings_.auto_register) return schemas_.register_schema(one.reference.subject, one.schema, failure, stop);
-    registry::schema_ptr out = schemas_.find(one.reference.subject, one.schema, failure, stop);
-    if (failure.code() == registry::errc::subject_not_found || failure.code() == registry::errc::schema_not_found)
-      failure = failure.with_context("looking up " + one.reference.name + " without serde_config::auto_register");
-    return out;
+namespace {
+
+registry::serde_state::asker blocking_asker(registry::client& schemas, const std::stop_token& stop) {
+  return [&schemas, &stop](const registry::call& wanted, error& failure) {
+    using enum registry::call::kind;
+    if (wanted.what == by_id) return schemas.by_id_in(wanted.subject, wanted.id, failure, stop);
+    if (wanted.what == by_subject) return schemas.by_subject(wanted.subject, wanted.version, failure, stop);
+    if (wanted.what == find) return schemas.find(wanted.subject, wanted.schema, failure, stop);
+    return schemas.register_schema(wanted.subject, wanted.schema, failure, stop);
   };
-  const registry::schema_ptr found = resolve_schemas(settings_.subject, format_.own_schemas(), find_or_register);
-  // Readers get the schema by its id, and the registry may have rewritten the one that was sent.
-  return found ? schemas_.by_id_in(settings_.subject, {found->id}, failure, stop) : nullptr;
 }
 
-serde_core::opened serde_core::open(bytes_view data, std::optional<bytes_view> header, error& failure,
-                                    const std::stop_token& stop) {
-  const std::optional<registry::frame> framed = registry::read_frame(data, header);
-  if (!framed) {
-    failure = mismatch(data.is_null() ? "null" : "data without a schema id");
-    return {};
-  }
-  {
-    const std::lock_guard lock(mutex_);
-    if (const auto known = compiled_.find(framed->id); known != compiled_.end()) return {*framed, known->second};
-  }
-  return {*framed, compile(framed->id, failure, stop)};
+}  // namespace
+
+serde_core::serde_core(registry::client& schemas, const registry::serde_config& settings, serde_format format)
+    : schemas_(&schemas), state_(std::make_shared<registry::serde_state>(settings, std::move(format))) {}
+
+std::string serde_core::write(const void* from, error& failure, const std::stop_token& stop) const {
+  if (failure) failure = {};
+  if (!state_->writer() && !state_->prepare(std::nullopt, blocking_asker(*schemas_, stop), failure)) return {};
+  return state_->writer()->write(from, failure);
 }
 
-std::shared_ptr<const void> serde_core::compile(const registry::schema_id& id, error& failure,
-                                                const std::stop_token& stop) {
-  const registry::schema_ptr written = schemas_.by_id_in(settings_.subject, id, failure, stop);
-  if (!written) return nullptr;
-  if (written->schema.type != format_.type) {
-    failure = mismatch("data of the " + std::string(to_string(written->schema.type)) + " schema " + id.str());
-  } else if (const auto rule = std::ranges::find_if(written->rules, changes_on_reading); rule != written->rules.end()) {
-    failure = cannot_run(*rule, id);
-  }
-  std::shared_ptr<const void> out = failure ? nullptr : format_.compile(*written, failure);
-  if (failure) return nullptr;
-  // What is dropped is compiled again from the registry client's cache.
-  constexpr std::size_t compiled_max = 1000;
-  const std::lock_guard lock(mutex_);
-  if (compiled_.size() >= compiled_max) compiled_.clear();
-  return compiled_.try_emplace(id, std::move(out)).first->second;
+void serde_core::read(bytes_view data, const std::optional<bytes_view>& header, void* to, error& failure,
+                      const std::stop_token& stop) const {
+  if (failure) failure = {};
+  const std::optional<registry::schema_id> unknown = state_->read(data, header, to, failure);
+  if (!unknown) return;
+  if (const registry::plan_ptr plan = state_->prepare(unknown, blocking_asker(*schemas_, stop), failure))
+    plan->read(*registry::read_frame(data, header), to, failure);
 }
 
-error serde_core::mismatch(const std::string& found) const {
-  return {client_errc::invalid_argument, "expected " + type_name() + ", but found " + found};
-}
-
-error serde_core::cannot_run(const registry::schema_rule& rule, const registry::schema_id& id) const {
-  return {client_errc::unsupported_feature, "schema " + id.str() + " has the rule " + rule.name + " (" + rule.type +
-                                                "), which " + format_.serde_name + " cannot run"};
-}
-
-error serde_core::at_record(const error& failure, const record_view& record) {
-  const topic_partition where{std::string(record.topic()), record.partition()};
-  return failure.with_context(to_string(where) + " at offset " + std::to_string(record.offset())).with_partition(where);
+void serde_core::read(const record_view& record, void* to, error& failure, const std::stop_token& stop) const {
+  read(state_->data_of(record), state_->header_of(record), to, failure, stop);
+  if (failure) failure = registry::serde_state::at_record(failure, record.to_topic_partition(), record.offset());
 }
 
 }  // namespace kafka::client

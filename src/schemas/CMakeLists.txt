@@ -15,3 +15,19 @@ kafka_sources(asio_kafka_registry_schemas_fast GROUP json_schema
   json_pattern.cpp
   json_schema_set.cpp
   json_validator.cpp)
+
+kafka_sources(asio_kafka_registry_typed_fast GROUP typed
+  typed/decimal.cpp
+  typed/shapes.cpp
+  typed/typed_format.cpp
+  typed/value_error.cpp)
+kafka_sources(asio_kafka_registry_typed_fast GROUP typed_avro
+  typed/avro_decoder.cpp
+  typed/avro_encoder.cpp
+  typed/avro_format.cpp
+  typed/avro_rules.cpp)
+kafka_sources(asio_kafka_registry_typed_fast GROUP typed_json
+  typed/json_decoder.cpp
+  typed/json_encoder.cpp
+  typed/json_format.cpp
+  typed/json_plan.cpp)

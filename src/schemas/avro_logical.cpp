@@ -37,18 +37,15 @@ char* put_digits(char* to, char before, std::int64_t value, std::size_t count) n
   return to + count;
 }
 
-/// Removes the fraction of a second from a time, and returns it in the type's unit.
-std::optional<std::int64_t> take_fraction(std::string& text, std::size_t scale) {
-  const std::size_t point = text.find_first_of(".,");
-  if (point == std::string::npos) return 0;
-  const std::size_t end = std::min(text.find_first_not_of("0123456789", point + 1), text.size());
-  std::string digits = text.substr(point + 1, end - point - 1);
-  constexpr std::size_t after_seconds = 19;
-  if (point != after_seconds || digits.empty() || digits.find_first_not_of('0', scale) != std::string::npos)
-    return std::nullopt;
-  text.erase(point, end - point);
-  digits.resize(scale, '0');
-  return std::stoll(digits);
+/// Removes the fraction of a second from the beginning of `text`, and returns it in the type's unit.
+std::optional<std::int64_t> take_fraction(std::string_view& text, std::size_t scale) {
+  if (text.empty()) return 0;
+  const std::string_view digits = text.substr(1, text.find_first_not_of("0123456789", 1) - 1);
+  if (digits.empty() || digits.find_first_not_of('0', scale) != std::string_view::npos) return std::nullopt;
+  text.remove_prefix(1 + digits.size());
+  std::int64_t out = 0;
+  for (std::size_t at = 0; at < scale; ++at) out = out * 10 + (at < digits.size() ? digits[at] - '0' : 0);
+  return out;
 }
 
 void negate(std::string& bytes) noexcept {
@@ -97,16 +94,14 @@ void append_magnitude(std::string& out, std::string_view bytes) {
 
 }  // namespace
 
-void append_avro_time(std::string& out, const avro_type& type, std::int64_t value) {
+char* write_avro_time(char* end, const avro_type& type, std::int64_t value) noexcept {
   using enum avro_type::logic;
   constexpr std::int64_t year_0 = -719'528;
   constexpr std::int64_t year_10000 = 2'932'897;
   std::int64_t days = value;
   const std::int64_t fraction = split_off(days, power_of_ten(type.scale));
   const std::int64_t second = type.means == date ? 0 : split_off(days, seconds_per_day);
-  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000) return append_json_integer(out, value);
-  char text[40];
-  char* end = text;
+  if (type.means == time ? days != 0 : days < year_0 || days >= year_10000) return nullptr;
   if (type.means != time) {
     const std::chrono::year_month_day day{std::chrono::sys_days(std::chrono::days(days))};
     end = put_digits(end, '"', static_cast<int>(day.year()), 4);
@@ -121,16 +116,31 @@ void append_avro_time(std::string& out, const avro_type& type, std::int64_t valu
   }
   if (type.means == timestamp) *end++ = 'Z';
   *end++ = '"';
-  out.append(text, static_cast<std::size_t>(end - text));
+  return end;
+}
+
+void append_avro_time(std::string& out, const avro_type& type, std::int64_t value) {
+  char text[avro_time_length_max];
+  char* const end = write_avro_time(text, type, value);
+  end ? void(out.append(text, end)) : append_json_integer(out, value);
 }
 
 std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text) {
   using enum avro_type::logic;
   constexpr std::size_t date_size = 10;
-  std::string whole = (type.means == time ? "1970-01-01T" : "") + std::string(text);
-  if (type.means == date && whole.size() != date_size) return std::nullopt;
+  constexpr std::size_t after_seconds = 19;
+  const std::string_view day = type.means == time ? "1970-01-01T" : "";
+  const std::string_view head = text.substr(0, text.find_first_of(".,"));
+  std::string_view zone = text.substr(head.size());
+  if (type.means == date && text.size() != date_size) return std::nullopt;
+  if (!zone.empty() && day.size() + head.size() != after_seconds) return std::nullopt;
+  const auto fraction = take_fraction(zone, type.scale);
+  char joined[avro_time_length_max];
+  if (day.size() + head.size() + zone.size() > sizeof joined) return std::nullopt;
+  char* end = joined;
+  for (const std::string_view part : {day, head, zone}) end = std::ranges::copy(part, end).out;
+  const std::string_view whole(joined, end);
   if (type.means != timestamp && whole.find_first_of("Zz+-", date_size) != std::string::npos) return std::nullopt;
-  const auto fraction = take_fraction(whole, type.scale);
   const auto milliseconds = parse_iso_time(whole);
   if (!fraction || !milliseconds) return std::nullopt;
   const std::int64_t seconds = *milliseconds / 1000;

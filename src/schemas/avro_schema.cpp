@@ -49,6 +49,14 @@ std::optional<std::size_t> count_in(const json_value* json) {
   return static_cast<std::size_t>(*count);
 }
 
+std::vector<std::string> aliases_in(const json_value& json) {
+  std::vector<std::string> out;
+  if (const json_value* const list = json.find("aliases")) {
+    for (const json_value& each : list->items) out.push_back(each.text);
+  }
+  return out;
+}
+
 void set_decimal(const json_value& json, avro_type& type) {
   const auto precision = count_in(json.find("precision"));
   const auto scale = json.find("scale") ? count_in(json.find("scale")) : 0;
@@ -83,6 +91,7 @@ void set_logical_type(const json_value& json, avro_type& type) {
     type.scale = each.scale;
   }
   if (name == "decimal" && (type.is == avro_kind::bytes || type.is == avro_kind::fixed)) set_decimal(json, type);
+  type.is_big_decimal = name == "big-decimal" && type.is == avro_kind::bytes;
   if (name == "uuid" && (type.is == avro_kind::string || (type.is == avro_kind::fixed && type.size == 16)))
     type.means = avro_logic::uuid;
 }
@@ -116,6 +125,7 @@ const avro_type& avro_schema::parse(const json_value& json, std::string_view spa
   if (type.text == "enum") {
     avro_type& out = define(json, avro_kind::enumeration, space);
     for (const json_value& each : required_list(json, "symbols")) add_index(out, out.symbols.emplace_back(each.text));
+    out.default_symbol = json.text_of("default");
     return out;
   }
   if (type.text == "array" || type.text == "map") {
@@ -171,7 +181,7 @@ avro_type& avro_schema::define(const json_value& json, avro_kind is, std::string
   if (name.empty()) reject_schema("a type has no name");
   if (name.find('.') == std::string::npos && !space.empty()) name = std::string(space) + '.' + name;
   if (name.size() > name_max) reject_schema("a name has more than " + std::to_string(name_max) + " characters");
-  avro_type& out = types_.emplace_back(avro_type{.is = is, .name = name});
+  avro_type& out = types_.emplace_back(avro_type{.is = is, .name = name, .aliases = aliases_in(json)});
   // A schema may repeat a definition of one of its references.
   auto& [known, document] = named_[name];
   if (known && document == documents_.size()) reject_schema("the type \"" + name + "\" is defined twice");
@@ -185,7 +195,8 @@ void avro_schema::parse_fields(const json_value& json, avro_type& record) {
   const std::size_t dot = record.name.rfind('.');
   const std::string_view space = std::string_view(record.name).substr(0, dot == std::string::npos ? 0 : dot);
   for (const json_value& each : required_list(json, "fields")) {
-    avro_type::field field{.name = required(each, "name").text, .default_value = each.find("default")};
+    avro_type::field field{
+        .name = required(each, "name").text, .default_value = each.find("default"), .aliases = aliases_in(each)};
     add_index(record, field.name);
     append_json_string(field.json_name, field.name);
     field.json_name += ':';

@@ -51,6 +51,7 @@ struct avro_type {
     std::string json_name = {};
     const avro_type* type = nullptr;
     const json_value* default_value = nullptr;
+    std::vector<std::string> aliases = {};
   };
   struct branch {
     const avro_type* type = nullptr;
@@ -74,6 +75,12 @@ struct avro_type {
   std::size_t precision = 0;
   /// The digits after the point: of a decimal, or of the seconds of a time.
   std::size_t scale = 0;
+  /// Bytes with the logical type big-decimal, whose values each have their own scale. `means` is none.
+  bool is_big_decimal = false;
+  /// Of a named type: its earlier names, as they are written.
+  std::vector<std::string> aliases = {};
+  /// Of an enum: what an unknown symbol is read as. May be empty.
+  std::string default_symbol = {};
 };
 
 /// The types of an Avro schema and its references.

@@ -50,7 +50,7 @@ bool fits_default(const avro_type& type, const json_value& value) {
 
 class avro_writer {
  public:
-  explicit avro_writer(std::string& out) : out_(out) {}
+  avro_writer(std::string& out, bool is_default) : out_(out), is_default_(is_default) {}
 
   void write(const avro_type& type, const json_value& value, std::size_t depth) {
     if (!try_write(type, value, depth)) {
@@ -191,17 +191,21 @@ class avro_writer {
     return write_branch(chosen->index, *chosen->value);
   }
 
-  avro_output out_;
+  avro_output<std::string> out_;
   field_path path_;
   /// Whether the value is from the schema, and therefore in Avro's own JSON.
-  bool is_default_ = false;
+  bool is_default_;
   std::size_t values_ = 0;
 };
 
 }  // namespace
 
 void append_json_as_avro(std::string& out, const avro_type& type, const json_value& value) {
-  avro_writer(out).write(type, value, 0);
+  avro_writer(out, false).write(type, value, 0);
+}
+
+void append_avro_default(std::string& out, const avro_type::field& field) {
+  avro_writer(out, true).write(*field.type, *field.default_value, 0);
 }
 
 }  // namespace kafka::schemas

@@ -79,7 +79,13 @@ json_validator::json_validator(const registry::registered_schema& source, std::s
 
 void json_validator::check(const json_value& value) {
   depth_ = steps_ = 0;
-  if (!fits(root_, value)) throw schema_error(problem_);
+  blames_value_ = false;
+  if (!fits(root_, value)) blame_value(problem_);
+}
+
+void json_validator::blame_value(const std::string& problem, const std::string& detail) {
+  blames_value_ = true;
+  throw schema_error(problem, detail);
 }
 
 bool json_validator::reject(const std::string& why) {
@@ -88,7 +94,7 @@ bool json_validator::reject(const std::string& why) {
 }
 
 void json_validator::count_steps(std::size_t steps) {
-  if ((steps_ += steps) > steps_max_) throw schema_error(too_many_steps);
+  if ((steps_ += steps) > steps_max_) blame_value(too_many_steps);
 }
 
 bool json_validator::matches(const std::string& pattern, std::string_view text) {
@@ -100,7 +106,7 @@ bool json_validator::matches(const std::string& pattern, std::string_view text) 
   const std::size_t allowed = (steps_max_ - steps_) * instructions_per_step;
   std::size_t left = allowed;
   const std::optional<bool> found = compiled->second.finds(text, left);
-  if (!found) throw schema_error(too_many_steps, path_.describe("the pattern is " + pattern.substr(0, 200)));
+  if (!found) blame_value(too_many_steps, path_.describe("the pattern is " + pattern.substr(0, 200)));
   count_steps((allowed - left) / instructions_per_step);
   return *found;
 }
@@ -121,7 +127,7 @@ bool json_validator::fits(const place& at, const json_value& value) {
   if (schema.is == json_kind::boolean) return schema.raw == "true" || reject("the schema does not allow it");
   if (schema.is != json_kind::object) throw schema_error("invalid JSON Schema", shortened(schema) + " is not a schema");
   if (++depth_ > json_depth_max)
-    throw schema_error("the schema is nested more than " + std::to_string(json_depth_max) + " levels deep");
+    blame_value("the schema is nested more than " + std::to_string(json_depth_max) + " levels deep");
   const json_value* const only = ref_stands_alone_ ? schema.find("$ref") : nullptr;
   const auto fits_this = [&](const json_value& keyword) { return fits_keyword(at, keyword, value); };
   const bool out = only ? fits_this(*only) : std::ranges::all_of(schema.items, fits_this);

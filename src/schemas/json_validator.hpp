@@ -26,6 +26,8 @@ class json_validator {
   /// Throws a schema_error that names the field if the value does not fit. Also throws if the check would need
   /// `unevaluatedProperties`, `unevaluatedItems`, `$dynamicRef` or `$recursiveRef`, or too many steps.
   void check(const json_value& value);
+  /// Whether the last check threw because of its value, and not because the schema is invalid or not supported.
+  [[nodiscard]] bool blames_value() const noexcept { return blames_value_; }
   /// How many steps the last check took.
   [[nodiscard]] std::size_t steps() const noexcept { return steps_; }
 
@@ -47,6 +49,7 @@ class json_validator {
   bool has_members(const json_value& names, const json_value& value);
   bool fits_count(const json_value& keyword, std::size_t count, const char* unit);
   bool reject(const std::string& why);
+  [[noreturn]] void blame_value(const std::string& problem, const std::string& detail = {});
 
   [[nodiscard]] bool matches(const std::string& pattern, std::string_view text);
   [[nodiscard]] const place& target_of(const place& at, const json_value& reference);
@@ -65,6 +68,7 @@ class json_validator {
   std::string problem_;
   std::size_t depth_ = 0;
   std::size_t steps_ = 0;
+  bool blames_value_ = false;
 };
 
 }  // namespace kafka::schemas

@@ -6,41 +6,21 @@
 #include <numeric>
 
 #include "base/syntax/utf8.hpp"
+#include "schemas/json_input.hpp"
 #include "schemas/schema_error.hpp"
 
 namespace kafka::schemas {
 namespace {
 
-bool is_json_space(char one) noexcept {
-  return one == ' ' || one == '\n' || one == '\t' || one == '\r';
-}
-
 /// With a null `out`, its functions only check the text.
-class json_parser {
+class json_parser : public json_input {
  public:
-  explicit json_parser(std::string_view text, std::span<const std::string_view> raw_members = {})
-      : text_(text), raw_members_(raw_members) {}
+  explicit json_parser(json_input from, std::span<const std::string_view> raw_members = {})
+      : json_input(from), raw_members_(raw_members) {}
 
   void document(json_value* out) {
     value(out, 0);
-    skip_spaces();
-    if (at_ != text_.size()) fail("there is more text after the value");
-  }
-
- private:
-  [[noreturn]] void fail(const std::string& why) const {
-    if (text_.find('\n') == std::string_view::npos)
-      throw schema_error("invalid JSON", why + " at byte " + std::to_string(at_ + 1));
-    const std::string_view before = text_.substr(0, at_);
-    const std::size_t line_begin = before.rfind('\n') + 1;
-    throw schema_error("invalid JSON", why + " at line " + std::to_string(std::ranges::count(before, '\n') + 1) +
-                                           ", column " + std::to_string(at_ - line_begin + 1));
-  }
-  [[nodiscard]] char peek() const noexcept { return at_ < text_.size() ? text_[at_] : '\0'; }
-  bool take(char one) noexcept { return peek() == one && ++at_ > 0; }
-  bool take(std::string_view word) noexcept { return text_.substr(at_).starts_with(word) && (at_ += word.size()) > 0; }
-  void skip_spaces() noexcept {
-    while (is_json_space(peek())) ++at_;
+    expect_end();
   }
 
   void value(json_value* out, std::size_t depth) {
@@ -53,7 +33,7 @@ class json_parser {
     json_value::kind is = null;
     if (peek() == '"') {
       is = string;
-      characters(content ? &content->text : nullptr);
+      content ? read_string(content->text) : void(take_string(nullptr));
     } else if (peek() == '[' || peek() == '{') {
       is = peek() == '[' ? array : object;
       items(content, depth + 1);
@@ -61,35 +41,26 @@ class json_parser {
       is = boolean;
     } else if (!take("null")) {
       is = number;
-      digits_of_number();
+      take_number();
     }
     if (!out) return;
     out->is = is;
     out->raw = text_.substr(begin, at_ - begin);
   }
 
+ private:
   void items(json_value* out, std::size_t depth) {
-    if (depth > json_depth_max)
-      throw schema_error("the JSON is nested more than " + std::to_string(json_depth_max) + " levels deep");
-    const bool is_object = text_[at_++] == '{';
-    skip_spaces();
-    if (take(is_object ? '}' : ']')) return;
-    do {
+    check_json_depth(depth);
+    const bool is_object = peek() == '{';
+    for (bool has_more = open(is_object); has_more; has_more = next(is_object)) {
       json_value* const item = out ? &out->items.emplace_back() : nullptr;
-      if (is_object) member_name(item);
+      if (is_object) {
+        const std::string_view name = take_name(item ? &item->name : nullptr);
+        if (item) item->name = name;
+      }
       value(item, depth);
-      skip_spaces();
-    } while (take(','));
-    if (!take(is_object ? '}' : ']')) fail(is_object ? "expected , or }" : "expected , or ]");
+    }
     if (out && is_object) index_names(*out);
-  }
-
-  void member_name(json_value* out) {
-    skip_spaces();
-    if (peek() != '"') fail("expected a name in double quotes");
-    characters(out ? &out->name : nullptr);
-    skip_spaces();
-    if (!take(':')) fail("expected :");
   }
 
   void index_names(json_value& object) {
@@ -106,74 +77,77 @@ class json_parser {
     if (order_.size() > searched_max) object.by_name = order_;
   }
 
-  bool take_digits() noexcept {
-    const std::size_t begin = at_;
-    while (peek() >= '0' && peek() <= '9') ++at_;
-    return at_ > begin;
-  }
-
-  void digits_of_number() {
-    take('-');
-    if (!take('0') && !take_digits()) fail("expected a value");
-    if (take('.') && !take_digits()) fail("expected a digit");
-    if (!take('e') && !take('E')) return;
-    if (!take('+')) take('-');
-    if (!take_digits()) fail("expected a digit");
-  }
-
-  void characters(std::string* out) {
-    for (std::size_t plain = ++at_;;) {
-      const auto byte = static_cast<unsigned char>(peek());
-      if (byte == '"' || byte == '\\') {
-        if (out) out->append(text_, plain, at_ - plain);
-        ++at_;
-        if (byte == '"') return;
-        escape(out);
-        plain = at_;
-      } else if (byte < ' ') {
-        fail(at_ == text_.size() ? "a string does not end" : "a string has a control character");
-      } else {
-        const std::size_t length = byte < 0x80 ? 1 : character_length(text_.substr(at_));
-        if (length == 0) fail("the text is not UTF-8");
-        at_ += length;
-      }
-    }
-  }
-
-  void escape(std::string* out) {
-    constexpr std::string_view names = "\"\\/bfnrt";
-    constexpr std::string_view meanings = "\"\\/\b\f\n\r\t";
-    if (const std::size_t known = names.find(peek()); known != std::string_view::npos) {
-      if (out) *out += meanings[known];
-      ++at_;
-      return;
-    }
-    if (!take('u')) fail("a string has an unknown escape");
-    const std::uint32_t first = code_unit();
-    if (!out) return;
-    const bool is_high = is_surrogate(first) && first < 0xDC00;
-    const std::optional<char32_t> point = decode_utf16(first, is_high && take("\\u") ? code_unit() : 0);
-    if (!point) fail("a string has half of a surrogate pair");
-    append_utf8(*out, *point);
-  }
-
-  std::uint32_t code_unit() {
-    const std::string_view digits = text_.substr(at_, 4);
-    std::uint32_t out = 0;
-    if (std::from_chars(digits.data(), digits.data() + digits.size(), out, 16).ptr - digits.data() != 4)
-      fail("expected four hexadecimal digits");
-    at_ += 4;
-    return out;
-  }
-
-  std::string_view text_;
   std::span<const std::string_view> raw_members_;
-  std::size_t at_ = 0;
   std::size_t values_ = 0;
   std::vector<std::uint32_t> order_;
 };
 
 }  // namespace
+
+void json_input::fail(std::string_view problem) const {
+  const std::string why(problem);
+  if (text_.find('\n') == std::string_view::npos)
+    throw schema_error("invalid JSON", why + " at byte " + std::to_string(at_ + 1));
+  const std::string_view before = text_.substr(0, at_);
+  const std::size_t line_begin = before.rfind('\n') + 1;
+  throw schema_error("invalid JSON", why + " at line " + std::to_string(std::ranges::count(before, '\n') + 1) +
+                                         ", column " + std::to_string(at_ - line_begin + 1));
+}
+
+void json_input::skip_value(std::size_t depth) {
+  json_parser checking(*this);
+  checking.value(nullptr, depth);
+  at_ = checking.at_;
+}
+
+std::string_view json_input::take_any_string(std::string* unescaped) {
+  const std::size_t begin = ++at_;
+  for (std::size_t plain = begin;;) {
+    at_ += plain_json_length(rest());
+    const auto byte = static_cast<unsigned char>(peek());
+    if (byte == '"' && plain == begin) return text_.substr(begin, at_++ - begin);
+    if (byte == '"' || byte == '\\') {
+      if (unescaped && plain == begin) unescaped->clear();
+      if (unescaped) unescaped->append(text_, plain, at_ - plain);
+      ++at_;
+      if (byte == '"') return unescaped ? *unescaped : std::string_view();
+      escape(unescaped);
+      plain = at_;
+    } else if (byte < ' ') {
+      fail(at_ == text_.size() ? "a string does not end" : "a string has a control character");
+    } else {
+      const std::size_t length = character_length(rest());
+      if (length == 0) fail("the text is not UTF-8");
+      at_ += length;
+    }
+  }
+}
+
+void json_input::escape(std::string* out) {
+  constexpr std::string_view names = "\"\\/bfnrt";
+  constexpr std::string_view meanings = "\"\\/\b\f\n\r\t";
+  if (const std::size_t known = names.find(peek()); known != std::string_view::npos) {
+    if (out) *out += meanings[known];
+    ++at_;
+    return;
+  }
+  if (!take('u')) fail("a string has an unknown escape");
+  const std::uint32_t first = code_unit();
+  if (!out) return;
+  const bool is_high = is_surrogate(first) && first < 0xDC00;
+  const std::optional<char32_t> point = decode_utf16(first, is_high && take("\\u") ? code_unit() : 0);
+  if (!point) fail("a string has half of a surrogate pair");
+  append_utf8(*out, *point);
+}
+
+std::uint32_t json_input::code_unit() {
+  const std::string_view digits = text_.substr(at_, 4);
+  std::uint32_t out = 0;
+  if (std::from_chars(digits.data(), digits.data() + digits.size(), out, 16).ptr - digits.data() != 4)
+    fail("expected four hexadecimal digits");
+  at_ += 4;
+  return out;
+}
 
 const json_value* json_value::find(std::string_view member) const noexcept {
   if (is != kind::object) return nullptr;
@@ -192,7 +166,7 @@ std::string_view json_value::text_of(std::string_view member) const noexcept {
 
 json_value parse_json(std::string_view text, std::span<const std::string_view> raw_members) {
   json_value out;
-  json_parser(text, raw_members).document(&out);
+  json_parser(json_input(text), raw_members).document(&out);
   return out;
 }
 
@@ -212,7 +186,7 @@ void blank_json_comments(std::string& text) {
 }
 
 void append_compact_json(std::string& out, std::string_view text) {
-  json_parser(text).document(nullptr);
+  json_parser(json_input(text)).document(nullptr);
   std::size_t kept = 0;
   for (std::size_t at = 0; at < text.size(); ++at) {
     if (text[at] == '"') {

@@ -124,6 +124,7 @@ kafka_add_test(fake_memory VIRTUAL_TIME SOURCES
     records_use_test.cpp
     registry_test.cpp
     relayed_headers_test.cpp
+    serde_memory_test.cpp
     underlying_code_test.cpp
   APART ${PROJECT_SOURCE_DIR}/tests/support/heap_watch.cpp
   LIBS asio_kafka_registry)
@@ -166,3 +167,11 @@ endif()
 if(TARGET kafka-cli)
   include(cli.cmake)
 endif()
+
+kafka_add_test(fake_serdes SOURCES serde_test.cpp LIBS asio_kafka_registry)
+
+# For integration/schemas_test.py.
+add_executable(typed_serde_program typed_serde_program.cpp)
+set_target_properties(typed_serde_program PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(typed_serde_program PRIVATE asio_kafka::registry)
+target_link_options(typed_serde_program PRIVATE ${kafka_fast_linker})

@@ -3,6 +3,8 @@
 // Usage: protobuf_serde_program URL TYPE read [SUBJECT]    a line is a value, and optionally a space and its id header
 //        protobuf_serde_program URL TYPE find|register SUBJECT                                     a line is a payload
 //        protobuf_serde_program URL TYPE threads SUBJECT    a line is a payload, which its own thread writes and reads
+//        protobuf_serde_program URL TYPE async TOPIC        the same on one thread, with the latest version
+#include <boost/asio/io_context.hpp>
 #include <future>
 #include <iostream>
 #include <latch>
@@ -11,6 +13,7 @@
 #include <string>
 #include <vector>
 
+#include <kafka/async_serde.hpp>
 #include <kafka/protobuf_serde.hpp>
 
 #include "store.pb.h"
@@ -66,8 +69,26 @@ void convert_in_threads(kafka::registry::protobuf_serde<T>& serde) {
   }
 }
 
+void convert_asynchronously(const std::string& url, const std::string& topic) {
+  using boost::system::error_code;
+  using typed::store::Order;
+  boost::asio::io_context context;
+  kafka::registry::async_client schemas(context.get_executor(), {.url = url});
+  const kafka::registry::async_protobuf_serde<Order> serde(schemas, {.topic = topic, .use_latest = true});
+  Order message;
+  for (std::string line; std::getline(std::cin, line) && message.ParseFromString(bytes_of(line)); message.Clear()) {
+    serde.async_serialize(message, [&](error_code, const std::string& value) {
+      serde.async_deserialize(value, std::nullopt, [value](error_code, const Order& read) {
+        std::cout << hex_of(value) << ' ' << hex_of(read.SerializeAsString()) << '\n';
+      });
+    });
+  }
+  context.run();
+}
+
 template <class T>
 void convert_lines(const std::vector<std::string>& words) {
+  if (words[2] == "async") return convert_asynchronously(words[0], words[3]);
   kafka::registry::client schemas({.url = words[0]});
   kafka::registry::protobuf_serde<T> serde(schemas, {words.size() > 3 ? words[3] : "", words[2] == "register"});
   if (words[2] == "threads") return convert_in_threads(serde);

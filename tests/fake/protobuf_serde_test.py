@@ -5,6 +5,7 @@ Usage: protobuf_serde_test.py KAFKA_CLI [unittest's own arguments]
 """
 
 import os
+import re
 import subprocess
 
 from cli_test import PATIENCE
@@ -19,7 +20,8 @@ def value(number, indexes, payload=TEA):
 
 
 def mismatch(expected, found):
-    return f"invalid_argument: expected typed.store.{expected}, but found {found}"
+    code = "malformed_record" if re.search("malformed|without a schema id|does not have", found) else "incompatible_record"
+    return f"{code}: expected typed.store.{expected}, but found {found}"
 
 
 class ProtobufSerde(SchemaTest):
@@ -45,6 +47,10 @@ class ProtobufSerde(SchemaTest):
         self.assertEqual(self.registry.subjects(), [])
         self.assertEqual(self.serde("Order", "register", "s"), self.serde("Order", "find", "s"))
         self.assertRegex(self.serde("Order", "register")[0], "^invalid_config: serde_config::subject")
+
+    def test_the_asynchronous_serde_writes_with_the_latest_version_of_its_topic_and_reads_that(self):
+        number = self.registry.add("t-value", HEAD + "message Refund {} message Order { string item = 1; }", "PROTOBUF")
+        self.assertEqual(self.serde("Order", "async", "t", lines=[TEA, TEA]), [f"{value(number, '0202')} {TEA}"] * 2)
 
     def test_each_type_reads_its_own_records_and_rejects_the_others(self):
         kinds = {"Order": "00", "Order.Line": "040002", "Refund": "0202"}
@@ -101,13 +107,13 @@ class ProtobufSerde(SchemaTest):
 
     def test_other_data_is_rejected_with_its_cause(self):
         good, avro = self.add(HEAD + "message Order {}"), self.registry.add("a", '"string"')
-        cases = {"null": "null", TEA: "data without a schema id", value(avro, "00"): "data of the AVRO schema 2",
+        cases = {"null": "null; check is_null() first", TEA: "data without a schema id", value(avro, "00"): "data of the AVRO schema 2",
                  value(good, "01"): "malformed message indexes", value(good, "00", "0a05"): "a malformed payload"}
         for text in ("message A {" * 50_000, "}}} /* ", 'import public "', "AAAA", "option map_entry = true; map<"):
             number = self.add(text)
             cases[value(number, "0204")] = f"a message that schema {number} does not have"
         self.assertEqual(self.read("Order", *cases), [mismatch("Order", each) for each in cases.values()])
-        self.assertNotRegex(self.read("Order", value(99, "00"))[0], f"^(invalid_argument|{TEA})")
+        self.assertNotRegex(self.read("Order", value(99, "00"))[0], f"^(malformed_record|incompatible_record|{TEA})")
 
     def test_a_missing_required_field_is_rejected_in_both_directions(self):
         self.assertEqual(self.serde("Unit", "register", "s", lines=["", "0805"]),

@@ -14,9 +14,12 @@ set_tests_properties("unit_public/a program in C++17 is told what to set" PROPER
 if(NOT CMAKE_CROSSCOMPILING)
   find_package(Python3 REQUIRED COMPONENTS Interpreter)
   separate_arguments(flags NATIVE_COMMAND "${CMAKE_CXX_FLAGS}")
-  set(name "unit_public/a wrong argument of an asynchronous call gives one error that says what the call takes")
-  add_test(NAME "${name}" COMMAND_EXPAND_LISTS COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/compile_errors.py"
-    "${CMAKE_CURRENT_SOURCE_DIR}/wrong_async_calls.cpp.in" "${CMAKE_CXX_COMPILER}" ${flags} ${KAFKA_PUBLIC_OPTIONS}
-    "-I${PROJECT_SOURCE_DIR}/include" "-I$<JOIN:$<TARGET_PROPERTY:Boost::headers,INTERFACE_INCLUDE_DIRECTORIES>,;-I>")
-  set_tests_properties("${name}" PROPERTIES LABELS unit)
+  function(expect_compile_errors source name)
+    add_test(NAME "unit_public/${name}" COMMAND_EXPAND_LISTS COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/compile_errors.py"
+      "${CMAKE_CURRENT_SOURCE_DIR}/${source}" "${CMAKE_CXX_COMPILER}" ${flags} ${KAFKA_PUBLIC_OPTIONS}
+      "-I${PROJECT_SOURCE_DIR}/include" "-I$<JOIN:$<TARGET_PROPERTY:Boost::headers,INTERFACE_INCLUDE_DIRECTORIES>,;-I>")
+    set_tests_properties("unit_public/${name}" PROPERTIES LABELS unit)
+  endfunction()
+  expect_compile_errors(wrong_async_calls.cpp.in "a wrong argument of an asynchronous call gives one error that says what the call takes")
+  expect_compile_errors(unmapped_types.cpp.in "a type that a serde cannot map gives one error that says what to do")
 endif()

@@ -1,0 +1,143 @@
+// SPDX-License-Identifier: Apache-2.0
+// The serde_format of JSON, and the JSON Schema that follows from a C++ type.
+#include <map>
+#include <memory>
+#include <mutex>
+#include <string>
+#include <string_view>
+#include <utility>
+#include <vector>
+
+#include <kafka/type_shape.hpp>
+
+#include "schemas/json_validator.hpp"
+#include "schemas/typed/json_plan.hpp"
+#include "schemas/typed/typed_format.hpp"
+
+namespace kafka::schemas {
+namespace {
+
+/// The keywords of a schema, without braces. Records other than the root go to `definitions`.
+std::string derive_json(const type_shape& shape, const type_shape& root,
+                        std::map<std::string, std::string>& definitions) {
+  using enum type_shape::kind;
+  const auto schema_of = [&](const type_shape& part) {
+    if (part.is != record) return '{' + derive_json(part, root, definitions) + '}';
+    if (&part == &root) return std::string(R"({"$ref":"#"})");
+    if (definitions.try_emplace(part.name).second) definitions[part.name] = derive_json(part, root, definitions);
+    return R"({"$ref":"#/definitions/)" + part.name + "\"}";
+  };
+  const auto add = [](std::string& list, const std::string& item) { list += (list.empty() ? "" : ",") + item; };
+  std::string list;
+  if (shape.is == choice) {
+    for (const type_shape* const each : shape.leaves) add(list, schema_of(*each));
+    // Registries expect oneOf for a nullable type, but other alternatives may overlap.
+    return (shape.is_optional && shape.leaves.size() == 2 ? R"("oneOf":[)" : R"("anyOf":[)") + list + ']';
+  }
+  const std::string type = R"("type":")" + std::string(json_type_of(shape)) + '"';
+  if (shape.is == date || shape.is == timestamp || shape.is == uuid)
+    return type + R"(,"format":")" + (shape.is == date ? "date" : shape.is == uuid ? "uuid" : "date-time") + '"';
+  if (shape.is == bytes || shape.is == fixed) return type + R"(,"contentEncoding":"base64")";
+  if (shape.is == array) return type + R"(,"items":)" + schema_of(*shape.parts[0].shape);
+  if (shape.is == map) return type + R"(,"additionalProperties":)" + schema_of(*shape.parts[0].shape);
+  if (shape.name.empty()) return type;
+  std::string names;
+  for (const type_shape::part& each : shape.parts) {
+    if (shape.is == record) add(list, '"' + std::string(each.name) + "\":" + schema_of(*each.shape));
+    if (shape.is == enumeration || !each.shape->is_optional) add(names, '"' + std::string(each.name) + '"');
+  }
+  if (shape.is == enumeration) return type + R"(,"enum":[)" + names + ']';
+  // Confluent's registry accepts a new optional property only if there could be no others before.
+  return R"("title":")" + std::string(short_name(shape.name)) + "\"," + type + R"(,"properties":{)" + list +
+         R"(},"required":[)" + names + R"(],"additionalProperties":false)";
+}
+
+std::string derive_json(const type_shape& root) {
+  std::map<std::string, std::string> definitions;
+  std::string out = R"({"$schema":"http://json-schema.org/draft-07/schema#",)" + derive_json(root, root, definitions);
+  std::string list;
+  for (const auto& [name, keywords] : definitions)
+    list += (list.empty() ? "\"" : ",\"") + name + "\":{" + keywords + '}';
+  return out + (list.empty() ? "}" : R"(,"definitions":{)" + list + "}}");
+}
+
+/// A validator for each thread that is checking at the moment.
+class validator_pool {
+ public:
+  explicit validator_pool(registry::schema_ptr source) : source_(std::move(source)) {}
+
+  /// `code` is for a value that violates the schema.
+  void check(std::string_view payload, client_errc code) {
+    const json_value value = parse_json(payload);
+    std::unique_ptr<json_validator> validator;
+    if (const std::lock_guard lock(mutex_); !idle_.empty()) {
+      validator = std::move(idle_.back());
+      idle_.pop_back();
+    }
+    try {
+      if (!validator) validator = std::make_unique<json_validator>(*source_);
+      validator->check(value);
+    } catch (const schema_error& failure) {
+      reject(validator && validator->blames_value() ? code : client_errc::unsupported_feature, failure.what());
+    }
+    const std::lock_guard lock(mutex_);
+    idle_.push_back(std::move(validator));
+  }
+
+ private:
+  registry::schema_ptr source_;
+  std::mutex mutex_;
+  std::vector<std::unique_ptr<json_validator>> idle_;
+};
+
+class typed_json {
+ public:
+  static constexpr registry::schema_type type = registry::schema_type::json;
+  static constexpr const char* serde_name = "json_serde";
+
+  typed_json(std::shared_ptr<const shape_set> shapes, const registry::serde_config& settings)
+      : text(settings.schema.empty() ? derive_json(shapes->root()) : settings.schema),
+        shapes_(std::move(shapes)),
+        validates_(settings.validate),
+        reading_(shapes_->root(), with_dependencies(local_schemas_of(type, {}, text, settings)), false) {
+    record_name = reading_.title();
+  }
+
+  [[nodiscard]] auto reader(const registry::schema_ptr& written) const {
+    return [this, validators = pool_for(written)](std::string_view payload, void* to) {
+      if (validators) validators->check(payload, client_errc::malformed_record);
+      reading_.decode(payload, to);
+    };
+  }
+  [[nodiscard]] auto writer(const registry::schema_ptr& written) const {
+    return [plan = std::make_shared<const json_plan>(shapes_->root(), *written, true), validators = pool_for(written)](
+               const void* from, output_buffer& out) {
+      const std::size_t begin = out.size();
+      plan->encode(from, out);
+      if (validators) validators->check(out.view().substr(begin), client_errc::invalid_argument);
+    };
+  }
+
+  std::string text;
+  std::string record_name;
+
+ private:
+  static registry::registered_schema with_dependencies(const client::local_schemas& all) {
+    return {.schema = all.back().schema, .dependencies = {all.begin(), all.end() - 1}};
+  }
+  [[nodiscard]] std::shared_ptr<validator_pool> pool_for(const registry::schema_ptr& written) const {
+    return validates_ ? std::make_shared<validator_pool>(written) : nullptr;
+  }
+
+  std::shared_ptr<const shape_set> shapes_;
+  bool validates_;
+  json_plan reading_;
+};
+
+}  // namespace
+}  // namespace kafka::schemas
+
+kafka::client::serde_format kafka::client::json_format(type_shape::describer type,
+                                                       const registry::serde_config& settings) {
+  return schemas::make_typed_format<schemas::typed_json>(type, settings);
+}

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+// What the serde_formats of Avro and JSON share.
+#pragma once
+
+#include <memory>
+#include <string>
+
+#include <kafka/serde_core.hpp>
+
+#include "schemas/output_buffer.hpp"
+#include "schemas/typed/shapes.hpp"
+
+namespace kafka::schemas {
+
+/// The schema and its references, each with those that it mentions.
+[[nodiscard]] client::local_schemas local_schemas_of(registry::schema_type type, const std::string& name,
+                                                     const std::string& text, const registry::serde_config& settings);
+
+/// Codec is made from a shape and the settings. It has `type`, `serde_name`, `text` and `record_name`. Its `reader` and
+/// `writer` take a registered schema, and return functions that may throw.
+template <class Codec>
+client::serde_format make_typed_format(type_shape::describer type, const registry::serde_config& settings) {
+  const auto shapes = std::make_shared<const shape_set>(type);
+  const std::string name = name_of(shapes->root());
+  client::serde_format out{.type = Codec::type, .serde_name = Codec::serde_name, .type_name = name};
+  std::shared_ptr<const Codec> codec;
+  try {
+    codec = std::make_shared<const Codec>(shapes, settings);
+  } catch (...) {
+    out.failure =
+        caught_error(client_errc::invalid_config, settings.schema.empty() ? name : "serde_config::schema for " + name);
+    return out;
+  }
+  out.record_name = codec->record_name;
+  out.own_schemas = [all = local_schemas_of(Codec::type, name, codec->text, settings)] { return all; };
+  out.copy = [shapes](const void* from, void* to, error& failure) { copy_value(shapes->root(), from, to, failure); };
+  out.make_reader = [codec, name](const registry::schema_ptr& written, error& problem) -> client::serde_format::reader {
+    const std::string context = "reading " + name + " from schema " +
+                                registry::schema_id{written->id, written->id < 0 ? written->guid : uuid()}.str();
+    try {
+      return [codec, context, read = codec->reader(written)](const registry::frame& from, void* to, error& failure) {
+        try {
+          read(from.payload, to);
+        } catch (...) {
+          failure = caught_error(client_errc::malformed_record, context);
+        }
+      };
+    } catch (...) {
+      problem = caught_error(client_errc::invalid_config, context);
+      return {};
+    }
+  };
+  out.make_writer = [codec, name](const registry::schema_ptr& written, error& problem) -> client::serde_format::writer {
+    const std::string context = "writing " + name + " with schema " + std::to_string(written->id);
+    std::string prefix;
+    registry::append_frame(prefix, {written->id});
+    try {
+      return [codec, context, prefix, write = codec->writer(written)](const void* from, error& failure) {
+        try {
+          output_buffer bytes;
+          bytes.append(prefix);
+          write(from, bytes);
+          return bytes.finish();
+        } catch (...) {
+          failure = caught_error(client_errc::invalid_argument, context);
+          return std::string();
+        }
+      };
+    } catch (...) {
+      problem = caught_error(client_errc::invalid_config, context);
+      return {};
+    }
+  };
+  return out;
+}
+
+}  // namespace kafka::schemas

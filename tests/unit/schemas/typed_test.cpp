@@ -1,0 +1,382 @@
+// SPDX-License-Identifier: Apache-2.0
+// The codecs of avro_serde and json_serde.
+#include <cmath>
+#include <cstdint>
+#include <limits>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <utility>
+#include <variant>
+#include <vector>
+
+#include "base/backoff.hpp"
+#include "schemas/avro_binary.hpp"
+#include "schemas/avro_writer.hpp"
+#include "support/catch.hpp"
+#include "support/typed_records.hpp"
+
+namespace kafka::typed {
+namespace {
+
+using namespace std::chrono_literals;
+using namespace std::string_literals;
+using Catch::Matchers::Contains;
+using Catch::Matchers::StartsWith;
+using std::chrono::sys_time;
+using millis = sys_time<std::chrono::milliseconds>;
+
+template <class T>
+struct box {
+  T value = {};
+  BOOST_DESCRIBE_CLASS(box, (), (value), (), ())
+};
+struct pay {
+  std::int64_t cents = 0;
+  std::optional<std::string> note = {};
+};
+BOOST_DESCRIBE_STRUCT(pay, (), (cents, note))
+struct refund {
+  std::int64_t cents = 0;
+};
+BOOST_DESCRIBE_STRUCT(refund, (), (cents))
+struct link {
+  std::unique_ptr<link> next = {};
+};
+BOOST_DESCRIBE_STRUCT(link, (), (next))
+
+auto fails(const std::string& code, const std::string& text) {
+  struct matcher : Catch::MatcherBase<std::string> {
+    matcher(std::string name, std::string part) : first(std::move(name)), second(std::move(part)) {}
+    bool match(const std::string& what) const override {
+      return what.starts_with(first) && Contains(second).match(what);
+    }
+    std::string describe() const override { return "is " + first + " with " + second; }
+    std::string first;
+    std::string second;
+  };
+  return matcher(code, text);
+}
+auto malformed(const std::string& text) {
+  return fails("malformed_record", text);
+}
+auto incompatible(const std::string& text) {
+  return fails("incompatible_record", text);
+}
+auto bad_value(const std::string& text) {
+  return fails("invalid_argument", text);
+}
+auto bad_config(const std::string& text) {
+  return fails("invalid_config", text);
+}
+
+std::string record_of(const std::string& name, const std::vector<std::pair<std::string, std::string>>& fields) {
+  std::string out = R"({"type":"record","name":")" + name + R"(","fields":[)";
+  for (const auto& [field, type] : fields)
+    out += (out.ends_with('[') ? "" : ",") + (R"({"name":")" + field + R"(","type":)" + type + '}');
+  return out + "]}";
+}
+std::string logical(const std::string& base, const std::string& name, const std::string& more = {}) {
+  return R"({"type":")" + base + R"(","logicalType":")" + name + '"' + more + '}';
+}
+std::string decimal_of(int precision, int scale) {
+  return logical("bytes", "decimal",
+                 ",\"precision\":" + std::to_string(precision) + ",\"scale\":" + std::to_string(scale));
+}
+std::string array_of(const std::string& items) {
+  return R"({"type":"array","items":)" + items + '}';
+}
+/// By the codec of kafka-cli.
+std::string payload_of(const std::string& schema, const std::string& value) {
+  schemas::avro_schema types;
+  std::string out;
+  schemas::append_json_as_avro(out, types.add(schema), schemas::parse_json(value));
+  return out;
+}
+template <class T>
+T avro_as(const std::string& writer, const std::string& value, const std::string& own = {}) {
+  const auto boxed = [](const std::string& type) { return record_of("box", {{"value", type}}); };
+  const std::string name = avro<box<T>>().own_schema().substr(9);
+  const std::string schema =
+      own.empty() ? record_of(name.substr(0, name.find('"')), {{"value", writer}}) : boxed(writer);
+  return avro<box<T>>(own.empty() ? own : boxed(own)).read(payload_of(writer, value), schema).value;
+}
+
+const std::string sample_json =
+    R"({"count":7,"flag":true,"tiny":-128,"huge":9223372036854775807,"single":0.1,"real":-2.0,"amount":-12.30,)"
+    R"("id":"f8010000-0000-0000-0000-000000000000","tint":"blue","text":"é\"\n","bytes":"AP8=","code":"AQID",)"
+    R"("day":"2026-11-24","clock":"08:00:00.250","at":"2026-11-24T00:00:00.000000001Z","local":"1969-12-31T23:59:59",)"
+    R"("bits":[false,true],"nulls":[null,null],"leaves":{"a":{"count":1},"b":null},"choice":5.0,"children":[{)";
+
+TEST_CASE("a decimal keeps its digits and its scale, and compares by value") {
+  const std::string most = "170141183460469231731687303715884105727";
+  for (const std::string& text : {"0"s, "-0.05"s, "12.340"s, most, '-' + most, "5e3"s, "1e-61"s})
+    CHECK(decimal::parse(text)->str() == text);
+  for (const std::string& text :
+       {""s, "-"s, "1."s, ".5"s, "1e"s, "1e+-2"s, "1x2"s, "1e9999999999"s, most + '0', "0." + most + '0'})
+    CHECK(!decimal::parse(text));
+  CHECK(decimal(15, 1) == decimal(150, 2));
+  CHECK((decimal(-1, 0) < decimal(1, 30) && decimal(1, -60) > *decimal::parse(most) &&
+         decimal(-1, 3) > decimal(-1, -60)));
+  CHECK(decimal(UINT64_MAX, 0).str() == "18446744073709551615");
+  CHECK(decimal(-1230, 3).unscaled(2) == -123);
+  CHECK((!decimal(1234, 3).unscaled(2) && !decimal(INT64_MAX, 0).unscaled(1) && !decimal(1, 0).with_scale(INT32_MAX)));
+}
+
+TEST_CASE("every kind of member survives Avro, JSON and a copy, whatever its initial value") {
+  json<everything> text({}, true);
+  const std::string written = text.write(sample());
+  CHECK_THAT(written, StartsWith(sample_json));
+  CHECK(text.write(text.read(written)) == written);
+  avro<everything> binary;
+  CHECK(text.write(binary.read(binary.write(sample()))) == written);
+  CHECK(text.write(binary.copy(sample())) == written);
+  using table = std::unordered_map<std::string, std::vector<std::string>>;
+  const table large{{"", {std::string(10'000, 'x'), "y"}}};
+  CHECK(avro<table>().read(avro<table>().write(large)) == large);
+}
+
+TEST_CASE("a derived schema has the type's name, and defaults only for optional members") {
+  CHECK(avro<pay>().own_schema() ==
+        R"({"name":"pay","namespace":"kafka.typed","type":"record","fields":[{"name":"cents","type":"long"},)"
+        R"({"name":"note","type":["null","string"],"default":null}]})");
+  CHECK(!avro<pay>().read("\2", record_of("shop.Pay", {{"cents", R"("int")"}})).note);
+  CHECK_THROWS_WITH(avro<pay>().read("", record_of("Pay", {})), incompatible("field cents: it is missing"));
+  CHECK_THROWS_WITH(avro<pay>().read("\2", record_of("Refund", {{"cents", R"("long")"}})),
+                    incompatible("found Refund"));
+  CHECK(avro_as<refund>(record_of("Any", {{"cents", R"("long")"}}), R"({"cents":4})").cents == 4);
+}
+
+TEST_CASE("an Avro number is converted only if it keeps its value") {
+  CHECK(avro_as<std::uint8_t>(R"("int")", "255") == 255);
+  CHECK_THROWS_WITH(avro_as<std::uint8_t>(R"("int")", "256"), incompatible("field value: the number is out of"));
+  CHECK_THROWS_WITH(avro_as<std::uint64_t>(R"("long")", "-1"), incompatible("range"));
+  CHECK_THROWS_WITH(avro_as<std::int32_t>(R"("long")", "1"), incompatible("expected int, but found long"));
+  CHECK_THROWS_WITH(avro_as<float>(R"("int")", "16777217"), incompatible("exactly"));
+  CHECK_THROWS_WITH(avro_as<double>(R"("long")", "9223372036854775807"), incompatible("exactly"));
+  CHECK_THROWS_WITH(avro<std::uint64_t>().write(UINT64_MAX), bad_value("range"));
+  CHECK_THROWS_WITH(avro<std::int64_t>(R"("int")").write(INT64_C(1) << 31), bad_value("range"));
+}
+
+TEST_CASE("an Avro time is converted to the member's unit or rejected, and never changes its kind") {
+  const std::string micros = logical("long", "timestamp-micros");
+  const std::string in_millis = logical("long", "timestamp-millis");
+  CHECK(avro_as<millis>(micros, "-2000") == millis(-2ms));
+  CHECK(avro_as<std::int64_t>(in_millis, "2", micros) == 2000);
+  CHECK(avro_as<std::chrono::milliseconds>(logical("long", "time-micros"), "3000") == 3ms);
+  CHECK_THROWS_WITH(avro_as<millis>(micros, "2001"), incompatible("exactly"));
+  CHECK_THROWS_WITH(avro_as<sys_time<std::chrono::nanoseconds>>(in_millis, "9223372036855"), incompatible("exactly"));
+  CHECK_THROWS_WITH(avro_as<millis>(logical("long", "local-timestamp-millis"), "1"), incompatible("local timestamp"));
+  CHECK_THROWS_WITH(avro_as<millis>(logical("int", "date"), "1", R"("long")"), incompatible("date"));
+  CHECK_THROWS_WITH(avro_as<millis>(R"("long")", "1"), incompatible("found long"));
+  CHECK_THROWS_WITH(avro_as<std::int64_t>(micros, "1"), incompatible("found timestamp"));
+  CHECK(avro_as<millis>(R"("long")", "1", in_millis) == millis(1ms));
+  CHECK(avro<std::int64_t>(in_millis).write(2, micros) == payload_of(micros, "2000"));
+  CHECK_THROWS_WITH(avro<sys_time<std::chrono::microseconds>>(in_millis).write(millis() + 1us), bad_value("round it"));
+  CHECK_THROWS_WITH(avro<std::chrono::milliseconds>().write(24h), bad_value("time of day"));
+}
+
+TEST_CASE("an Avro decimal is rescaled or rejected") {
+  CHECK(avro_as<decimal>(decimal_of(9, 2), "12.34", decimal_of(9, 4)).str() == "12.3400");
+  CHECK(avro_as<decimal>(decimal_of(9, 4), "-1.2").str() == "-1.2000");
+  CHECK_THROWS_WITH(avro_as<decimal>(decimal_of(9, 4), "0.1234", decimal_of(9, 2)), incompatible("scale"));
+  CHECK_THROWS_WITH(avro_as<decimal>(decimal_of(50, 0), "2e38"), incompatible("128 bits"));
+  CHECK_THROWS_WITH(avro_as<decimal>(R"("bytes")", R"("AA==")"), incompatible("found bytes"));
+  CHECK_THROWS_WITH(avro_as<decimal>(R"("bytes")", R"("")", decimal_of(9, 2)), malformed("no digits"));
+  CHECK_THROWS_WITH(avro_as<std::vector<std::uint8_t>>(decimal_of(9, 4), "1", decimal_of(9, 2)),
+                    incompatible("decimal"));
+  const std::string fixed = logical("fixed", "decimal", R"(,"name":"F","size":20,"precision":38,"scale":2)");
+  for (const std::string& text :
+       {"0"s, "1.27"s, "1.28"s, "-1.28"s, "-1.29"s, std::string(36, '9'), '-' + std::string(36, '9')}) {
+    for (const std::string& type : {fixed, decimal_of(38, 2)}) {
+      avro<box<decimal>> both(record_of("B", {{"value", type}}));
+      CHECK(both.write({*decimal::parse(text)}) == payload_of(type, text));
+      CHECK(both.read(payload_of(type, text)).value == *decimal::parse(text));
+    }
+  }
+  for (const decimal value : {decimal(100, 0), decimal(-100, 0), decimal(1, 3)})
+    CHECK_THROWS_WITH(avro<decimal>(decimal_of(4, 2)).write(value), bad_value("precision 4 and the scale 2"));
+}
+
+TEST_CASE("Avro is written in the order and with the defaults of the registered schema, or not at all") {
+  const std::string cents = R"("long")";
+  const std::string note = R"(["string","null"])";
+  const std::string other = record_of("Pay", {{"note", note}, {"kind", R"("int","default":3)"}, {"cents", cents}});
+  CHECK(avro<pay>(other).write({1, "a"}) == "\0\2a\6\2"s);
+  CHECK(avro<pay>().write({1, {}}, other) == "\2\6\2");
+  CHECK(avro<refund>().write({1}, record_of("Refund", {{"sum", R"("long","aliases":["cents"])"}})) == "\2");
+  const auto write_with = [](const std::vector<std::pair<std::string, std::string>>& fields) {
+    return avro<pay>().write({}, record_of("Pay", fields));
+  };
+  CHECK_THROWS_WITH(write_with({{"cents", cents}}), bad_config("no field note"));
+  CHECK_THROWS_WITH(write_with({{"cents", cents}, {"note", note}, {"tax", cents}}), bad_config("Pay.tax has neither"));
+  CHECK_THROWS_WITH(write_with({{"cents", R"("double")"}, {"note", note}}), bad_config("field Pay.cents"));
+  CHECK_THROWS_WITH(write_with({{"cents", cents}, {"note", R"(["null","int"])"}}), bad_config("field Pay.note"));
+  CHECK_THROWS_WITH(write_with({{"cents", cents}, {"note", R"("string")"}}), bad_value("field note"));
+}
+
+TEST_CASE("an own schema that does not fit the type is an error of the configuration") {
+  CHECK_THROWS_WITH(avro<pay>("{"), bad_config("invalid JSON"));
+  CHECK_THROWS_WITH(avro<pay>(record_of("P", {{"cents", R"("long")"}})), bad_config("P has no field note"));
+  CHECK_THROWS_WITH(avro<refund>(record_of("R", {{"cents", R"(["null","long"])"}})), bad_config("field R.cents"));
+  CHECK_THROWS_WITH(avro<colour>(R"({"type":"enum","name":"C","symbols":["pink"]})"), bad_config("no enumerator pink"));
+  CHECK_THROWS_WITH(avro<refund>(record_of("R", {{"cents", R"("long","default":"x")"}})).read("", record_of("R", {})),
+                    bad_config("default"));
+}
+
+TEST_CASE("the alternatives of a variant find their branches by name") {
+  using event = std::variant<pay, refund>;
+  const std::string of_refund = record_of("Refund", {{"cents", R"("long")"}});
+  const std::string both = '[' + of_refund + ',' + avro<pay>().own_schema() + ']';
+  CHECK(avro<event>(both).write(refund{1}) == "\0\2"s);
+  CHECK(avro<event>().read("\0\2"s, both).index() == 1);
+  CHECK(avro<event>().read("\2", of_refund).index() == 1);
+  CHECK_THROWS_WITH(avro_as<pay>(both, R"({"Refund":{"cents":1}})"), incompatible("found Refund"));
+  CHECK(json<event>().read(R"({"cents":1})").index() == 1);
+  CHECK(json<event>().read(R"({"cents":1,"note":null,"new":2})").index() == 0);
+  CHECK_THROWS_WITH(json<event>().read("{}"), incompatible("no alternative"));
+  using twins = std::variant<box<int>, box<std::int64_t>>;
+  CHECK_THROWS_WITH(json<twins>().read(R"({"value":1})"), incompatible("several"));
+  CHECK_THROWS_WITH((json<std::variant<std::string, std::vector<std::uint8_t>>>()), bad_config("another alternative"));
+}
+
+TEST_CASE("whole values of type bytes have no length, and strings must be UTF-8") {
+  CHECK(avro<std::vector<std::uint8_t>>().write({'a', 'b'}) == "ab");
+  CHECK(avro<std::string>().read("ab", R"("bytes")") == "ab");
+  CHECK_THROWS_WITH(avro<std::string>().read("\xFF", R"("bytes")"), incompatible("UTF-8"));
+  for (std::size_t size = 1; size < 20; ++size) {
+    for (std::size_t at = 0; at < size; ++at) {
+      const std::string text = std::string(size, 'a').replace(at, 1, "\xC3");
+      CHECK_THROWS_WITH(avro<std::string>().read(static_cast<char>(2 * size) + text), malformed("UTF-8"));
+      CHECK_THROWS_WITH(avro<std::string>().write(text), bad_value("UTF-8"));
+      CHECK_THROWS_WITH(json<std::string>().read('"' + text + '"'), malformed("UTF-8"));
+      CHECK_THROWS_WITH(json<std::string>().write(text), bad_value("UTF-8"));
+    }
+  }
+}
+
+TEST_CASE("an error has the path of its field, but neither values nor keys") {
+  using nested = box<std::map<std::string, std::vector<pay>>>;
+  CHECK_THROWS_WITH(json<nested>().read(R"({"value":{"secret":[{"cents":1},{"cents":"secret"}]}})"),
+                    Catch::Matchers::EndsWith("field value[0][1].cents: expected integer, but found a string)") &&
+                        !Contains("secret"));
+  CHECK_THROWS_WITH(avro<nested>().read("\2\2k\4\2\0\2\4"s), malformed("field value[0][1].note: a union has no such"));
+  CHECK_THROWS_WITH(avro<pay>().read("\2\0\0"s), malformed("more bytes"));
+}
+
+TEST_CASE("a small record cannot demand much memory, time or stack") {
+  const std::string billion = payload_of(R"("long")", "1000000000");
+  const std::string large = "too large";
+  CHECK(avro<std::vector<std::monostate>>().read(payload_of(R"("long")", "1000") + '\0').size() == 1000);
+  CHECK_THROWS_WITH(avro<std::vector<std::monostate>>().read(billion + '\0'), malformed(large));
+  CHECK_THROWS_WITH(avro<link>().read(billion + '\0', record_of("link", {{"x", array_of(R"("null")")}})),
+                    malformed(large));
+  const std::string with_default =
+      record_of("B", {{"value", R"("string","default":")" + std::string(9000, 'x') + '"'}});
+  CHECK_THROWS_WITH(avro<std::vector<box<std::string>>>(array_of(with_default))
+                        .read(payload_of(R"("long")", "100000") + '\0', array_of(record_of("B", {}))),
+                    malformed(large));
+  std::string doubling = record_of("T0", {});
+  for (int level = 1; level < 60; ++level)
+    doubling =
+        record_of('T' + std::to_string(level), {{"a", doubling}, {"b", "\"T" + std::to_string(level - 1) + '"'}});
+  CHECK_THROWS_WITH(avro<link>().read("", record_of("link", {{"x", doubling}})), malformed(large));
+
+  CHECK(avro<link>().read(std::string(schemas::avro_depth_max - 1, '\2') + '\0').next);
+  CHECK_THROWS_WITH(avro<link>().read(std::string(100'000, '\2')), malformed("levels deep"));
+  std::string deep;
+  for (int level = 0; level < 100'000; ++level) deep += R"({"next":)";
+  CHECK_THROWS_WITH(json<link>().read(deep), malformed("levels deep"));
+  CHECK_THROWS_WITH(json<pay>().read(deep), malformed("levels deep"));
+  link chain;
+  for (int level = 0; level < 600; ++level) chain.next = std::make_unique<link>(std::move(chain));
+  CHECK_THROWS_WITH(avro<link>().write(chain), bad_value("levels deep"));
+  CHECK_THROWS_WITH(json<link>().write(chain), bad_value("levels deep"));
+}
+
+TEST_CASE("JSON may have members in any order and others besides, but none twice or missing") {
+  CHECK(json<pay>().read(" { \"x\" : [{}] , \"note\" : null , \"c\\u0065nts\" : 2 } ").cents == 2);
+  CHECK_THROWS_WITH(json<pay>().read("{}"), incompatible("field cents: it is missing"));
+  CHECK_THROWS_WITH(json<pay>().read(R"({"cents":null})"), incompatible("found null"));
+  CHECK_THROWS_WITH(json<pay>().read(R"({"cents":1,"cents":2})"), malformed("twice"));
+  CHECK_THROWS_WITH((json<std::map<std::string, int>>().read(R"({"a":1,"a":2})")), malformed("twice"));
+  for (const char* const text : {"", "{", R"({"cents":1,})", R"({"cents":01})", R"({"cents":-})", R"({"cents":1.})",
+                                 R"({"cents":NaN})", R"({"cents":1}x)"})
+    CHECK_THROWS_WITH(json<pay>().read(text), malformed("invalid JSON"));
+  CHECK_THROWS_WITH(json<bool>().read("tnull"), malformed("invalid JSON"));
+}
+
+TEST_CASE("a JSON number or time is read exactly or rejected") {
+  CHECK(json<int>().read("1.20e2") == 120);
+  CHECK(json<std::uint64_t>().read(json<std::uint64_t>().write(UINT64_MAX)) == UINT64_MAX);
+  for (const char* const text : {"1.5", "2147483648", "1e400", "-9223372036854775809"})
+    CHECK_THROWS_WITH(json<int>().read(text), incompatible("cannot hold"));
+  CHECK_THROWS_WITH(json<unsigned>().read("-1"), incompatible("cannot hold"));
+  CHECK_THROWS_WITH(json<double>().read("1e400"), incompatible("cannot hold"));
+  for (const char* const text : {"1e39", "1e-60"})
+    CHECK_THROWS_WITH(json<float>().read(text), incompatible("cannot hold"));
+  CHECK(json<float>().read("1.00000005960464477539062500001") == std::nextafter(1.0F, 2.0F));
+  CHECK_THROWS_WITH(json<double>().write(std::numeric_limits<double>::quiet_NaN()), bad_value("NaN"));
+  CHECK(json<millis>().read(R"("1970-01-01T01:00:00.5+01:00")") == millis(500ms));
+  for (const char* const text : {"5", R"("1970-01-01T00:00:00")", R"("1970-01-01T00:00:00.0001Z")"})
+    CHECK_THROWS_WITH(json<millis>().read(text), incompatible("sys_time"));
+  CHECK_THROWS_WITH(json<std::chrono::local_seconds>().read(R"("1970-01-01T00:00:00Z")"), incompatible("local_time"));
+  CHECK_THROWS_WITH(json<colour>().read(R"("pink")"), incompatible("colour"));
+}
+
+TEST_CASE("a double keeps its value in JSON, with any number of digits") {
+  json<double> format;
+  json<std::vector<double>> list;
+  for (const char* const text : {"0.0", "-0.0", "0.001", "-1.000001", "999999999.999999", "1200.0", "1e+09", "1e-07"})
+    CHECK(format.write(format.read(text)) == text);
+  random_source random(1);
+  for (int round = 0; round < 2000; ++round) {
+    const auto digits = static_cast<double>(static_cast<std::int64_t>(random.next()) >> random.below(64));
+    const double value = digits / std::pow(10.0, static_cast<double>(random.below(12)));
+    REQUIRE(format.read(format.write(value)) == value);
+    REQUIRE(list.read(list.write({value}))[0] == value);
+  }
+}
+
+TEST_CASE("a JSON Schema supplies defaults, refuses a type that it excludes, and validates on request") {
+  const std::string schema = R"({"$ref":"#/definitions/p","definitions":{"p":{"type":"object","properties":{
+    "cents":{"type":"integer","minimum":0,"default":5},"note":{"type":"string"}}}}})";
+  CHECK(json<pay>(schema).read("{}").cents == 5);
+  CHECK(json<pay>(schema).write({-1, {}}) == R"({"cents":-1})");
+  CHECK_THROWS_WITH(json<pay>(schema, true).write({-1, {}}), bad_value("field cents: expected at least 0"));
+  CHECK_THROWS_WITH(json<pay>({}, true).read(R"({"cents":-1})", schema), malformed("at least 0"));
+  CHECK_THROWS_WITH(json<pay>({}, true).read("{}", R"({"unevaluatedProperties":false})"),
+                    fails("unsupported_feature", ""));
+  CHECK_THROWS_WITH(json<pay>().write({}, json<refund>().own_schema()),
+                    bad_config("no property for kafka.typed.pay.note"));
+  CHECK_THROWS_WITH(json<pay>().write({}, R"({"properties":{},"required":["tax"]})"), bad_config("tax"));
+  CHECK_THROWS_WITH(json<pay>().write({}, R"({"properties":{"cents":{"type":"string"}}})"), bad_config("no integer"));
+}
+
+TEMPLATE_TEST_CASE("a randomly damaged record is refused, or gives a value that can be written and read again", "",
+                   avro<everything>, json<everything>) {
+  TestType format;
+  const std::string good = format.write(sample());
+  random_source random(1);
+  int accepted = 0;
+  for (int round = 0; round < 3000; ++round) {
+    std::string damaged = good;
+    damaged.replace(random.size_below(good.size()), random.size_below(3), random.size_below(3),
+                    good[random.size_below(good.size())]);
+    try {
+      damaged = format.write(format.read(damaged));
+    } catch (const error& failure) {
+      REQUIRE((failure == client_errc::malformed_record || failure == client_errc::incompatible_record ||
+               failure == client_errc::invalid_argument));
+      continue;
+    }
+    ++accepted;
+    REQUIRE(format.write(format.read(damaged)) == damaged);
+  }
+  CHECK((accepted > 100 && accepted < 2000));
+}
+
+}  // namespace
+}  // namespace kafka::typed
