@@ -143,18 +143,14 @@ if(TARGET protobuf::protoc AND NOT CMAKE_CROSSCOMPILING)
       ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_protobuf_registry>)
   endif()
 endif()
-find_path(KAFKA_AVRO_INCLUDE_DIR avro.h)
-find_library(KAFKA_AVRO_LIBRARY avro)
-if(KAFKA_AVRO_INCLUDE_DIR AND KAFKA_AVRO_LIBRARY AND NOT CMAKE_CROSSCOMPILING)
-  kafka_example(avro_registry LIBS asio_kafka::registry "${KAFKA_AVRO_LIBRARY}")
-  target_include_directories(example_avro_registry SYSTEM PRIVATE "${KAFKA_AVRO_INCLUDE_DIR}")
-  if(KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32)
-    add_test(NAME examples/avro_registry COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/avro_example_test.py"
-      $<TARGET_FILE:kafka-cli>)
-    set_tests_properties(examples/avro_registry PROPERTIES LABELS fake TIMEOUT 120
-      ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_avro_registry>)
-  endif()
+kafka_example(avro_registry LIBS asio_kafka::registry)
+if(KAFKA_BUILD_TESTS AND TARGET kafka-cli AND NOT WIN32 AND NOT CMAKE_CROSSCOMPILING)
+  add_test(NAME examples/avro_registry COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/avro_example_test.py"
+    $<TARGET_FILE:kafka-cli>)
+  set_tests_properties(examples/avro_registry PROPERTIES LABELS fake TIMEOUT 120
+    ENVIRONMENT KAFKA_EXAMPLE=$<TARGET_FILE:example_avro_registry>)
 endif()
+kafka_example(order_service ASIO SERVICE OrderService LIBS asio_kafka::registry)
 
 # The tutorial.
 kafka_example(tutorial_send SERVICE TutorialSend)

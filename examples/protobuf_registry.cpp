@@ -15,7 +15,7 @@ int main(int argc, char** argv) try {
   order.set_count(3);
 
   kafka::registry::client schemas({.url = argv[2]});
-  kafka::registry::protobuf_serde<shop::Order> orders(schemas, {.subject = "orders-value", .auto_register = true});
+  kafka::registry::protobuf_serde<shop::Order> orders(schemas, {.auto_register = true, .topic = "orders"});
   const kafka::delivery sent = producer.send("orders", nullptr, orders.serialize(order));
 
   kafka::consumer consumer({.bootstrap_servers = argv[1], .offset_reset = kafka::offset_reset::earliest});

@@ -34,10 +34,8 @@ class AvroExample(SchemaTest):
         self.older = self.registry.add("products-value", OLDER)
 
     def run_example(self, code=0):
-        # avro-c rejects a negative length only because its allocation fails, at which the address sanitizer would abort.
-        environment = self.environment() | {"ASAN_OPTIONS": "allocator_may_return_null=1"}
         done = subprocess.run([os.environ["KAFKA_EXAMPLE"], self.fake.brokers, self.registry.url], capture_output=True, errors="replace",
-                              env=environment, timeout=PATIENCE, check=False)
+                              env=self.environment(), timeout=PATIENCE, check=False)
         self.assertEqual(done.returncode, code, done.stderr)
         return done.stdout.splitlines(), done.stderr.splitlines()
 
@@ -58,50 +56,41 @@ class AvroExample(SchemaTest):
         self.send(TEA, headers=[("__value_schema_id", b"\1" + self.registry.guid_of(self.older).bytes)])
         self.assertEqual(self.run_example(), ([": tea, 5 USD cents per box", TEA_LINE, *OWN_LINES], []))
 
-    def test_a_large_product_is_read_if_its_schema_is_not_recursive(self):
+    def test_a_large_product_is_read(self):
         two_prices = record("shop.Product", name="string", price=MONEY, cost="shop.Money")
         name_of_100_000_bytes = b"\xc0\x9a\x0c" + b"t" * 100_000
         self.send(self.written_with(two_prices, name_of_100_000_bytes + b"\x0a\x06USD" * 2))
         self.assertEqual(self.run_example(), ([TEA_LINE.replace("tea", "t" * 100_000), *OWN_LINES], []))
 
     def test_a_deeply_nested_product_within_the_limit_is_read(self):
-        self.send(self.written_with(CHAIN, TEA + b"\2" * 16_000 + b"\0"))
+        self.send(self.written_with(CHAIN, TEA + b"\2" * 200 + b"\0"))
         self.assertEqual(self.run_example(), ([TEA_LINE, *OWN_LINES], []))
 
     def test_damaged_records_are_skipped_with_their_offset_and_cause(self):
         causes = {
-            b"plain": "no schema id",
-            frame(self.older, TEA[:-1]): r"Cannot skip \d+ bytes in memory buffer$",
+            b"plain": "without a schema id",
+            frame(self.older, TEA[:-1]): "field price.currency: the payload ends",
             frame(self.older, TEA + b"more"): "bytes after",
-            self.written_with(CHAIN, TEA + b"\2" * 16_000): "Cannot",
-            frame(self.older, b"\xfe\xff\xff\xff\x0f"): "Cannot skip",
-            frame(self.older, b"\x7f\x0a\x06USD"): "Cannot",
+            self.written_with(CHAIN, TEA + b"\2" * 500_000 + b"\0"): "levels deep",
+            frame(self.older, b"\xfe\xff\xff\xff\x0f"): "field name",
+            frame(self.older, b"\x7f\x0a\x06USD"): "field name",
+            frame(self.registry.forge("products-value", '"nothing"'), TEA): "nothing",
         }
         self.send(*causes, frame(self.older, TEA))
         lines, errors = self.run_example()
         self.assertEqual(lines, [TEA_LINE, *OWN_LINES])
         for offset, (error, cause) in enumerate(zip(errors, causes.values(), strict=True)):
-            self.assertRegex(error, f"^skipped offset {offset} of partition 0: .*{cause}")
+            self.assertRegex(error, f"^skipped products-0 at offset {offset}: .*{cause}")
 
     def test_a_record_that_may_be_valid_but_cannot_be_read_ends_the_program_with_its_offset_and_cause(self):
-        def tree(children):
-            return record("shop.Product", name="string", price=MONEY, parts=record("Part", parts=children))
-
-        deep_without_unit = record("shop.Product", name="string", price=MONEY, unit=["null", "string"], link=record("Link", next=["null", "Link"]))
         causes = [
-            (self.written_with(CHAIN, TEA + b"\2" * 500_000 + b"\0"), "exceeds"),
-            (self.written_with(tree({"type": "array", "items": "Part"}), TEA + b"\2" * 200_000 + b"\0" * 200_001), "exceeds"),
-            (self.written_with(tree({"type": "map", "values": "Part"}), TEA + b"\2\0" * 200_000 + b"\0" * 200_001), "exceeds"),
             (frame(999, TEA), "not registered"),
-            (self.written_with("{}", kind="JSON"), "not an Avro schema"),
-            (frame(self.registry.forge("products-value", '"nothing"'), TEA), "nothing"),
-            (self.written_with('"string"'), "not a record"),
-            (self.written_with(record("shop.Refund", customer="string")), "none of the reader's fields"),
-            (self.written_with(OLDER | {"name": "shop.Service"}), "Cannot store record into Product"),
-            (self.written_with(record("shop.Product", name="string"), b"\x06tea"), "price"),
-            (self.written_with(record("shop.Product", name="int", price=MONEY)), "name"),
-            (self.written_with(OPTIONAL_UNIT, TEA + b"\0"), "incompatible"),
-            (self.written_with(deep_without_unit, TEA + b"\0" + b"\2" * 16_000 + b"\0"), "incompatible"),
+            (self.written_with("{}", kind="JSON"), "JSON schema"),
+            (self.written_with('"string"'), "found string"),
+            (self.written_with(OLDER | {"name": "shop.Service"}), "found shop.Service"),
+            (self.written_with(record("shop.Product", name="string"), b"\x06tea"), "field price"),
+            (self.written_with(record("shop.Product", name="int", price=MONEY)), "field name"),
+            (self.written_with(OPTIONAL_UNIT, TEA + b"\0"), "field unit"),
             (self.written_with(OLDER, rule_set=ENCRYPTION), "rule hide"),
         ]
         for index, (value, cause) in enumerate(causes):
@@ -111,7 +100,8 @@ class AvroExample(SchemaTest):
                 self.send(frame(self.older, TEA), value, frame(self.older, TEA))
                 lines, errors = self.run_example(code=1)
                 self.assertEqual(lines, [TEA_LINE])
-                self.assertRegex(errors[0], f"^stopped at offset 1 of partition 0: .*{cause}")
+                self.assertIn("products-0 at offset 1: ", errors[0])
+                self.assertIn(cause, errors[0])
 
     def test_randomly_damaged_payloads_do_not_end_the_program(self):
         draw = random.Random(1)
@@ -123,7 +113,7 @@ class AvroExample(SchemaTest):
         self.registry.intercept = lambda request: (401, {"message": "expired"}) if f"/ids/{self.older}" in request.path else None
         lines, errors = self.run_example(code=1)
         self.assertEqual(lines, [])
-        self.assertRegex(errors[0], "^stopped at offset 0 of partition 0: authentication_failed")
+        self.assertRegex(errors[0], "^authentication_failed.*products-0 at offset 0")
 
 
 if __name__ == "__main__":

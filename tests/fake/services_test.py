@@ -20,6 +20,7 @@ import tempfile
 import threading
 import time
 import unittest
+import uuid
 from pathlib import Path
 
 CLI = SERVICE = ""
@@ -34,10 +35,11 @@ NODES = (1, 2, 3)
 
 class ServiceTest(unittest.TestCase):
     topic = ""
+    cluster_options = ()
 
     def setUp(self):
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
-        self.fake = self.launch(CLI, "fake", "--port", "0", "--nodes", "3", "--commands", stdin=subprocess.PIPE)
+        self.fake = self.launch(CLI, "fake", "--port", "0", "--nodes", "3", "--commands", *self.cluster_options, stdin=subprocess.PIPE)
         self.brokers = self.fake.stdout.readline().strip()
         self.create_topic()
 
@@ -639,6 +641,52 @@ class SecuredTutorialService(TutorialService):
         self.cli("produce", "orders", "-q", "-k", "order-1", "-v", "apples", "-F", properties)
         self.launch(SERVICE, properties)
         self.assertEqual(self.cli("consume", "invoices", "-q", "-n", "1", "-f", "%s", "-F", properties), "invoice for apples")
+
+
+class OrderService(ServiceTest):
+    """Orders are written by kafka-cli, with a schema that has more fields than the service's struct."""
+
+    topic = "orders"
+    cluster_options = ("--registry",)
+
+    def setUp(self):
+        super().setUp()
+        self.url = self.fake.stdout.readline().strip()
+        for topic in ("verdicts", "orders-dlt"):
+            self.cli("topics", "create", topic)
+        self.schema = Path(self.folder, "order.avsc")
+        self.schema.write_text(json.dumps({"type": "record", "name": "shop.Order", "fields": [
+            {"name": "total", "type": {"type": "bytes", "logicalType": "decimal", "precision": 12, "scale": 2}},
+            {"name": "currency", "type": "string", "default": "EUR"},
+            {"name": "id", "type": {"type": "string", "logicalType": "uuid"}}]}))
+
+    def order(self, totals, *options):
+        lines = (json.dumps({"id": str(uuid.UUID(int=number)), "total": total}) for number, total in enumerate(totals))
+        self.cli("produce", "orders", "-q", "--registry", self.url, "--schema-file", self.schema, "--register", *options, stdin="\n".join(lines))
+
+    def verdicts(self, *options):
+        lines = self.cli("consume", "verdicts", "-q", "--registry", self.url, *options).splitlines()
+        return sorted((uuid.UUID(each["order"]).int, each["risk"]) for each in map(json.loads, lines))
+
+    def test_each_order_gets_a_verdict_or_becomes_a_dead_letter(self):
+        self.cli("produce", "orders", "-q", "-k", "same", "-v", "not Avro")
+        self.order([12.5, -1, 1000.01], "-k", "same")
+        service = self.launch(SERVICE, self.brokers, self.url)
+        self.assertEqual(self.verdicts("-n", "2"), [(0, 0.1), (2, 0.9)])
+        self.end(service)
+        letters = [dict(json.loads(line)["headers"]) for line in self.cli("consume", "orders-dlt", "-q", "-e", "--json").splitlines()]
+        self.assertEqual([each["__dlq.errors.delivery.count"] for each in letters], ["1", "5"])
+        self.assertIn("without a schema id", letters[0]["__dlq.errors.message"])
+        self.assertIn("the scoring service has failed", letters[1]["__dlq.errors.message"])
+
+    def test_a_stop_is_quick_and_the_next_run_continues_without_losing_an_order(self):
+        self.order([1] * 150, "-k", "same")
+        for count in (5, 150):
+            service = self.launch(SERVICE, self.brokers, self.url)
+            self.verdicts("-n", str(count))
+            service.terminate()
+            self.assertEqual(service.wait(STOP_LIMIT), 0, service.stderr.read())
+        self.assertEqual(self.verdicts("-e"), [(number, 0.1) for number in range(150)])
 
 
 if __name__ == "__main__":
