@@ -74,6 +74,23 @@ unpack_maven() {
   echo "$2" >"$root/unpacked"
 }
 
+# install_jars FOLDER ARTIFACT...: just these jars from Maven Central, without their dependencies.
+install_jars() {
+  local root=$cache/$1 each
+  shift
+  [[ ! -e $root/copied ]] || [[ $(<"$root/copied") != "$*" ]] || return 0
+  announce "in $root: $*" || return 0
+  rm -rf "$root"
+  mkdir -p "$root"
+  for each in "$@"; do
+    (cd "$root" && mvn -B -q org.apache.maven.plugins:maven-dependency-plugin:3.6.1:copy -Dartifact="$each" -DoutputDirectory=. </dev/null >&2)
+  done
+  echo "$*" >"$root/copied"
+}
+
+# Apache Avro for Java with its code generator, and Jackson. tests/integration and bench/serdes look for them here.
+install_avro_java() { install_jars avro-java org.apache.avro:avro-tools:1.12.2; }
+
 # unpack_packages FOLDER PACKAGE...: only these packages of Debian, in a folder of their own. Unlike installing them, this starts no
 # service.
 unpack_packages() {

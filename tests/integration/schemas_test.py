@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """kafka-cli and Confluent's Python serializers read each other's records, through Apicurio Registry and a real broker.
 
-Needs the Python environment and the registry that scripts/setup installs, protoc, and the Avro example.
+Needs the Python environment and the registry that scripts/setup installs, Avro for Java, protoc, and the programs that use the serdes.
 """
 
 import datetime
@@ -12,10 +12,11 @@ import subprocess
 import tempfile
 import time
 import urllib.request
+import uuid
 from pathlib import Path
 
 from confluent_kafka import Consumer, Producer, TopicPartition
-from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient
+from confluent_kafka.schema_registry import Schema, SchemaReference, SchemaRegistryClient, header_schema_id_serializer
 from confluent_kafka.schema_registry.avro import AvroDeserializer, AvroSerializer
 from confluent_kafka.schema_registry.json_schema import JSONDeserializer, JSONSerializer
 from confluent_kafka.schema_registry.protobuf import ProtobufDeserializer, ProtobufSerializer
@@ -48,6 +49,24 @@ message Order {
 }"""
 LINE_JSON = '{"itemName":"tea","unit":{"cents":"5"}}'
 ORDER_JSON = f'{{"prices":{{"tea":{{"cents":"5"}}}},"lines":[{LINE_JSON}],"at":"2026-01-01T00:00:00Z"}}'
+
+TYPED_ORDER = {"type": "record", "name": "shop.Order", "fields": [
+    {"name": "id", "type": {"type": "string", "logicalType": "uuid"}},
+    {"name": "total", "type": {"type": "bytes", "logicalType": "decimal", "precision": 30, "scale": 2}},
+    {"name": "status", "type": {"type": "enum", "name": "Status", "symbols": ["PAID", "NEW"]}},
+    {"name": "at", "type": {"type": "long", "logicalType": "timestamp-micros"}},
+    {"name": "due", "type": {"type": "int", "logicalType": "date"}},
+    {"name": "lines", "type": {"type": "array", "items": {"type": "record", "name": "Line", "fields": [
+        {"name": "count", "type": "int"}, {"name": "sku", "type": "string"}]}}},
+    {"name": "extras", "type": {"type": "map", "values": ["string", "double"]}},
+    {"name": "note", "type": ["null", "string"], "default": None}]}
+# It has no note, another order and unit of time, and a field that the struct lacks.
+OLDER_ORDER = TYPED_ORDER | {"fields": [{"name": "shelf", "type": "int"}, {"name": "at", "type": {"type": "long", "logicalType": "timestamp-millis"}},
+                                        *(each for each in TYPED_ORDER["fields"] if each["name"] not in ("at", "note"))]}
+TYPED_JSON = {"id": "f81d4fae-7dec-41d0-a765-00a0c91e6bf6", "total": -129.95, "status": "PAID", "at": "2026-01-01T00:00:00.007000Z",
+              "due": "2026-11-24", "lines": [{"sku": "th\u00e9", "count": -3}], "extras": {"a": 1.5, "b": "x"}, "note": "hi"}
+TYPED_VALUE = TYPED_JSON | {"id": uuid.UUID(TYPED_JSON["id"]), "total": decimal.Decimal("-129.95"), "due": datetime.date(2026, 11, 24),
+                            "at": datetime.datetime(2026, 1, 1, 0, 0, 0, 7000, datetime.UTC)}
 
 
 class Schemas(ClusterTest):
@@ -140,6 +159,66 @@ class Schemas(ClusterTest):
         self.write(topic, latest, {"name": "crème", "price": {"cents": 2**40, "currency": "EUR"}, "unit": "ton"})
         self.write(topic, latest, None)
         self.assertEqual(run_example()[3:], [f": crème, {2**40} EUR cents per ton", ": deleted", *ours])
+
+    def relay(self, url, kind, source, target, *options):
+        """Reads `source` with a serde, and returns the values that another one has written to `target`."""
+        subprocess.run([Path(self.cli).with_name("typed_serde_program"), self.brokers, url, kind, source, self.create(target), *options],
+                       timeout=PATIENCE, check=True)
+        return [each.value for each in self.cli_records(target)]
+
+    def read_with_java(self, values):
+        schema = self.registry.get_schema(int.from_bytes(values[0][1:5], "big")).schema_str
+        printed = subprocess.check_output(["java", "-Dfile.encoding=UTF-8", "-cp", f"{APICURIO.with_name('avro-java')}/*",
+                                           Path(__file__).with_name("AvroReader.java"), schema, *(each[5:].hex() for each in values)], timeout=PATIENCE)
+        return [json.loads(line) for line in printed.splitlines()]
+
+    def test_avro_serde_reads_each_version_of_the_peer_and_both_python_and_java_read_what_it_writes(self):
+        source = self.create("typed-avro")
+        self.write(source, AvroSerializer(self.registry, json.dumps(OLDER_ORDER)), TYPED_VALUE | {"shelf": 7})
+        self.write(source, AvroSerializer(self.registry, json.dumps(TYPED_ORDER)), TYPED_VALUE)
+        expected = [TYPED_VALUE | {"note": None}, TYPED_VALUE]
+        in_java = [TYPED_JSON | {"at": "2026-01-01T00:00:00.007Z", "note": note} for note in (None, "hi")]
+        reader, context = AvroDeserializer(self.registry), SerializationContext(source, "value")
+
+        self.registry.register_schema("typed-avro-latest-value", Schema(json.dumps(TYPED_ORDER), "AVRO"))
+        written = self.relay(self.url, "avro", source, "typed-avro-latest", "latest")
+        self.assertEqual([reader(each, context) for each in written], expected)
+        self.assertEqual(written[1][5:], self.cli_records(source)[1].value[5:])
+        self.assertEqual(self.read_with_java(written), in_java)
+
+        written = self.relay(self.url, "avro", source, "typed-avro-derived")
+        self.assertEqual(self.read_with_java(written), in_java)
+        # Python does not know big-decimal, so it gets the bytes of the digits and the scale.
+        self.assertEqual([reader(each, context) for each in written], [each | {"total": b"\x04\xcd\x3d\x04"} for each in expected])
+
+    def test_json_serde_reads_each_version_of_the_peer_and_writes_what_the_peer_validates(self):
+        source = self.create("typed-json")
+        older = {key: value for key, value in TYPED_JSON.items() if key != "note"} | {"shelf": [7]}
+        for value in (older, TYPED_JSON):
+            schema = DRAFT | {"title": "Order", "type": "object", "required": list(value)}
+            self.write(source, JSONSerializer(json.dumps(schema), self.registry), value)
+        reader, context = JSONDeserializer(None, schema_registry_client=self.registry), SerializationContext(source, "value")
+        self.assertEqual([reader(each, context) for each in self.relay(self.url, "json", source, "typed-json-derived")],
+                         [TYPED_JSON | {"note": None}, TYPED_JSON])
+
+    def test_the_serdes_read_ids_that_the_peer_writes_into_headers(self):
+        # Apicurio has no GUIDs.
+        fake = self.enterContext(subprocess.Popen([self.cli, "fake", "--port", "0", "--registry"], stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True))
+        self.addCleanup(fake.kill)
+        url = [fake.stdout.readline().strip() for _ in range(2)][1]
+        registry, settings = SchemaRegistryClient({"url": url}), {"schema.id.serializer": header_schema_id_serializer}
+        peers = {"avro": (AvroSerializer(registry, json.dumps(TYPED_ORDER), conf=settings), AvroDeserializer(registry), TYPED_VALUE),
+                 "json": (JSONSerializer(json.dumps(DRAFT | {"title": "Order"}), registry, conf=settings),
+                          JSONDeserializer(None, schema_registry_client=registry), TYPED_JSON)}
+        for kind, (writer, reader, value) in peers.items():
+            with self.subTest(kind):
+                source, target = self.create(f"headers-{kind}"), f"headers-{kind}-out"
+                context = SerializationContext(source, "value", [])
+                producer = Producer({"bootstrap.servers": self.brokers})
+                producer.produce(source, writer(value, context), headers=context.headers)
+                self.assertEqual((producer.flush(PATIENCE), [name for name, _ in context.headers]), (0, ["__value_schema_id"]))
+                registry.register_schema(f"{target}-value", registry.get_latest_version(f"{source}-value").schema)
+                self.assertEqual([reader(each, SerializationContext(target, "value")) for each in self.relay(url, kind, source, target, "latest")], [value])
 
     def test_protobuf_with_imports_maps_and_nested_messages(self):
         self.file("unit.proto", UNIT)
