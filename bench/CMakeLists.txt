@@ -13,3 +13,8 @@ foreach(program waiting_handlers loop_cases)
   set_target_properties(${program} PROPERTIES CXX_EXTENSIONS OFF)
   target_link_libraries(${program} PRIVATE asio_kafka::client)
 endforeach()
+
+# For bench/serdes, which compiles typed/avro_cpp.cpp itself.
+add_executable(own_serdes EXCLUDE_FROM_ALL typed/own_serdes.cpp)
+set_target_properties(own_serdes PROPERTIES CXX_EXTENSIONS OFF)
+target_link_libraries(own_serdes PRIVATE asio_kafka::registry asio_kafka::fake)
