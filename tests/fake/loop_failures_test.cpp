@@ -191,6 +191,19 @@ TEST_CASE_METHOD(failing_loop, "a stop waits briefly for a letter in flight, and
   CHECK(stored() == offset);
 }
 
+TEST_CASE_METHOD(failing_loop, "a stop commits the record of a letter that there was no memory to keep") {
+  how = GENERATE(run, run_batches, async_run);
+  CAPTURE(+how);
+  config.prefetch_bytes_max = 1024;
+  for (const std::int32_t partition : {0, 1}) append({std::string(2000, 'a') + "!", "a2"}, partition);
+  delay_letters(1s);
+  start();
+  await_waiting(2);
+  finish();
+  CHECK(stored(0) == 1);
+  CHECK(stored(1) == 1);
+}
+
 TEST_CASE_METHOD(failing_loop, "a revocation waits for a letter in flight, so that it is written once") {
   with_each_consumer_loop();
   CAPTURE(+how);

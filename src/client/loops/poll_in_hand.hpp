@@ -143,7 +143,7 @@ class poll_in_hand final : public record_loop {
     std::atomic<const record_view*> unreported{nullptr};
     /// If set, the partition's remaining records of this poll are skipped, even if the partition is assigned again.
     bool is_gone = false;
-    /// They are not read again either, because a failed_record has them.
+    /// They are not read again yet either, because a failed_record has them or will fetch them.
     bool is_kept = false;
     bool has_failure = false;
     std::stop_token stop;
@@ -158,6 +158,8 @@ class poll_in_hand final : public record_loop {
     /// Differs from the engine's after the application's seek.
     std::uint64_t seek_version = 0;
     bool suspends = false;
+    /// The engine still counts it as polled and unprocessed, so its letter can advance the progress.
+    bool is_polled = false;
     /// While it suspends its partition: the polled records from it on. Empty if they are fetched again.
     std::vector<kept_batch> rest = {};
   };

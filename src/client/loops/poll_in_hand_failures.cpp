@@ -55,8 +55,9 @@ void poll_in_hand::wait_for(failed_record& failed) {
   engine_.set_suspended({where}, true);
   failed.suspends = true;
   // If the handler has committed its record, only a rewind takes that back.
-  const bool is_committed = engine_.standing_of(where).first_unprocessed > last_received_->offset();
-  if (is_committed || memory_.bytes() >= engine_.config().prefetch_bytes_max) return rewind(where);
+  if (engine_.standing_of(where).first_unprocessed > last_received_->offset()) return rewind(where);
+  failed.is_polled = current_->is_kept = true;
+  if (memory_.bytes() >= engine_.config().prefetch_bytes_max) return;
   std::vector<kept_batch> rest;
   std::size_t processed = current_->processed.count;
   for (const record_chunk& chunk : chunks_) {
@@ -66,7 +67,6 @@ void poll_in_hand::wait_for(failed_record& failed) {
     if (skipped < chunk.count) rest.emplace_back(chunk, memory_).content.skip(skipped);
   }
   failed.rest = std::move(rest);
-  current_->is_kept = true;
 }
 
 void poll_in_hand::rewind(const topic_partition& where) {
@@ -82,7 +82,7 @@ void poll_in_hand::note_letters() {
     if (!failed.state.letter || !failed.state.letter->is_written) continue;
     look_at_ = failed.state.retry_at = {};
     const progress_mark end{std::get<0>(failed.which) + 1, std::get<1>(failed.which)};
-    if (!failed.rest.empty())
+    if (failed.is_polled)
       engine_.advance(where, failed.seek_version, {.received = end, .processed = end, .needs_commit = true});
   }
 }
@@ -104,11 +104,12 @@ std::vector<record_chunk> poll_in_hand::take_due() {
     is_due ? failed.state.waits.reset() : void(look_at_ = std::min(look_at_, failed.state.retry_at));
     if ((is_due || is_moved) && std::exchange(failed.suspends, false)) {
       // Nothing is unprocessed any more after a seek, or if the topic was recreated.
-      const bool is_wanted = standing.first_unprocessed != INT64_MAX &&
+      const bool is_wanted = !failed.rest.empty() && standing.first_unprocessed != INT64_MAX &&
                              engine_.change_since_poll(where) == consumer_engine::partition_change::none;
       for (kept_batch& one : std::exchange(failed.rest, {})) {
         if (is_wanted) out.push_back(std::move(one.content));
       }
+      failed.is_polled = false;
       if (!is_wanted) rewind(where);
       engine_.set_suspended({where}, false);
     }
