@@ -118,6 +118,21 @@ TEST_CASE_METHOD(async_scene, "a revocation triggers only its own tokens, and th
   CHECK(run_until([&] { return (void)other.poll(1ms), other.assigned().size() == 1; }));
 }
 
+TEST_CASE_METHOD(any_loop, "a processor that is stopped during a commit starts no further handler") {
+  how = processor;
+  handler = [](const record_view&, const std::stop_token&) { pass(150ms); };  // the transaction is then due
+  std::atomic<bool> is_committing = false;
+  cluster.control(
+      api_key::end_txn, [&](fake_request& request) { return is_committing = true, request.delay(500ms); }, 1);
+  append({"a1", "a2"});
+  start();
+  REQUIRE(until([&] { return is_committing.load(); }));
+  finish();
+  CHECK(result == error());
+  CHECK(handled() == values{"a1"});
+  CHECK(stored() == 1);
+}
+
 TEST_CASE_METHOD(any_loop, "at stop_timeout, finished records are committed although a thread's handler is stuck") {
   how = GENERATE(run, run_parallel);
   const bool fails = how == run_parallel && GENERATE(false, true);

@@ -365,12 +365,13 @@ void transactional_loop::read(const transactional_processor::any_handler& handle
 void transactional_loop::work_on(const transactional_processor::any_handler& handler) {
   const raised_flag until_all_is_handled(in_the_middle_);
   for (const record_view& record : in_hand_->all()) {
-    if (!in_hand_->receive(record)) continue;
-    if (!begin() || !handle(handler, record)) return;
     if (must_stop()) {
       if (end(false)) go_back();
       return;
     }
+    if (!in_hand_->receive(record)) continue;
+    if (!begin() || !handle(handler, record)) return;
+    if (must_stop()) continue;
     if (is_due() && !end(false)) return;
     if (in_hand_->is_sign_due() && !keep_alive()) return;
   }
