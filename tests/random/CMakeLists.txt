@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Random programs of public calls; tests/README.md describes them.
 set(world world/codecs.cpp world/heap.cpp)
+set(failing failing/attempt_book.cpp failing/failing_loops.cpp failing/failing_member.cpp failing/failing_program.cpp)
 add_executable(random_programs
   ${world}
   consuming/async_loop_member.cpp
@@ -37,7 +38,8 @@ add_executable(random_programs
   sharing/member_client.cpp
   sharing/share_member.cpp
   sharing/share_program.cpp
-  families.cpp)
+  families.cpp
+  ${failing})
 set_target_properties(random_programs PROPERTIES CXX_EXTENSIONS OFF UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 11
   UNITY_BUILD_CODE_BEFORE_INCLUDE "${KAFKA_ALLOW_SHADOWING}")
 target_compile_options(random_programs PRIVATE $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
@@ -72,18 +74,23 @@ if(NOT KAFKA_SANITIZE)
   endforeach()
 endif()
 
-# The arguments are what the family's checker must report for each injected bug.
-function(kafka_test_random_checker family lost repeated premature)
+# The family's checker must report `kinds` for an injected bug.
+function(kafka_test_random_bug family adjective bug kinds)
   set(seeds 4)
   if(KAFKA_SANITIZE)
     set(seeds 1)
   endif()
+  set(name random/${family}_checker_reports_a_${adjective}_record)
+  add_test(NAME ${name} COMMAND random_programs --inject ${bug} ${kinds} ${family})
+  set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900
+    ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=${seeds}")
+endfunction()
+
+# The arguments are the kinds for the bugs that all families have.
+function(kafka_test_random_checker family lost repeated premature)
   foreach(bug IN ITEMS lost repeated premature)
     string(REPLACE premature prematurely_committed adjective ${bug})
-    set(name random/${family}_checker_reports_a_${adjective}_record)
-    add_test(NAME ${name} COMMAND random_programs --inject ${bug} ${${bug}} ${family})
-    set_tests_properties(${name} PROPERTIES LABELS random TIMEOUT 900
-      ENVIRONMENT "KAFKA_SIM_FIRST=1;KAFKA_SIM_SEEDS=${seeds}")
+    kafka_test_random_bug(${family} ${adjective} ${bug} ${${bug}})
   endforeach()
   set(name random/${family}_checker_reports_a_repeated_record_with_parallel_threads)
   add_test(NAME ${name} COMMAND random_programs --parallel --inject repeated ${repeated} ${family})
@@ -94,5 +101,9 @@ kafka_test_random_checker(transaction torn-transaction duplicate aborted-visible
 kafka_test_random_checker(reader skipped-record repeated-record wrong-position)
 kafka_test_random_checker(group commit-beyond,skipped-record repeated-record commit-beyond)
 kafka_test_random_checker(processor skipped-record repeated-record commit-beyond,skipped-record)
+kafka_test_random_checker(failing skipped-record repeated-record commit-beyond)
+kafka_test_random_bug(failing condemned condemned false-letter)
+kafka_test_random_bug(failing reordered overtaken key-order)
+kafka_test_random_bug(failing leaked leaked failed-output)
 kafka_test_random_checker(share lost-job repeated-job false-decision)
 kafka_test_random_checker(operations skipped-record repeated-record commit-beyond)

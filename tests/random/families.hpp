@@ -12,6 +12,7 @@ void run_transaction_program();
 void run_reader_program();
 void run_group_program();
 void run_processor_program();
+void run_failing_program();
 void run_share_program();
 void run_operations_program();
 

@@ -34,7 +34,7 @@ The families take turns. Without KAFKA_SIM_FIRST and KAFKA_SIM_SEEDS, the seeds 
 --jobs N   how many seeds run at a time; by default one for each processor, or one with --parallel
 --calls    prints the calls of every seed, not only those of the first seed that breaks each promise
 --summary  prints no calls
---inject   tests the checkers: each program gets a bug (lost, repeated or premature), and must break exactly the promises
+--inject   tests the checkers: each program gets a bug of frame/injection.hpp, and must break exactly the promises
            in KINDS, which are sorted and separated by commas; only seeds with an opportunity for the bug count
 families:)";
 
@@ -255,8 +255,9 @@ bool parse(const std::vector<std::string_view>& arguments, options& into) {
     } else if (arguments[at] == "--defaults") {
       has_default_settings = true;
     } else if (arguments[at] == "--inject" && at + 2 < arguments.size()) {
-      const std::map<std::string_view, bug> bugs{
-          {"lost", bug::lost}, {"repeated", bug::repeated}, {"premature", bug::premature}};
+      const std::map<std::string_view, bug> bugs{{"lost", bug::lost},           {"repeated", bug::repeated},
+                                                 {"premature", bug::premature}, {"condemned", bug::condemned},
+                                                 {"overtaken", bug::overtaken}, {"leaked", bug::leaked}};
       if (!bugs.contains(arguments[++at])) return false;
       plan_bug(bugs.at(arguments[at]));
       into.expected = arguments[++at];

@@ -43,7 +43,7 @@ struct group_plan {
   handled_records& judge;
   bool has_new_protocol = chance(50) && !has_default_settings;
   std::string assignors = one_of({"range", "roundrobin", "cooperative-sticky"});
-  /// With thousands of records, run_parallel gets further ahead than a commit's metadata can describe.
+  /// With thousands of records, run_parallel fills the metadata of its commits.
   bool is_large = chance(2);
   /// How long the handler takes for the busy key, and for the others.
   millis busy_time = is_large ? 0ms : one_of({0ms, 30ms, 90ms, 600ms});

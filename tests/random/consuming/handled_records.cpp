@@ -13,14 +13,6 @@ namespace {
 /// The loops have a loop_commit_interval of at most a second.
 constexpr millis commit_lag_max = 3s;
 
-/// The number after the next `name`, which `json` is advanced to.
-std::optional<int> take_field(std::string_view& json, std::string_view name) {
-  const std::size_t at = json.find(name);
-  if (at == std::string_view::npos) return std::nullopt;
-  json.remove_prefix(at + name.size());
-  return number_in(json);
-}
-
 }  // namespace
 
 handled_records::handled_records(program_cluster& cluster, const history& written)

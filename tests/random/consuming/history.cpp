@@ -129,6 +129,13 @@ void commit_for(const program_cluster& cluster, const std::string& group, const 
   consumer(config).commit(std::span(&offset, 1));
 }
 
+std::optional<int> take_field(std::string_view& json, std::string_view name) {
+  const std::size_t at = json.find(name);
+  if (at == std::string_view::npos) return std::nullopt;
+  json.remove_prefix(at + name.size());
+  return number_in(json);
+}
+
 bool is_instance_conflict(const program_cluster& cluster, const error& problem) {
   return problem == broker_errc::unreleased_instance_id ||
          (problem == broker_errc::fenced_instance_id && cluster.expects_faults());

@@ -6,6 +6,7 @@
 #include <optional>
 #include <set>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include <kafka/fake_cluster.hpp>
@@ -71,6 +72,9 @@ class history {
 
 /// Commits an offset for a group that has no members. The cluster must be healthy.
 void commit_for(const program_cluster& cluster, const std::string& group, const group_offset& offset);
+
+/// The number after the next `name` in a request, which `json` is advanced to.
+[[nodiscard]] std::optional<int> take_field(std::string_view& json, std::string_view name);
 
 /// Whether the group rejects a static member through no fault of the client: its predecessor's session has not expired,
 /// or the broker has applied a JoinGroup request after its connection was closed.

@@ -9,8 +9,15 @@
 
 namespace kafka::test {
 
-/// `premature`: a record is committed, accepted or flushed before it is done.
-enum class bug : std::uint8_t { none, lost, repeated, premature };
+enum class bug : std::uint8_t {
+  none,
+  lost,
+  repeated,
+  premature,  ///< A record is committed, accepted or flushed before it is done.
+  condemned,  ///< A good record becomes a dead letter.
+  overtaken,  ///< A record is begun before an earlier one with its key.
+  leaked,     ///< The output of an attempt that has not succeeded is committed.
+};
 
 /// Appears in the calls of a seed that has found an opportunity for its bug.
 constexpr std::string_view injection_mark = "INJECTED";
