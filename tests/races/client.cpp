@@ -1,11 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 // Uses the C++ clients from as many threads as their contracts allow.
+#include <algorithm>
+#include <atomic>
 #include <boost/asio/bind_executor.hpp>
 #include <boost/asio/detached.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <boost/asio/use_future.hpp>
+#include <stdexcept>
+#include <stop_token>
 
 #include <kafka/async.hpp>
 #include <kafka/kafka.hpp>
@@ -52,6 +56,50 @@ consumer_config member_config(const round& play) {
   config.poll_records_max = 50;
   return config;
 }
+
+/// The failure policy and the stop_timeout of a round's loops. Destroy it after their consumers.
+class failures {
+ public:
+  explicit failures(round& play) : play_(play), writer_(config_of<producer_config>(play)) {}
+
+  [[nodiscard]] consumer_config config() {
+    consumer_config out = member_config(play_);
+    if (play_.choose("stop timeout", 2) == 0) out.stop_timeout = 5ms * play_.choose("deadline", 3);
+    if (!has_policy_) return out;
+    out.on_failure = {.attempts = 3, .backoff = 1ms, .dead_letters = dead_letters_to(writer_, letter_topic)};
+    out.on_failure.classify = [](const handler_failure& failure) {
+      return failure.is<std::logic_error>() ? failure_action::dead_letter : failure.usual;
+    };
+    return out;
+  }
+
+  /// Receives the record, unless it fails for now. Some records fail for ever, after they are received.
+  void handle(const record_view& record, const std::stop_token& stop = {}) {
+    const std::stop_callback on_stop(stop, [this] { stops_.fetch_add(1, std::memory_order_relaxed); });
+    if (stop.stop_requested()) return;
+    const unsigned call = has_policy_ ? calls_.fetch_add(1, std::memory_order_relaxed) : 1;
+    if (call % 41 == 0) throw error(broker_errc::not_enough_replicas);
+    play_.receive(record.key(), record.value());
+    if (call % 29 == 0) throw std::runtime_error("a failure that passes");
+    if (has_policy_ && record.offset() % 97 == 5) throw std::logic_error("a failure that stays");
+  }
+
+  /// `handler`, whose last parameter is a stop token, or in some rounds one without that parameter.
+  template <class Result>
+  [[nodiscard]] loop_handler<Result, const record_view&> maybe_with_token(const auto& handler) const {
+    if (play_.choose("token", 2) == 0) return handler;
+    return [handler](const record_view& record) { return handler(record, {}); };
+  }
+
+  static constexpr const char* letter_topic = "letters";
+
+ private:
+  round& play_;
+  const bool has_policy_ = play_.choose("policy", 3) != 0;
+  producer writer_;
+  std::atomic<unsigned> calls_ = 0;
+  std::atomic<unsigned> stops_ = 0;
+};
 
 void send_blocking(const round& play) {
   producer_config config = sending_config(play);
@@ -117,22 +165,26 @@ void read_by_polls(round& play) {
 }
 
 void read_in_loop(round& play) {
-  consumer client(member_config(play));
+  failures trouble(play);
+  consumer client(trouble.config());
   client.subscribe({play.name});
   const std::jthread supervisor = supervise(play, client);
-  const auto handle = [&](const record_view& record) { play.receive(record.key(), record.value()); };
+  const auto handle = trouble.maybe_with_token<void>(
+      [&](const record_view& record, const std::stop_token& stop) { trouble.handle(record, stop); });
   const auto go_on = [](const error&) {};
   play.choose("loop", 3) == 0 ? client.run(handle, {}, go_on) : client.run_parallel(3, handle, {}, go_on);
 }
 
 void read_asynchronously(round& play) {
+  failures trouble(play);
   boost::asio::thread_pool threads(2);
-  async::consumer client(threads, member_config(play));
+  async::consumer client(threads, trouble.config());
   client.subscribe({play.name});
   const std::jthread supervisor = supervise(play, client);
-  const auto handle = [&](const record_view& record) -> boost::asio::awaitable<void> {
-    co_return play.receive(record.key(), record.value());
-  };
+  const auto handle = trouble.maybe_with_token<boost::asio::awaitable<void>>(
+      [&](const record_view& record, std::stop_token stop) -> boost::asio::awaitable<void> {
+        co_return trouble.handle(record, stop);
+      });
   const async::consumer::run_options options{.on_error = [](const error&) {}};
   client.async_run(options, handle, use_future).wait();
   client.async_close(use_future).wait();
@@ -141,22 +193,24 @@ void read_asynchronously(round& play) {
 /// Handlers wait, leave the strand and steer the consumer, while a second member comes and goes.
 void read_concurrently(round& play) {
   namespace asio = boost::asio;
+  failures trouble(play);
   asio::thread_pool threads(4);
-  async::consumer client(threads, member_config(play));
+  async::consumer client(threads, trouble.config());
   client.subscribe({play.name});
   const std::jthread supervisor = supervise(play, client);
   std::size_t begun = 0;  // only the loop's strand protects it
-  const auto handle = [&](const record_view& record) -> asio::awaitable<void> {
+  const auto handle = [&](const record_view& record, std::stop_token stop) -> asio::awaitable<void> {
     const std::size_t number = ++begun;
     asio::steady_timer timer(threads, std::chrono::microseconds(number % 7 * 500));
     co_await timer.async_wait(asio::use_awaitable);
     if (number == 300) co_return client.seek(record.to_topic_partition(), position::at(record.offset()));
     if (number % 100 == 50) client.async_commit(asio::detached);
     if (number % 3 == 0) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
-    play.receive(record.key(), record.value());
+    trouble.handle(record, stop);
   };
   const async::consumer::run_options options{.on_error = [](const error&) {}, .concurrency = 50};
-  const std::future<void> loop = client.async_run(options, handle, use_future);
+  const std::future<void> loop =
+      client.async_run(options, trouble.maybe_with_token<asio::awaitable<void>>(handle), use_future);
   {
     async::consumer visitor(threads, member_config(play));
     visitor.subscribe({play.name});
@@ -186,8 +240,11 @@ void play_with_clients(round& play) {
   // A node may stop before it responds, and an admin call is then not repeated.
   const auto is_prepared = [&] {
     const config_resource group{config_resource::kind::group, play.name};
-    const error creation = manager.create_topics({{.name = play.name}}).at(0).failure;
-    return (!creation || creation.code() == broker_errc::topic_already_exists) &&
+    const auto exists = [](const auto& one) {
+      return !one.failure || one.failure == broker_errc::topic_already_exists;
+    };
+    return std::ranges::all_of(manager.create_topics({{.name = play.name}, {.name = failures::letter_topic}}),
+                               exists) &&
            !manager.alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}}).at(0).failure;
   };
   play.require(wait_until(is_prepared), "the topic and the group could not be prepared");
