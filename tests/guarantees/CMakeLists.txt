@@ -1,7 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 # The guarantees of docs/guarantees.md, on every way to send and consume; tests/README.md describes the suite.
-set(frame cell.cpp combinations.cpp main.cpp consuming/journal.cpp consuming/member.cpp consuming/stage.cpp)
+set(frame cell.cpp combinations.cpp main.cpp consuming/journal.cpp consuming/journal_failures.cpp
+  consuming/member.cpp consuming/stage.cpp)
 set(events
+  consuming/failing_events.cpp
   consuming/misleading_events.cpp
   consuming/moving_events.cpp
   consuming/periodic_jobs.cpp

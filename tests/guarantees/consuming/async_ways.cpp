@@ -131,7 +131,8 @@ class async_run_reader : public async_reader {
 
   void run() override {
     const async::consumer::run_options options{note_error};
-    const async::consumer::record_handler handler = [this](const record_view& record) { return hand_over(record); };
+    const auto handler = handler_for<asio::awaitable<void>, const record_view&>(
+        setup_.app, [this](const record_view& record, const std::stop_token& stop) { return hand_over(record, stop); });
     error failure;
     std::exception_ptr thrown;
     await([&](const auto& finish) {
@@ -140,6 +141,7 @@ class async_run_reader : public async_reader {
     });
     while (job_) {
       try {
+        setup_.app.use_token(job_->stop);
         setup_.app.process(*job_->record);
         setup_.app.take_turn();
       } catch (...) {
@@ -151,20 +153,22 @@ class async_run_reader : public async_reader {
       });
     }
     executor_ = io_.executor();
-    if (thrown) std::rethrow_exception(thrown);
+    if (thrown && failure == client_errc::handler_failed) std::rethrow_exception(thrown);
     if (failure) throw failure;
   }
 
  private:
   struct job {
     const record_view* record;
+    std::stop_token stop;
     asio::steady_timer finished;
     std::exception_ptr thrown = {};
   };
 
-  asio::awaitable<void> hand_over(const record_view& record) {
+  asio::awaitable<void> hand_over(const record_view& record, std::stop_token stop) {
     executor_ = co_await asio::this_coro::executor;
-    job current{&record, asio::steady_timer(executor_, 24h)};
+    co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());  // the thread would go on anyway
+    job current{&record, stop, asio::steady_timer(executor_, 24h)};
     job_ = &current;
     std::exchange(resume_application_, nullptr)();
     error_code cancelled;
@@ -183,12 +187,14 @@ class concurrent_reader : public async_reader {
   using async_reader::async_reader;
 
   void run() override {
-    const async::consumer::record_handler handler = [this](const record_view& record) { return hand_over(record); };
+    const auto handler = handler_for<asio::awaitable<void>, const record_view&>(
+        setup_.app, [this](const record_view& record, const std::stop_token& stop) { return hand_over(record, stop); });
     async::consumer::run_options options{note_error};
     set_concurrency(options);
     error failure;
     await([&](const auto& finish) { client_.async_run(options, handler, failure, completion{finish}); });
-    if (thrown_) std::rethrow_exception(std::exchange(thrown_, nullptr));
+    const std::exception_ptr thrown = std::exchange(thrown_, nullptr);
+    if (thrown && failure == client_errc::handler_failed) std::rethrow_exception(thrown);
     if (failure) throw failure;
   }
 
@@ -204,16 +210,18 @@ class concurrent_reader : public async_reader {
     return executor;
   }
 
-  asio::awaitable<void> hand_over(const record_view& record) {
+  asio::awaitable<void> hand_over(const record_view& record, std::stop_token stop) {
     const asio::any_io_executor own = co_await asio::this_coro::executor;
     co_await asio::this_coro::reset_cancellation_state(asio::disable_cancellation());  // the thread would go on anyway
-    const std::exception_ptr thrown = co_await asio::co_spawn(pool_, work(record, own), asio::use_awaitable);
+    const std::exception_ptr thrown = co_await asio::co_spawn(pool_, work(record, stop, own), asio::use_awaitable);
     if (!thrown) co_return;
     if (!thrown_) thrown_ = thrown;
     std::rethrow_exception(thrown);
   }
 
-  asio::awaitable<std::exception_ptr> work(const record_view& record, const asio::any_io_executor& handler) {
+  asio::awaitable<std::exception_ptr> work(const record_view& record, const std::stop_token& stop,
+                                           const asio::any_io_executor& handler) {
+    setup_.app.use_token(stop);
     of_handler() = &handler;
     try {
       setup_.app.process(record);

@@ -80,10 +80,11 @@ std::unique_ptr<reader> polling(const reader_setup& setup, std::function<void(co
 }
 
 auto record_handler(application& app) {
-  return [&app](const record_view& record) {
+  return handler_for<void, const record_view&>(app, [&app](const record_view& record, const std::stop_token& stop) {
+    app.use_token(stop);
     app.process(record);
     app.take_turn();
-  };
+  });
 }
 
 /// Repeats a transaction call for as long as its outcome is unknown.
@@ -132,12 +133,19 @@ class processor_reader : public reader {
   explicit processor_reader(const reader_setup& setup) : setup_(setup) {}
 
   void run() override {
-    const auto handler = [this](const record_view& record, transactional_output& output) {
-      setup_.app.process(record);
-      output.send({.topic = output_topic, .value = record.value()});
+    const auto handler = [this](const record_view& record, transactional_output& output, const std::stop_token& stop) {
+      const message copy{.topic = output_topic, .value = record.value()};
+      setup_.app.use_token(stop);
+      try {
+        setup_.app.process(record);
+      } catch (const bad_record&) {
+        output.send(copy);  // it must stay invisible
+        throw;
+      }
+      output.send(copy);
       setup_.app.take_turn();
     };
-    processor_->run(handler, {}, note_error);
+    processor_->run(handler_for<void, const record_view&, transactional_output&>(setup_.app, handler), {}, note_error);
   }
   void stop() override { processor_->stop(); }
   consumer_metrics metrics() override { return processor_->metrics(); }
@@ -177,11 +185,12 @@ std::unique_ptr<reader> read_by_run(const reader_setup& setup) {
 
 std::unique_ptr<reader> read_by_run_batches(const reader_setup& setup) {
   return std::make_unique<blocking_reader>(setup, [](consumer& client, application& app) {
-    const auto handler = [&app](const records& batch) {
+    const auto handler = [&app](const records& batch, const std::stop_token& stop) {
+      app.use_token(stop);
       for (const record_view& record : batch) app.process(record);
       app.take_turn();
     };
-    client.run_batches(handler, {}, note_error);
+    client.run_batches(handler_for<void, const records&>(app, handler), {}, note_error);
   });
 }
 

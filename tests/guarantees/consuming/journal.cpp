@@ -33,8 +33,8 @@ std::map<topic_partition, std::int64_t> offsets_by_name(const fake_request& comm
 
 }  // namespace
 
-journal::journal(fake_cluster& cluster, bool is_parallel, fake_topic_options topics)
-    : is_parallel_(is_parallel), topic_options_(std::move(topics)) {
+journal::journal(fake_cluster& cluster, bool is_parallel, bool letters_are_outputs, fake_topic_options topics)
+    : is_parallel_(is_parallel), letters_are_outputs_(letters_are_outputs), topic_options_(std::move(topics)) {
   move_to(cluster);
 }
 
@@ -313,6 +313,7 @@ void journal::begin(const topic_partition& partition, std::int64_t offset) {
 }
 
 void journal::finish(const topic_partition& partition, std::int64_t offset, std::string_view value) {
+  note_letters();
   const fake_cluster* const asked = cluster_;
   const std::int64_t committed_now = committed(partition).value_or(-1);
   const std::lock_guard lock(mutex_);
@@ -347,11 +348,16 @@ void journal::finish(const topic_partition& partition, std::int64_t offset, std:
   }
   if (offset < log.reported_end && !record.is_excused && !log.is_replaced)
     broken(guarantee::the_end_comes_last, text(value, " is processed after the end ", log.reported_end));
-  std::size_t& highest = log.highest_processed[is_parallel_ ? record.key : ""];
-  if (at < highest && !record.is_excused && !may_be_read_twice(value))
-    broken(guarantee::processed_in_order, text(value, " is processed after offset ", highest));
-  highest = std::max(highest, at);
+  check_order(log, at);
   advance(log);
+}
+
+void journal::check_order(partition_log& log, std::size_t at) const {
+  const entry& record = log.entries[at];
+  std::size_t& highest = log.highest_processed[is_parallel_ ? record.key : ""];
+  if (at < highest && !record.is_excused && !may_be_read_twice(record.value))
+    broken(guarantee::processed_in_order, text(record.value, " is processed after offset ", highest));
+  highest = std::max(highest, at);
 }
 
 void journal::reach_end(const topic_partition& partition, std::int64_t end) {
@@ -418,6 +424,7 @@ std::string journal::unreported_end() const {
 }
 
 void journal::check_commits() {
+  note_letters();
   for (const topic_partition& partition : expected_partitions()) {
     const std::optional<std::int64_t> offset = committed(partition);
     const std::lock_guard lock(mutex_);

@@ -18,13 +18,17 @@
 namespace kafka::test {
 
 constexpr const char* group_name = "group";
+constexpr const char* letter_topic = "letters";
+/// Of the failure policy.
+constexpr int attempts_max = 3;
 
 /// Writes the input topics, learns what applications do with their records, and checks the guarantees that hold at
 /// every moment. Thread-safe.
 class journal {
  public:
-  /// `is_parallel`: only records with the same key must be processed in order.
-  journal(fake_cluster& cluster, bool is_parallel, fake_topic_options topics);
+  /// `is_parallel`: only records with the same key must be processed in order. `letters_are_outputs`: they are
+  /// written in transactions, so later records do not wait for them.
+  journal(fake_cluster& cluster, bool is_parallel, bool letters_are_outputs, fake_topic_options topics);
 
   // --- what happens to the topics
 
@@ -40,6 +44,10 @@ class journal {
   void append_aborted(const std::vector<topic_partition>& partitions, int count, producer& writer);
   /// Fills an empty partition with a record for each character, and lets compaction remove those with a '-'.
   void append_compacted(const topic_partition& partition, std::string_view layout);
+  /// Adds a record for each character. These have one busy key: `.` is good, `f` fails until its last attempt, `w`
+  /// meets more outages than there are attempts, `p` always fails, and `m` is malformed. `o`, `F` and `P` are like `.`,
+  /// `f` and `p`, with a key of their own.
+  void append_planned(const topic_partition& partition, std::string_view plan);
   /// Lets `node` become the leader with a log that ends at `end`.
   void truncate(const topic_partition& partition, std::int32_t node, std::int64_t end);
   [[nodiscard]] std::vector<topic_partition> partitions_of(const std::vector<std::string>& topics) const;
@@ -59,6 +67,8 @@ class journal {
   /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
+  /// Creates the dead-letter topic.
+  void expect_letters();
   /// docs/failures.md: a recreated topic may be read at the old position first, and then from its beginning.
   void allow_fetches_by_name();
 
@@ -69,6 +79,8 @@ class journal {
   /// With manual assignment, that offset is looked up later, after any commit that is on its way.
   void assign(const topic_partition& partition);
   void begin(const topic_partition& partition, std::int64_t offset);
+  /// Throws if the record is planned to fail now.
+  void attempt(const topic_partition& partition, std::int64_t offset, std::string_view value);
   void finish(const topic_partition& partition, std::int64_t offset, std::string_view value);
   void reach_end(const topic_partition& partition, std::int64_t end);
 
@@ -81,6 +93,9 @@ class journal {
   [[nodiscard]] std::vector<std::int64_t> begun(const topic_partition& partition) const;
   /// How often the record that is now at this offset was processed, in any cluster.
   [[nodiscard]] int times_processed(const topic_partition& partition, std::int64_t offset) const;
+  [[nodiscard]] int failures_of(const topic_partition& partition, std::int64_t offset) const;
+  /// Reads the new dead letters, whose records then count as processed.
+  void note_letters();
   /// Each of these describes the first expected partition that is behind, or is empty.
   [[nodiscard]] std::string unprocessed() const;
   [[nodiscard]] std::string uncommitted() const;
@@ -88,10 +103,12 @@ class journal {
   /// Compares the committed offsets with the processed records, and with the offsets of the previous call. The journal
   /// calls this whenever a commit arrives.
   void check_commits();
-  /// Each expected record must be among `outputs`, and none twice.
+  /// Each expected record must be among `outputs`, and none twice. Letters count as outputs.
   void check_outputs(const std::vector<std::string>& outputs) const;
 
  private:
+  static constexpr const char* busy_key = "busy";
+
   struct entry {
     /// Unique, also among deleted records.
     std::string value;
@@ -100,6 +117,11 @@ class journal {
     bool is_excused = false;
     bool is_past = false;
     bool is_aborted = false;
+    /// As in append_planned.
+    char fate = '.';
+    int failures = 0;
+
+    [[nodiscard]] bool is_hopeless() const { return fate == 'p' || fate == 'm'; }
   };
   struct partition_log {
     std::vector<entry> entries;
@@ -130,13 +152,17 @@ class journal {
   entry& add_entry(const topic_partition& partition);
   void note_lookup();
   void note_old_offsets(const fake_request& commit);
-  /// Requires the lock.
+  /// These two require the lock.
   [[nodiscard]] bool may_be_read_twice(std::string_view value) const;
+  /// The record at this offset is processed for the first time.
+  void check_order(partition_log& log, std::size_t at) const;
   static void renumber(partition_log& log, const std::vector<fake_record>& copies);
   static void advance(partition_log& log);
 
   std::atomic<fake_cluster*> cluster_ = nullptr;
   bool is_parallel_;
+  bool letters_are_outputs_;
+  std::atomic<bool> has_letters_ = false;
   fake_topic_options topic_options_;
   /// Never held during a call of the cluster, whose thread takes it too.
   mutable std::mutex mutex_;
@@ -146,6 +172,7 @@ class journal {
   /// Assigned manually since the last OffsetFetch.
   std::set<topic_partition> awaiting_lookup_;
   int appended_ = 0;
+  std::size_t letters_noted_ = 0;
   std::size_t repeats_ = 0;
   std::size_t repeats_max_ = 0;
   bool allows_rewinds_ = false;

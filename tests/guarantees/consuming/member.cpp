@@ -10,6 +10,8 @@ namespace kafka::test {
 namespace {
 
 constexpr millis processing_time = 10ms;
+/// How long a thread may take from its look for a stop to its call of the handler.
+constexpr millis call_time_max = 8ms;
 constexpr millis action_time_max = 12min;
 
 std::string names_of(const std::vector<topic_partition>& partitions) {
@@ -20,9 +22,14 @@ std::string names_of(const std::vector<topic_partition>& partitions) {
 
 }  // namespace
 
-member::member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
-               producer_config output, const std::vector<std::string>& topics, std::function<void(member&)> before_loop)
-    : journal_(records), mode_(assigned_by), uses_pattern_(uses_pattern), name_(config.client_id) {
+member::member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, bool takes_token,
+               consumer_config config, producer_config output, const std::vector<std::string>& topics,
+               std::function<void(member&)> before_loop)
+    : journal_(records),
+      mode_(assigned_by),
+      uses_pattern_(uses_pattern),
+      takes_token_(takes_token),
+      name_(config.client_id) {
   note(name_ + " starts");
   listen(config);
   const millis poll_timeout = config.fetch_wait_max;
@@ -82,6 +89,13 @@ void member::run() {
       runs = !is_stopping_;
     } catch (const error& failure) {
       if (may_be_fenced_ && failure == broker_errc::producer_fenced) break;
+      if (may_fail_letters_ && failure == broker_errc::topic_authorization_failed) {
+        note_error(failure);
+        has_failed_letter_ = true;
+        pass(300ms);
+        runs = !is_stopping_;
+        continue;
+      }
       if (!is_frozen_ && !(is_closed_ && failure == client_errc::closed))
         broken(guarantee::at_least_once, text("the loop of ", name_, " ends with ", failure));
     }
@@ -114,18 +128,36 @@ bool member::stop() {
   note(name_ + " stops");
   is_stopping_ = true;
   if (!is_closed_) reader_->stop();
+  if (const std::lock_guard lock(mutex_); !stopped_at_) stopped_at_ = std::chrono::steady_clock::now();
   return pass_until([this] { return has_ended(); }, action_time_max);
 }
 
+std::stop_token& member::token() {
+  thread_local std::stop_token stop;
+  return stop;
+}
+
+void member::enter_handler() {
+  const std::lock_guard lock(mutex_);
+  if (stopped_at_ && std::chrono::steady_clock::now() > *stopped_at_ + call_time_max)
+    broken(guarantee::stops_take_effect, name_ + " has been stopped, but a handler starts");
+}
+
 void member::process(const topic_partition& partition, std::int64_t offset, std::string_view value) {
+  if (token().stop_requested()) return;  // the rest of an interrupted batch
   journal_.begin(partition, offset);
   std::unique_lock lock(mutex_);
   const auto action = at_record_.extract({partition, offset});
   lock.unlock();
-  if (action) action.mapped()();
+  try {
+    if (action) action.mapped()();
+  } catch (const unfinished_record&) {
+    return note(name_ + " gives up " + std::string(value));
+  }
   perform(while_processing_);
   pass(processing_time);
   while (is_frozen_) pass(24h);
+  journal_.attempt(partition, offset, value);
   journal_.finish(partition, offset, value);
   note(name_ + " has processed " + std::string(value));
 }

@@ -2,12 +2,15 @@
 #pragma once
 
 #include <atomic>
+#include <chrono>
 #include <functional>
 #include <map>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <set>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <vector>
 
@@ -21,12 +24,16 @@ struct processing_failure : std::runtime_error {
   processing_failure() : std::runtime_error("the record cannot be processed") {}
 };
 
+/// An event may throw this while a record is processed. The handler then returns with its work undone.
+struct unfinished_record : std::exception {};
+
 /// One run of an application, on a thread of its own, from its start until it closes or crashes. It must live until the
 /// cell ends.
 class member : public application {
  public:
-  member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, consumer_config config,
-         producer_config output, const std::vector<std::string>& topics, std::function<void(member&)> before_loop);
+  member(journal& records, const way& how, const mode& assigned_by, bool uses_pattern, bool takes_token,
+         consumer_config config, producer_config output, const std::vector<std::string>& topics,
+         std::function<void(member&)> before_loop);
 
   // --- for the scenario's thread
 
@@ -45,6 +52,9 @@ class member : public application {
   void freeze() { is_frozen_ = true; }
   /// From now on, the loop may end because its producer is fenced.
   void allow_fencing() { may_be_fenced_ = true; }
+  /// From now on, the loop may end because a letter is rejected. It is then started again.
+  void allow_failed_letters() { may_fail_letters_ = true; }
+  [[nodiscard]] bool has_failed_letter() const { return has_failed_letter_; }
   [[nodiscard]] bool has_ended() const { return has_ended_; }
   [[nodiscard]] bool is_running() const { return !is_stopping_ && !is_frozen_; }
   [[nodiscard]] const std::string& name() const { return name_; }
@@ -59,6 +69,8 @@ class member : public application {
   // --- for actions
 
   [[nodiscard]] reader& client() { return *reader_; }
+  /// The token of the handler for which this thread works.
+  [[nodiscard]] static std::stop_token& token();
   /// Replaces the assignment or the subscription.
   void read(const std::vector<std::string>& topics);
   void close();
@@ -73,6 +85,9 @@ class member : public application {
   void process(const record_view& next) override;
   void take_turn() override;
   [[nodiscard]] bool is_stopping() const override { return is_stopping_; }
+  [[nodiscard]] bool takes_token() const override { return takes_token_; }
+  void enter_handler() override;
+  void use_token(const std::stop_token& stop) override { token() = stop; }
 
  private:
   void listen(consumer_config& config);
@@ -84,16 +99,20 @@ class member : public application {
   journal& journal_;
   const mode& mode_;
   bool uses_pattern_;
+  bool takes_token_;
   std::string name_;
   std::unique_ptr<reader> reader_;
   std::atomic<bool> is_stopping_ = false;
   std::atomic<bool> is_closed_ = false;
   std::atomic<bool> is_frozen_ = false;
   std::atomic<bool> may_be_fenced_ = false;
+  std::atomic<bool> may_fail_letters_ = false;
+  std::atomic<bool> has_failed_letter_ = false;
   std::atomic<bool> has_ended_ = false;
   std::atomic<bool> is_action_over_ = false;
 
   mutable std::mutex mutex_;
+  std::optional<std::chrono::steady_clock::time_point> stopped_at_;
   std::function<void()> while_processing_;
   std::function<void()> in_turn_;
   std::function<void()> on_revoked_;

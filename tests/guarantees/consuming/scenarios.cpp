@@ -28,6 +28,11 @@ void start_and_read_all(stage& on) {
   on.catch_up();
 }
 
+void start_with_failure_policy(stage& on) {
+  on.set_failure_policy();
+  start_and_read_some(on);
+}
+
 /// The event starts the application.
 void choose_latest(stage& on) {
   on.config.offset_reset = offset_reset::latest;
@@ -42,9 +47,10 @@ struct scenario {
 };
 
 constexpr scenario scenarios[] = {
-    {"reading", start_and_read_some, reading_events},   {"steering", start_and_read_some, steering_events},
-    {"starting", choose_latest, starting_events},       {"moving", start_and_read_all, moving_events},
-    {"stalling", start_and_read_some, stalling_events}, {"misleading", [](stage&) {}, misleading_events},
+    {"reading", start_and_read_some, reading_events},       {"steering", start_and_read_some, steering_events},
+    {"starting", choose_latest, starting_events},           {"moving", start_and_read_all, moving_events},
+    {"stalling", start_and_read_some, stalling_events},     {"misleading", [](stage&) {}, misleading_events},
+    {"failing", start_with_failure_policy, failing_events},
 };
 
 unsigned allowed_variants(const event& what, const way& how, const mode& assigned_by) {

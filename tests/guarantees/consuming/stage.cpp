@@ -52,7 +52,7 @@ fake_cluster_options cluster_options(unsigned variants, const timing& times, boo
 stage::stage(const way& how, const mode& assigned_by, unsigned variants, const timing& given, bool has_login)
     : times(variants & default_settings ? default_timing(assigned_by.protocol) : given),
       first_cluster(cluster_options(variants, times, has_login)),
-      records(first_cluster, how.traits & is_parallel, input_options(variants)),
+      records(first_cluster, how.traits & is_parallel, how.traits & transacts, input_options(variants)),
       completeness(guarantee::at_least_once),
       way_(how),
       mode_(assigned_by),
@@ -131,7 +131,7 @@ member& stage::start(const std::string& id) {
                          .transactional_id = id,
                          .log = own.log};
   if (has(workers)) use_workers(output, has(default_settings));
-  return members_.emplace_back(records, way_, mode_, has(by_pattern), own, output, topics_, before_loop);
+  return members_.emplace_back(records, way_, mode_, has(by_pattern), takes_tokens, own, output, topics_, before_loop);
 }
 
 void stage::start() {
@@ -230,6 +230,16 @@ void stage::fail_over() {
   for (const std::int32_t node : {2, 1}) standby_->start_node(node);  // a replica needs its leader to get in sync
 }
 
+void stage::set_failure_policy() {
+  records.expect_letters();
+  config.on_failure = {.attempts = attempts_max, .dead_letters = dead_letters_to(letter_topic)};
+  if (has(transacts)) return;
+  letter_writer_.emplace(producer_config{.bootstrap_servers = config.bootstrap_servers,
+                                         .connection = config.connection,
+                                         .log = log_of("the letters' producer")});
+  config.on_failure.dead_letters = dead_letters_to(*letter_writer_, letter_topic);
+}
+
 void stage::expect(const std::vector<std::string>& topics) {
   topics_ = topics;
   if (has(three_members) && std::ranges::count(topics, "parcels") == 0) topics_.emplace_back("parcels");
@@ -272,7 +282,7 @@ void stage::await(std::string_view promised, const std::function<std::string()>&
 }
 
 void stage::catch_up() {
-  await(completeness, [this] { return records.unprocessed(); });
+  await(completeness, [this] { return records.note_letters(), records.unprocessed(); });
 }
 
 void stage::await_commits() {
@@ -299,12 +309,16 @@ void stage::finish() {
   if (const std::string problem = records.uncommitted(); !problem.empty())
     broken(guarantee::commits_keep_up, "after close, " + problem);
   records.check_commits();
-  if (has(transacts)) records.check_outputs(committed_outputs());
+  if (has(transacts)) {
+    std::vector<std::string> outputs = committed_values(output_topic);
+    if (config.on_failure.attempts > 0) std::ranges::move(committed_values(letter_topic), std::back_inserter(outputs));
+    records.check_outputs(outputs);
+  }
   end_cell();
 }
 
-std::vector<std::string> stage::committed_outputs() {
-  const topic_partition output{std::string(output_topic), 0};
+std::vector<std::string> stage::committed_values(std::string_view topic) {
+  const topic_partition output{std::string(topic), 0};
   consumer client({.bootstrap_servers = records.cluster().bootstrap_servers(),
                    .connection = config.connection,
                    .read_committed = true});

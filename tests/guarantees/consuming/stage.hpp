@@ -66,6 +66,8 @@ class stage {
   fake_cluster& add_standby();
   /// Stops the first cluster, and starts the second.
   void fail_over();
+  /// The applications that start from now on retry failed records, and then write dead letters.
+  void set_failure_policy();
   /// Changes the topics that applications read. Call it in a turn.
   void read(const std::vector<std::string>& topics);
   /// Changes the topics that are expected, and that applications read from their next start on.
@@ -94,6 +96,8 @@ class stage {
   consumer_config config;
   /// They call this on their thread, after they have assigned or subscribed and before their first poll.
   std::function<void(member&)> before_loop;
+  /// Whether their handlers take a stop token.
+  bool takes_tokens = false;
   /// The guarantee that is broken if a record is not processed.
   std::string_view completeness;
   /// The start of several members, or an earlier event, may have begun a rebalance.
@@ -104,13 +108,14 @@ class stage {
   void write_first_records();
   [[nodiscard]] producer transactional_writer();
   [[nodiscard]] std::string unsettled() const;
-  [[nodiscard]] std::vector<std::string> committed_outputs();
+  [[nodiscard]] std::vector<std::string> committed_values(std::string_view topic);
 
   const way& way_;
   const mode& mode_;
   unsigned variants_;
   std::vector<std::string> topics_;
   std::optional<fake_cluster> standby_;
+  std::optional<producer> letter_writer_;
   std::deque<member> members_;
   std::vector<member*> instances_;
   std::size_t focus_ = 0;
@@ -143,6 +148,6 @@ struct event {
 
 /// Each scenario has its own events.
 extern const std::span<const event> reading_events, steering_events, starting_events, moving_events, stalling_events,
-    misleading_events;
+    misleading_events, failing_events;
 
 }  // namespace kafka::test

@@ -6,6 +6,7 @@
 #include <functional>
 #include <memory>
 #include <stdexcept>
+#include <stop_token>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -46,10 +47,17 @@ enum trait : unsigned {
   finishes_each_record = 1U << 12U,
   /// Closing does not wait for the running handlers, and their commits do not cover their records.
   interrupts_handlers = 1U << 13U,
+  /// The handlers are coroutines, which stop_timeout cancels.
+  has_coroutines = 1U << 14U,
 };
 
 constexpr std::size_t parallel_threads = 2;
 constexpr std::string_view output_topic = "output";
+
+/// What a handler throws if the failure policy is to use up an attempt.
+struct bad_record : std::runtime_error {
+  bad_record() : std::runtime_error("the record is bad") {}
+};
 
 /// The part of an application that is the same for all ways.
 class application {
@@ -61,7 +69,31 @@ class application {
   /// Makes the calls that an event has asked for. A handler calls this last, and a poll loop before it polls again.
   virtual void take_turn() = 0;
   [[nodiscard]] virtual bool is_stopping() const = 0;
+
+  [[nodiscard]] virtual bool takes_token() const { return false; }
+  /// The library has called a handler.
+  virtual void enter_handler() {}
+  /// The token of the handler for which this thread works from now on.
+  virtual void use_token(const std::stop_token&) {}
 };
+
+/// Makes a loop's handler of `function`, whose last parameter is a stop token. The handler has that parameter only if
+/// the application wants it.
+template <class Result, class... Arguments>
+[[nodiscard]] auto handler_for(application& app, const auto& function) {
+  const auto with_token = [&app, function](Arguments... arguments, const std::stop_token& stop) {
+    app.enter_handler();
+    return function(arguments..., stop);
+  };
+  const auto plain = [with_token](Arguments... arguments) { return with_token(arguments..., {}); };
+// The behaviour record also compiles this file with the headers of releases that have no tokens.
+#if __has_include(<kafka/loop_handler.hpp>)
+  using handler = loop_handler<Result, Arguments...>;
+  return app.takes_token() ? handler(with_token) : handler(plain);
+#else
+  return std::function<Result(Arguments...)>(plain);
+#endif
+}
 
 struct reader_setup {
   application& app;
@@ -127,9 +159,9 @@ constexpr way ways[] = {
     {"run_batches", read_by_run_batches, consumer_traits | has_handler},
     {"run_parallel", read_by_run_parallel, consumer_traits | has_handler | finishes_each_record | is_parallel},
     {"async_poll", read_by_async_poll, consumer_traits},
-    {"async_run", read_by_async_run, consumer_traits | has_handler | finishes_each_record},
+    {"async_run", read_by_async_run, consumer_traits | has_handler | finishes_each_record | has_coroutines},
     {"async_run_concurrent", read_by_async_run_concurrent,
-     consumer_traits | has_handler | finishes_each_record | is_parallel | interrupts_handlers},
+     consumer_traits | has_handler | finishes_each_record | is_parallel | interrupts_handlers | has_coroutines},
     {"send_offsets", read_in_own_transactions, (manual_traits & ~unsigned{commits}) | transacts},
     {"transactional_processor", read_by_processor, subscribes | follows_topics | has_handler | transacts},
 #ifdef KAFKA_TEST_RDKAFKA
