@@ -210,11 +210,11 @@ class consumer {
   /// With consumer_config::on_failure, it retries the record instead or writes a dead letter, while the record's
   /// partition waits and the others go on. See also consumer_config::stop_timeout.
   ///
-  /// Recoverable errors, and those of
-  /// single partitions, go to `on_error`, or to config.log without one; other errors are thrown. Without `on_error`,
-  /// run() also throws errors that someone must fix before the group accepts this consumer
-  /// (group_authorization_failed). Like poll with an `error&`, run() also reports brokers that do not respond and
-  /// topics that do not exist.
+  /// Recoverable errors, those of single partitions, and failures that lead to a retry or a dead letter go to
+  /// `on_error`, or to config.log without one; other errors are thrown. Without `on_error`, run() also throws errors
+  /// that someone must fix before the group accepts this consumer, such as group_authorization_failed for a missing
+  /// permission. Like poll with an `error&`, run() also reports brokers that do not respond and topics that do not
+  /// exist.
   ///
   /// Processed records are committed at once if the last commit is older than loop_commit_interval, and otherwise at
   /// the end of that interval. Slow processing is safe: between records, every 100 ms, run() reports its progress and
