@@ -103,9 +103,11 @@ class share_consumer {
   /// would be the last. Without dead letters, a record's last attempt ends the loop with the handler's exception.
   ///
   /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
-  /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. If the
-  /// policy or the token ends a record's last delivery, the record gets a dead letter. Without dead letters, it stays
-  /// locked for the next poll or loop, and close() returns an error.
+  /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. On a
+  /// delivery that may be the last, only stop_timeout and closing trigger the token. If the policy or the token ends a
+  /// last delivery, the record gets a dead letter. Without dead letters, it stays locked for the next poll or loop, and
+  /// close() returns an error. stop_timeout is one deadline from the stop; close() waits for the acknowledgements, and
+  /// the letters of last deliveries, that are still in flight then.
   ///
   /// `on_error` receives the errors that poll(timeout, error&) reports, and the exceptions that the handler throws: a
   /// kafka::error with its code, anything else as handler_failed. Without `on_error`, they are logged. Throws what

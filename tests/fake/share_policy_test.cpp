@@ -43,7 +43,7 @@ struct policy_loop : job_queue {
   }
 
   /// Runs until stop(), or until the job is accepted or rejected. Returns the error that has ended the loop. With
-  /// `awaits_token`, the handler then waits for its token.
+  /// `awaits_token`, the handler then waits for its token, for at most `work`.
   error run(const std::function<void(const acquired_record&)>& handler, bool awaits_token = false) {
     start();
     const auto note = [&](const acquired_record& job) {
@@ -51,14 +51,17 @@ struct policy_loop : job_queue {
       times.push_back(steady_clock::now());
       handler(job);
     };
-    const auto on_error = [this](const error& problem) { problems.push_back(problem); };
+    const auto on_error = [this](const error& problem) {
+      problems.push_back(problem);
+      if (stop_at_problem) stop();
+    };
     error failure;
     if (blocking) {
       const auto wait = [&](const acquired_record& job, const std::stop_token& token) {
         note(job);
         std::mutex mutex;
         std::unique_lock lock(mutex);
-        std::condition_variable_any().wait(lock, token, [] { return false; });
+        std::condition_variable_any().wait_for(lock, token, work, [] { return false; });
       };
       blocking->run(awaits_token ? share_consumer::any_handler(wait) : note, failure, {}, on_error);
       return failure;
@@ -66,7 +69,7 @@ struct policy_loop : job_queue {
     const auto plain = [&](const acquired_record& job) -> awaitable<void> { co_return note(job); };
     const auto wait = [&](const acquired_record& job, const std::stop_token& token) -> awaitable<void> {
       note(job);
-      while (!token.stop_requested()) {
+      for (const auto end = steady_clock::now() + work; !token.stop_requested() && steady_clock::now() < end;) {
         boost::asio::steady_timer timer(context, 10ms);
         co_await timer.async_wait(boost::asio::use_awaitable);
       }
@@ -76,6 +79,11 @@ struct policy_loop : job_queue {
                             failure, [&](boost::system::error_code) { has_ended = true; });
     while (!has_ended) context.run_one();
     return failure;
+  }
+  void break_requests(api_key key, std::chrono::seconds duration) {
+    cluster.control(key, [until = steady_clock::now() + duration](fake_request& request) {
+      return steady_clock::now() < until ? request.fail(broker_errc::request_timed_out) : request.pass();
+    });
   }
   void stop() { blocking ? blocking->stop() : asynchronous->stop(); }
   error close() {
@@ -109,6 +117,8 @@ struct policy_loop : job_queue {
   const bool is_asynchronous = GENERATE(false, true);
   failure_policy policy;
   std::optional<std::chrono::milliseconds> stop_timeout;
+  std::chrono::milliseconds work = 1h;
+  bool stop_at_problem = false;
   std::vector<int> attempts;
   std::vector<steady_clock::time_point> times;
   std::vector<error> problems;
@@ -220,6 +230,7 @@ TEST_CASE("a share loop that ends saves a last delivery in a letter, or keeps it
   const bool has_letters = GENERATE(false, true);
   policy_loop jobs(5, is_last ? 4 : 0);
   if (how != ending::token) jobs.policy.attempts = 9;
+  if (how == ending::token && is_last) jobs.stop_timeout = 2s;
   if (has_letters) jobs.write_letters();
   const error failure = jobs.run(
       [&](const acquired_record&) {
@@ -229,12 +240,105 @@ TEST_CASE("a share loop that ends saves a last delivery in a letter, or keeps it
       },
       how == ending::token);
   REQUIRE((how == ending::verdict ? failure == client_errc::authentication_failed : !failure));
-  if (how != ending::outage) REQUIRE((jobs.attempts.size() == 1 && jobs.problems.empty()));
-  REQUIRE(jobs.letters().size() == (is_last && has_letters ? 1 : 0));
+  const bool is_letter_late = jobs.stop_timeout && has_letters;
+  if (jobs.stop_timeout) REQUIRE(steady_clock::now() - jobs.times[0] >= 2s);
+  if (how != ending::outage) REQUIRE((jobs.attempts.size() == 1 && (is_letter_late || jobs.problems.empty())));
   if (!is_last) REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
   const bool is_held = is_last && !has_letters;
   if (is_held) REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 5}});
   REQUIRE((jobs.close().message().find("offset 0 of t") != std::string::npos) == is_held);
+  REQUIRE(jobs.letters().size() == (is_last && has_letters ? 1 : 0));
+}
+
+TEST_CASE("a plain stop does not trigger the token of a last delivery, whether its handler runs or starts later") {
+  policy_loop jobs(5, 4);
+  const bool starts_later = GENERATE(false, true);
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = 10s;
+  jobs.work = 1s;
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run(
+      [&](const acquired_record&) {
+        if (starts_later && jobs.attempts.size() == 1) throw error(client_errc::connection_lost);
+        jobs.stop();
+      },
+      true));
+  REQUIRE(jobs.attempts.size() == (starts_later ? 2 : 1));
+  REQUIRE(jobs.state().start_offset == 1);
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.letters().empty());
+}
+
+TEST_CASE("closing triggers the token of a last delivery, also after a stop") {
+  job_queue jobs(1);
+  share_consumer worker = jobs.member();
+  for (int used = 0; used < 4; ++used) REQUIRE(worker.poll(30s).size() == 1);
+  std::stop_source stop;
+  std::vector<bool> triggered;
+  worker.run(
+      [&](const acquired_record&, const std::stop_token& token) {
+        stop.request_stop();
+        triggered.push_back(token.stop_requested());
+        (void)worker.close();
+        triggered.push_back(token.stop_requested());
+      },
+      stop.get_token());
+  REQUIRE(triggered == std::vector{false, true});
+}
+
+TEST_CASE("stop_timeout is one deadline for a handler, its letter and the flushes, and closing waits for the letter") {
+  policy_loop jobs(5, 4);
+  jobs.write_letters();
+  jobs.stop_timeout = 2s;
+  const bool recovers = GENERATE(false, true);
+  const auto handle = [&](const acquired_record&) {
+    jobs.break_requests(api_key::produce, recovers ? 6s : 3600s);
+    jobs.break_requests(api_key::share_acknowledge, 6s);
+    jobs.stop();
+  };
+  REQUIRE_FALSE(jobs.run(handle, true));
+  REQUIRE(steady_clock::now() - jobs.times[0] >= 2s);
+  REQUIRE(steady_clock::now() - jobs.times[0] < 2500ms);
+  const error closed = jobs.close();
+  REQUIRE((recovers ? !closed : closed.message().find("offset 0 of t") != std::string::npos));
+  REQUIRE(jobs.letters().size() == (recovers ? 1 : 0));
+  REQUIRE(jobs.counts().dead_letters == jobs.letters().size());
+  jobs.writer.purge(purge::all);
+}
+
+TEST_CASE("stop_timeout ends a share loop's flush, and closing delivers the acknowledgement") {
+  policy_loop jobs;
+  jobs.stop_timeout = 2s;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) {
+    jobs.break_requests(api_key::share_acknowledge, 6s);
+    jobs.stop();
+  }));
+  REQUIRE(steady_clock::now() - jobs.times[0] < 2500ms);
+  REQUIRE(jobs.state().start_offset == 0);
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.state().start_offset == 1);
+}
+
+TEST_CASE("restarts of a share loop after fatal errors or in an outage do not reach the last delivery") {
+  policy_loop jobs;
+  jobs.write_letters();
+  const auto cause = GENERATE(client_errc::authentication_failed, client_errc::connection_lost);
+  share_consumer worker([&] {
+    consumer_config settings = jobs.config();
+    settings.on_failure = jobs.policy;
+    return settings;
+  }());
+  worker.subscribe({"t"});
+  for (int restart = 0; restart < 8; ++restart) {
+    std::stop_source stop;
+    error failure;
+    worker.run([&](const acquired_record&) { throw error(cause); }, failure, stop.get_token(),
+               [&](const error&) { stop.request_stop(); });
+    REQUIRE(jobs.letters().empty());
+  }
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 4}});
+  REQUIRE_FALSE(worker.close());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 4}});
 }
 
 TEST_CASE("the next share loop gets a last delivery that the policy has kept") {
@@ -269,6 +373,7 @@ TEST_CASE("stop_timeout ends a share loop's wait for a dead letter, and the reco
   REQUIRE(steady_clock::now() - jobs.times[0] >= 2s);
   REQUIRE(steady_clock::now() - jobs.times[0] < 10s);
   REQUIRE(jobs.problems.at(0) == client_errc::timed_out);
+  REQUIRE_FALSE(jobs.close());
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
   jobs.writer.purge(purge::all);
 }
@@ -299,7 +404,11 @@ TEST_CASE("stop_timeout cancels the coroutines of a share loop, whatever earlier
   while (!ended) context.run_one();
   REQUIRE_FALSE(*ended);
   REQUIRE(steady_clock::now() - stopped_at >= 3s);
-  REQUIRE(steady_clock::now() - stopped_at < 10s);
+  REQUIRE(steady_clock::now() - stopped_at < 4s);
+  ended.reset();
+  worker.async_close([&](boost::system::error_code code) { ended = code; });
+  while (!ended) context.run_one();
+  REQUIRE_FALSE(*ended);
   REQUIRE(jobs.state().start_offset == 2);
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 1}});
 }

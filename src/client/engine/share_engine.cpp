@@ -307,6 +307,7 @@ void share_engine::leave(steady_time until, std::function<void(error)> done) {
   guard.unlock();
   wake_waiter();  // first, so that a pending async_poll completes before the close
   command([until](share_machine& machine) { machine.close(until); });
+  closing_.request_stop();
   interrupt_loop();
 }
 

@@ -79,6 +79,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   void begin_loop(int letter_attempts, bool is_guarded, std::function<void()> on_interrupt = {});
   /// For a blocking loop that has begun: a token that is triggered by closing, and soon after stop_loops().
   [[nodiscard]] std::stop_token watch_stop();
+  [[nodiscard]] std::stop_token watch_close() const noexcept { return closing_.get_token(); }
   void interrupt_loop();
   /// Like poll_waiter::stop_loops, but also stops acquiring records for a running loop at once, even if all its threads
   /// are busy.
@@ -143,6 +144,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   std::atomic<int> loops_{0};
   std::atomic<bool> is_stop_watched_{false};
   std::stop_source interrupted_;
+  std::stop_source closing_;
 
   // Guarded by the lock of poll_waiter.
   std::set<std::string> topics_;

@@ -10,74 +10,72 @@
 #include <boost/asio/this_coro.hpp>
 #include <kafka/async.hpp>
 #include <memory>
+#include <stop_token>
 #include <utility>
 
 #include "client/engine/client_base.hpp"
-#include "client/loops/share_loop.hpp"
 
 namespace kafka::client {
 
 namespace {
 
 /// Runs on a strand of its own, because the write's result and the stop come from any thread.
-boost::asio::awaitable<error> outcome_of_letter(share_attempt& attempt, std::stop_token ending,
-                                                std::optional<std::chrono::milliseconds> stop_timeout) {
+boost::asio::awaitable<error> outcome_of_letter(share_attempt& attempt, std::stop_token overdue) {
   struct letter_wait {
     boost::asio::steady_timer timer;
-    error outcome = letter_too_late();
+    error outcome = {};
   };
   const boost::asio::any_io_executor strand = co_await boost::asio::this_coro::executor;
   const auto wait = std::make_shared<letter_wait>(letter_wait{{strand, never}});
-  const auto end_by = [weak = std::weak_ptr(wait)](steady_time until, const error& outcome) {
+  const auto end_with = [weak = std::weak_ptr(wait)](const error& outcome) {
     if (const auto alive = weak.lock()) {
-      boost::asio::post(alive->timer.get_executor(), [alive, until, outcome] {
-        if (until >= alive->timer.expiry()) return;
-        alive->outcome = outcome;
-        alive->timer.expires_at(until);
+      boost::asio::post(alive->timer.get_executor(), [alive, outcome] {
+        if (alive->timer.cancel() > 0) alive->outcome = outcome;
       });
     }
   };
-  attempt.write(std::chrono::steady_clock::now(), [end_by](const error& failure) { end_by(steady_time(), failure); });
-  const std::stop_callback on_end(std::move(ending), [&] {
-    if (stop_timeout) end_by(after(*stop_timeout), letter_too_late());
-  });
-  // Each change of the expiry cancels the wait.
-  for (boost::system::error_code changed = boost::asio::error::operation_aborted; changed;)
-    co_await wait->timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, changed));
+  attempt.write(std::chrono::steady_clock::now(), end_with);
+  const std::stop_callback give_up(std::move(overdue), [&] { end_with(letter_too_late()); });
+  boost::system::error_code ignored;
+  co_await wait->timer.async_wait(boost::asio::redirect_error(boost::asio::use_awaitable, ignored));
   co_return wait->outcome;
 }
 
+using wrapped_handler = std::pair<share_rules, async::share_consumer::any_handler>;
+
 // The arguments are passed by value, because the coroutine may outlive the function that starts it.
 // NOLINTBEGIN(performance-unnecessary-value-param)
-boost::asio::awaitable<void> handle_or_write(
-    std::shared_ptr<const std::pair<share_rules, async::share_consumer::record_handler>> wrapped,
-    acquired_record record) {
+boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const wrapped_handler> wrapped, acquired_record record) {
   // NOLINTEND(performance-unnecessary-value-param)
   share_attempt attempt(wrapped->first, record);
-  std::exception_ptr thrown;
-  try {
-    if (attempt.needs_handler()) co_await wrapped->second(record);
-  } catch (...) {
-    thrown = std::current_exception();
-  }
-  const boost::asio::cancellation_state cancellation = co_await boost::asio::this_coro::cancellation_state;
-  const bool is_cancelled = cancellation.cancelled() != boost::asio::cancellation_type::none;
-  // As in the loop, a cancelled handler that returns has failed. On the last attempt, its record needs a letter.
-  if (is_cancelled && !thrown) thrown = std::make_exception_ptr(cancelled_by_user());
-  if (attempt.needs_letter(thrown, is_cancelled)) {
-    co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
-    co_await await_letter(attempt);
-  }
+  const ending_tokens none;
+  co_await await_attempt(attempt, wrapped->second, none);
   if (attempt.problem) std::rethrow_exception(attempt.problem);
 }
 
 }  // namespace
 
-boost::asio::awaitable<void> await_letter(share_attempt& attempt, std::stop_token ending,
-                                          std::optional<std::chrono::milliseconds> stop_timeout) {
+boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::share_consumer::any_handler& handler,
+                                           const ending_tokens& ending, const std::atomic<bool>* was_cancelled) {
+  const std::stop_token& token = ending.for_handler(attempt.record());
+  std::exception_ptr thrown;
+  try {
+    if (attempt.needs_handler()) co_await handler(attempt.record(), token);
+  } catch (...) {
+    thrown = std::current_exception();
+  }
+  const boost::asio::cancellation_state state = co_await boost::asio::this_coro::cancellation_state;
+  const bool is_cancelled =
+      was_cancelled ? was_cancelled->load() : state.cancelled() != boost::asio::cancellation_type::none;
+  // A handler that catches all exceptions also returns after its cancellation, with its work undone.
+  if (is_cancelled && !thrown) thrown = std::make_exception_ptr(cancelled_by_user());
+  const bool has_heard_stop = handler.takes_token() && token.stop_requested();
+  if (has_heard_stop) thrown = nullptr;
+  if (!attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) co_return;
+  co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
   const boost::asio::any_io_executor strand = boost::asio::make_strand(co_await boost::asio::this_coro::executor);
-  const error outcome = co_await boost::asio::co_spawn(
-      strand, outcome_of_letter(attempt, std::move(ending), stop_timeout), boost::asio::use_awaitable);
+  const error outcome =
+      co_await boost::asio::co_spawn(strand, outcome_of_letter(attempt, ending.overdue), boost::asio::use_awaitable);
   attempt.on_written(outcome, std::chrono::steady_clock::now());
 }
 
@@ -93,8 +91,7 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
                       [failure, done = std::move(done)](boost::system::error_code, delivery) { done(*failure); });
   };
   client::share_rules rules = client::rules_of(std::move(options), static_cast<bool>(handler), {send});
-  const auto wrapped = std::make_shared<const std::pair<client::share_rules, share_consumer::record_handler>>(
-      std::move(rules), std::move(handler));
+  const auto wrapped = std::make_shared<const client::wrapped_handler>(std::move(rules), std::move(handler));
   return client::letter_handler<share_consumer::record_handler>{
       [wrapped](const acquired_record& record) { return client::handle_or_write(wrapped, record); },
       wrapped->first.stated_limit};

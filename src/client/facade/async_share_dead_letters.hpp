@@ -1,18 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <boost/asio/awaitable.hpp>
-#include <chrono>
-#include <optional>
-#include <stop_token>
 
-#include "client/share/share_attempt.hpp"
+#include <kafka/async_share_consumer.hpp>
+
+#include "client/loops/share_loop.hpp"
 
 namespace kafka::client {
 
-/// Writes the attempt's dead letter and passes the result to it. Once `ending` is triggered, it waits for at most
-/// `stop_timeout`. The caller must have disabled cancellation.
-[[nodiscard]] boost::asio::awaitable<void> await_letter(share_attempt& attempt, std::stop_token ending = {},
-                                                        std::optional<std::chrono::milliseconds> stop_timeout = {});
+/// make_attempt() for coroutines. Cancellation does not end the wait for a dead letter. A loop sets `was_cancelled`
+/// when it cancels the call, because the handler may have reset the cancellation state.
+[[nodiscard]] boost::asio::awaitable<void> await_attempt(share_attempt& attempt,
+                                                         const async::share_consumer::any_handler& handler,
+                                                         const ending_tokens& ending,
+                                                         const std::atomic<bool>* was_cancelled = nullptr);
 
 }  // namespace kafka::client

@@ -7,10 +7,8 @@
 #include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/strand.hpp>
-#include <boost/asio/this_coro.hpp>
 #include <kafka/async.hpp>
 #include <list>
-#include <stop_token>
 
 #include "client/async/async_operation.hpp"
 #include "client/facade/async_share_dead_letters.hpp"
@@ -130,21 +128,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   /// state.
   boost::asio::awaitable<void> call(job& own) const {
     client::share_attempt attempt(rules_, *own.record, guards_);
-    std::exception_ptr thrown;
-    try {
-      if (attempt.needs_handler()) co_await handler_(*own.record, token_);
-    } catch (...) {
-      thrown = std::current_exception();
-    }
-    // A handler that catches all exceptions also returns after its cancellation, with its work undone.
-    const bool is_cancelled = own.is_cancelled;
-    if (is_cancelled && !thrown) thrown = std::make_exception_ptr(client::cancelled_by_user());
-    const bool has_heard_stop = handler_.takes_token() && token_.stop_requested();
-    if (has_heard_stop) thrown = nullptr;
-    if (attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) {
-      co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
-      co_await client::await_letter(attempt, token_, engine_->config().stop_timeout);
-    }
+    co_await client::await_attempt(attempt, handler_, ending_.tokens(), &own.is_cancelled);
     own.problem = attempt.problem;
     own.fatal = attempt.fatal;
     // Accept the record here and not in end_job(), which runs later: a close in between would release a record that has
@@ -202,17 +186,19 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (phase_ != phase::polling) return;
     phase_ = phase::stopping;
     engine_->stop_acquiring();
-    ending_.request_stop();
+    ending_.stop();
     limit_jobs();
   }
 
-  /// Cancels the handlers that still run after stop_timeout from now.
+  /// Cancels the handlers that still run at the deadline. One that starts later runs until it first has to wait.
   void limit_jobs() {
-    const auto limit = engine_->config().stop_timeout;
-    if (!limit) return;
-    deadline_.expires_at(client::after(*limit));
+    if (ending_.deadline() == never) return;
+    deadline_.expires_at(ending_.deadline());
     deadline_.async_wait([weak = weak_from_this()](const boost::system::error_code& replaced) {
-      if (const auto self = weak.lock(); self && !replaced) self->cancel_jobs();
+      const auto self = weak.lock();
+      if (!self || replaced) return;
+      self->ending_.expire();
+      self->cancel_jobs();
     });
   }
 
@@ -225,15 +211,15 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   /// Cancels the running handlers. The loop completes as soon as they have returned, without flushing acknowledgements.
   void cancel_all() {
     ends_at_once_ = true;
+    ending_.interrupt();
     cancel_jobs();
   }
 
   void flush(phase as) {
     phase_ = as;
-    engine_->flush(client::after(engine_->config().connection.request_timeout),
-                   [weak = weak_from_this()](const error& late) {
-                     on_strand(weak, [late](coroutine_loop& loop) { loop.on_flushed(late); });
-                   });
+    engine_->flush(ending_.flush_deadline(), [weak = weak_from_this()](const error& late) {
+      on_strand(weak, [late](coroutine_loop& loop) { loop.on_flushed(loop.ending_.failure_of_flush(late)); });
+    });
   }
 
   void on_flushed(const error& late) {
@@ -272,9 +258,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   const loop_operation done_;
   const client::share_rules rules_{engine_->config().on_failure, engine_->config().group_id};
   const bool guards_ = client::is_on(rules_.policy) || handler_.takes_token();
-  /// The handlers' token.
-  std::stop_source ending_;
-  const std::stop_token token_ = ending_.get_token();
+  client::loop_ending ending_{engine_->config()};
 
   phase phase_ = phase::polling;
   bool ends_at_once_ = false;

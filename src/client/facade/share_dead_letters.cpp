@@ -7,7 +7,7 @@
 #include <kafka/share_consumer.hpp>
 
 #include "base/construct.hpp"
-#include "client/share/share_attempt.hpp"
+#include "client/loops/share_loop.hpp"
 
 namespace kafka {
 
@@ -41,17 +41,10 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
   };
   client::share_rules rules = client::rules_of(std::move(options), static_cast<bool>(handler), {send});
   const int attempts = rules.stated_limit;
-  auto call = [rules = std::move(rules), handler = std::move(handler)](const acquired_record& record) {
+  auto call = [rules = std::move(rules),
+               handler = share_consumer::any_handler(std::move(handler))](const acquired_record& record) {
     client::share_attempt attempt(rules, record);
-    std::exception_ptr thrown;
-    try {
-      if (attempt.needs_handler()) handler(record);
-    } catch (...) {
-      thrown = std::current_exception();
-    }
-    using clock = std::chrono::steady_clock;
-    if (attempt.needs_letter(thrown))
-      attempt.write(clock::now(), [&](const error& why) { attempt.on_written(why, clock::now()); });
+    client::make_attempt(attempt, handler, {});
     if (attempt.problem) std::rethrow_exception(attempt.problem);
   };
   return client::letter_handler<share_consumer::record_handler>{std::move(call), attempts};

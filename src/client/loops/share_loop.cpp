@@ -2,6 +2,8 @@
 #include "client/loops/share_loop.hpp"
 
 #include <algorithm>
+#include <memory>
+#include <utility>
 
 namespace kafka::client {
 
@@ -50,6 +52,35 @@ share_demand share_appetite::demand(std::size_t free_workers) const noexcept {
   out.shrinks_at = valid_until_;
   out.records_later = static_cast<std::int32_t>(std::min(free_workers, most));
   return out;
+}
+
+void loop_ending::stop() noexcept {
+  steady_time unset = never;
+  if (config_.stop_timeout) deadline_.compare_exchange_strong(unset, after(*config_.stop_timeout));
+  stopped_.request_stop();
+}
+
+steady_time loop_ending::flush_deadline() const {
+  return std::min(deadline(), after(config_.connection.request_timeout));
+}
+
+void make_attempt(share_attempt& attempt, const share_consumer::any_handler& handler, const ending_tokens& ending) {
+  const std::stop_token& token = ending.for_handler(attempt.record());
+  std::exception_ptr thrown;
+  try {
+    if (attempt.needs_handler()) handler(attempt.record(), token);
+  } catch (...) {
+    thrown = std::current_exception();
+  }
+  const bool has_heard_stop = handler.takes_token() && token.stop_requested();
+  if (!attempt.needs_letter(has_heard_stop ? nullptr : std::move(thrown), has_heard_stop)) return;
+  const auto outcome = std::make_shared<promised<error>>();
+  attempt.write(std::chrono::steady_clock::now(), [outcome](const error& failure) { outcome->set(failure); });
+  const std::stop_callback give_up(ending.overdue, [&] {
+    if (!outcome->is_set()) outcome->set(letter_too_late());
+  });
+  const error result = outcome->get();
+  attempt.on_written(result, std::chrono::steady_clock::now());
 }
 
 error retry_after(const acquired_record& record, const std::exception_ptr& thrown) {

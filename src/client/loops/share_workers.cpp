@@ -2,6 +2,9 @@
 #include "client/loops/share_workers.hpp"
 
 #include <algorithm>
+#include <condition_variable>
+#include <optional>
+#include <stop_token>
 #include <utility>
 #include <vector>
 
@@ -23,14 +26,22 @@ void share_workers::run() {
   const std::stop_callback wake(options_.stop, [this] {
     engine_.stop_acquiring();
     engine_.nudge();
-    ending_.request_stop();
+    ending_.stop();
   });
   engine_.begin_loop(letter_attempts_of(handler_.without_token()), guards_);
   const bool hears_stop = handler_.takes_token() || engine_.config().stop_timeout;
-  const std::stop_callback interrupt(hears_stop ? engine_.watch_stop() : std::stop_token(),
-                                     [this] { ending_.request_stop(); });
+  const std::stop_callback interrupt(hears_stop ? engine_.watch_stop() : std::stop_token(), [this] { ending_.stop(); });
+  const std::stop_callback on_close(engine_.watch_close(), [this] { ending_.interrupt(); });
+  std::optional<system::thread> timer;
+  try {
+    if (engine_.config().stop_timeout) timer.emplace([this] { watch_deadline(); });
+  } catch (...) {
+    fail(std::current_exception());
+  }
   on_threads(options_.concurrency, [this] { work(); });
   const error late = finish();
+  ending_.expire();
+  timer.reset();
   engine_.end_loop();
   if (late && !has_failed_) report(late);
   // Take the errors one at a time, so that the next poll or close reports the rest if on_error throws.
@@ -72,7 +83,7 @@ void share_workers::work() noexcept {
   }
   // Stop acquiring records now, because the other threads may stay in their handlers for a long time.
   engine_.stop_acquiring();
-  ending_.request_stop();
+  ending_.stop();
 }
 
 std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& appetite) {
@@ -93,36 +104,25 @@ std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& a
 
 bool share_workers::handle(const acquired_record& record) {
   share_attempt attempt(rules_, record, guards_);
-  std::exception_ptr thrown;
-  try {
-    if (attempt.needs_handler()) handler_(record, token_);
-  } catch (...) {
-    thrown = std::current_exception();
-  }
-  const bool has_heard_stop = handler_.takes_token() && token_.stop_requested();
-  if (attempt.needs_letter(has_heard_stop ? nullptr : std::move(thrown), has_heard_stop)) wait_for_letter(attempt);
+  make_attempt(attempt, handler_, ending_.tokens());
   if (attempt.fatal) fail(attempt.fatal);
   if (attempt.problem) return report(retry_after(record, attempt.problem)), false;
   record.accept();
   return true;
 }
 
-void share_workers::wait_for_letter(share_attempt& attempt) {
-  const auto outcome = std::make_shared<promised<error>>();
-  const auto woken = std::make_shared<promised<bool>>();
-  attempt.write(std::chrono::steady_clock::now(), [outcome, woken](const error& failure) {
-    outcome->set(failure);
-    woken->set(true);
-  });
-  const std::stop_callback on_end(token_, [&] { woken->set(true); });
-  (void)woken->get();
-  const auto limit = engine_.config().stop_timeout;
-  const error result = !limit || outcome->wait_until(after(*limit)) ? outcome->get() : letter_too_late();
-  attempt.on_written(result, std::chrono::steady_clock::now());
+void share_workers::watch_deadline() noexcept {
+  begin_thread(engine_.config().connection, "worker");
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any sleep;
+  sleep.wait(lock, ending_.tokens().stopped, [] { return false; });
+  sleep.wait_until(lock, ending_.tokens().overdue, ending_.deadline(), [] { return false; });
+  ending_.expire();
 }
 
 error share_workers::finish() noexcept {
-  const auto flush = [this] { return engine_.flush_and_wait(after(engine_.config().connection.request_timeout)); };
+  const auto flush = [this] { return ending_.failure_of_flush(engine_.flush_and_wait(ending_.flush_deadline())); };
   try {
     if (supply_) supply_->put_back(engine_);
     error late = flush();

@@ -6,7 +6,6 @@
 #include <functional>
 #include <memory>
 #include <mutex>
-#include <stop_token>
 
 #include <kafka/share_consumer.hpp>
 
@@ -32,8 +31,8 @@ class share_workers {
   [[nodiscard]] std::shared_ptr<share_supply> next_supply(const share_appetite& appetite);
   /// Calls the handler and applies the failure policy. Returns false if the handler or its dead letter has failed.
   bool handle(const acquired_record& record);
-  /// Writes the dead letter and waits for the result. Once the loop is ending, it waits for at most stop_timeout.
-  void wait_for_letter(share_attempt& attempt);
+  /// Waits for the stop and then for its deadline. It has a thread of its own, because all others may be in handlers.
+  void watch_deadline() noexcept;
   /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
   /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
   [[nodiscard]] error finish() noexcept;
@@ -51,9 +50,7 @@ class share_workers {
   const loop_options& options_;
   const share_rules rules_{engine_.config().on_failure, engine_.config().group_id};
   const bool guards_ = is_on(rules_.policy) || handler_.takes_token();
-  /// The handlers' token.
-  std::stop_source ending_;
-  const std::stop_token token_ = ending_.get_token();
+  loop_ending ending_{engine_.config()};
   std::atomic<std::size_t> free_threads_{0};
   std::mutex polling_;  // guards supply_
   std::shared_ptr<share_supply> supply_;

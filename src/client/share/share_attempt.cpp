@@ -67,10 +67,10 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   if (is_unwritten) std::tie(thrown_, reason_) = std::tie(lease_.letter->thrown, lease_.letter->reason);
   if (next == step::write_letter) return true;
 
-  // One delivery stays in reserve, in case this member dies. An unknown limit may be the lowest.
-  const bool may_release = known_limit != 0 ? lease_.deliveries + 2 <= limit : lease_.deliveries == 1;
+  const bool may_release = lease_.may_release(known_limit);
   const bool is_counted = count.attempts == lease_.attempt;
-  if (next == step::stop && is_last) {
+  // A loop that is restarted after each fatal error must not drive the record to its last delivery, and so to a letter.
+  if (next == step::stop && (is_last || (fatal && has_letters() && !may_release))) {
     lease_.keep(record_.offset(), state_, kept_for::next_loop);
   } else if (next == step::retry && is_on(rules_.policy) && !(is_counted && may_release)) {
     lease_.keep(record_.offset(), state_, is_counted ? kept_for::next_attempt : kept_for::same_attempt);
@@ -112,24 +112,31 @@ void share_attempt::write(steady_time now, const letter_callback& done) {
     return done(pause.failure);
   }
   const dead_letter_topic& to = rules_.policy.dead_letters;
+  written_ = std::make_shared<std::atomic<letter_state>>(letter_state::in_flight);
+  const auto on_result = [done, state = written_, owner = lease_.from->link](const error& failure) {
+    *state = failure ? letter_state::failed : letter_state::written;
+    owner->wake();
+    done(failure);
+  };
   try {
-    write_letter(to, make_letter(to, record_, {rules_.group, lease_.attempt, thrown_, thrown_ ? "" : reason_}), done);
+    write_letter(to, make_letter(to, record_, {rules_.group, lease_.attempt, thrown_, thrown_ ? "" : reason_}),
+                 on_result);
   } catch (...) {
-    done(cause_of(std::current_exception()));
+    on_result(cause_of(std::current_exception()));
   }
 }
 
 void share_attempt::on_written(const error& failure, steady_time now) {
   share_link& link = *lease_.from->link;
   --link.letters_in_flight;
-  if (!failure) {
+  if (!failure || (written_ && *written_ == letter_state::written)) {
     ++link.letters_written;
     return settle(acknowledged::reject);
   }
   // After a write has blocked and failed, further writes pause for as long as it took, so that the loop gets as much
   // time for other records.
-  unwritten_letter unwritten{thrown_, reason_, failure, 0, paused_for_};
-  if (paused_for_.count() == 0) {
+  unwritten_letter unwritten{thrown_, reason_, failure, 0, paused_for_, written_};
+  if (written_ && *written_ == letter_state::failed) {
     unwritten.writes = lease_.letter ? lease_.letter->writes + 1 : 1;
     if (now - due_at_ >= blocking_write) {
       unwritten.pause = now - due_at_;

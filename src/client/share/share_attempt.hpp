@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <exception>
 #include <memory>
 #include <string>
@@ -58,6 +59,7 @@ class share_attempt {
     if (guards) guard();
   }
 
+  [[nodiscard]] const acquired_record& record() const noexcept { return record_; }
   /// False if the handler has already failed, and only the dead letter remains to be written.
   [[nodiscard]] bool needs_handler() const noexcept { return !lease_.letter || !has_letters(); }
   /// Call this once, after the handler. If it returns true, call write() and then on_written(). `is_interrupted`: the
@@ -65,7 +67,8 @@ class share_attempt {
   [[nodiscard]] bool needs_letter(std::exception_ptr thrown, bool is_interrupted = false);
   /// Calls `done` once, on any thread, and possibly inside this call. During a letter_pause, it fails at once.
   void write(steady_time now, const letter_callback& done);
-  /// Rejects the record after a successful write. Otherwise keeps it for another write.
+  /// Rejects the record after a successful write. Otherwise keeps it for another write. If the write is still in
+  /// flight, share_ledger acts on its result.
   void on_written(const error& failure, steady_time now);
 
   /// To be reported: the handler's exception, or why the dead letter was not written. Whoever gets it must retry the
@@ -87,6 +90,7 @@ class share_attempt {
   /// The record's state as this object has last seen it.
   acknowledged state_ = acknowledged::not_yet;
   steady_time due_at_{};
+  std::shared_ptr<std::atomic<letter_state>> written_;
   /// The remaining time of the letter_pause that has prevented the write.
   steady_time::duration paused_for_{};
   /// Why the record has failed: an exception, or else a constant text.

@@ -141,10 +141,12 @@ enum class kept_for : std::uint8_t {
   next_attempt,  ///< The group has no delivery to spare.
   same_attempt,  ///< The record is not the cause of the failure.
   letter,        ///< Its dead letter is not written yet.
-  next_loop,     ///< The loop is ending, and this is the last delivery.
+  next_loop,     ///< The loop is ending, and this delivery or the next is the last.
 };
 
-/// A dead letter that could not be written.
+enum class letter_state : std::uint8_t { failed, in_flight, written };
+
+/// A dead letter that could not be written, or that its loop has stopped waiting for.
 struct unwritten_letter {
   /// Why the record failed: an exception, or else a constant text.
   std::exception_ptr thrown;
@@ -155,6 +157,8 @@ struct unwritten_letter {
   int writes = 0;
   /// The remaining time of the letter_pause.
   steady_time::duration pause{};
+  /// Of the last write; null if a letter_pause prevented it.
+  std::shared_ptr<const std::atomic<letter_state>> state = {};
 };
 
 /// Records with consecutive offsets that one fetch has acquired, and their states. The application's acknowledgement of
@@ -236,6 +240,10 @@ struct share_lease {
     return (deliveries >= link.delivery_limit || deliveries == link.possible_limit() ||
             deliveries == link.confirmed_limit) &&
            (states.size() == 1 || deliveries == delivery_limit_min);
+  }
+  /// Whether a release leaves one delivery in reserve, in case a member dies. An unknown limit (0) may be the lowest.
+  [[nodiscard]] bool may_release(int limit) const noexcept {
+    return limit != 0 ? deliveries + 2 <= limit : deliveries == 1;
   }
   /// Whether the records must not be processed, because their locks are lost and the broker will deliver them again. At
   /// the last delivery, they are processed even without a lock.

@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <set>
 #include <tuple>
+#include <vector>
 
 #include "client/progress/failure_rules.hpp"
 
@@ -29,6 +30,12 @@ void mark_lost(share_lease& lease, const error& why) {
 bool ends_locks(const error& why) noexcept {
   return why == broker_errc::not_leader_or_follower || why == broker_errc::fenced_leader_epoch ||
          why == broker_errc::unknown_topic_or_partition || why == broker_errc::unknown_topic_id;
+}
+
+/// The state of the write that a kept record is waiting for; `failed` if there is none.
+letter_state late_letter_of(const share_lease& lease) noexcept {
+  const bool is_waiting = lease.letter && lease.letter->state && lease.offer_at != never && lease.first_unshown();
+  return is_waiting ? lease.letter->state->load() : letter_state::failed;
 }
 
 }  // namespace
@@ -173,13 +180,24 @@ bool share_ledger::is_overdue(const share_lease& lease) {
 
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
   if (!lease->first_unshown()) return;
+  const letter_state letter = late_letter_of(*lease);
+  if (letter == letter_state::written && lease->show(lease->first_offset)) {
+    ++context_.link->letters_written;
+    lease->set(lease->first_offset, 1, acknowledged::reject);
+    return collect_decisions(lease);
+  }
+  // Stops during an outage must not drive a record to its last delivery either, where the next one writes a letter.
+  const bool is_for_next_loop =
+      lease->kept == kept_for::next_loop ||
+      (lease->kept == kept_for::same_attempt && !context_.config.on_failure.dead_letters.topic.empty() &&
+       !lease->may_be_last() && !lease->may_release(context_.link->known_limit()));
   const bool is_late = is_overdue(*lease);
-  if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last())) {
+  if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last() && !is_for_next_loop)) {
     context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
     lease->withdraw();
     collect_decisions(lease);
-  } else if (lease->offer_at != never &&
-             (is_stopping ? lease->kept != kept_for::next_loop : context_.has_reached(lease->offer_at))) {
+  } else if (lease->offer_at != never && letter != letter_state::in_flight &&
+             (is_stopping ? !is_for_next_loop : context_.has_reached(lease->offer_at))) {
     lease->offer_at = never;
     context_.out.records.push_back({lease, lease->records_from(lease->first_offset, 1)});
   }
@@ -265,9 +283,16 @@ void share_ledger::release_open(const std::shared_ptr<share_lease>& lease) {
   }
 }
 
-void share_ledger::release_all() {
+void share_ledger::release_all(bool awaits_letters) {
+  std::vector<std::shared_ptr<share_lease>> waiting;
   for (std::size_t at = 0; at < leases_.size(); ++at) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
+    const letter_state letter = late_letter_of(*lease);
+    if (awaits_letters && letter == letter_state::in_flight && lease->may_be_last()) {
+      waiting.push_back(lease);
+      continue;
+    }
+    if (letter == letter_state::written) look_after_unshown(lease, true);
     lease->news = share_lease::attention::changed;
     if (const auto first = lease->first_unshown()) {
       lease->withdraw();
@@ -286,7 +311,7 @@ void share_ledger::release_all() {
     release_delayed(lease, true);
     release_open(lease);
   }
-  leases_.clear();
+  leases_.assign(waiting.begin(), waiting.end());
 }
 
 void share_ledger::lose(const std::function<error(const share_lease::origin&)>& why) {

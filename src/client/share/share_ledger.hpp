@@ -36,7 +36,8 @@ class share_ledger {
   bool collect(bool listens);
   /// Releases all records that the application has not acknowledged. At its last delivery, such a record may be
   /// archived without having been processed or written to the dead-letter topic, so that case is reported as an error.
-  void release_all();
+  /// With `awaits_letters`, a last delivery stays while its dead letter is in flight.
+  void release_all(bool awaits_letters = false);
   /// Marks the locks as lost in each partition for which `why` returns an error.
   void lose(const std::function<error(const share_lease::origin&)>& why);
 

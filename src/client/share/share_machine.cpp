@@ -246,7 +246,7 @@ void share_machine::step(const turn& core) {
   member_.step(core);
   place_partitions(core);
   for (auto& [id, session] : sessions_) {
-    if (close_by_) session.ledger().release_all();
+    if (close_by_) session.ledger().release_all(core.now < *close_by_);
     session.look(core);
     if (std::exchange(context_.needs_limit, false)) limit_.ask(core, id);
   }
