@@ -16,11 +16,24 @@ bool is_ours(const std::error_code& code) {
   return std::string_view(code.category().name()).starts_with("kafka.");
 }
 
-/// The errors with which a producer or a broker rejects one record for its content.
-bool rejects_record(const error& cause) {
-  return cause == client_errc::record_too_large || cause == client_errc::invalid_argument ||
-         cause == broker_errc::message_too_large || cause == broker_errc::record_list_too_large ||
-         cause == broker_errc::invalid_record || cause == broker_errc::invalid_timestamp;
+std::exception_ptr inner_of(const std::exception_ptr& thrown, exception_unwrapper unwrap) {
+  try {
+    std::rethrow_exception(thrown);
+  } catch (const std::nested_exception& outer) {
+    return outer.nested_ptr();
+  } catch (...) {
+    return unwrap ? unwrap(thrown) : nullptr;
+  }
+}
+
+/// For an exception that is not ours, but may contain one that is.
+error cause_within(const std::exception_ptr& thrown, const char* text, exception_unwrapper unwrap) {
+  const std::exception_ptr inner = inner_of(thrown, unwrap);
+  const error cause = inner ? cause_of(inner, unwrap) : error(client_errc::handler_failed);
+  // If the second operation of `a && b` fails, Asio cancels the first one, and keeps only the exception of that.
+  if (cause == client_errc::handler_failed || cause == client_errc::cancelled)
+    return {client_errc::handler_failed, text};
+  return cause.with_context(text);
 }
 
 failure_action usual_action(const error& cause) {
@@ -34,24 +47,38 @@ failure_action usual_action(const error& cause) {
 
 }  // namespace
 
-error cause_of(const std::exception_ptr& thrown) {
+bool is_rejected_by_producer(const error& why) noexcept {
+  return why == client_errc::record_too_large || why == client_errc::invalid_argument ||
+         why == client_errc::value_not_encodable;
+}
+
+bool is_rejected_by_broker(const error& why) noexcept {
+  return why == broker_errc::message_too_large || why == broker_errc::record_list_too_large ||
+         why == broker_errc::invalid_record || why == broker_errc::invalid_timestamp;
+}
+
+error cause_of(const std::exception_ptr& thrown, exception_unwrapper unwrap) {
   try {
     std::rethrow_exception(thrown);
   } catch (const error& known) {
     return known;
   } catch (const boost::system::system_error& coded) {
     const std::error_code code = coded.code();
-    return is_ours(code) ? error(code, coded.what()) : error(client_errc::handler_failed, coded.what());
+    return is_ours(code) ? error(code, coded.what()) : cause_within(thrown, coded.what(), unwrap);
+  } catch (const std::system_error& coded) {
+    return is_ours(coded.code()) ? error(coded.code(), coded.what()) : cause_within(thrown, coded.what(), unwrap);
   } catch (const std::exception& other) {
-    return {client_errc::handler_failed, other.what()};
+    return cause_within(thrown, other.what(), unwrap);
+  } catch (const std::nested_exception& other) {
+    return other.nested_ptr() ? cause_of(other.nested_ptr(), unwrap) : error(client_errc::handler_failed);
   } catch (...) {
     return client_errc::handler_failed;
   }
 }
 
 failure_verdict judge_failure(const failure_policy& policy, const record_view& record, const std::exception_ptr& thrown,
-                              failure_count& count, std::uint64_t random) {
-  failure_verdict out{.thrown = thrown, .cause = cause_of(thrown)};
+                              failure_count& count, std::uint64_t random, exception_unwrapper unwrap) {
+  failure_verdict out{.thrown = thrown, .cause = cause_of(thrown, unwrap)};
   if (!is_on(policy)) return out;
   failure_action action = usual_action(out.cause);
   try {

@@ -32,8 +32,20 @@ struct failure_verdict {
   error cause;
 };
 
-/// A kafka::error as it is, also if Asio has thrown only its code. Anything else as handler_failed.
-[[nodiscard]] error cause_of(const std::exception_ptr& thrown);
+/// Returns the exception inside a wrapper that only the caller knows, or null. See facade/async_exceptions.hpp.
+using exception_unwrapper = std::exception_ptr (*)(const std::exception_ptr& thrown);
+
+/// A kafka::error as it is, also if only its code was thrown, or if it is nested in other exceptions. Anything else as
+/// handler_failed.
+[[nodiscard]] error cause_of(const std::exception_ptr& thrown, exception_unwrapper unwrap = nullptr);
+
+/// Whether a producer does not accept a record because of its content.
+[[nodiscard]] bool is_rejected_by_producer(const error& why) noexcept;
+/// The same for a broker.
+[[nodiscard]] bool is_rejected_by_broker(const error& why) noexcept;
+[[nodiscard]] inline bool rejects_record(const error& why) noexcept {
+  return is_rejected_by_producer(why) || is_rejected_by_broker(why);
+}
 
 [[nodiscard]] inline bool is_on(const failure_policy& policy) noexcept {
   return policy.attempts > 1 || !policy.dead_letters.topic.empty() || policy.classify;
@@ -43,6 +55,6 @@ struct failure_verdict {
 /// the jitter. It calls the application's `classify`, so hold no lock.
 [[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const record_view& record,
                                             const std::exception_ptr& thrown, failure_count& count,
-                                            std::uint64_t random);
+                                            std::uint64_t random, exception_unwrapper unwrap = nullptr);
 
 }  // namespace kafka::client
