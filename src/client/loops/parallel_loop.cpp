@@ -165,10 +165,11 @@ bool parallel_loop::may_give_up(const std::vector<topic_partition>& partitions, 
 void parallel_loop::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
   resume_waiting();
   for (const topic_partition& where : partitions) {
-    const auto found = readings_.find(where);
-    if (found == readings_.end()) continue;
     batches spent;
     const std::lock_guard lock(mutex_);
+    paused_failures_.erase(where);
+    const auto found = readings_.find(where);
+    if (found == readings_.end()) continue;
     collect(spent);
     advance(where, found->second);
     forget(found, spent);
@@ -260,10 +261,11 @@ void parallel_loop::heed_choices(bool serves) {
     }
     if (made == partition_change::none && std::exchange(one.is_parting, false)) schedule_.freeze(one.number, false);
     const bool is_idle = schedule_.in_hand(one.number) == 0;  // only then it is known where to go on
-    const bool is_done = one.is_parting && is_idle && setbacks_.empty();
-    parts_ = parts_ || (one.is_parting && !is_idle);
+    one.idle_since = one.is_parting && is_idle ? std::min(one.idle_since, after({})) : never;
+    const bool is_done = one.is_parting && is_idle && !awaits_letters_of(where, one);
+    parts_ = parts_ || (one.is_parting && !is_done);
     lock.unlock();
-    next = is_done ? hand_back(next) : std::next(next);
+    next = is_done ? set_aside(next) : std::next(next);
   }
   engine_.commit_progress();
   const std::lock_guard lock(mutex_);

@@ -185,8 +185,10 @@ class parallel_loop : public record_loop {
     bool is_suspended = false;
     /// It is held while records before this offset are unfinished; see hold_back().
     std::int64_t suspended_before = 0;
-    /// The user has paused it: it is forgotten when nothing of it runs any more, unless records wait for a retry.
+    /// The user has paused it: it is forgotten when nothing of it runs any more, and its letters are written.
     bool is_parting = false;
+    /// Since when it has waited only for letters.
+    steady_time idle_since = never;
     /// The engine does not know yet that all polled records are handled.
     bool is_open = false;
     /// What was reported last: the position, and how many records were handled then.
@@ -195,6 +197,17 @@ class parallel_loop : public record_loop {
     steady_time store_metadata_at{};
   };
   using readings = std::map<topic_partition, reading>;
+  /// The failed records that a pause has taken out of the schedule, so that they keep their attempts.
+  struct paused_failures {
+    struct failure {
+      failure_count count;
+      steady_time retry_at;
+    };
+    /// Differs from the engine's after the application's seek.
+    std::uint64_t seek_version = 0;
+    /// By offset and timestamp, which tells a record from one that has replaced it.
+    std::map<std::pair<std::int64_t, timestamp_ms>, failure> records;
+  };
 
   [[nodiscard]] polled poll();
   void store_handled();
@@ -202,6 +215,12 @@ class parallel_loop : public record_loop {
   void resume_waiting();
   /// With the lock.
   void forget_setback(key_schedule::ticket one);
+  /// With the lock: what the record's earlier failures have used up.
+  [[nodiscard]] failure_count count_of(key_schedule::ticket one, const record_view& record) const;
+  /// With the lock: whether a paused partition without running handlers should still wait for letters.
+  [[nodiscard]] bool awaits_letters_of(const topic_partition& where, const reading& one) const;
+  /// hand_back() for a paused partition.
+  readings::iterator set_aside(readings::iterator which);
   /// Leaves an error with next_offset() to a later poll if records before that offset are unfinished, because a seek in
   /// on_error would drop them. False: it is to be reported now.
   [[nodiscard]] bool hold_back(const error& failure);
@@ -274,6 +293,8 @@ class parallel_loop : public record_loop {
   /// With the lock: the unfinished records that have failed, and those among them that wait for a time.
   std::unordered_map<key_schedule::ticket, setback> setbacks_;
   std::set<std::pair<steady_time, key_schedule::ticket>> retries_;
+  /// With the lock.
+  std::map<topic_partition, paused_failures> paused_failures_;
 };
 
 }  // namespace kafka::client
