@@ -111,7 +111,9 @@ class transactional_processor {
   /// With consumer_config::on_failure, a failed record is retried while the other partitions go on, and its dead letter
   /// is written in the transaction that commits its offset. If a handler has sent output before it fails or is
   /// interrupted by its stop token, the transaction is aborted, so its other records are processed again. That is also
-  /// why nothing is committed while a handler is running, even after consumer_config::stop_timeout.
+  /// why nothing is committed while a handler is running, even after consumer_config::stop_timeout. Output that a
+  /// broker rejects for its content, such as its size, counts as a failure of its record. To find that record, the
+  /// processor repeats the aborted records and waits for the output of each.
   ///
   /// Otherwise, rethrows what the handler throws, after aborting the transaction; the next run() processes its records
   /// again. The same holds for `on_error`. Throws kafka::error:

@@ -10,6 +10,7 @@
 #include "client/facade/tool_producer.hpp"
 #include "client/loops/loop_control.hpp"
 #include "client/loops/poll_in_hand.hpp"
+#include "client/progress/failure_rules.hpp"
 #include "client/progress/letter.hpp"
 #include "system/random.hpp"
 
@@ -66,17 +67,9 @@ bool is_open_outcome(const error& why) noexcept {
   return why == client_errc::timed_out && why.retriable();
 }
 
-/// Whether the record itself is wrong, so that it would be refused again.
-bool can_never_be_sent(const error& why) noexcept {
-  return why == client_errc::record_too_large || why == client_errc::invalid_argument ||
-         why == client_errc::value_not_encodable;
-}
-
 /// Whether processing the same records again cannot succeed until somebody removes the cause.
 bool is_permanent(const error& why, const connection_config& connection) noexcept {
-  const bool is_rejected_output = why == broker_errc::message_too_large || why == broker_errc::record_list_too_large ||
-                                  why == broker_errc::invalid_record || why == broker_errc::invalid_timestamp ||
-                                  why == broker_errc::unsupported_compression_type ||
+  const bool is_rejected_output = is_rejected_by_broker(why) || why == broker_errc::unsupported_compression_type ||
                                   why == broker_errc::policy_violation;
   const bool is_stopped_input =
       why == client_errc::no_such_offset || why == client_errc::log_truncated || why.next_offset();
@@ -175,6 +168,7 @@ void transactional_loop::forget(const std::vector<topic_partition>& partitions) 
   for (const topic_partition& one : partitions) {
     first_.erase(one);
     restart_.erase(one);
+    suspects_.erase(one);
   }
 }
 
@@ -392,6 +386,7 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
   const bool is_retry = before != nullptr;
   has_retry_ = has_retry_ || is_retry;
   has_sent_ = false;
+  checks_output_ = is_retry || is_suspect(record);
   std::exception_ptr thrown;
   if (before && before->letter) {
     if (!write_letter(before->letter->content)) return false;
@@ -406,8 +401,9 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
   }
   check_abandoned();
   if (!open_) return false;  // see send()
+  if (!send_failure_ && !thrown) send_failure_ = await_output();
   if (const error why = send_failure_) {
-    if (!can_never_be_sent(why)) return give_up(why), false;
+    if (!(checks_output_ ? rejects_record(why) : is_rejected_by_producer(why))) return give_up(why), false;
     thrown = std::make_exception_ptr(why);
   }
   if (!in_hand_->settle(thrown)) {
@@ -423,15 +419,37 @@ bool transactional_loop::handle(const transactional_processor::any_handler& hand
   return true;
 }
 
-bool transactional_loop::write_letter(record& letter) try {
+bool transactional_loop::is_suspect(const record_view& record) {
+  const auto found = suspects_.empty() ? suspects_.end() : suspects_.find(record.to_topic_partition());
+  if (found == suspects_.end()) return false;
+  if (record.offset() < found->second) return true;
+  suspects_.erase(found);
+  return false;
+}
+
+error transactional_loop::await_output() {
+  if (!checks_output_ || !has_sent_) return {};
+  const error failure = insist(grace, [this](error& reported) { reported = producer_->flush(attempt); });
+  if (failure) return failure;
+  // With on_delivery, flush reports no failed records. This call does, and sends no request without offsets.
+  return insist(
+      grace, [this](error& reported) { producer_->send_offsets({}, engine().metadata_of_group(), reported, attempt); });
+}
+
+bool transactional_loop::write_letter(record& letter) {
+  if (has_unchecked_output_ && !(end(false) && begin())) return false;
   has_sent_ = true;
-  producer_->send(letter, detached);
-  ++letters_;
-  return true;
-} catch (const error& why) {
+  error why;
+  producer_->send(retained_message(letter).get(), detached, why);
+  if (!why) why = await_output();
+  if (!why) {
+    ++letters_;
+    checks_output_ = false;  // that is done
+    return true;
+  }
   const bool is_shorter = shorten_letter(letter, why);
   const bool is_missing = why.underlying_code() == broker_errc::unknown_topic_or_partition;
-  if (!is_shorter && (can_never_be_sent(why) || is_permanent(why, config_.producer.connection) || is_missing))
+  if (!is_shorter && (rejects_record(why) || is_permanent(why, config_.producer.connection) || is_missing))
     throw letter_failure(config_.consumer.on_failure.dead_letters, why);
   give_up(is_shorter ? error() : why);
   return false;
@@ -440,8 +458,10 @@ bool transactional_loop::write_letter(record& letter) try {
 void transactional_loop::send(const message& record) {
   if (!open_) throw error(client_errc::invalid_state, "send was called outside the processor's handler");
   if (send_failure_) throw error(send_failure_);
-  if (!std::exchange(has_sent_, true) && has_retry_ && handled_count_ > 0 && !(end(false) && begin()))
+  const bool commits_first = has_retry_ || (checks_output_ && has_unchecked_output_);
+  if (!std::exchange(has_sent_, true) && commits_first && handled_count_ > 0 && !(end(false) && begin()))
     throw error(broker_errc::transaction_abortable, "the transaction before this record was aborted");
+  has_unchecked_output_ = has_unchecked_output_ || !checks_output_;
   try {
     producer_->send(record, detached);
   } catch (const error& failure) {
@@ -462,7 +482,7 @@ bool transactional_loop::begin() {
   spans_recreation_ = false;
   opened_at_ = clock::now();
   handled_count_ = letters_ = 0;
-  has_retry_ = false;
+  has_retry_ = has_unchecked_output_ = false;
   send_failure_ = {};
   return true;
 }
@@ -589,6 +609,11 @@ bool transactional_loop::commit(std::vector<group_offset>& stored) {
 
 void transactional_loop::give_up(const error& why) {
   if (why) ++failures_;
+  const bool seeks_culprit = control_ && control_->has_policy() && is_rejected_by_broker(why);
+  if (seeks_culprit) {
+    for (const auto& [where, end] : engine().offsets_of(keys_of(restart_), progress_stage::received))
+      suspects_[where] = std::max(suspects_[where], end.offset);
+  }
   open_ = false;
   went_back_ = true;
   send_failure_ = {};
@@ -598,10 +623,10 @@ void transactional_loop::give_up(const error& why) {
     ++aborted_;
     go_back();
   }
-  if (in_hand_ && !options_.on_error && is_permanent(why, config_.producer.connection))
+  if (in_hand_ && !options_.on_error && !seeks_culprit && is_permanent(why, config_.producer.connection))
     to_throw_ = std::make_exception_ptr(why);
   const dead_letter_topic& letters = config_.consumer.on_failure.dead_letters;
-  if (letters_ > 0 && why.partition() && why.partition()->topic == letters.topic &&
+  if (letters_ > 0 && !seeks_culprit && why.partition() && why.partition()->topic == letters.topic &&
       is_permanent(why, config_.producer.connection))
     to_throw_ = std::make_exception_ptr(letter_failure(letters, why));
   if (why) report(why);

@@ -92,6 +92,9 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   bool handle(const transactional_processor::any_handler& handler, const record_view& record);
   /// The same for the record's dead letter, in place of its handler.
   bool write_letter(record& letter);
+  [[nodiscard]] bool is_suspect(const record_view& record);
+  /// With `checks_output_`: waits for what was sent for the current record, and returns its first failure.
+  [[nodiscard]] error await_output();
   [[nodiscard]] bool begin();
   [[nodiscard]] bool is_due() const;
   [[nodiscard]] bool must_store_again() const { return clock::now() >= store_again_at_; }
@@ -158,6 +161,15 @@ class transactional_loop : public std::enable_shared_from_this<transactional_loo
   /// The transaction has reached a record that has failed before. It is committed before the next handler's output, so
   /// that failures never undo each other's attempts, nor the same records again and again.
   bool has_retry_ = false;
+  /// With a failure policy: where the records end of a transaction whose output a broker has rejected. The error does
+  /// not tell which of them is the cause.
+  std::map<topic_partition, std::int64_t> suspects_;
+  /// Set if the current record is a suspect or has failed before. Its output is then awaited before it counts as
+  /// processed, so that the policy gets a rejection.
+  bool checks_output_ = false;
+  /// The transaction has output that was not awaited. It is committed before any that is, because its rejection would
+  /// fail that too.
+  bool has_unchecked_output_ = false;
   /// First positions that were taken from the engine, until they are committed.
   std::map<topic_partition, group_offset> first_;
   /// An input topic was recreated since the transaction began.
