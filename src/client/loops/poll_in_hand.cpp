@@ -143,7 +143,11 @@ void poll_in_hand::report() {
 
 bool poll_in_hand::may_give_up(const std::vector<topic_partition>& partitions, bool may_store) {
   going_since_ = std::min(going_since_, after({}));
-  return !may_store || !control_.awaits_letters(going_since_, &partitions);
+  if (!may_store || !control_.awaits_letters(going_since_, &partitions)) return true;
+  // Their tokens are triggered, so each record that is polled meanwhile would be left and fetched again at once.
+  going_.insert(partitions.begin(), partitions.end());
+  engine_.set_suspended(partitions, true);
+  return false;
 }
 
 void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool /*may_store*/) {
@@ -153,6 +157,12 @@ void poll_in_hand::give_up(const std::vector<topic_partition>& partitions, bool 
   for (const topic_partition& where : partitions) {
     failures_.erase(where);
     if (const auto found = parts_.find(where); found != parts_.end()) found->second.is_gone = true;
+  }
+  // Those that the application has assigned itself in the meantime stay.
+  for (const topic_partition& where : std::exchange(going_, {})) {
+    const auto failed = failures_.find(where);
+    if (failed == failures_.end() || !failed->second.suspends) engine_.set_suspended({where}, false);
+    look_at_ = {};
   }
 }
 

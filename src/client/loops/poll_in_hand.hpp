@@ -11,6 +11,7 @@
 #include <memory>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <span>
 #include <stop_token>
 #include <thread>
@@ -213,6 +214,8 @@ class poll_in_hand final : public record_loop {
   bool has_taken_due_ = false;
   /// Since when a revocation has waited for letters.
   steady_time going_since_ = never;
+  /// Its partitions, which are suspended meanwhile.
+  std::set<topic_partition> going_;
   /// The last member, because its destructor calls report_progress(), which uses the other members.
   std::optional<consumer_engine::loop_scope> scope_;
 };

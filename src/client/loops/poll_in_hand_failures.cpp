@@ -98,6 +98,10 @@ std::vector<record_chunk> poll_in_hand::take_due() {
   look_at_ = never;
   for (auto next = failures_.begin(); next != failures_.end();) {
     auto& [where, failed] = *next;
+    if (going_.contains(where)) {
+      ++next;
+      continue;
+    }
     const consumer_engine::standing standing = engine_.standing_of(where);
     const bool is_moved = std::exchange(failed.seek_version, standing.seek_version) != standing.seek_version;
     const bool is_due = failed.state.retry_at <= now;
