@@ -44,7 +44,12 @@ consumer_engine::loop_scope::~loop_scope() {
   engine_.set_saturated(false);
   (void)engine_.partitions_.set_suspended(engine_.partitions_.all(), false);
   engine_.fetched_.look_again();
-  engine_.pace_fetching();
+  // Without a loop, nothing may call pace_fetching() again, for example after a seek has dropped what is queued.
+  event::partitions_paused released{{}, false};
+  for (auto& [where, one] : engine_.partitions_) {
+    if (std::exchange(one.is_held, false) && !one.paused) released.partitions.push_back(where);
+  }
+  if (!released.partitions.empty()) engine_.runtime_->post(std::move(released));
   engine_.metrics_.set_load(0, false, std::chrono::steady_clock::now());
 }
 
