@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 // consumer_config::on_failure in each loop of a group.
 #include <atomic>
+#include <boost/asio/multiple_exceptions.hpp>
+#include <exception>
 #include <kafka/admin.hpp>
 #include <stdexcept>
 #include <string>
+#include <system_error>
 
 #include "client/progress/letter.hpp"
 #include "fake/any_loop.hpp"
@@ -367,6 +370,123 @@ TEST_CASE_METHOD(failing_loop, "a processor gets past many poison records, and s
   CHECK(values_in("copy") == good);
   CHECK(values_in("dead").size() == 62);
   CHECK(handled().size() <= 4 * good.size());
+}
+
+TEST_CASE_METHOD(failing_loop, "an outage uses up no attempts if its error is wrapped") {
+  how = GENERATE(async_run, concurrent_async_run);
+  const int wrapper = GENERATE(0, 1, 2);
+  CAPTURE(+how, wrapper);
+  append({"a1"});
+  handler = [&](const record_view&, const std::stop_token&) {
+    try {
+      if (calls("a1") < 3) throw error(client_errc::timed_out, "the brokers are away");
+    } catch (const error& outage) {
+      if (wrapper == 0) throw boost::asio::multiple_exceptions(std::current_exception());
+      if (wrapper == 1) throw std::system_error(outage.code());
+      std::throw_with_nested(std::runtime_error("billing"));
+    }
+  };
+  write_letters(1);
+  start();
+  await_stored(1);
+  finish();
+  CHECK(handled() == values{"a1"});
+  CHECK(values_in("dead").empty());
+}
+
+TEST_CASE_METHOD(failing_loop, "the waiting records of a paused partition hold up no equal keys of others") {
+  how = run_parallel;
+  append({"a1!", "a2"});
+  wait_long();
+  start();
+  await_waiting();
+  blocking->pause({{"t", 0}});
+  append({"a3"}, 1);
+  await_stored(1, 1);
+  CHECK(handled() == values{"a3"});
+  CHECK(stored() <= 0);
+  is_mended = true;
+  blocking->resume({{"t", 0}});
+  await_stored(2);
+  CHECK(handled() == values{"a3", "a1!", "a2"});
+}
+
+TEST_CASE_METHOD(failing_loop, "output that a broker rejects fails its own record in a processor") {
+  how = processor;
+  cluster.delete_topic("copy");
+  cluster.create_topic("copy", 1, {.configs = {{"max.message.bytes", "1000"}}});
+  const std::string large(2000, 'x');
+  append({"a1", large, "a3", "a4"});
+  config.on_failure = {.attempts = 2, .dead_letters = dead_letters_to("dead")};
+  start();
+  await_stored(4);
+  CHECK(counts().retries == 1);
+  finish();
+  CHECK(result == error());
+  CHECK(values_in("copy") == values{"a1", "a3", "a4"});
+  CHECK(values_in("dead") == values{large});
+}
+
+TEST_CASE_METHOD(failing_loop, "a processor leaves out the reason of a letter that a broker finds too large") {
+  how = processor;
+  const bool fits = GENERATE(true, false);
+  CAPTURE(fits);
+  cluster.create_topic("small", 1, {.configs = {{"max.message.bytes", "700"}}});
+  const std::string value(fits ? 10 : 800, 'x');
+  append({value});
+  handler = [](const record_view&, const std::stop_token&) { throw std::runtime_error(std::string(900, 'r')); };
+  config.on_failure.dead_letters = dead_letters_to("small");
+  start();
+  REQUIRE(until([&] { return has_ended || stored() == 1; }));
+  finish();
+  CHECK((fits ? !result : result == broker_errc::message_too_large));
+  CHECK(values_in("small") == (fits ? values{value} : values{}));
+  CHECK((stored() == 1) == fits);
+}
+
+TEST_CASE_METHOD(failing_loop, "partitions are not read while their revocation waits for a letter") {
+  how = GENERATE(run, run_batches, async_run);
+  CAPTURE(+how);
+  // This assignor revokes all partitions.
+  config.assignors = "range";
+  config.on_failure.classify = [](const handler_failure& failure) {
+    return failure.record.partition() == 0 ? failure_action::dead_letter : failure_action::wait;
+  };
+  config.on_failure.backoff_max = config.on_failure.backoff;
+  append({"a1!"});
+  append({"b1!"}, 1);
+  delay_letters(60s);
+  std::atomic<int> revoked = 0;
+  config.on_rebalance.on_revoked = [&](const auto&) { ++revoked; };
+  handler = [&, failing = handler](const record_view& record, const std::stop_token& token) {
+    if (calls("b1!") > 200) is_mended = true;  // ends a busy loop, in which no time would pass
+    failing(record, token);
+  };
+  start();
+  await_waiting(2);
+  consumer_config joining = config;
+  joining.on_rebalance = {};
+  consumer other(joining);
+  other.subscribe({"t"});
+  CHECK(until([&] { return (void)other.poll(10ms), revoked > 0; }));
+  finish();
+  CHECK(calls("b1!") < 100);
+}
+
+TEST_CASE_METHOD(failing_loop, "polls without a timeout get records after a loop has left a partition held back") {
+  append({"a1"});
+  config.on_failure = {.attempts = 2, .backoff = 2s};
+  config.group_id.clear();
+  consumer reader(config);
+  reader.assign({{"t", 0}});
+  bool has_failed = false;
+  reader.run([&](const record_view&) {
+    if (std::exchange(has_failed, true)) return reader.stop();
+    for (const char* value : {"a2", "a3"}) append({value}), pass(500ms);  // two fetch results
+    throw std::runtime_error("not yet");
+  });
+  reader.seek({"t", 0}, position::at(0));
+  CHECK(until([&] { return !reader.poll(0ms).empty(); }, 5s));
 }
 
 TEST_CASE_METHOD(failing_loop, "thousands of records wait at a time, and each failure is reported") {
