@@ -168,7 +168,7 @@ const avro_type& avro_schema::parse_union(const json_value& json, std::string_vi
     const avro_type& branch = parse(each, space);
     if (branch.is == avro_kind::choice) reject_schema("a union directly contains another union");
     // Some writers repeat a type, for example with different logical types.
-    out.indexes.emplace(branch.name, out.branches.size());
+    if (!out.indexes.emplace(branch.name, out.branches.size()).second) repeated_branch_ = branch.name;
     out.branches.push_back({&branch});
   }
   return out;

@@ -95,6 +95,8 @@ class avro_schema {
   const avro_type& add(std::string text);
   /// The first type that the last schema defines. Empty if it defines none.
   [[nodiscard]] const std::string& first_definition() const noexcept { return first_definition_; }
+  /// A type that some union has twice, which the specification forbids. Empty if there is none.
+  [[nodiscard]] const std::string& repeated_branch() const noexcept { return repeated_branch_; }
 
  private:
   const avro_type& parse(const json_value& json, std::string_view space);
@@ -104,6 +106,7 @@ class avro_schema {
   void parse_fields(const json_value& json, avro_type& record);
 
   std::string first_definition_;
+  std::string repeated_branch_;
   std::deque<std::string> texts_;
   std::deque<json_value> documents_;
   std::deque<avro_type> types_;

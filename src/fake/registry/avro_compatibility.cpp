@@ -3,10 +3,11 @@
 
 #include <algorithm>
 #include <cstddef>
-#include <span>
+#include <map>
 #include <utility>
 
 #include "base/text.hpp"
+#include "schemas/schema_error.hpp"
 
 namespace kafka::fake {
 
@@ -15,23 +16,14 @@ namespace {
 using schemas::avro_type;
 using avro_kind = avro_type::kind;
 
-std::span<const schemas::json_value> list_in(const schemas::json_value& json, std::string_view member) {
-  const schemas::json_value* const found = json.find(member);
-  return found ? std::span(found->items) : std::span<const schemas::json_value>();
-}
-
 bool is_promoted(avro_kind reader, avro_kind writer) {
   if (reader == avro_kind::bytes) return writer == avro_kind::string;
   if (reader == avro_kind::string) return writer == avro_kind::bytes;
   return avro_kind::int32 <= writer && writer < reader && reader <= avro_kind::float64;
 }
 
-}  // namespace
-
-class avro_version::comparison {
+class comparison {
  public:
-  explicit comparison(const avro_version& reader) : definitions_(reader.definitions_) {}
-
   /// A pair that is being compared counts as compatible, which ends recursive types.
   std::string compare(const avro_type& reader, const avro_type& writer, std::size_t depth) {
     constexpr std::size_t depth_max = 256;
@@ -43,14 +35,13 @@ class avro_version::comparison {
 
  private:
   /// Without looking at what the types contain.
-  [[nodiscard]] bool matches(const avro_type& reader, const avro_type& writer) const {
+  [[nodiscard]] static bool matches(const avro_type& reader, const avro_type& writer) {
     if (reader.is != writer.is) return is_promoted(reader.is, writer.is);
     const std::size_t dot = reader.name.rfind('.') + 1;
     if (reader.name.substr(dot) == writer.name.substr(writer.name.rfind('.') + 1)) return true;
-    return std::ranges::any_of(list_in(*definitions_.at(&reader), "aliases"), [&](const schemas::json_value& alias) {
-      const bool is_short = alias.text.find('.', 1) == std::string::npos;
-      return (is_short ? reader.name.substr(0, dot) + std::string(trimmed_front(alias.text, ".")) : alias.text) ==
-             writer.name;
+    return std::ranges::any_of(reader.aliases, [&](const std::string& alias) {
+      const bool is_short = alias.find('.', 1) == std::string::npos;
+      return (is_short ? reader.name.substr(0, dot) + std::string(trimmed_front(alias, ".")) : alias) == writer.name;
     });
   }
 
@@ -70,14 +61,14 @@ class avro_version::comparison {
     if (reader.size != writer.size) return reader.name + " has another size";
     if (reader.items) return compare(*reader.items, *writer.items, depth);
     for (const std::string& each : writer.symbols) {
-      if (!reader.indexes.contains(each) && !reader.indexes.contains(definitions_.at(&reader)->text_of("default")))
+      if (!reader.indexes.contains(each) && !reader.indexes.contains(reader.default_symbol))
         return reader.name + " has neither the symbol " + each + " nor a default";
     }
     for (std::size_t at = 0; at < reader.fields.size(); ++at) {
       const avro_type::field& field = reader.fields[at];
       auto written = writer.indexes.find(field.name);
-      for (const schemas::json_value& alias : list_in(list_in(*definitions_.at(&reader), "fields")[at], "aliases")) {
-        if (written == writer.indexes.end()) written = writer.indexes.find(alias.text);
+      for (const std::string& alias : field.aliases) {
+        if (written == writer.indexes.end()) written = writer.indexes.find(alias);
       }
       if (written != writer.indexes.end()) {
         why = compare(*field.type, *writer.fields[written->second].type, depth);
@@ -89,31 +80,19 @@ class avro_version::comparison {
     return {};
   }
 
-  const std::map<const avro_type*, const schemas::json_value*>& definitions_;
   std::map<std::pair<const avro_type*, const avro_type*>, std::string> verdicts_;
 };
 
-avro_version::avro_version(const std::vector<std::string_view>& texts) {
-  for (const std::string_view each : texts) {
-    root_ = &types_.add(std::string(each));
-    schemas::blank_json_comments(texts_.emplace_back(each));
-    find_definitions(documents_.emplace_back(schemas::parse_json(texts_.back())), *root_);
-  }
-}
+}  // namespace
 
-void avro_version::find_definitions(const schemas::json_value& json, const avro_type& type) {
-  const schemas::json_value* const inner = json.find("type");
-  if (inner && inner->is != schemas::json_value::kind::string) return find_definitions(*inner, type);
-  if (type.items) return find_definitions(*json.find(type.is == avro_kind::array ? "items" : "values"), *type.items);
-  for (std::size_t at = 0; at < type.branches.size(); ++at) find_definitions(json.items[at], *type.branches[at].type);
-  // The first mention of a named type defines it.
-  if (!definitions_.emplace(&type, &json).second) return;
-  for (std::size_t at = 0; at < type.fields.size(); ++at)
-    find_definitions(*list_in(json, "fields")[at].find("type"), *type.fields[at].type);
+avro_version::avro_version(const std::vector<std::string_view>& texts) {
+  for (const std::string_view each : texts) root_ = &types_.add(std::string(each));
+  if (!types_.repeated_branch().empty())
+    throw schemas::schema_error("a union has the type " + types_.repeated_branch() + " twice");
 }
 
 std::string avro_version::why_cannot_read(const avro_version& writer) const {
-  return comparison(*this).compare(*root_, *writer.root_, 0);
+  return comparison().compare(*root_, *writer.root_, 0);
 }
 
 }  // namespace kafka::fake

@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
-#include <deque>
-#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "schemas/avro_schema.hpp"
-#include "schemas/json_value.hpp"
 
 namespace kafka::fake {
 
@@ -23,16 +20,8 @@ class avro_version {
   [[nodiscard]] std::string why_cannot_read(const avro_version& writer) const;
 
  private:
-  class comparison;
-
-  void find_definitions(const schemas::json_value& json, const schemas::avro_type& type);
-
   schemas::avro_schema types_;
   const schemas::avro_type* root_ = nullptr;
-  std::deque<std::string> texts_;
-  std::deque<schemas::json_value> documents_;
-  /// The JSON of each named type, for its aliases and its default.
-  std::map<const schemas::avro_type*, const schemas::json_value*> definitions_;
 };
 
 }  // namespace kafka::fake
