@@ -71,6 +71,9 @@ error lookup::take(const error& failure, std::string_view body) {
     next_ = first_request(wanted_);
     return {};
   }
+  if (step_ == step::first && failure == errc::unexpected_response && !wanted_.id.guid.is_zero())
+    return take_unknown_route(failure);
+  if (step_ == step::sign_of_life) return take_sign_of_life(failure);
   if (step_ == step::first) return failure ? failure : take_first(body);
   if (step_ == step::reference) {
     const error why = failure ? failure : take_reference(body);
@@ -87,6 +90,25 @@ error lookup::take(const error& failure, std::string_view body) {
     if (!again.rules.empty()) found_.rules = std::move(again.rules);
   }
   return walk();
+}
+
+// A registry without GUIDs responds like a proxy without a registry, or like a registry below a wrong path. A request
+// that every registry knows tells them apart.
+error lookup::take_unknown_route(const error& failure) {
+  if (is_registry_up_)
+    return {errc::schema_not_found, failure.cause() + ": the registry has no GUIDs", error_class::fatal};
+  step_ = step::sign_of_life;
+  next_ = request_by_id({.number = 0}, {});
+  return {};
+}
+
+error lookup::take_sign_of_life(const error& failure) {
+  if (failure && failure != errc::schema_not_found && failure != errc::subject_not_found) return failure;
+  // The registry may have come back only now.
+  is_registry_up_ = true;
+  step_ = step::first;
+  next_ = first_request(wanted_);
+  return {};
 }
 
 error lookup::take_first(std::string_view body) {

@@ -49,7 +49,7 @@ class lookup {
   [[nodiscard]] call_result finish();
 
  private:
-  enum class step : std::uint8_t { first, version_of_added, context_of_guid, reference };
+  enum class step : std::uint8_t { first, sign_of_life, version_of_added, context_of_guid, reference };
   /// A schema whose references are being read.
   struct open_schema {
     resolved_reference one;
@@ -58,6 +58,8 @@ class lookup {
     std::size_t references_done = 0;
   };
 
+  [[nodiscard]] error take_unknown_route(const error& failure);
+  [[nodiscard]] error take_sign_of_life(const error& failure);
   [[nodiscard]] error take_first(std::string_view body);
   [[nodiscard]] error take_reference(std::string_view body);
   /// Chooses the next reference to request.
@@ -65,6 +67,7 @@ class lookup {
 
   call wanted_;
   step step_ = step::first;
+  bool is_registry_up_ = false;
   std::optional<rest_request> next_;
   call_result result_;
   registered_schema found_;

@@ -168,7 +168,7 @@ std::string_view to_string(schema_type type) noexcept {
 }
 
 rest_request request_by_id(const schema_id& id, std::string_view subject) {
-  if (!id.guid.is_zero()) return {.path = "/schemas/guids/" + id.str()};
+  if (!id.guid.is_zero()) return {.path = "/schemas/guids/" + id.str(), .may_be_unknown = true};
   return {.path = "/schemas/ids/" + id.str() + (subject.empty() ? "" : "?subject=" + escaped_subject(subject))};
 }
 
@@ -266,7 +266,7 @@ error check_json(std::string_view body) {
   return malformed("JSON, or is incomplete").with_severity(error_class::retriable);
 }
 
-error read_rejection(int status, std::string_view body) {
+error read_rejection(int status, std::string_view body, bool may_be_unknown) {
   std::string why = "HTTP " + std::to_string(status);
   if (status == 401) return {client_errc::authentication_failed, why + ": the credentials are missing or wrong"};
   if (status == 403) return {client_errc::authentication_failed, why + ": the credentials do not permit this request"};
@@ -280,6 +280,7 @@ error read_rejection(int status, std::string_view body) {
     std::ranges::replace_if(text, [](char one) { return static_cast<unsigned char>(one) < ' '; }, ' ');
     why += ": " + text;
   }
+  if (may_be_unknown && status == 404 && own_code != 40403) return {errc::unexpected_response, why, error_class::fatal};
   // A proxy responds like this for a wrong path, but also while it has no registry behind it.
   const bool is_unrouted = status == 404 && !own_code;
   if (is_unrouted)

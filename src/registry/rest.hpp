@@ -18,6 +18,9 @@ struct rest_request {
   std::string body = {};
   /// Whether a successful response never changes.
   bool is_cacheable = false;
+  /// Whether a registry may lack this route. A 404 without the code for a missing schema is then not retried, but gives
+  /// errc::unexpected_response.
+  bool may_be_unknown = false;
 
   /// For errors: `GET /subjects`.
   [[nodiscard]] std::string name() const { return (body.empty() ? "GET " : "POST ") + path; }
@@ -51,6 +54,6 @@ struct rest_request {
 /// The error for a response with another status than 2xx. It is retriable if the registry is busy or broken, or if a
 /// 404 lacks the registry's own code. The registry's text is omitted for rejected credentials, because it may repeat
 /// them.
-[[nodiscard]] error read_rejection(int status, std::string_view body);
+[[nodiscard]] error read_rejection(int status, std::string_view body, bool may_be_unknown = false);
 
 }  // namespace kafka::registry

@@ -236,7 +236,9 @@ void transport::on_response(const exchange_ptr& one, const error& why, const net
   --in_flight_;
   ready_.emplace(one->number, one);
   error failure = why;
-  if (!why) failure = answer.is_good() ? check_json(answer.body()) : read_rejection(answer.status(), answer.body());
+  if (!why)
+    failure = answer.is_good() ? check_json(answer.body())
+                               : read_rejection(answer.status(), answer.body(), one->request.may_be_unknown);
   if (!failure) {
     has_warned_ = false;
     return complete(one, {}, answer.body());
