@@ -117,6 +117,10 @@ struct serde_format {
   /// Set if the settings do not fit the type. The functions are then not called.
   error failure = {};
   std::function<local_schemas()> own_schemas = {};
+  /// Set if no registry would accept them.
+  error own_schemas_failure = {};
+  /// Why one of them must not follow a subject's latest version, although a registry may allow it. May be empty.
+  std::function<error(const registry::schema& own, const registry::registered_schema& latest)> check_successor = {};
   /// Prepare for the data of one schema.
   std::function<reader(const registry::schema_ptr& written, error& failure)> make_reader = {};
   std::function<writer(const registry::schema_ptr& written, error& failure)> make_writer = {};

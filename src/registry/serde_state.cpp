@@ -122,12 +122,23 @@ schema_ptr serde_state::find_own_schema(const asker& ask, error& failure) const 
                                                 " is needed to serialize " + format.type_name};
   } else if (settings_.use_latest && settings_.auto_register) {
     failure = {client_errc::invalid_config, "set either serde_config::use_latest or auto_register"};
+  } else if (!settings_.use_latest) {
+    failure = format.own_schemas_failure;
   }
   if (failure) return nullptr;
-  const auto find_or_register = [&](const resolved_reference& one) {
-    const call::kind what = settings_.auto_register ? call::kind::add : call::kind::find;
+  const auto find_or_register = [&](const resolved_reference& one) -> schema_ptr {
+    error objection;
+    if (settings_.auto_register && format.check_successor) {
+      const schema_ptr latest = ask({.what = call::kind::by_subject, .subject = one.reference.subject}, failure);
+      if (!latest && failure != errc::subject_not_found && failure != errc::version_not_found) return nullptr;
+      failure = {};
+      if (latest && latest->schema.type == format.type) objection = format.check_successor(one.schema, *latest);
+    }
+    // Despite an objection, a version that is already registered stays in use.
+    const call::kind what = settings_.auto_register && !objection ? call::kind::add : call::kind::find;
     schema_ptr out = ask({.what = what, .subject = one.reference.subject, .schema = one.schema}, failure);
     if (what == call::kind::find && (failure == errc::subject_not_found || failure == errc::schema_not_found)) {
+      if (objection) return failure = objection.with_context("the subject " + one.reference.subject), nullptr;
       const bool takes_text = format.type != schema_type::protobuf;
       failure = failure.with_context(
           "looking up " + one.reference.name + " without serde_config::auto_register (set it to register the schema, " +

@@ -14,6 +14,7 @@
 #include <memory>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include <kafka/async_serde.hpp>
@@ -43,6 +44,11 @@ struct receipt {
   std::unique_ptr<sale> paid = {};
 };
 BOOST_DESCRIBE_STRUCT(receipt, (), (paid))
+struct price {
+  std::optional<decimal> amount = {};
+  std::chrono::sys_time<std::chrono::nanoseconds> at = {};
+};
+BOOST_DESCRIBE_STRUCT(price, (), (amount, at))
 
 constexpr const char* first_sale = R"({"type":"record","name":"Sale","fields":[{"name":"cents","type":"int"}]})";
 
@@ -96,6 +102,65 @@ TEST_CASE_METHOD(serde_server, "the subject follows from the topic, the naming a
                                                             "t-kafka.registry.sale", "t-key", "t-value", "u"});
   add({.topic = ":.eu:t", .naming = subject_naming::record});
   CHECK(schemas.list_versions(":.eu:kafka.registry.sale").size() == 1);
+}
+
+TEST_CASE_METHOD(serde_server, "auto_register does not change what a field's bytes mean") {
+  const auto price_with = [](const std::string& amount, const std::string& unit) {
+    return R"({"type":"record","name":"price","fields":[{"name":"amount","type":["null",{"type":"bytes","logicalType":)" +
+           amount + R"(}]},{"name":"at","type":{"type":"long","logicalType":"timestamp-)" + unit + "\"}}]}";
+  };
+  const std::string cents = price_with(R"("decimal","precision":9,"scale":2)", "nanos");
+  cluster.register_schema("a-value", cents);
+  cluster.register_schema("b-value", price_with(R"("big-decimal")", "millis"));
+  client schemas(settings());
+  const auto write = [&](const std::string& topic, const std::string& own = {}) {
+    return avro_serde<price>(schemas, {.auto_register = true, .topic = topic, .schema = own}).serialize({});
+  };
+  CHECK_THROWS_WITH(write("a"), Contains("invalid_config") && Contains("price.amount") && Contains("use_latest"));
+  CHECK_THROWS_WITH(write("a", price_with(R"("decimal","precision":9,"scale":3)", "nanos")), Contains("price.amount"));
+  CHECK_THROWS_WITH(write("b"), Contains("price.at"));
+  CHECK(schemas.list_versions("a-value").size() == 1);
+  CHECK_NOTHROW(write("a", price_with(R"("decimal","precision":12,"scale":2)", "nanos")));
+  const std::string fresh = write("c");
+  cluster.register_schema("c-value", cents);
+  CHECK(write("c") == fresh);
+}
+
+TEST_CASE_METHOD(serde_server, "a union with the same type twice is not registered") {
+  client schemas(settings());
+  const avro_serde<std::variant<std::int16_t, std::int32_t>> numbers(schemas, {.auto_register = true, .topic = "n"});
+  CHECK_THROWS_WITH(numbers.serialize({}), Contains("invalid_config") && Contains("int twice"));
+  error failure;
+  (void)schemas.register_schema("n-value", {.text = R"(["int",{"type":"int","logicalType":"date"}])"}, failure);
+  CHECK(failure == errc::invalid_schema);
+}
+
+TEST_CASE_METHOD(serde_server, "the name of the whole record counts only if subjects are named after types") {
+  client schemas(settings());
+  const std::string value = framed(
+      cluster.register_schema("db", R"({"type":"record","name":"db.Value","fields":[{"name":"cents","type":"int"}]})"),
+      "\6");
+  CHECK(avro_serde<sale>(schemas).deserialize(value, std::nullopt).cents == 3);
+  for (const subject_naming naming : {subject_naming::record, subject_naming::topic_record})
+    CHECK_THROWS_WITH(avro_serde<sale>(schemas, {.naming = naming}).deserialize(value, std::nullopt),
+                      Contains("found db.Value"));
+}
+
+TEST_CASE_METHOD(serde_server, "a 404 for a GUID is the record's fault only if the registry is up") {
+  const std::string body = GENERATE("", R"({"error_code":404})");
+  const bool is_up = GENERATE(true, false);
+  cluster.control_registry([=](const fake_registry_request& asked) {
+    return is_up && !asked.target.starts_with("/schemas/guids/") ? fake_registry_request::pass()
+                                                                 : fake_registry_request::respond(404, body);
+  });
+  config chosen = settings();
+  if (!is_up && body.empty()) chosen.api_timeout = 200ms;
+  client schemas(chosen);
+  error failure;
+  (void)avro_serde<sale>(schemas).deserialize('\1' + std::string(20, 'x'), std::nullopt, failure);
+  CHECK((failure == errc::schema_not_found) == is_up);
+  CHECK(failure.concerns_record() == is_up);
+  CHECK((failure == client_errc::timed_out) == (!is_up && body.empty()));
 }
 
 TEST_CASE_METHOD(serde_server, "references are registered before the schema, and use_latest finds them again") {
@@ -190,7 +255,8 @@ TEST_CASE_METHOD(serde_server, "a thousand handlers that meet a new schema share
   context.run();
   CHECK(sum == 3000);
   CHECK(requests("/schemas/ids/" + std::to_string(first)) == 1);
-  CHECK(requests("/receipts-value/versions") == 1);
+  CHECK(requests("/receipts-value/versions/latest") == 1);
+  CHECK(requests("/receipts-value/versions") == 2);
 }
 
 TEST_CASE_METHOD(serde_server, "with a known schema, a coroutine continues at once, and a callback runs later") {

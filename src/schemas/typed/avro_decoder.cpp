@@ -213,7 +213,11 @@ KAFKA_FLATTEN void read_branch(const step& how, avro_reading& from, void* to) {
 void read_default(const step& how, avro_reading& from, void* to) {
   from.budget.charge(1, how.text.size());
   const avro_input payload = std::exchange(from.in, avro_input(how.text));
-  read(*how.parts[0].step, from, to);
+  try {
+    read(*how.parts[0].step, from, to);
+  } catch (...) {
+    rethrow_for_default();
+  }
   from.in = payload;
 }
 
@@ -326,8 +330,11 @@ void compile(avro_steps<step>& steps, step& out, const avro_match& match) {
   const std::vector<const avro_type*> of_leaves = branches_of_leaves(*match.shape, *match.own);
   if (match.wire->is == avro_kind::choice) {
     out.read = read_branch;
-    for (const avro_type::branch& each : match.wire->branches)
-      out.parts.push_back({steps.step_for({each.type, match.own, match.shape, names})});
+    for (const avro_type::branch& each : match.wire->branches) {
+      step* const other = is_outranked(*each.type, *match.wire, *match.own, names) ? &steps.add() : nullptr;
+      if (other) fail(*other, "expected " + name_of(*match.own) + ", but found " + name_of(*each.type));
+      out.parts.push_back({other ? other : steps.step_for({each.type, match.own, match.shape, names})});
+    }
     return;
   }
   const std::optional<std::size_t> branch = branch_for(*match.wire, *match.own, names, avro_direction::reading);

@@ -266,7 +266,7 @@ void compile(avro_steps<step>& steps, step& out, const avro_match& match) {
     step::part& part = out.parts.emplace_back(step::part{nullptr});
     const auto branch =
         of_leaves[at] ? branch_for(*of_leaves[at], *match.wire, names, avro_direction::writing) : std::nullopt;
-    if (!branch) continue;
+    if (!branch || is_outranked(*of_leaves[at], *match.own, *match.wire, names)) continue;
     const avro_match chosen{branches_of(*match.wire)[*branch], of_leaves[at], match.shape->leaves[at], names};
     if (changes_meaning(chosen)) continue;
     if (!has_union && match.shape->is != shape_kind::choice) {

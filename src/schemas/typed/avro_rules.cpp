@@ -2,6 +2,9 @@
 #include "schemas/typed/avro_rules.hpp"
 
 #include <algorithm>
+#include <climits>
+#include <set>
+#include <utility>
 
 namespace kafka::schemas {
 namespace {
@@ -18,13 +21,31 @@ bool is_text(const avro_type& type) {
   return type.is == avro_kind::bytes || type.is == avro_kind::string;
 }
 
-bool has_name(const avro_type& from, const avro_type& to, name_check names) {
+bool is_record_or_enum(const avro_type& type) {
+  return type.is == avro_kind::record || type.is == avro_kind::enumeration;
+}
+
+bool has_full_name(const avro_type& from, const avro_type& to) {
   // An alias without a dot is in the namespace of its type.
   const std::string space = to.name.substr(0, to.name.rfind('.') + 1);
   const auto is_alias = [&](const std::string& each) {
     return each == from.name || space + each == from.name || each == '.' + from.name;
   };
-  if (short_name(from.name) == short_name(to.name) || std::ranges::any_of(to.aliases, is_alias)) return true;
+  return from.name == to.name || std::ranges::any_of(to.aliases, is_alias);
+}
+
+/// Grows with the number of similar parts at the ends of two full names. 0 if there are none.
+int closeness_of(std::string_view left, std::string_view right) {
+  int out = short_name(left) == short_name(right) ? 1 : 0;
+  for (; !left.empty() && !right.empty() && are_similar_names(left, right); out += 2) {
+    for (std::string_view* const each : {&left, &right})
+      each->remove_suffix(std::min(short_name(*each).size() + 1, each->size()));
+  }
+  return out;
+}
+
+bool has_name(const avro_type& from, const avro_type& to, name_check names) {
+  if (short_name(from.name) == short_name(to.name) || has_full_name(from, to)) return true;
   if (names == name_check::exact) return false;
   return names == name_check::none || from.is == avro_kind::fixed || are_similar_names(from.name, to.name);
 }
@@ -44,7 +65,7 @@ int rank_of(const avro_type& from, const avro_type& to, name_check names, avro_d
   }
   if (is_same_kind && has_name(from, to, names)) {
     const bool is_equal = source == target && from.scale == to.scale && from.is_big_decimal == to.is_big_decimal;
-    return 2 + (from.name == to.name ? 2 : 0) + (is_equal ? 1 : 0);
+    return 2 + (has_full_name(from, to) ? 2 : 0) + (is_equal ? 1 : 0);
   }
   if (source == target && source != avro_logic::none) return is_derived || is_time(to) ? 1 : 0;
   if (is_text(from) && is_text(to)) return 1;
@@ -84,10 +105,31 @@ int rank_of(const type_shape& shape, const avro_type& own) {
     case shape_kind::enumeration:
     case shape_kind::record:
       if (own.is != (shape.is == shape_kind::record ? avro_kind::record : avro_kind::enumeration)) return 0;
-      return shape.name == own.name ? 3 : are_similar_names(shape.name, own.name) ? 2 : 1;
+      return shape.name == own.name ? INT_MAX : 1 + closeness_of(shape.name, own.name);
     default:
       return rank_if(is_integer(own) && (!is_time(own) || own.means == logic_of(shape)), shape.tick == tick_of(own));
   }
+}
+
+/// The branch of `to` that takes the values of `from` by the specification, which ignores logical types. May be null.
+const avro_type* plain_branch_for(const avro_type& from, const avro_type& to) {
+  const auto rank = [&](const avro_type* each) {
+    if (from.is == each->is) return has_full_name(from, *each) ? 3 : has_name(from, *each, name_check::exact) ? 2 : 0;
+    const bool is_wider = from.is >= avro_kind::int32 && from.is < each->is && each->is <= avro_kind::float64;
+    return is_wider || (is_text(from) && is_text(*each)) ? 1 : 0;
+  };
+  const std::vector<const avro_type*> branches = branches_of(to);
+  const auto best = std::ranges::max_element(branches, {}, rank);
+  return best == branches.end() || rank(*best) == 0 ? nullptr : *best;
+}
+
+/// What a reader must know to understand a number or bytes. A UUID means the same without its logical type.
+std::string unit_of(const avro_type& type) {
+  if (type.is_big_decimal) return "big-decimal";
+  if (type.means == avro_logic::none || type.means == avro_logic::uuid) return "no logical type";
+  const std::string name = name_of(type);
+  return name.substr(0, name.find(" (")) +
+         (type.scale == 0 ? "" : " with " + std::to_string(type.scale) + " digits after the point");
 }
 
 }  // namespace
@@ -109,22 +151,54 @@ std::vector<const avro_type*> branches_of(const avro_type& type) {
 std::optional<std::size_t> branch_for(const avro_type& from, const avro_type& to, name_check names,
                                       avro_direction way) {
   const std::vector<const avro_type*> branches = branches_of(to);
-  const auto rank = [&](const avro_type* each) { return rank_of(from, *each, names, way); };
-  const auto best = std::ranges::max_element(branches, {}, rank);
-  if (best == branches.end() || rank(*best) == 0) return std::nullopt;
-  return static_cast<std::size_t>(best - branches.begin());
+  const bool is_named = is_record_or_enum(from) || from.is == avro_kind::fixed;
+  std::vector<std::pair<int, int>> ranks;
+  ranks.reserve(branches.size());
+  for (const avro_type* const each : branches) {
+    const int rank = rank_of(from, *each, names, way);
+    ranks.emplace_back(rank, is_named && rank > 1 ? closeness_of(from.name, each->name) : 0);
+  }
+  const auto best = std::ranges::max_element(ranks);
+  if (best == ranks.end() || best->first == 0) return std::nullopt;
+  if (is_named && best->first > 1 && std::ranges::count(ranks, *best) > 1)
+    reject(client_errc::invalid_config,
+           from.name + " could be any of " + name_of(to) + "; name the types alike, with their namespaces");
+  return static_cast<std::size_t>(best - ranks.begin());
+}
+
+bool is_outranked(const avro_type& one, const avro_type& from, const avro_type& to, name_check names) {
+  if (names == name_check::exact || !is_record_or_enum(one)) return false;
+  const auto target = branch_for(one, to, names, avro_direction::reading);
+  const auto back = target ? branch_for(*branches_of(to)[*target], from, names, avro_direction::reading) : std::nullopt;
+  return back && branches_of(from)[*back] != &one;
 }
 
 std::vector<const avro_type*> branches_of_leaves(const type_shape& shape, const avro_type& own) {
+  struct pairing {
+    int rank;
+    std::size_t leaf;
+    const avro_type* branch;
+  };
   std::vector<const avro_type*> out(shape.leaves.size());
   std::vector<const avro_type*> left = branches_of(own);
-  for (int rank = 3; rank > 0; --rank) {
-    for (std::size_t at = 0; at < out.size(); ++at) {
-      const auto found = std::ranges::find(left, rank, [&](auto each) { return rank_of(*shape.leaves[at], *each); });
-      if (out[at] || found == left.end()) continue;
-      out[at] = *found;
-      left.erase(found);
+  std::vector<pairing> open;
+  for (std::size_t at = 0; at < out.size(); ++at) {
+    for (const avro_type* const each : left) {
+      if (const int rank = rank_of(*shape.leaves[at], *each); rank > 0) open.push_back({rank, at, each});
     }
+  }
+  while (!open.empty()) {
+    const pairing best = *std::ranges::max_element(open, {}, &pairing::rank);
+    const auto competes = [&](const pairing& each) { return each.leaf == best.leaf || each.branch == best.branch; };
+    const auto ties = [&](const pairing& each) { return competes(each) && each.rank == best.rank; };
+    if (is_record_or_enum(*best.branch) && std::ranges::count_if(open, ties) > 1)
+      reject(client_errc::invalid_config,
+             "the names do not say which alternative is the schema's " + best.branch->name + "; name the types alike");
+    out[best.leaf] = best.branch;
+    left.erase(std::ranges::find(left, best.branch));
+    // A union that repeats a primitive type has the same branch twice.
+    const bool is_left = std::ranges::count(left, best.branch) > 0;
+    std::erase_if(open, [&](const pairing& each) { return is_left ? each.leaf == best.leaf : competes(each); });
   }
   if (!left.empty())
     reject(client_errc::invalid_config, "the " + name_of(shape) + " cannot hold the schema's " + name_of(*left[0]));
@@ -159,6 +233,30 @@ bool changes_meaning(const avro_match& match) {
   if (member == avro_logic::decimal) return own.is_big_decimal && !is_decimal(wire);
   if (member != avro_logic::none) return meaning_of(wire) != avro_logic::none && meaning_of(wire) != member;
   return is_decimal(wire) && is_decimal(own) && (wire.scale != own.scale || wire.is_big_decimal != own.is_big_decimal);
+}
+
+void check_same_meanings(const avro_type& writer, const avro_type& reader) {
+  std::set<std::pair<const avro_type*, const avro_type*>> seen;
+  std::deque<std::tuple<const avro_type*, const avro_type*, std::string>> queue{{&writer, &reader, "the value"}};
+  for (; !queue.empty(); queue.pop_front()) {
+    const auto& [written, read, place] = queue.front();
+    for (const avro_type* const from : branches_of(*written)) {
+      const avro_type* const to = plain_branch_for(*from, *read);
+      if (!to || !seen.emplace(from, to).second) continue;
+      if (unit_of(*from) != unit_of(*to)) {
+        reject(client_errc::invalid_config,
+               place + " would change between " + unit_of(*from) + " and " + unit_of(*to) +
+                   ", so that other clients would read wrong values; set serde_config::schema to one that keeps the "
+                   "latest version's type, or set use_latest");
+      }
+      if (to->items) queue.emplace_back(from->items, to->items, place);
+      const std::vector<const avro_type::field*> sources = source_fields(*from, *to);
+      for (std::size_t at = 0; at < sources.size(); ++at) {
+        if (sources[at])
+          queue.emplace_back(sources[at]->type, to->fields[at].type, "field " + to->name + '.' + to->fields[at].name);
+      }
+    }
+  }
 }
 
 std::string name_of(const avro_type& type) {

@@ -26,9 +26,9 @@ using avro_logic = avro_type::logic;
 enum class name_check : std::uint8_t {
   /// As the specification says. The other two are for a schema that follows from a C++ type.
   exact,
-  /// By are_similar_names: for the whole value, and to choose among several branches.
+  /// By are_similar_names: to choose among several branches, and for the whole value if subjects are named after types.
   similar,
-  /// Not at all, because the name of the field says what it is.
+  /// Not at all, because the name of the field or the topic says what it is.
   none,
 };
 
@@ -56,16 +56,23 @@ enum class avro_direction : std::uint8_t { reading, writing };
 
 /// The branches of a union, or else the type alone.
 [[nodiscard]] std::vector<const avro_type*> branches_of(const avro_type& type);
-/// The index of the branch of `to` that takes the values of `from`, which is no union.
+/// The index of the branch of `to` that takes the values of `from`, which is no union. Throws invalid_config if
+/// its name fits several equally well.
 [[nodiscard]] std::optional<std::size_t> branch_for(const avro_type& from, const avro_type& to, name_check names,
                                                     avro_direction way);
+/// Whether the branch of `to` that would take `one`, a branch of `from`, is named more like another branch of `from`.
+/// Throws like branch_for.
+[[nodiscard]] bool is_outranked(const avro_type& one, const avro_type& from, const avro_type& to, name_check names);
 /// For each leaf of a shape, its branch in the application's own type, or null. Throws invalid_config if a branch gets
-/// no leaf.
+/// no leaf, or if only the order could pair records or enums.
 [[nodiscard]] std::vector<const avro_type*> branches_of_leaves(const type_shape& shape, const avro_type& own);
 /// For each field of `to`, the field of `from` that has its name or one of its aliases, or null.
 [[nodiscard]] std::vector<const avro_type::field*> source_fields(const avro_type& from, const avro_type& to);
 /// For types without a union, which branch_for has matched: whether the member would understand the payload wrongly.
 [[nodiscard]] bool changes_meaning(const avro_match& match);
+/// Throws invalid_config if a reader that ignores logical types, as Java's does, would get other values than were
+/// written.
+void check_same_meanings(const avro_type& writer, const avro_type& reader);
 /// For errors.
 [[nodiscard]] std::string name_of(const avro_type& type);
 

@@ -23,16 +23,6 @@
 namespace kafka::schemas {
 namespace {
 
-/// Whether a value that begins with this character has the JSON type of a leaf. A decimal may also be a string.
-bool begins(shape_kind is, char first) noexcept {
-  if (first == '"') return is >= shape_kind::decimal && is <= shape_kind::bytes;
-  if (first == '{') return is == shape_kind::record || is == shape_kind::map;
-  if (first == '[') return is == shape_kind::array;
-  if (first == 'n' || first == 't' || first == 'f')
-    return is == (first == 'n' ? shape_kind::null : shape_kind::boolean);
-  return is >= shape_kind::integer && is <= shape_kind::decimal;
-}
-
 bool store_json_integer(const type_shape& shape, std::string_view text, void* to) {
   if (const auto value = parse_integer(text)) return store_integer(shape, to, *value);
   // Such as 1.0 or 1e3, or beyond INT64_MAX.
@@ -61,6 +51,42 @@ bool store_json_time(const json_step& how, std::string_view text, void* to) {
   std::optional<std::int64_t> value = parse_avro_time(how.time, text);
   return value && unit_change(tick_of(how.time), how.shape->tick).apply(*value) &&
          store_integer(*how.shape, to, *value);
+}
+
+/// Jackson writes an Instant as seconds with a fraction. A whole number could have any unit.
+bool store_json_epoch(const json_step& how, std::string_view text, void* to) {
+  const bool is_seconds = text.find_first_of(".-", 1) != std::string_view::npos;
+  if (!is_seconds && !how.has_milliseconds)
+    reject_record(R"(a whole number is a sys_time only if a schema gives its unit with "format":"utc-millisec")");
+  const std::optional<decimal> number = decimal::parse(text);
+  constexpr std::int64_t year_10000 = 253'402'300'800;
+  if (!number || (is_seconds && (*number >= decimal(year_10000, 0) || *number <= decimal(-year_10000, 0))))
+    return false;
+  // Some versions of Jackson write half a second before 1970 as -1.5.
+  if (is_seconds && number->high < 0 && !number->unscaled(0))
+    reject_record("before 1970, writers disagree on what a fraction of a second means");
+  std::optional<std::int64_t> value = number->unscaled(is_seconds ? static_cast<std::int32_t>(how.time.scale) : 0);
+  return value && unit_change(is_seconds ? tick_of(how.time) : 1'000'000, how.shape->tick).apply(*value) &&
+         store_integer(*how.shape, to, *value);
+}
+
+/// Jackson writes a local time as an array of its parts, down to nanoseconds, without the last two if they are 0.
+bool read_json_time_parts(const json_step& how, json_input& in, void* to) {
+  char text[] = "0000-00-00T00:00:00.000000000";
+  constexpr std::size_t ends[] = {4, 7, 10, 13, 16, 19, 29};
+  const auto begin_of = [&](std::size_t part) { return part == 0 ? 0 : ends[part - 1] + 1; };
+  const std::size_t first = how.is == shape_kind::time ? 3 : 0;
+  const std::size_t least = how.is == shape_kind::date ? 3 : 5;
+  const std::size_t most = how.is == shape_kind::date ? 3 : 7;
+  std::size_t at = first;
+  for (bool has_more = in.open(false); has_more; has_more = in.next(false), ++at) {
+    in.skip_spaces();
+    if (at == most || in.peek() < '0' || in.peek() > '9') return false;
+    const std::string_view digits = in.take_number();
+    if (digits.size() > ends[at] - begin_of(at) || digits.find_first_of(".eE") != std::string_view::npos) return false;
+    std::ranges::copy(digits, text + ends[at] - digits.size());
+  }
+  return at >= least && store_json_time(how, {text + begin_of(first), text + ends[most - 1]}, to);
 }
 
 bool store_json_bytes(const type_shape& shape, std::string_view text, void* to) {
@@ -120,7 +146,7 @@ class json_decoder {
   void read(const json_step& how, void* to) {
     in_.skip_spaces();
     if (how.is == shape_kind::choice) return read_choice(how, to);
-    if (!begins(how.is, in_.peek())) mismatch(how);
+    if (!begins(how.is, in_.peek())) return read_numeric_time(how, to);
     if (how.is == shape_kind::string) return in_.read_string(*static_cast<std::string*>(to));
     if (how.is >= shape_kind::array) return read_items(how, to);
     if (read_plain_number(how, to)) return;
@@ -156,6 +182,22 @@ class json_decoder {
     }
     in_.skip(at);
     return true;
+  }
+
+  /// For a value whose JSON type is not that of the step, or of any of its leaves.
+  KAFKA_NEVER_INLINE void read_numeric_time(const json_step& how, void* to) {
+    const char first = in_.peek();
+    if (how.is == shape_kind::choice) {
+      const auto fits = [first](const json_step::part& each) { return begins_numeric_time(each.step->is, first); };
+      if (std::ranges::count_if(how.parts, fits) != 1) mismatch(how);
+      const auto found = std::ranges::find_if(how.parts, fits);
+      budget_.charge(1, how.shape->leaf_bytes);
+      return read_numeric_time(*found->step,
+                               choose_leaf(how.shape, to, static_cast<std::size_t>(found - how.parts.begin())));
+    }
+    if (!begins_numeric_time(how.is, first)) mismatch(how);
+    if (!(first == '[' ? read_json_time_parts(how, in_, to) : store_json_epoch(how, in_.take_number(), to)))
+      cannot_hold(how);
   }
 
   std::string_view take_scalar() { return in_.peek() == '"' ? in_.take_string(&unescaped_) : in_.take_number(); }
@@ -210,7 +252,11 @@ class json_decoder {
       if (member.fallback.empty()) reject_record("it is missing, and has no default");
       budget_.charge(1, member.fallback.size());
       const json_input payload = std::exchange(in_, json_input(member.fallback));
-      read(*member.step, to + member.offset);
+      try {
+        read(*member.step, to + member.offset);
+      } catch (...) {
+        rethrow_for_default();
+      }
       in_ = payload;
     } catch (...) {
       rethrow_inside(member.name);
@@ -254,9 +300,9 @@ class json_decoder {
   }
 
   /// How far the next object is from a record or map, by its names and enums; none if it cannot be one. A member that
-  /// would be skipped weighs more than being a map, and that more than missing members.
+  /// would be skipped weighs more than being a map. A missing optional member says nothing, as writers may omit it.
   std::optional<std::size_t> distance_to(const json_step& how) {
-    constexpr std::size_t of_map = json_members_max + 1;
+    constexpr std::size_t of_map = 1;
     if (how.is == shape_kind::map) return of_map;
     const json_input start = in_;
     std::bitset<json_members_max> seen;
@@ -270,20 +316,19 @@ class json_decoder {
       if (member && member->is == shape_kind::enumeration && in_.peek() == '"') {
         fits = part_named(*member->shape, in_.take_string(&unescaped_)) != nullptr;
       } else {
-        fits = !member || member->is == shape_kind::choice || begins(member->is, in_.peek());
+        fits = !member || member->is == shape_kind::choice || begins(member->is, in_.peek()) ||
+               begins_numeric_time(member->is, in_.peek());
         in_.skip_value(depth_ + 1);
       }
     }
     budget_.charge(1, start.rest().size() - in_.rest().size());
     in_ = start;
-    for (std::size_t at = 0; at < how.parts.size(); ++at) {
-      fits = fits && (seen[at] || !how.parts[at].fallback.empty());
-      out += seen[at] ? 0U : 1U;
-    }
+    for (std::size_t at = 0; at < how.parts.size(); ++at) fits = fits && (seen[at] || !how.parts[at].fallback.empty());
     return fits ? std::optional(out) : std::nullopt;
   }
 
   std::size_t nearest_object(const json_step& how) {
+    if (how.titled_leaf) return *how.titled_leaf;
     std::optional<std::size_t> least;
     std::optional<std::size_t> out;
     for (std::size_t at = 0; at < how.parts.size(); ++at) {
@@ -300,7 +345,7 @@ class json_decoder {
     const char first = in_.peek();
     const auto fits = [first](const json_step::part& each) { return begins(each.step->is, first); };
     const auto found = std::ranges::find_if(how.parts, fits);
-    if (found == how.parts.end()) mismatch(how);
+    if (found == how.parts.end()) return read_numeric_time(how, to);
     if (first != 'n') budget_.charge(1, how.shape->leaf_bytes);
     const bool has_several = std::any_of(found + 1, how.parts.end(), fits);
     const shape_kind is = found->step->is;

@@ -113,7 +113,9 @@ class json_encoder {
 
   void write_leaf(const json_step& how, const void* from) {
     const json_step& leaf = *how.parts[find_leaf(how.shape, from)].step;
-    if (leaf.is_excluded) reject_value("the schema allows no " + std::string(json_type_of(*leaf.shape)));
+    if (leaf.is_excluded)
+      reject_value("the schema allows no " +
+                   (leaf.is == shape_kind::record ? leaf.shape->name : std::string(json_type_of(*leaf.shape))));
     write(leaf, from);
   }
 

@@ -11,6 +11,7 @@
 #include <kafka/type_shape.hpp>
 
 #include "schemas/json_validator.hpp"
+#include "schemas/schema_error.hpp"
 #include "schemas/typed/json_plan.hpp"
 #include "schemas/typed/typed_format.hpp"
 
@@ -99,19 +100,21 @@ class typed_json {
       : text(settings.schema.empty() ? derive_json(shapes->root()) : settings.schema),
         shapes_(std::move(shapes)),
         validates_(settings.validate),
-        reading_(shapes_->root(), with_dependencies(local_schemas_of(type, {}, text, settings)), false) {
-    record_name = reading_.title();
+        own_(with_dependencies(local_schemas_of(type, {}, text, settings))) {
+    record_name = json_plan(shapes_->root(), own_, json_plan::purpose::reading).title();
   }
 
   [[nodiscard]] auto reader(const registry::schema_ptr& written) const {
-    return [this, validators = pool_for(written)](std::string_view payload, void* to) {
+    const auto plan = std::make_shared<const json_plan>(shapes_->root(), own_, json_plan::purpose::reading,
+                                                        description_of(*written).get());
+    return [plan, validators = pool_for(written)](std::string_view payload, void* to) {
       if (validators) validators->check(payload, client_errc::malformed_record);
-      reading_.decode(payload, to);
+      plan->decode(payload, to);
     };
   }
   [[nodiscard]] auto writer(const registry::schema_ptr& written) const {
-    return [plan = std::make_shared<const json_plan>(shapes_->root(), *written, true), validators = pool_for(written)](
-               const void* from, output_buffer& out) {
+    return [plan = std::make_shared<const json_plan>(shapes_->root(), *written, json_plan::purpose::writing),
+            validators = pool_for(written)](const void* from, output_buffer& out) {
       const std::size_t begin = out.size();
       plan->encode(from, out);
       if (validators) validators->check(out.view().substr(begin), client_errc::invalid_argument);
@@ -125,13 +128,21 @@ class typed_json {
   static registry::registered_schema with_dependencies(const client::local_schemas& all) {
     return {.schema = all.back().schema, .dependencies = {all.begin(), all.end() - 1}};
   }
+  /// JSON can be read without its schema, so one that refers to a document on the web only yields no description.
+  [[nodiscard]] std::unique_ptr<const json_plan> description_of(const registry::registered_schema& written) const {
+    try {
+      return std::make_unique<const json_plan>(shapes_->root(), written, json_plan::purpose::describing);
+    } catch (const schema_error&) {
+      return nullptr;
+    }
+  }
   [[nodiscard]] std::shared_ptr<validator_pool> pool_for(const registry::schema_ptr& written) const {
     return validates_ ? std::make_shared<validator_pool>(written) : nullptr;
   }
 
   std::shared_ptr<const shape_set> shapes_;
   bool validates_;
-  json_plan reading_;
+  registry::registered_schema own_;
 };
 
 }  // namespace

@@ -50,6 +50,102 @@ void check_leaves_differ(const type_shape& shape) {
   }
 }
 
+/// The one record among the leaves that is named like a schema's title, unless the schema has alternatives itself.
+std::optional<std::size_t> leaf_for_title(const type_shape& shape, const std::vector<schema_place>& candidates) {
+  const auto has_choice = [](const schema_place& each) {
+    return each.schema->find("anyOf") || each.schema->find("oneOf");
+  };
+  if (candidates.empty() || std::ranges::any_of(candidates, has_choice)) return std::nullopt;
+  const auto is_named = [&](const type_shape* each) {
+    return each->is == shape_kind::record && are_similar_names(candidates[0].schema->text_of("title"), each->name);
+  };
+  if (std::ranges::count_if(shape.leaves, is_named) != 1) return std::nullopt;
+  return static_cast<std::size_t>(std::ranges::find_if(shape.leaves, is_named) - shape.leaves.begin());
+}
+
+/// Whether the schemas list the members of an object, but not this one.
+bool lacks_property(const std::vector<schema_place>& candidates, std::string_view name) {
+  bool has_list = false;
+  for (const schema_place& each : candidates) {
+    const json_value* const list = each.schema->find("properties");
+    const json_value* const others = each.schema->find("additionalProperties");
+    if ((list && list->find(name)) || each.schema->find("patternProperties") || (others && !others->items.empty()))
+      return false;
+    has_list = has_list || list;
+  }
+  return has_list;
+}
+
+/// Whether a reader that chooses among objects could take a member's value for one of `read`.
+bool may_pass_for(const json_step& written, const json_step& read) {
+  if (read.is == shape_kind::choice) return true;
+  return std::ranges::any_of(written.shape->leaves, [&](const type_shape* leaf) {
+    if (leaf->is == shape_kind::enumeration && read.is == shape_kind::enumeration)
+      return std::ranges::any_of(leaf->parts,
+                                 [&](const auto& each) { return part_named(*read.shape, each.name) != nullptr; });
+    using enum type_shape::kind;
+    const char first = leaf->is == null      ? 'n'
+                       : leaf->is == boolean ? 't'
+                       : leaf->is <= decimal ? '0'
+                       : leaf->is <= bytes   ? '"'
+                       : leaf->is == array   ? '['
+                                             : '{';
+    return begins(read.is, first) || begins_numeric_time(read.is, first);
+  });
+}
+
+/// Whether some value of a record or map fits the record `read` without a member to spare.
+bool may_look_like(const json_step& written, const json_step& read) {
+  const auto has_fitting = [](const json_step& in, std::string_view name, const auto& fits) {
+    return std::ranges::any_of(in.parts, [&](const json_step::part& each) {
+      return (in.is == shape_kind::map || each.name == name) && fits(*each.step);
+    });
+  };
+  const auto is_known = [&](const json_step::part& member) {
+    return member.omits_null ||
+           has_fitting(read, member.name, [&](const json_step& to) { return may_pass_for(*member.step, to); });
+  };
+  const auto is_supplied = [&](const json_step::part& member) {
+    return !member.fallback.empty() ||
+           has_fitting(written, member.name, [&](const json_step& from) { return may_pass_for(from, *member.step); });
+  };
+  return (written.is == shape_kind::map || std::ranges::all_of(written.parts, is_known)) &&
+         std::ranges::all_of(read.parts, is_supplied);
+}
+
+void check_objects_differ(const json_step& choice) {
+  for (const json_step::part& written : choice.parts) {
+    if (written.step->is_excluded || !begins(written.step->is, '{')) continue;
+    for (const json_step::part& read : choice.parts) {
+      if (&read == &written || read.step->is != shape_kind::record || !may_look_like(*written.step, *read.step))
+        continue;
+      reject(client_errc::invalid_config, "in JSON, a variant's " + name_of(*written.step->shape) +
+                                              " could be taken for " + name_of(*read.step->shape) +
+                                              "; give each a required member or an enumerator that the other lacks");
+    }
+  }
+}
+
+/// Whether the schema allows no value of a step, or only the null of an optional.
+bool is_useless(const json_step& step) {
+  const auto is_null = [](const json_step::part& each) { return each.step->is == shape_kind::null; };
+  if (step.is != shape_kind::choice) return step.is_excluded;
+  // A choice of a recursive type may not be complete yet.
+  return step.parts.size() == step.shape->leaves.size() && !std::ranges::all_of(step.parts, is_null) &&
+         std::ranges::all_of(step.parts,
+                             [&](const json_step::part& each) { return each.step->is_excluded || is_null(each); });
+}
+
+/// The writer's step for the part that is added to `out` next.
+const json_step* next_part(const json_step* written, const json_step& out) {
+  return written ? written->parts[out.parts.size()].step : nullptr;
+}
+
+[[noreturn]] void reject_type(const type_shape& shape, const std::string& where) {
+  const type_shape& last = *shape.leaves.back();
+  reject(client_errc::invalid_config, "the schema allows no " + std::string(json_type_of(last)) + where);
+}
+
 }  // namespace
 
 std::string_view json_type_of(const type_shape& shape) noexcept {
@@ -59,10 +155,32 @@ std::string_view json_type_of(const type_shape& shape) noexcept {
   return shape.is == array ? "array" : "object";
 }
 
-json_plan::json_plan(const type_shape& root, const registry::registered_schema& source, bool is_for_writing)
-    : is_for_writing_(is_for_writing), top_(schemas_.add_with_references(source)), root_(&compile(root, top_, 0)) {
-  if (root_->is_excluded)
-    reject(client_errc::invalid_config, "the schema allows no " + std::string(json_type_of(root)));
+json_plan::json_plan(const type_shape& root, const registry::registered_schema& source, purpose use,
+                     const json_plan* written)
+    : use_(use),
+      top_(schemas_.add_with_references(source)),
+      root_(&compile(root, top_, written ? written->root_ : nullptr, 0)) {
+  if (is_useless(*root_)) reject_type(root, {});
+  if (use != purpose::writing) return;
+  // Only now do recursive types have all their parts.
+  for (const auto& [key, step] : steps_) {
+    if (step.is == shape_kind::choice && !step.titled_leaf) check_objects_differ(step);
+  }
+  // Readers would take any other object for the one in the title.
+  for (std::size_t at = 0; root_->titled_leaf && at < root.leaves.size(); ++at) {
+    if (at != root_->titled_leaf && begins(root.leaves[at]->is, '{'))
+      steps_.at({root.leaves[at], top_.schema, nullptr}).is_excluded = true;
+  }
+}
+
+bool json_plan::excludes(const places& candidates, const type_shape& shape) const {
+  if (use_ == purpose::describing || shape.is == shape_kind::choice || allows(candidates, json_type_of(shape)))
+    return false;
+  if (use_ == purpose::writing) return true;
+  const auto is_read = [&](std::string_view type, char first) {
+    return allows(candidates, type) && (begins(shape.is, first) || begins_numeric_time(shape.is, first));
+  };
+  return !is_read("integer", '0') && !is_read("string", '"') && !is_read("array", '[');
 }
 
 json_plan::place json_plan::inside(const place& outer, const json_value* schema) const {
@@ -88,22 +206,29 @@ json_plan::places json_plan::alternatives(const place& at) const {
   return out;
 }
 
-const json_step& json_plan::compile(const type_shape& shape, place at, std::size_t depth) {
+const json_step& json_plan::compile(const type_shape& shape, place at, const json_step* written, std::size_t depth) {
   // A schema can chain any number of definitions.
   if (++depth > json_depth_max) at = {};
-  const auto [known, is_new] = steps_.try_emplace({&shape, at.schema});
+  const auto [known, is_new] = steps_.try_emplace({&shape, at.schema, written});
   json_step& out = known->second;
   if (!is_new) return out;
   const places candidates = alternatives(at);
   out.is = shape.is;
   out.shape = &shape;
-  out.is_excluded = is_for_writing_ && shape.is != shape_kind::choice && !allows(candidates, json_type_of(shape));
+  out.is_excluded = excludes(candidates, shape);
+  out.has_milliseconds =
+      (written && written->has_milliseconds) || std::ranges::any_of(candidates, [](const place& each) {
+        return each.schema->text_of("format") == "utc-millisec";
+      });
   out.time.means = logic_of(shape);
   out.time.scale = shape.is == shape_kind::date ? 0 : shape.tick % 1'000'000 == 0 ? 3 : shape.tick % 1000 == 0 ? 6 : 9;
-  if (shape.is == shape_kind::record) compile_record(out, candidates, depth);
+  if (shape.is == shape_kind::record) compile_record(out, candidates, written, depth);
   if (shape.is == shape_kind::choice) {
     check_leaves_differ(shape);
-    for (const type_shape* const each : shape.leaves) out.parts.push_back({&compile(*each, at, depth)});
+    for (const type_shape* const each : shape.leaves)
+      out.parts.push_back({&compile(*each, at, next_part(written, out), depth)});
+    if (written) out.titled_leaf = written->titled_leaf;
+    if (depth == 1 && use_ != purpose::reading) out.titled_leaf = leaf_for_title(shape, candidates);
   }
   if (shape.is == shape_kind::array || shape.is == shape_kind::map) {
     const char* const keyword = shape.is == shape_kind::array ? "items" : "additionalProperties";
@@ -112,18 +237,18 @@ const json_step& json_plan::compile(const type_shape& shape, place at, std::size
     const bool is_for_all = owner.schema && !owner.schema->find("prefixItems") && !owner.schema->find("properties") &&
                             !owner.schema->find("patternProperties");
     out.parts.push_back(
-        {&compile(*shape.parts[0].shape, is_for_all ? inside(owner, owner.schema->find(keyword)) : place(), depth)});
+        {&compile(*shape.parts[0].shape, is_for_all ? inside(owner, owner.schema->find(keyword)) : place(),
+                  next_part(written, out), depth)});
   }
   for (const json_step::part& each : out.parts) {
-    if (shape.is == shape_kind::choice || !each.step->is_excluded) continue;
-    reject(client_errc::invalid_config,
-           "the schema allows no " + std::string(json_type_of(*each.step->shape)) + " for " +
-               (each.name.empty() ? "an item" : shape.name + '.' + std::string(each.name)));
+    if (shape.is != shape_kind::choice && is_useless(*each.step))
+      reject_type(*each.step->shape,
+                  " for " + (each.name.empty() ? "an item" : shape.name + '.' + std::string(each.name)));
   }
   return out;
 }
 
-void json_plan::compile_record(json_step& out, const places& candidates, std::size_t depth) {
+void json_plan::compile_record(json_step& out, const places& candidates, const json_step* written, std::size_t depth) {
   const type_shape& shape = *out.shape;
   if (shape.parts.size() > json_members_max)
     reject(client_errc::invalid_config, shape.name + " has more than " + std::to_string(json_members_max) + " members");
@@ -133,11 +258,12 @@ void json_plan::compile_record(json_step& out, const places& candidates, std::si
   const json_value* const required = keyword("required");
   for (const type_shape::part& member : shape.parts) {
     const json_value* const schema = owner.schema ? keyword("properties")->find(member.name) : nullptr;
-    if (is_for_writing_ && !schema && others && others->raw == "false" && !keyword("patternProperties"))
+    const bool is_forbidden = !schema && others && others->raw == "false" && !keyword("patternProperties");
+    if (use_ == purpose::reading ? lacks_property(candidates, member.name) : use_ == purpose::writing && is_forbidden)
       reject(client_errc::invalid_config, "the schema has no property for " + shape.name + '.' + member.name);
     const place at = inside(owner, schema);
     const json_value* const fallback = schema ? schema->find("default") : nullptr;
-    out.parts.push_back({.step = &compile(*member.shape, at, depth),
+    out.parts.push_back({.step = &compile(*member.shape, at, next_part(written, out), depth),
                          .offset = member.value,
                          .name = member.name,
                          .label = '"' + std::string(member.name) + "\":",
@@ -147,7 +273,7 @@ void json_plan::compile_record(json_step& out, const places& candidates, std::si
                          .omits_null = member.shape->is_optional && !allows(alternatives(at), "null") &&
                                        !lists(required, member.name)});
   }
-  for (std::size_t at = 0; is_for_writing_ && required && at < required->items.size(); ++at) {
+  for (std::size_t at = 0; use_ == purpose::writing && required && at < required->items.size(); ++at) {
     if (!part_named(shape, required->items[at].text))
       reject(client_errc::invalid_config, shape.name + " lacks the required member " + required->items[at].text);
   }

@@ -6,9 +6,10 @@
 #include <cstddef>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <string>
 #include <string_view>
-#include <utility>
+#include <tuple>
 #include <vector>
 
 #include <kafka/registry.hpp>
@@ -43,7 +44,26 @@ struct json_step {
   std::vector<part> parts = {};
   /// The text of a time is that of this type of Avro.
   avro_type time = {};
+  /// Whether a schema says that a whole number is a time in milliseconds.
+  bool has_milliseconds = false;
+  /// For a choice at the root: the record that the title of the writer's schema names.
+  std::optional<std::size_t> titled_leaf = {};
 };
+
+/// Whether a value that begins with this character has the JSON type of a leaf. A decimal may also be a string.
+[[nodiscard]] inline bool begins(shape_kind is, char first) noexcept {
+  if (first == '"') return is >= shape_kind::decimal && is <= shape_kind::bytes;
+  if (first == '{') return is == shape_kind::record || is == shape_kind::map;
+  if (first == '[') return is == shape_kind::array;
+  if (first == 'n' || first == 't' || first == 'f')
+    return is == (first == 'n' ? shape_kind::null : shape_kind::boolean);
+  return is >= shape_kind::integer && is <= shape_kind::decimal;
+}
+/// The same for the forms of times that Jackson writes by default: a number, or an array of numbers.
+[[nodiscard]] inline bool begins_numeric_time(shape_kind is, char first) noexcept {
+  if (is == shape_kind::timestamp) return first == '-' || (first >= '0' && first <= '9');
+  return first == '[' && is >= shape_kind::date && is <= shape_kind::local_timestamp;
+}
 
 /// The name of a leaf's type in JSON Schema.
 [[nodiscard]] std::string_view json_type_of(const type_shape& shape) noexcept;
@@ -51,9 +71,19 @@ struct json_step {
 /// Immutable, and so thread-safe. The shape must outlive it.
 class json_plan {
  public:
-  /// For writing, it throws if the schema excludes the type of a member, requires one that is missing, or has no room
-  /// for one.
-  json_plan(const type_shape& root, const registry::registered_schema& source, bool is_for_writing);
+  enum class purpose : std::uint8_t {
+    /// With the application's own schema. Throws if it excludes the type of a member, or has no property for one.
+    reading,
+    /// Throws if the schema excludes the type of a member, requires one that is missing, or has no room for one, and if
+    /// a reader could not tell two alternatives apart.
+    writing,
+    /// Only finds out what the writer's schema says about its data.
+    describing,
+  };
+
+  /// For reading, `written` is null or describes the data. It need not outlive this call.
+  json_plan(const type_shape& root, const registry::registered_schema& source, purpose use,
+            const json_plan* written = nullptr);
 
   void decode(std::string_view payload, void* to) const;
   void encode(const void* from, output_buffer& out) const;
@@ -63,17 +93,18 @@ class json_plan {
   using place = json_schema_set::place;
   using places = std::vector<place>;
 
-  /// `at.schema` may be null.
-  const json_step& compile(const type_shape& shape, place at, std::size_t depth);
-  void compile_record(json_step& out, const places& candidates, std::size_t depth);
+  /// `at.schema` and `written`, the writer's step for the same shape, may be null.
+  const json_step& compile(const type_shape& shape, place at, const json_step* written, std::size_t depth);
+  void compile_record(json_step& out, const places& candidates, const json_step* written, std::size_t depth);
+  [[nodiscard]] bool excludes(const places& candidates, const type_shape& shape) const;
   /// The schema, and those that it refers to or combines.
   [[nodiscard]] places alternatives(const place& at) const;
   [[nodiscard]] place inside(const place& outer, const json_value* schema) const;
 
-  bool is_for_writing_;
+  purpose use_;
   json_schema_set schemas_;
   place top_;
-  std::map<std::pair<const type_shape*, const json_value*>, json_step> steps_;
+  std::map<std::tuple<const type_shape*, const json_value*, const json_step*>, json_step> steps_;
   const json_step* root_;
 };
 

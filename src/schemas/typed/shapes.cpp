@@ -115,7 +115,7 @@ std::string name_of(const type_shape& shape) {
 bool are_similar_names(std::string_view left, std::string_view right) {
   const auto letters = [](std::string_view name) {
     std::string out = to_lower(short_name(name));
-    std::erase(out, '_');
+    std::erase_if(out, [](char one) { return one == '_' || one == ' '; });
     return out;
   };
   return letters(left) == letters(right);

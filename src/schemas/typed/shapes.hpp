@@ -32,6 +32,7 @@ class shape_set {
   shape_set& operator=(const shape_set&) = delete;
 
   [[nodiscard]] const type_shape& root() const noexcept { return *root_; }
+  [[nodiscard]] bool has_name(const std::string& name) const { return names_.contains(name); }
 
  private:
   const type_shape& add(type_shape::describer type);
@@ -46,7 +47,8 @@ class shape_set {
 [[nodiscard]] inline std::string_view short_name(std::string_view full) noexcept {
   return full.substr(full.rfind('.') + 1);
 }
-/// Whether the names are equal without their namespaces, letter case and underscores, as `order_line` and `OrderLine`.
+/// Whether the names are equal without their namespaces, letter case, spaces and underscores, as `order_line` and
+/// `OrderLine`.
 [[nodiscard]] bool are_similar_names(std::string_view left, std::string_view right);
 /// A member or an enumerator. Null if there is none.
 [[nodiscard]] const type_shape::part* part_named(const type_shape& shape, std::string_view name) noexcept;

@@ -17,7 +17,8 @@ namespace kafka::schemas {
                                                      const std::string& text, const registry::serde_config& settings);
 
 /// Codec is made from a shape and the settings. It has `type`, `serde_name`, `text` and `record_name`. Its `reader` and
-/// `writer` take a registered schema, and return functions that may throw.
+/// `writer` take a registered schema, and return functions that may throw. A format that has rules for
+/// registering also has `check_registrable` and `check_successor`, which throw.
 template <class Codec>
 client::serde_format make_typed_format(type_shape::describer type, const registry::serde_config& settings) {
   const auto shapes = std::make_shared<const shape_set>(type);
@@ -33,6 +34,20 @@ client::serde_format make_typed_format(type_shape::describer type, const registr
   }
   out.record_name = codec->record_name;
   out.own_schemas = [all = local_schemas_of(Codec::type, name, codec->text, settings)] { return all; };
+  if constexpr (requires { codec->check_registrable(); }) {
+    const auto failure_of = [context = "registering " + name](const auto& check) {
+      try {
+        check();
+        return error();
+      } catch (...) {
+        return caught_error(client_errc::invalid_config, context);
+      }
+    };
+    out.own_schemas_failure = failure_of([&] { codec->check_registrable(); });
+    out.check_successor = [codec, failure_of](const registry::schema& own, const registry::registered_schema& latest) {
+      return failure_of([&] { codec->check_successor(own, latest); });
+    };
+  }
   out.copy = [shapes](const void* from, void* to, error& failure) { copy_value(shapes->root(), from, to, failure); };
   out.make_reader = [codec, name](const registry::schema_ptr& written, error& problem) -> client::serde_format::reader {
     const std::string context = "reading " + name + " from schema " +

@@ -19,6 +19,7 @@ struct value_error : std::exception {
   std::string problem;
   /// Such as `.lines[2].price`.
   std::string path;
+  bool is_too_large = false;
 };
 
 /// Names come from schemas, so they can have any length.
@@ -59,6 +60,22 @@ void rethrow_inside(std::string_view member) {
 
 void rethrow_inside(std::size_t index) {
   rethrow_after('[' + std::to_string(index) + ']');
+}
+
+void rethrow_for_default() {
+  value_error inner = current_value_error();
+  if (inner.code == client_errc::incompatible_record ||
+      (inner.code == client_errc::malformed_record && !inner.is_too_large)) {
+    inner.code = client_errc::invalid_config;
+    inner.problem.insert(0, "the default in serde_config::schema does not fit: ");
+  }
+  throw value_error(std::move(inner));
+}
+
+void reject_as_too_large() {
+  value_error out(client_errc::malformed_record, "the value is too large for the size of its payload");
+  out.is_too_large = true;
+  throw value_error(std::move(out));
 }
 
 error caught_error(client_errc code, std::string_view context) {

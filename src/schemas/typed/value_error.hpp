@@ -25,6 +25,11 @@ namespace kafka::schemas {
 [[noreturn]] void rethrow_inside(std::string_view member);
 [[noreturn]] void rethrow_inside(std::size_t index);
 
+/// In a catch block around the reading of a default, which is the application's own: rethrows as invalid_config, unless
+/// the record has run into a limit.
+[[noreturn]] void rethrow_for_default();
+[[noreturn]] void reject_as_too_large();
+
 /// In a catch block: the exception as an error that begins with `context`. A schema_error gets `code`. Exceptions of
 /// the application's constructors are rethrown.
 [[nodiscard]] error caught_error(client_errc code, std::string_view context);
@@ -38,8 +43,7 @@ class reading_budget {
   /// For `count` things that allocate `bytes` each, or only take time.
   void charge(std::uint64_t count, std::size_t bytes = 0) {
     const std::uint64_t each = std::clamp<std::uint64_t>(bytes, 8, UINT32_MAX);
-    if (count > UINT32_MAX || count * each > left_)
-      reject(client_errc::malformed_record, "the value is too large for the size of its payload");
+    if (count > UINT32_MAX || count * each > left_) reject_as_too_large();
     left_ -= count * each;
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The codecs of avro_serde and json_serde.
+#include <array>
 #include <cmath>
 #include <cstdint>
 #include <limits>
@@ -46,6 +47,15 @@ struct link {
   std::unique_ptr<link> next = {};
 };
 BOOST_DESCRIBE_STRUCT(link, (), (next))
+
+namespace order {
+struct created {};
+BOOST_DESCRIBE_STRUCT(created, (), ())
+}  // namespace order
+namespace payment {
+struct created {};
+BOOST_DESCRIBE_STRUCT(created, (), ())
+}  // namespace payment
 
 auto fails(const std::string& code, const std::string& text) {
   struct matcher : Catch::MatcherBase<std::string> {
@@ -144,8 +154,7 @@ TEST_CASE("a derived schema has the type's name, and defaults only for optional 
         R"({"name":"note","type":["null","string"],"default":null}]})");
   CHECK(!avro<pay>().read("\2", record_of("shop.Pay", {{"cents", R"("int")"}})).note);
   CHECK_THROWS_WITH(avro<pay>().read("", record_of("Pay", {})), incompatible("field cents: it is missing"));
-  CHECK_THROWS_WITH(avro<pay>().read("\2", record_of("Refund", {{"cents", R"("long")"}})),
-                    incompatible("found Refund"));
+  CHECK(avro<pay>().read("\2", record_of("db.Value", {{"cents", R"("long")"}})).cents == 1);
   CHECK(avro_as<refund>(record_of("Any", {{"cents", R"("long")"}}), R"({"cents":4})").cents == 4);
 }
 
@@ -234,12 +243,92 @@ TEST_CASE("the alternatives of a variant find their branches by name") {
   CHECK(avro<event>().read("\0\2"s, both).index() == 1);
   CHECK(avro<event>().read("\2", of_refund).index() == 1);
   CHECK_THROWS_WITH(avro_as<pay>(both, R"({"Refund":{"cents":1}})"), incompatible("found Refund"));
-  CHECK(json<event>().read(R"({"cents":1})").index() == 1);
+  CHECK_THROWS_WITH(json<event>().read(R"({"cents":1})"), incompatible("several"));
   CHECK(json<event>().read(R"({"cents":1,"note":null,"new":2})").index() == 0);
   CHECK_THROWS_WITH(json<event>().read("{}"), incompatible("no alternative"));
   using twins = std::variant<box<int>, box<std::int64_t>>;
   CHECK_THROWS_WITH(json<twins>().read(R"({"value":1})"), incompatible("several"));
   CHECK_THROWS_WITH((json<std::variant<std::string, std::vector<std::uint8_t>>>()), bad_config("another alternative"));
+}
+
+TEST_CASE("alternatives with the same short name are told apart by their namespaces, and never by their order") {
+  using event = std::variant<order::created, payment::created>;
+  const auto union_of = [](const std::string& one, const std::string& other) {
+    return '[' + record_of(one, {}) + ',' + record_of(other, {}) + ']';
+  };
+  const std::string both = union_of("acme.payment.Created", "acme.order.Created");
+  CHECK(avro<event>().read("\0"s, both).index() == 1);
+  CHECK(avro<event>().write(order::created(), both) == "\2");
+  CHECK(avro<event>(both).write(order::created()) == "\2");
+  CHECK_THROWS_WITH(avro<order::created>().read("\0"s, both), incompatible("found acme.payment.Created"));
+  CHECK_THROWS_WITH(avro<event>().write(payment::created(), record_of("order.Created", {})), bad_value("payment"));
+  CHECK_THROWS_WITH(avro<event>().read("", record_of("acme.Created", {})), bad_config("could be any"));
+  CHECK_THROWS_WITH(avro<event>().write({}, union_of("a.Created", "b.Created")), bad_config("could be any"));
+  CHECK_THROWS_WITH(avro<event>(union_of("a.Created", "b.Created")), bad_config("which alternative"));
+  CHECK_THROWS_WITH(avro<event>(union_of("Paid", "Ordered")), bad_config("which alternative"));
+  CHECK(avro<event>(union_of("Paid", "order.Created")).write(payment::created()) == "\0"s);
+}
+
+TEST_CASE("a JSON alternative follows the writer's title, and is not written if it looks like another") {
+  using event = std::variant<pay, refund>;
+  CHECK(json<event>().read(R"({"cents":1})", R"({"title":"Pay"})").index() == 0);
+  CHECK(json<event>().read(R"({"cents":1,"note":""})", R"({"title":"Refund"})").index() == 1);
+  CHECK_THROWS_WITH(json<event>().write(pay()), bad_config("refund could be taken for kafka.typed.pay"));
+  CHECK(json<event>().write(refund{1}, R"({"title":"Refund"})") == R"({"cents":1})");
+  CHECK_THROWS_WITH(json<event>().write(refund{1}, R"({"title":"Pay"})"), bad_value("refund"));
+  CHECK_THROWS_WITH((json<std::variant<refund, std::map<std::string, int>>>().write({})), bad_config("map could be"));
+  json<std::variant<pay, leaf>> distinct;
+  CHECK(distinct.read(distinct.write(leaf{1})).index() == 1);
+}
+
+TEST_CASE("JSON times are also read in Jackson's numeric forms, if their unit is certain") {
+  const std::chrono::sys_days day = std::chrono::year(2026) / 1 / 1;
+  const std::string in_millis = R"({"type":"integer","format":"utc-millisec"})";
+  CHECK(json<millis>().read("1767225600.123000000") == day + 123ms);
+  CHECK(json<std::optional<millis>>().read("1767225600123", in_millis) == day + 123ms);
+  CHECK(json<millis>(in_millis).read("-5", "{}") == millis(-5ms));
+  CHECK(json<box<millis>>().read(R"({"value":5})", R"({"properties":{"value":)" + in_millis + "}}").value ==
+        millis(5ms));
+  CHECK_THROWS_WITH(json<millis>().read("1767225600123"), incompatible("utc-millisec"));
+  CHECK_THROWS_WITH(json<millis>().read("-1.5"), incompatible("before 1970"));
+  for (const char* const text : {"1.0001", "1767225600123.0"})
+    CHECK_THROWS_WITH(json<millis>().read(text), incompatible("cannot hold"));
+  CHECK(json<std::chrono::sys_days>().read("[2026, 1, 1]") == day);
+  CHECK(json<std::chrono::local_seconds>().read("[2026,1,1,8,15]").time_since_epoch() ==
+        (day + 8h + 15min).time_since_epoch());
+  CHECK(json<std::chrono::milliseconds>().read("[8,15]") == 8h + 15min);
+  CHECK(json<std::chrono::milliseconds>().read("[8,15,1,2000000]") == 8h + 15min + 1002ms);
+  for (const char* const text : {"[]", "[2026,1]", "[2026,2,30]", "[2026,1,1,1]", "[2026,1,101]", "[2026,-1,1]"})
+    CHECK_THROWS_WITH(json<std::chrono::sys_days>().read(text), incompatible("cannot hold"));
+}
+
+TEST_CASE("an own JSON Schema must fit the type for reading too") {
+  const auto with = [](const std::string& type) { return R"({"properties":{"value":{"type":")" + type + "\"}}}"; };
+  CHECK_THROWS_WITH(json<box<int>>(with("string")), bad_config("no integer"));
+  CHECK_THROWS_WITH(json<box<std::optional<int>>>(with("string")), bad_config("no integer"));
+  CHECK_THROWS_WITH(json<pay>(R"({"properties":{"cents":{},"notes":{}}})"), bad_config("pay.note"));
+  CHECK(json<box<decimal>>(with("string")).read(R"({"value":"1.5"})").value == decimal(15, 1));
+  CHECK(
+      json<pay>(R"({"allOf":[{"properties":{"cents":{}}},{"properties":{"note":{}}}]})").read(R"({"cents":1})").cents ==
+      1);
+}
+
+TEST_CASE("a record is not blamed for a default that the member cannot hold, or for a schema that cannot be parsed") {
+  const auto with = [](const std::string& type) { return record_of("B", {{"value", type}}); };
+  const std::string empty = record_of("B", {});
+  CHECK_THROWS_WITH(avro<box<uuid>>(with(R"("string","default":"")")).read("", empty),
+                    bad_config("value: the default"));
+  CHECK_THROWS_WITH(avro<box<std::uint32_t>>(with(R"("long","default":-1)")).read("", empty), bad_config("default"));
+  CHECK_THROWS_WITH(avro<box<decimal>>(with(decimal_of(4, 2) + R"(,"default":"")")).read("", empty),
+                    bad_config("default"));
+  CHECK_THROWS_WITH(json<box<int>>(R"({"properties":{"value":{"default":null}}})").read("{}"), bad_config("default"));
+  CHECK_THROWS_WITH(avro<pay>().read("", R"("unknown")"), fails("unsupported_feature", "not defined"));
+}
+
+TEST_CASE("a derived type without a namespace gets that of the record around it") {
+  using code = std::array<std::uint8_t, 3>;
+  CHECK_THAT((avro<box<std::variant<code, std::vector<code>>>>().own_schema()),
+             Contains(R"("name":"fixed3","namespace":"kafka.typed")") && Contains(R"("items":"kafka.typed.fixed3")"));
 }
 
 TEST_CASE("whole values of type bytes have no length, and strings must be UTF-8") {
