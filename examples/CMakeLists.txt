@@ -153,13 +153,13 @@ endif()
 kafka_example(order_service ASIO SERVICE OrderService LIBS asio_kafka::registry)
 
 # The tutorial.
-kafka_example(tutorial_send SERVICE TutorialSend)
+kafka_example(tutorial_send SERVICE TutorialSend LIBS asio_kafka::registry)
 if(KAFKA_HAVE_TLS)
-  kafka_example(tutorial_service SERVICE SecuredTutorialService)
+  kafka_example(tutorial_service ASIO SERVICE SecuredTutorialService LIBS asio_kafka::registry)
 else()
-  kafka_example(tutorial_service SERVICE TutorialService)
+  kafka_example(tutorial_service ASIO SERVICE TutorialService LIBS asio_kafka::registry)
 endif()
-kafka_example(tutorial_test EXPECT "billing order-1.*passed" LIBS asio_kafka::fake)
+kafka_example(tutorial_test ASIO EXPECT "billing order-1.*passed" LIBS asio_kafka::fake asio_kafka::registry)
 
 # Programs that the pages under docs/ quote, in addition to those above.
 kafka_example(configured_by_file EXPECT "offset 0")

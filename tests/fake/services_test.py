@@ -41,6 +41,8 @@ class ServiceTest(unittest.TestCase):
         self.folder = self.enterContext(tempfile.TemporaryDirectory())
         self.fake = self.launch(CLI, "fake", "--port", "0", "--nodes", "3", "--commands", *self.cluster_options, stdin=subprocess.PIPE)
         self.brokers = self.fake.stdout.readline().strip()
+        if "--registry" in self.cluster_options:
+            self.url = self.fake.stdout.readline().strip()
         self.create_topic()
 
     def launch(self, *command, stdin=None, stdout=subprocess.PIPE):
@@ -373,15 +375,17 @@ class Ledger(ServiceTest):
 
 class TutorialSend(ServiceTest):
     topic = "orders"
+    cluster_options = ("--registry",)
 
     def send(self, lines):
         properties = Path(self.folder, "client.properties")
-        properties.write_text(f"bootstrap.servers={self.brokers}\n", encoding="utf-8")
+        properties.write_text(f"bootstrap.servers={self.brokers}\nschema.registry.url={self.url}\n", encoding="utf-8")
         return subprocess.run([SERVICE, properties], input=lines, capture_output=True, text=True, timeout=PATIENCE, check=False)
 
     def test_each_line_becomes_an_order(self):
         self.assertEqual(self.send("order-1 apples\norder-2 pears\n").returncode, 0)
-        self.assertCountEqual(self.cli("consume", "orders", "-eq", "-f", "%k=%s ").split(), ["order-1=apples", "order-2=pears"])
+        self.assertCountEqual(self.cli("consume", "orders", "-eq", "--registry", self.url, "-f", "%k=%s ").split(),
+                              ['order-1={"item":"apples"}', 'order-2={"item":"pears"}'])
 
     def test_a_rejected_order_is_named_and_fails_the_program(self):
         self.cli("configs", "set", "orders", "max.message.bytes=100")
@@ -394,13 +398,14 @@ class Billing(ServiceTest):
     """A service that writes an invoice with the key of each order."""
 
     topic = "orders"
+    apples = "apples"
 
     def start(self, stdout=subprocess.PIPE):
         return self.launch(SERVICE, self.brokers, stdout=stdout)
 
     def order(self, keys, *arguments):
         self.cli("topics", "create", "invoices", "--replication-factor", "3")
-        self.cli("produce", "orders", "-q", "-K", ":", *arguments, stdin="".join(f"{key}:apples\n" for key in keys))
+        self.cli("produce", "orders", "-q", "-K", ":", *arguments, stdin="".join(f"{key}:{self.apples}\n" for key in keys))
 
     def invoices(self):
         return self.cli("consume", "invoices", "-eq", "-f", "%k ").split()
@@ -606,9 +611,37 @@ class HttpCalls(ServiceTest):
 
 
 class TutorialService(Billing):
+    cluster_options = ("--registry",)
+    apples = '{"item":"apples"}'
+
+    def as_avro(self):
+        schema = Path(self.folder, "order.avsc")
+        schema.write_text(json.dumps({"type": "record", "name": "Order", "fields": [{"name": "item", "type": "string"}]}))
+        return "--registry", self.url, "--schema-file", schema, "--register"
+
+    def order(self, keys, *arguments):
+        super().order(keys, *arguments, *self.as_avro())
+
+    def check_failure_of_eleventh_order(self, value, cause):
+        """That order must become a dead letter after three attempts, and all others must be billed."""
+        orders = (f"{number}:{json.dumps({'item': value if number == 10 else 'apples'})}\n" for number in range(20))
+        self.cli("topics", "create", "invoices", "--config", "max.message.bytes=1000")
+        self.cli("topics", "create", "orders-dead")
+        self.cli("produce", "orders", "-q", "-K", ":", "-p", "0", *self.as_avro(), stdin="".join(orders))
+        service = self.start()
+        self.until(lambda: len(self.invoices()) >= 19)
+        self.end(service)
+        self.assert_group_is_empty()
+        self.assertEqual(self.lag(), 0)
+        self.assertCountEqual(self.invoices(), [str(number) for number in range(20) if number != 10])
+        self.assertEqual(self.cli("consume", "orders-dead", "-eq", "-f", "%k"), "10")
+        headers = dict(json.loads(self.cli("consume", "orders-dead", "-eq", "--json"))["headers"])
+        self.assertEqual(headers["__dlq.errors.delivery.count"], "3")
+        self.assertRegex(headers["__dlq.errors.message"], cause)
+
     def start(self, *arguments, settings="", stdout=subprocess.PIPE):
         properties = Path(self.folder, "client.properties")
-        properties.write_text(f"bootstrap.servers={self.brokers}\n{settings}\n", encoding="utf-8")
+        properties.write_text(f"bootstrap.servers={self.brokers}\nschema.registry.url={self.url}\n{settings}\n", encoding="utf-8")
         return self.launch(SERVICE, properties, *arguments, stdout=stdout)
 
     def test_a_restart_after_sigkill_bills_the_remaining_orders(self):
@@ -634,13 +667,16 @@ class TutorialService(Billing):
 
 class SecuredTutorialService(TutorialService):
     def test_a_properties_file_is_enough_for_tls_and_sasl(self):
-        secured = self.launch(CLI, "fake", "--port", "0", "--protocol", "SASL_SSL", "--user", "alice=sesame", "--client-files", self.folder)
+        secured = self.launch(CLI, "fake", "--port", "0", "--protocol", "SASL_SSL", "--user", "alice=sesame", "--registry",
+                              "--client-files", self.folder)
         self.brokers = secured.stdout.readline().strip()
+        self.url = secured.stdout.readline().strip()
         properties = Path(self.folder, "client.properties")
         self.cli("topics", "create", "invoices", "-F", properties)
-        self.cli("produce", "orders", "-q", "-k", "order-1", "-v", "apples", "-F", properties)
+        self.cli("produce", "orders", "-q", "-k", "order-1", "-v", self.apples, "-F", properties, *self.as_avro())
         self.launch(SERVICE, properties)
-        self.assertEqual(self.cli("consume", "invoices", "-q", "-n", "1", "-f", "%s", "-F", properties), "invoice for apples")
+        invoice = self.cli("consume", "invoices", "-q", "-n", "1", "-f", "%s", "-F", properties)
+        self.assertEqual(json.loads(invoice), {"text": "invoice for apples"})
 
 
 class OrderService(ServiceTest):
@@ -651,7 +687,6 @@ class OrderService(ServiceTest):
 
     def setUp(self):
         super().setUp()
-        self.url = self.fake.stdout.readline().strip()
         for topic in ("verdicts", "orders-dlt"):
             self.cli("topics", "create", topic)
         self.schema = Path(self.folder, "order.avsc")
