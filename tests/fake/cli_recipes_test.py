@@ -131,7 +131,7 @@ class BenchRecipes(RecipeTest):
 
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
     def test_a_script_reads_the_lost_records(self):
-        self.assertEqual(self.bench("kafka-bench-results.md", "jq")[1], "0")
+        self.assertEqual(self.bench("kafka-bench.md", "jq")[1], "0")
 
 
 if __name__ == "__main__":

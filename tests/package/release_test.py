@@ -14,7 +14,8 @@ ROOT = Path(__file__).resolve().parents[2]
 VERSION = re.findall(r"project\(asio_kafka VERSION ([\d.]+)", (ROOT / "CMakeLists.txt").read_text())[0]
 MINOR = VERSION.rpartition(".")[0]
 PLACES = {"ports/asio-kafka/vcpkg.json": [f'"{VERSION}"'], "CHANGELOG.md": [f"## {VERSION}"], "README.md": [f"Version {MINOR}"],
-          "docs/getting-started.md": [f"asio_kafka {MINOR}", f"libasio-kafka{MINOR}", f"asio-kafka/{VERSION}", f"asio-kafka-{VERSION}.tar"]}
+          "docs/getting-started.md": [f"asio_kafka {MINOR}"],
+          "docs/building.md": [f"libasio-kafka{MINOR}", f"asio-kafka/{VERSION}", f"asio-kafka-{VERSION}.tar"]}
 WITHOUT_CONFIGURATION = {name: value for name, value in os.environ.items() if not name.startswith("GIT_")} | {
     "GIT_CONFIG_GLOBAL": os.devnull, "GIT_CONFIG_NOSYSTEM": "1"}
 

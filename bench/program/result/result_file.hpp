@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The stored format of a run's result: one JSON object. docs/kafka-bench-results.md describes it.
+// The stored format of a run's result: one JSON object. README.md in this directory describes it.
 #pragma once
 
 #include <string>
