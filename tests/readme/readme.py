@@ -11,7 +11,7 @@ import textwrap
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 README = ROOT / "README.md"
-PROTOCOL = ROOT / "docs/protocol.md"
+PROTOCOL = ROOT / "src/protocol/README.md"
 TABLE = re.compile(r"(<!-- api table:[^\n]*-->\n)(.*?)(<!-- end of api table -->)", re.S)
 
 
