@@ -49,7 +49,9 @@ int main(int argc, char** argv) try {
   if (const kafka::error failure = kafka::registry::load_properties(file, registry)) throw failure;
   kafka::registry::async_client schemas(context.get_executor(), registry);
 
-  kafka::producer_config output{.log = kafka::log_to_stderr};  // names unreachable brokers
+  // The handler waits for each invoice, so no other record could join a lingering batch. The log names unreachable
+  // brokers.
+  kafka::producer_config output{.linger = 0ms, .log = kafka::log_to_stderr};
   if (const kafka::error failure = kafka::load_properties(file, output)) throw failure;
   kafka::async::producer producer(context, output);
 
