@@ -34,15 +34,15 @@ class protobuf_format {
     if (!settings.schema.empty() || !settings.references.empty())
       failure = {client_errc::invalid_config, "protobuf_serde takes neither serde_config::schema nor references"};
     const auto copy = [](const void* from, void* to, error&) { *static_cast<T*>(to) = *static_cast<const T*>(from); };
-    return {registry::schema_type::protobuf,
-            "protobuf_serde",
-            name(),
-            name(),
-            failure,
-            own_files,
-            make_reader,
-            make_writer,
-            copy};
+    return {.type = registry::schema_type::protobuf,
+            .serde_name = "protobuf_serde",
+            .type_name = name(),
+            .record_name = name(),
+            .failure = failure,
+            .own_schemas = own_files,
+            .make_reader = make_reader,
+            .make_writer = make_writer,
+            .copy = copy};
   }
 
  private:

@@ -274,7 +274,7 @@ error read_rejection(int status, std::string_view body, bool may_be_unknown) {
   json_member members[] = {{"error_code"}, {"message"}};
   const auto& [code, message] = members;
   const bool is_json = read_json_object(body, members);
-  const std::optional<std::int32_t> own_code = is_json ? number_in(code) : std::nullopt;
+  const std::int32_t own_code = is_json ? number_in(code).value_or(0) : 0;
   if (is_json && message.is == json_kind::string) {
     std::string text = protocol::replace_malformed_utf8(shortened_rejection(message.text.reveal()));
     std::ranges::replace_if(text, [](char one) { return static_cast<unsigned char>(one) < ' '; }, ' ');
@@ -282,12 +282,12 @@ error read_rejection(int status, std::string_view body, bool may_be_unknown) {
   }
   if (may_be_unknown && status == 404 && own_code != 40403) return {errc::unexpected_response, why, error_class::fatal};
   // A proxy responds like this for a wrong path, but also while it has no registry behind it.
-  const bool is_unrouted = status == 404 && !own_code;
+  const bool is_unrouted = status == 404 && own_code == 0;
   if (is_unrouted)
     why += ": the response is not the registry's; if it is running, check the path of schema.registry.url";
   if (status >= 300 && status < 400) why += ": redirects are not followed, so configure the target URL instead";
   const bool may_pass = is_unrouted || status == 408 || status == 429 || status >= 500;
-  return {code_for(status, own_code.value_or(0)), why, may_pass ? error_class::retriable : error_class::fatal};
+  return {code_for(status, own_code), why, may_pass ? error_class::retriable : error_class::fatal};
 }
 
 }  // namespace kafka::registry
