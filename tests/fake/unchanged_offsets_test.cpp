@@ -143,6 +143,18 @@ TEST_CASE_METHOD(committed_member, "commit repeats an offset that may no longer 
   CHECK(stored(2) == 1);
 }
 
+TEST_CASE_METHOD(committed_member, "commit leaves out nothing with a manual assignment") {
+  self().unsubscribe();
+  self().assign({{"t", 0, position::at(1)}, {"t", 1, position::at(1)}, {"t", 2, position::at(1)}});
+  for (const int partition : all) receive(partition);
+  REQUIRE(until([&] {
+    error failure;
+    self().commit(failure);  // rejected until the member has left
+    return !failure;
+  }));
+  CHECK(commit() == all);
+}
+
 TEST_CASE_METHOD(committed_member, "commit leaves out nothing if transactions may commit offsets") {
   producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "p"});
   writer.init_transactions();

@@ -16,8 +16,9 @@ void consumer_engine::post_commit(group::offsets::positions what, steady_time de
 
 group::offsets::positions consumer_engine::received_offsets() {
   const progress_stage stage = stage_of_caller();
-  // The partition_table does not see what transactions commit.
-  if (stage != progress_stage::received || may_send_offsets_) return partitions_.offsets_of(partitions_.all(), stage);
+  // The partition_table does not see what transactions commit, nor other clients, which only a membership keeps out.
+  if (stage != progress_stage::received || may_send_offsets_ || partitions_.is_chosen_by_application())
+    return partitions_.offsets_of(partitions_.all(), stage);
   return partitions_.unacknowledged_offsets(after({}));
 }
 
