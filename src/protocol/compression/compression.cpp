@@ -59,7 +59,7 @@ error compression_unsupported(compression codec) {
 compression_levels compression_level_range(compression codec) noexcept {
   switch (codec) {
     case compression::gzip:
-      return {0, 9, KAFKA_WITH_LIBDEFLATE != 0 ? 5 : 6};  // libdeflate's 5 compresses as well as zlib's 6
+      return {0, 9, KAFKA_WITH_LIBDEFLATE != 0 ? 5 : 6};  // libdeflate's 5 is about as good as zlib's 6
     case compression::lz4:
       return {0, 12, 0};
     case compression::zstd:
