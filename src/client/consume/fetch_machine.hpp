@@ -209,7 +209,7 @@ class fetch_machine {
     std::uint64_t missing_in = 0;
     /// The number of the last response with records for this partition. Partitions with lower numbers are served first.
     std::uint64_t served = 0;
-    /// The size of the largest batch that was fetched since the position was set.
+    /// About the size of the largest batch of its topic that was fetched since the position was set.
     std::size_t batch_bytes = 0;
     /// A response whose records may belong to another topic of the same name.
     std::optional<deferred_response> deferred;
@@ -373,6 +373,9 @@ class fetch_machine {
   void check_budget(steady_time now);
   /// How many bytes a response of this broker may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(const source& from, std::size_t brokers) const;
+  /// A broker returns a batch above a partition's limit only for the first partition of a response. So the others of
+  /// its topic must not wait to learn the size for themselves.
+  void learn_batch_size(const std::string& topic, std::size_t bytes);
   void count_backlogs(const sent_request& sent, source& from);
   /// Call it after the partitions of a response with so many `bytes` of records were handled.
   void fit_size(const sent_request& sent, source& from, fetch_size::response seen, std::size_t bytes,
@@ -482,6 +485,9 @@ class fetch_machine {
   backoff pause_;
   random_source random_;
   state_map states_;
+  /// While the fetch_budget is shared: the partitions that were behind their end, or did not know it, at the last
+  /// response with a backlog. 0 before that.
+  std::size_t behind_ = 0;
   std::unordered_map<request_id, sent_request> in_flight_;
   std::map<std::int32_t, source> sources_;
   /// When a partition that waits for no response needs a step.

@@ -491,7 +491,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     }
     const protocol::record_batch& batch = reader.batch();
     const bool wanted = filter.keeps(batch) && batch.next_offset() > state.offset;
-    state.batch_bytes = std::max(state.batch_bytes, batch.bytes().size());
+    if (batch.bytes().size() > state.batch_bytes) learn_batch_size(partition.first.topic, batch.bytes().size());
     if (wanted) result.batches.push_back(batch);
     // Compaction may have emptied the batch's end: its header, not its last record, says where to continue.
     state.offset = std::max(state.offset, batch.next_offset());

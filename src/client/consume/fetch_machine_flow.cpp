@@ -39,9 +39,15 @@ std::int32_t fetch_machine::share_of(const source& from, std::size_t brokers) co
 }
 
 std::size_t fetch_machine::partition_limit(std::size_t batch_bytes) const noexcept {
-  const std::size_t share = budget_->share_among(std::max<std::size_t>(states_.size(), 1));
+  const std::size_t share = budget_->share_among(std::max<std::size_t>(behind_ > 0 ? behind_ : states_.size(), 1));
   const std::size_t useful = std::max({share, 2 * batch_bytes, static_cast<std::size_t>(config_.fetch_bytes_min)});
   return std::min(useful, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
+}
+
+void fetch_machine::learn_batch_size(const std::string& topic, std::size_t bytes) {
+  // The margin keeps slowly growing batches from causing this search each time.
+  for (auto next = states_.lower_bound({topic, 0}); next != states_.end() && next->first.topic == topic; ++next)
+    next->second.state.batch_bytes = std::max(next->second.state.batch_bytes, bytes + bytes / 8);
 }
 
 void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
@@ -69,6 +75,12 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
                              bool is_throttled) {
   const bool had_backlog = from.backlogs > 0;
   count_backlogs(sent, from);
+  if (from.backlogs > 0 && budget_->share_among(1) != SIZE_MAX) {
+    // Idle partitions need no share. Those that the loop has suspended will want theirs.
+    behind_ = static_cast<std::size_t>(std::ranges::count_if(states_, [](const entry& one) {
+      return one.second.state.end < 0 || one.second.state.offset < one.second.state.end;
+    }));
+  }
   const steady_time::duration others = receiving_time_ - from.receiving_time_before;
   receiving_time_ += seen.timing.transfer;
   // Subtract the parts of the wait that do not show a slow broker: the transfers of other responses and, if the broker
