@@ -63,9 +63,11 @@ parallel_loop::polled parallel_loop::poll() {
   if (is_full()) return pause();
   room_below_ = 0;
   const bool is_scarce = 2 * schedule_.all().records >= records_max_;
+  // A small schedule stays in the processor's cache.
+  const std::size_t part =
+      schedule_.ready() >= ready_max_ ? ready_max_ / partitions_ : records_max_ / (is_scarce ? 4 * partitions_ : 2);
   // Each poll looks at all partitions, so it takes at least as many records.
-  const std::size_t share =
-      std::max({records_max_ / (is_scarce ? 4 * partitions_ : 2), poll_records_least, partitions_});
+  const std::size_t share = std::max({part, poll_records_least, partitions_});
   waiting.unlock();
   error failure;
   const std::size_t limit = bytes_max();
