@@ -159,6 +159,18 @@ TEST_CASE_METHOD(failing_processor, "a stopped processor throws if its last comm
   CHECK(thrown.code() == (is_retriable(code) ? make_error_code(client_errc::timed_out) : make_error_code(code)));
 }
 
+TEST_CASE_METHOD(failing_processor, "a stopped processor waits for its last commit only until stop_timeout") {
+  config.batch_time_max = 20s;
+  config.consumer.stop_timeout = 2s;
+  reject(api_key::end_txn, broker_errc::concurrent_transactions);
+  launch();
+  REQUIRE(until([&] { return cluster.end_offset("copy", 0) == 1; }));
+  const auto stopped_at = std::chrono::steady_clock::now();
+  finish();
+  CHECK(thrown == client_errc::timed_out);
+  CHECK(std::chrono::steady_clock::now() - stopped_at < 10s);
+}
+
 TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordinator is busy for some seconds") {
   SECTION("a late response") {
     cluster.set_latency(GENERATE(api_key::init_producer_id, api_key::end_txn), 4s, 4s);
