@@ -26,8 +26,8 @@ from checkout import Tree
 
 SKIPPED = 77
 CPP = (".cpp", ".hpp")
-# Only Windows compiles these, so a build here has neither their commands nor the system headers that they include.
-WINDOWS_ONLY = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$")
+# A build here has neither the commands of these nor the headers that they include: those of Windows, and of Avro C++.
+COMPILED_ELSEWHERE = re.compile(r"_windows\.cpp$|/windows_\w+\.hpp$|^bench/typed/avro_cpp\.cpp$")
 # How many sources are checked as one unit, at most. This limits memory, and the work that an unforeseen clash wastes.
 TOGETHER = 70
 # Each program defines one of these, so they are renamed.
@@ -249,7 +249,7 @@ def split_at_errors(root: Path, sources: list[str], output: str) -> tuple[list[s
 
 
 def lint_cpp(root: Path, names: list[str], build: Build) -> bool:
-    wanted = [name for name in names if name.endswith(CPP) and not WINDOWS_ONLY.search(name)]
+    wanted = [name for name in names if name.endswith(CPP) and not COMPILED_ELSEWHERE.search(name)]
     # opentelemetry-cpp is optional.
     wanted = [name for name in wanted if "/opentelemetry" not in name or name in build.commands]
     if base := os.environ.get("KAFKA_LINT_BASE"):
