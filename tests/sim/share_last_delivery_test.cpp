@@ -140,7 +140,7 @@ TEST_CASE("after a dead-letter write has blocked, writes pause for the same time
     client::share_attempt attempt(rules, job);
     job.reject();
     REQUIRE(attempt.needs_letter(nullptr));
-    if (start_letter(attempt, world.now())) {
+    if (start_letter(attempt, world.now(), client_errc::timed_out)) {
       tried.push_back(job.offset());
       user.wait(20s);
       attempt.on_written(client_errc::timed_out, world.now());

@@ -19,7 +19,7 @@ bool fail_job(const acquired_record& job, int attempts, const error& written) {
     job.retry();
     return false;
   }
-  REQUIRE(start_letter(attempt, {}));
+  REQUIRE(start_letter(attempt, {}, written));
   attempt.on_written(written, {});
   if (written) REQUIRE(client::cause_of(attempt.problem).code() == written.code());
   return true;

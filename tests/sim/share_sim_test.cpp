@@ -240,9 +240,11 @@ class share_run : share_world {
     const client::share_rules rules = letter_rules(30'000);
     client::share_attempt attempt(rules, record);
     if (attempt.needs_handler()) record.reject();
-    if (!attempt.needs_letter(nullptr) || !start_letter(attempt, now())) return;
-    if (below(2) == 0) {
-      attempt.on_written(client_errc::timed_out, now());
+    if (!attempt.needs_letter(nullptr)) return;
+    const error result = below(2) == 0 ? error(client_errc::timed_out) : error();
+    if (!start_letter(attempt, now(), result)) return;
+    if (result) {
+      attempt.on_written(result, now());
       REQUIRE(attempt.problem);
       return;
     }

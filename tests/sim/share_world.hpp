@@ -178,19 +178,28 @@ inline std::vector<std::int64_t> offsets_from(std::int64_t first, std::size_t co
   return out;
 }
 
-/// The rules of with_dead_letters. A write never completes by itself: the test passes its result to on_written().
-inline client::share_rules letter_rules(int attempts) {
-  return client::rules_of({"dlq", "g", attempts}, true, {[](const message&, const client::letter_callback&) {}});
+/// The result of the next write of letter_rules(), which takes it.
+inline std::optional<error>& next_letter_result() {
+  static std::optional<error> result;
+  return result;
 }
 
-/// Starts to write the letter, and returns false if that has failed at once, because writes are suspended.
-inline bool start_letter(client::share_attempt& attempt, steady_time now) {
-  const auto is_started = std::make_shared<bool>(true);
-  attempt.write(now, [&attempt, now, is_started](const error& failure) {
-    *is_started = false;
-    attempt.on_written(failure, now);
+/// The rules of with_dead_letters, for start_letter().
+inline client::share_rules letter_rules(int attempts) {
+  const auto write = [](const message&, const client::letter_callback& done) {
+    done(std::exchange(next_letter_result(), std::nullopt).value_or(error()));
+  };
+  return client::rules_of({"dlq", "g", attempts}, true, {write});
+}
+
+/// Writes the letter with this result, which the test then passes to on_written(). Returns false if the write has
+/// failed at once instead, because writes are suspended.
+inline bool start_letter(client::share_attempt& attempt, steady_time now, const error& result) {
+  next_letter_result() = result;
+  attempt.write(now, [&](const error& failure) {
+    if (next_letter_result()) attempt.on_written(failure, now);
   });
-  return *is_started;
+  return !next_letter_result();
 }
 
 inline acquired_record first_of(const acquired_records& all) {
