@@ -74,7 +74,6 @@ class AvroExample(SchemaTest):
             self.written_with(CHAIN, TEA + b"\2" * 500_000 + b"\0"): "levels deep",
             frame(self.older, b"\xfe\xff\xff\xff\x0f"): "field name",
             frame(self.older, b"\x7f\x0a\x06USD"): "field name",
-            frame(self.registry.forge("products-value", '"nothing"'), TEA): "nothing",
         }
         self.send(*causes, frame(self.older, TEA))
         lines, errors = self.run_example()
@@ -85,6 +84,7 @@ class AvroExample(SchemaTest):
     def test_a_record_that_may_be_valid_but_cannot_be_read_ends_the_program_with_its_offset_and_cause(self):
         causes = [
             (frame(999, TEA), "not registered"),
+            (frame(self.registry.forge("others-value", '"nothing"'), TEA), "nothing"),
             (self.written_with("{}", kind="JSON"), "JSON schema"),
             (self.written_with('"string"'), "found string"),
             (self.written_with(OLDER | {"name": "shop.Service"}), "found shop.Service"),

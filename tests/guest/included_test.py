@@ -423,7 +423,8 @@ class Releases(IncludingProject):
 
     def test_each_target_builds_only_its_own_parts(self) -> None:
         fetch = f'include(FetchContent)\nFetchContent_Declare(asio_kafka SOURCE_DIR "{ROOT}")\nFetchContent_MakeAvailable(asio_kafka)'
-        parts = {"producer": set(), "minimal": {"consumer"}, "client": {"consumer", "more"}, "fake": {"consumer", "more", "fake"},
+        parts = {"producer": set(), "minimal": {"consumer"}, "client": {"consumer", "more"},
+                 "fake": {"consumer", "more", "fake", "registry"},  # its registry has the parser of schemas
                  "registry": {"consumer", "more", "registry"}}
         for lines in (INCLUDE, fetch):
             self.configure(lines + "".join(f"""
