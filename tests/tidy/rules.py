@@ -35,7 +35,6 @@ _LAW = (
     (r"src/client/(runtime/|diagnosis/diagnose\.|facade/password_salting)", dict(ours=("base", "io", "protocol", "group", "client", "net"), boost=(), system=())),
     (r"src/client/cluster/network_actions", dict(ours=("base", "protocol", "client", "net"), boost=(), system=())),
     (r"src/client/config/login_settings", dict(ours=("base", "client", "net"), boost=(), system=())),
-    (r"src/client/progress/failure_rules\.cpp", dict(ours=("base", "protocol", "client"), boost=("system",), system=())),
     (r"src/client/", dict(ours=("base", "protocol", "group", "client"), boost=(), system=())),
     (r"src/net/", dict(ours=("base", "io", "protocol", "net"), boost=(), system=("openssl",))),
     (r"src/fake/(registry/)?tcp_server", dict(ours=("base", "io", "protocol", "fake", "net"), boost=("asio", "system"), system=())),

@@ -12,7 +12,6 @@
 #include <optional>
 #include <utility>
 
-#include "client/facade/async_exceptions.hpp"
 #include "client/loops/consumer_loop.hpp"
 
 namespace kafka::async {
@@ -21,7 +20,7 @@ run_operation::run_operation(arguments&& given)
     : engine_(std::move(given.engine)),
       options_(std::move(given.options)),
       handler_(std::move(given.handler)),
-      control_(*engine_, {}, handler_.takes_token(), false, first_of_multiple),
+      control_(*engine_, {}, handler_.takes_token()),
       strand_(boost::asio::make_strand(executor_of(*engine_))),
       owner_(strand_, never),
       pause_(strand_),

@@ -11,7 +11,6 @@
 #include <list>
 
 #include "client/async/async_operation.hpp"
-#include "client/facade/async_exceptions.hpp"
 #include "client/facade/async_share_dead_letters.hpp"
 #include "client/loops/share_loop.hpp"
 #include "client/progress/loop_options.hpp"
@@ -257,7 +256,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   boost::asio::steady_timer owner_;
   boost::asio::steady_timer deadline_{strand_};
   const loop_operation done_;
-  const client::share_rules rules_{engine_->config().on_failure, engine_->config().group_id, 0, first_of_multiple};
+  const client::share_rules rules_{engine_->config().on_failure, engine_->config().group_id};
   const bool guards_ = client::is_on(rules_.policy) || handler_.takes_token();
   client::loop_ending ending_{engine_->config()};
 

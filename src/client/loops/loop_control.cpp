@@ -20,11 +20,10 @@ constexpr std::chrono::milliseconds letter_time{2000};
 }  // namespace
 
 loop_control::loop_control(consumer_engine& engine, const std::stop_token& stop_by, bool takes_token,
-                           bool in_transactions, exception_unwrapper unwrap)
+                           bool in_transactions)
     : engine_(engine),
       takes_token_(takes_token),
       in_transactions_(in_transactions),
-      unwrap_(unwrap),
       seed_(system::random_number()),
       stop_by_(stop_by),
       on_stop_(stop_by, [this] { stop(), engine_.nudge(); }) {
@@ -42,7 +41,7 @@ setback loop_control::judge(const record_view& failed, const std::exception_ptr&
   if (!thrown || excuses(stop)) return out;
   try {
     const consumer_config& config = engine_.config();
-    const failure_verdict verdict = judge_failure(config.on_failure, failed, thrown, count, seed_++, unwrap_);
+    const failure_verdict verdict = judge_failure(config.on_failure, failed, thrown, count, seed_++);
     if (verdict.next == failure_verdict::step::stop) std::rethrow_exception(verdict.thrown);
     const topic_partition where = failed.to_topic_partition();
     std::string context = "offset " + std::to_string(failed.offset()) + " of " + to_string(where);

@@ -53,8 +53,7 @@ struct setback {
 class loop_control {
  public:
   /// `stop_by` calls stop() and wakes the loop. `in_transactions`: the loop writes the letters itself.
-  loop_control(consumer_engine& engine, const std::stop_token& stop_by, bool takes_token, bool in_transactions = false,
-               exception_unwrapper unwrap = nullptr);
+  loop_control(consumer_engine& engine, const std::stop_token& stop_by, bool takes_token, bool in_transactions = false);
 
   [[nodiscard]] const std::shared_ptr<loop_signals>& signals() const noexcept { return signals_; }
   [[nodiscard]] bool has_policy() const noexcept { return has_policy_; }
@@ -113,7 +112,6 @@ class loop_control {
   consumer_engine& engine_;
   const bool takes_token_;
   const bool in_transactions_;
-  const exception_unwrapper unwrap_;
   const bool has_policy_ = is_on(engine_.config().on_failure);
   const std::shared_ptr<loop_signals> signals_ = std::make_shared<loop_signals>();
   const std::shared_ptr<mailbox> mail_ = std::make_shared<mailbox>();

@@ -2,7 +2,6 @@
 #include "client/progress/failure_rules.hpp"
 
 #include <algorithm>
-#include <boost/system/system_error.hpp>
 #include <string_view>
 #include <system_error>
 
@@ -12,24 +11,21 @@ namespace kafka::client {
 
 namespace {
 
-bool is_ours(const std::error_code& code) {
-  return std::string_view(code.category().name()).starts_with("kafka.");
-}
-
-std::exception_ptr inner_of(const std::exception_ptr& thrown, exception_unwrapper unwrap) {
+std::exception_ptr inner_of(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const std::nested_exception& outer) {
     return outer.nested_ptr();
   } catch (...) {
+    const exception_unwrapper unwrap = asio_unwrapper;
     return unwrap ? unwrap(thrown) : nullptr;
   }
 }
 
 /// For an exception that is not ours, but may contain one that is.
-error cause_within(const std::exception_ptr& thrown, const char* text, exception_unwrapper unwrap) {
-  const std::exception_ptr inner = inner_of(thrown, unwrap);
-  const error cause = inner ? cause_of(inner, unwrap) : error(client_errc::handler_failed);
+error cause_within(const std::exception_ptr& thrown, const char* text) {
+  const std::exception_ptr inner = inner_of(thrown);
+  const error cause = inner ? cause_of(inner) : error(client_errc::handler_failed);
   // If the second operation of `a && b` fails, Asio cancels the first one, and keeps only the exception of that.
   if (cause == client_errc::handler_failed || cause == client_errc::cancelled)
     return {client_errc::handler_failed, text};
@@ -57,28 +53,25 @@ bool is_rejected_by_broker(const error& why) noexcept {
          why == broker_errc::invalid_record || why == broker_errc::invalid_timestamp;
 }
 
-error cause_of(const std::exception_ptr& thrown, exception_unwrapper unwrap) {
+error cause_of(const std::exception_ptr& thrown) {
   try {
     std::rethrow_exception(thrown);
   } catch (const error& known) {
     return known;
-  } catch (const boost::system::system_error& coded) {
-    const std::error_code code = coded.code();
-    return is_ours(code) ? error(code, coded.what()) : cause_within(thrown, coded.what(), unwrap);
   } catch (const std::system_error& coded) {
-    return is_ours(coded.code()) ? error(coded.code(), coded.what()) : cause_within(thrown, coded.what(), unwrap);
+    return is_ours(coded.code()) ? error(coded.code(), coded.what()) : cause_within(thrown, coded.what());
   } catch (const std::exception& other) {
-    return cause_within(thrown, other.what(), unwrap);
+    return cause_within(thrown, other.what());
   } catch (const std::nested_exception& other) {
-    return other.nested_ptr() ? cause_of(other.nested_ptr(), unwrap) : error(client_errc::handler_failed);
+    return other.nested_ptr() ? cause_of(other.nested_ptr()) : error(client_errc::handler_failed);
   } catch (...) {
     return client_errc::handler_failed;
   }
 }
 
 failure_verdict judge_failure(const failure_policy& policy, const record_view& record, const std::exception_ptr& thrown,
-                              failure_count& count, std::uint64_t random, exception_unwrapper unwrap) {
-  failure_verdict out{.thrown = thrown, .cause = cause_of(thrown, unwrap)};
+                              failure_count& count, std::uint64_t random) {
+  failure_verdict out{.thrown = thrown, .cause = cause_of(thrown)};
   if (!is_on(policy)) return out;
   failure_action action = usual_action(out.cause);
   try {

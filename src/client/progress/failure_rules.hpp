@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <exception>
+#include <string_view>
+#include <system_error>
 
 #include <kafka/error.hpp>
 #include <kafka/failure_policy.hpp>
@@ -32,12 +35,18 @@ struct failure_verdict {
   error cause;
 };
 
-/// Returns the exception inside a wrapper that only the caller knows, or null. See facade/async_exceptions.hpp.
+/// Returns the exception inside one of Asio's, or null.
 using exception_unwrapper = std::exception_ptr (*)(const std::exception_ptr& thrown);
+/// The blocking library must not know the application's Asio. So the asynchronous part sets this, if it is linked.
+inline std::atomic<exception_unwrapper> asio_unwrapper{nullptr};  // NOLINT(*-avoid-non-const-global-variables)
+
+[[nodiscard]] inline bool is_ours(const std::error_code& code) {
+  return std::string_view(code.category().name()).starts_with("kafka.");
+}
 
 /// A kafka::error as it is, also if only its code was thrown, or if it is nested in other exceptions. Anything else as
 /// handler_failed.
-[[nodiscard]] error cause_of(const std::exception_ptr& thrown, exception_unwrapper unwrap = nullptr);
+[[nodiscard]] error cause_of(const std::exception_ptr& thrown);
 
 /// Whether a producer does not accept a record because of its content.
 [[nodiscard]] bool is_rejected_by_producer(const error& why) noexcept;
@@ -55,6 +64,6 @@ using exception_unwrapper = std::exception_ptr (*)(const std::exception_ptr& thr
 /// the jitter. It calls the application's `classify`, so hold no lock.
 [[nodiscard]] failure_verdict judge_failure(const failure_policy& policy, const record_view& record,
                                             const std::exception_ptr& thrown, failure_count& count,
-                                            std::uint64_t random, exception_unwrapper unwrap = nullptr);
+                                            std::uint64_t random);
 
 }  // namespace kafka::client

@@ -87,7 +87,7 @@ failure_verdict::step share_attempt::judge(int limit, failure_count& count) {
   const auto thrown =
       thrown_ ? thrown_ : std::make_exception_ptr(error(client_errc::handler_failed, std::string(reason_)));
   // The verdict's wait is not used, because share_ledger times all retries.
-  const failure_verdict verdict = judge_failure(policy, record_, thrown, count, 0, rules_.unwrap);
+  const failure_verdict verdict = judge_failure(policy, record_, thrown, count, 0);
   if (verdict.next == failure_verdict::step::stop) {
     fatal = verdict.thrown;
     problem = nullptr;

@@ -42,7 +42,6 @@ struct share_rules {
   std::string group;
   /// A delivery limit that takes the place of the group's, or 0.
   int stated_limit = 0;
-  exception_unwrapper unwrap = nullptr;
 };
 
 /// The rules of with_dead_letters: each exception uses up an attempt, and the attempts may be the group's limit. Throws

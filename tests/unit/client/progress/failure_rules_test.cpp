@@ -2,10 +2,10 @@
 // The verdict on a failed record, and its dead letter.
 #include "client/progress/failure_rules.hpp"
 
-#include <boost/system/system_error.hpp>
 #include <memory>
 #include <stdexcept>
 #include <string>
+#include <system_error>
 #include <utility>
 #include <vector>
 
@@ -72,7 +72,7 @@ TEST_CASE_METHOD(one_failed_record, "a failed record is retried with a growing b
 TEST_CASE_METHOD(one_failed_record, "the cause of a failure decides what usually becomes of its record") {
   const error outage(client_errc::timed_out);
   for (int turn = 0; turn < 100; ++turn) CHECK(judge(outage).wait <= 12s);
-  CHECK(judge(boost::system::system_error(boost::system::error_code(outage.code()))).next == step::retry);
+  CHECK(judge(std::system_error(outage.code())).next == step::retry);
   CHECK(count.attempts == 0);
   CHECK(judge(error(client_errc::record_too_large)).next == step::retry);
   CHECK(judge(error(client_errc::authentication_failed).about_record()).next == step::retry);
