@@ -291,6 +291,9 @@ void set_commit_time(stage& on, millis time) {
 /// Once the application has got over the deletion, the other topic is read as fast as ever.
 void delete_topic_and_go_on(stage& on) {
   delete_topic(on);
+  // The first commit with the deleted topic waits for its failure. docs/groups.md: commit() leaves out an offset that
+  // was acknowledged within four seconds.
+  pass(5s);
   on.records.append_to_all(1);
   on.catch_up();
   set_commit_time(on, 0ms);  // an earlier event may have made an application wait for each of its commits
