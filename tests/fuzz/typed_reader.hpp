@@ -19,6 +19,8 @@ void check_typed_reader(Codec& format, std::string_view payload, const std::stri
     is_read = true;
     written = format.write(value);
   } catch (const error& failure) {
+    // An edited schema may be no schema at all, which is not the record's fault.
+    if (!is_read && !schema.empty() && failure == client_errc::unsupported_feature) return;
     // Readers accept more, such as a time beyond the day.
     return require(is_read ? failure == client_errc::invalid_argument
                            : failure == client_errc::malformed_record || failure == client_errc::incompatible_record);
