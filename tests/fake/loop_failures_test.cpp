@@ -22,7 +22,7 @@ using Catch::Matchers::Contains;
 struct failing_loop : any_loop {
   failing_loop() {
     handler = [this](const record_view& record, const std::stop_token&) {
-      if (record.value().view().ends_with("!") && !is_mended) throw std::runtime_error("out of paper");
+      if (record.value().view().ends_with('!') && !is_mended) throw std::runtime_error("out of paper");
     };
   }
   void wait_long() {

@@ -380,7 +380,8 @@ TEST_CASE("a small record cannot demand much memory, time or stack") {
   CHECK_THROWS_WITH(json<link>().read(deep), malformed("levels deep"));
   CHECK_THROWS_WITH(json<pay>().read(deep), malformed("levels deep"));
   link chain;
-  for (int level = 0; level < 600; ++level) chain.next = std::make_unique<link>(std::move(chain));
+  for (int level = 0; level < 600; ++level)
+    chain.next = std::make_unique<link>(link{std::exchange(chain.next, nullptr)});
   CHECK_THROWS_WITH(avro<link>().write(chain), bad_value("levels deep"));
   CHECK_THROWS_WITH(json<link>().write(chain), bad_value("levels deep"));
 }
