@@ -317,8 +317,8 @@ void delete_idle_topic_and_wait_an_hour(stage& on) {
 }
 
 void recreate_topic(stage& on) {
-  // docs/failures.md: fetches name no topic id, so a member may read the new topic before it starts again.
-  if (on.has(kafka_2_8) && on.has(transacts)) on.records.allow_rewinds();
+  // src/client/README.md: fetches name no topic id, so a member may read the new topic before it starts again.
+  if (on.has(kafka_2_8) && on.has(transacts)) on.records.allow_reading_on();
   delete_topic(on);
   on.records.grow("orders", 2);
   on.records.append_to_all(40);
