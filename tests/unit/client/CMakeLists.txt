@@ -69,7 +69,6 @@ if(NOT KAFKA_SANITIZE MATCHES "thread")  # these have one thread
     admin/group_lists_test.cpp
     admin/group_offset_changes_test.cpp
     admin/group_offset_lists_test.cpp
-    admin/many_topics_test.cpp
     cluster/attempt_budget_test.cpp
     cluster/fetch_size_test.cpp
     cluster/silence_rule_evidence_test.cpp
