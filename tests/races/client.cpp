@@ -175,6 +175,11 @@ void read_in_loop(round& play) {
   play.choose("loop", 3) == 0 ? client.run(handle, {}, go_on) : client.run_parallel(3, handle, {}, go_on);
 }
 
+/// For a handler that has left its strand. At the end of the round, it stays there until a stop has cancelled it.
+void linger_at_end(const round& play) {
+  if (play.is_complete()) (void)wait_until([] { return false; }, 50ms);
+}
+
 void read_asynchronously(round& play) {
   failures trouble(play);
   boost::asio::thread_pool threads(2);
@@ -183,7 +188,10 @@ void read_asynchronously(round& play) {
   const std::jthread supervisor = supervise(play, client);
   const auto handle = trouble.maybe_with_token<boost::asio::awaitable<void>>(
       [&](const record_view& record, std::stop_token stop) -> boost::asio::awaitable<void> {
-        co_return trouble.handle(record, stop);
+        const bool leaves = record.offset() % 2 == 1;
+        if (leaves) co_await boost::asio::post(boost::asio::bind_executor(threads, boost::asio::use_awaitable));
+        trouble.handle(record, stop);
+        if (leaves) linger_at_end(play);
       });
   const async::consumer::run_options options{.on_error = [](const error&) {}};
   client.async_run(options, handle, use_future).wait();
@@ -205,8 +213,10 @@ void read_concurrently(round& play) {
     co_await timer.async_wait(asio::use_awaitable);
     if (number == 300) co_return client.seek(record.to_topic_partition(), position::at(record.offset()));
     if (number % 100 == 50) client.async_commit(asio::detached);
-    if (number % 3 == 0) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
+    const bool leaves = number % 2 == 1;
+    if (leaves) co_await asio::post(asio::bind_executor(threads, asio::use_awaitable));
     trouble.handle(record, stop);
+    if (leaves) linger_at_end(play);
   };
   const async::consumer::run_options options{.on_error = [](const error&) {}, .concurrency = 50};
   const std::future<void> loop =

@@ -215,8 +215,10 @@ class sequential_run final : public run_operation {
         thrown = std::current_exception();
       }
       // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
-      // Return to the loop's strand.
-      if (!strand_.running_in_this_thread()) co_await boost::asio::post(strand_, boost::asio::use_awaitable);
+      if (!strand_.running_in_this_thread()) {
+        co_await boost::asio::this_coro::throw_if_cancelled(false);  // only the strand may look at a cancellation
+        co_await boost::asio::post(strand_, boost::asio::use_awaitable);
+      }
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (has_cancelled_) throw client::cancelled_by_user();
       in_hand.settle(thrown);

@@ -245,7 +245,10 @@ class concurrent_run final : public run_operation, private client::parallel_loop
         }
       }
       // If the handler has awaited a token that is bound to another executor, the coroutine resumes on that executor.
-      if (!strand_.running_in_this_thread()) co_await boost::asio::post(boost::asio::use_awaitable);
+      if (!strand_.running_in_this_thread()) {
+        co_await boost::asio::this_coro::throw_if_cancelled(false);  // only the strand may look at a cancellation
+        co_await boost::asio::post(boost::asio::use_awaitable);
+      }
       // A handler that catches all exceptions also returns after its cancellation, with its work undone.
       if (self->is_cancelled) throw client::cancelled_by_user();
       if (thrown || control_.is_interrupted(*self->stop))

@@ -3,6 +3,7 @@
 #include "client/facade/async_share_dead_letters.hpp"
 
 #include <boost/asio/co_spawn.hpp>
+#include <boost/asio/dispatch.hpp>
 #include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
@@ -72,6 +73,9 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
   const bool has_heard_stop = handler.takes_token() && token.stop_requested();
   if (has_heard_stop) thrown = nullptr;
   if (!attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) co_return;
+  // The handler may have ended on another executor, but only the loop's strand may touch a cancellation.
+  co_await boost::asio::this_coro::throw_if_cancelled(false);
+  co_await boost::asio::dispatch(boost::asio::use_awaitable);
   co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
   const boost::asio::any_io_executor strand = boost::asio::make_strand(co_await boost::asio::this_coro::executor);
   const error outcome =
