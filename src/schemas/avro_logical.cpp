@@ -3,11 +3,13 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "base/syntax/base64.hpp"
 #include "base/syntax/iso_time.hpp"
 #include "base/syntax/uuid_text.hpp"
 #include "base/text.hpp"
+#include "schemas/avro_binary.hpp"
 #include "schemas/exact_number.hpp"
 #include "schemas/json_scalars.hpp"
 #include "schemas/schema_error.hpp"
@@ -92,6 +94,39 @@ void append_magnitude(std::string& out, std::string_view bytes) {
   std::reverse(out.begin() + static_cast<std::ptrdiff_t>(begin), out.end());
 }
 
+/// `bytes` is a big-endian two's complement number.
+void append_decimal(std::string& out, std::string_view bytes, std::int64_t scale) {
+  bytes = shortest(bytes);
+  // The conversion takes quadratic time.
+  if (bytes.size() > avro_precision_max / 2) throw schema_error("a decimal is larger than its precision");
+  if (has_sign_bit(bytes)) out += '-';
+  const std::size_t begin = out.size();
+  append_magnitude(out, bytes);
+  if (scale == 0) return;
+  if (scale < 0 || std::cmp_greater(scale, avro_precision_max)) return append_json_integer(out += 'e', -scale);
+  const auto fraction = static_cast<std::size_t>(scale);
+  if (const std::size_t digits = out.size() - begin; digits <= fraction) out.insert(begin, fraction + 1 - digits, '0');
+  out.insert(out.size() - fraction, 1, '.');
+}
+
+/// The shortest two's complement of `number` times ten to the power of `scale`. Empty if that has a fraction, or more
+/// digits than `precision`.
+std::optional<std::string> unscaled_bytes(const exact_number& number, std::int64_t scale, std::size_t precision) {
+  const std::int64_t zeros = number.digits.empty() ? 0 : number.exponent + scale;
+  if (zeros < 0 || std::cmp_greater(std::ssize(number.digits) + zeros, precision)) return std::nullopt;
+  const std::string digits = number.digits + std::string(static_cast<std::size_t>(zeros), '0');
+  std::string bytes(digits.size() / 2 + 2, '\0');
+  for (const char digit : digits) {
+    auto carry = static_cast<unsigned>(digit - '0');
+    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, carry >>= 8U) {
+      carry += 10U * static_cast<unsigned char>(*byte);
+      *byte = static_cast<char>(carry);
+    }
+  }
+  if (number.is_negative) negate(bytes);
+  return std::string(shortest(bytes));
+}
+
 }  // namespace
 
 char* write_avro_time(char* end, const avro_type& type, std::int64_t value) noexcept {
@@ -153,41 +188,39 @@ std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_v
   return seconds + 1 < (INT64_MIN + before) / unit ? std::nullopt : std::optional((seconds + 1) * unit - before);
 }
 
-void append_avro_decimal(std::string& out, const avro_type& type, std::string_view bytes) {
-  bytes = shortest(bytes);
-  // The conversion takes quadratic time.
-  if (bytes.size() > avro_precision_max / 2) throw schema_error("a decimal is larger than its precision");
-  if (has_sign_bit(bytes)) out += '-';
-  const std::size_t begin = out.size();
-  append_magnitude(out, bytes);
-  if (type.scale == 0) return;
-  if (const std::size_t digits = out.size() - begin; digits <= type.scale)
-    out.insert(begin, type.scale + 1 - digits, '0');
-  out.insert(out.size() - type.scale, 1, '.');
-}
-
 std::optional<std::string> parse_avro_decimal(const avro_type& type, std::string_view text) {
   const auto number = exact_number::parse(text);
+  auto bytes = number ? unscaled_bytes(*number, static_cast<std::int64_t>(type.scale), type.precision) : std::nullopt;
+  if (bytes && type.is == avro_type::kind::fixed)
+    bytes->insert(0, type.size - bytes->size(), number->is_negative ? '\xFF' : '\0');
+  return bytes;
+}
+
+std::optional<std::string> parse_avro_big_decimal(std::string_view text) {
+  const auto number = exact_number::parse(text);
   if (!number) return std::nullopt;
-  const std::int64_t zeros = number->digits.empty() ? 0 : number->exponent + static_cast<std::int64_t>(type.scale);
-  if (zeros < 0 || std::ssize(number->digits) + zeros > static_cast<std::int64_t>(type.precision)) return std::nullopt;
-  const std::string digits = number->digits + std::string(static_cast<std::size_t>(zeros), '0');
-  std::string bytes(digits.size() / 2 + 2, '\0');
-  for (const char digit : digits) {
-    auto carry = static_cast<unsigned>(digit - '0');
-    for (auto byte = bytes.rbegin(); byte != bytes.rend(); ++byte, carry >>= 8U) {
-      carry += 10U * static_cast<unsigned char>(*byte);
-      *byte = static_cast<char>(carry);
-    }
-  }
-  if (number->is_negative) negate(bytes);
-  const std::string_view needed = shortest(bytes);
-  const std::size_t padding = type.is == avro_type::kind::fixed ? type.size - needed.size() : 0;
-  return std::string(padding, number->is_negative ? '\xFF' : '\0').append(needed);
+  const std::string_view mantissa = text.substr(0, text.find_first_of("eE"));
+  const std::size_t point = mantissa.find('.');
+  const std::int64_t fraction = point == std::string_view::npos ? 0 : std::ssize(mantissa.substr(point + 1));
+  const auto power = exact_number::parse(std::string("1").append(text.substr(mantissa.size())));
+  const std::int64_t scale = fraction - (power ? power->exponent : 0);
+  const auto digits = unscaled_bytes(*number, scale, avro_precision_max);
+  if (!digits || !std::in_range<std::int32_t>(scale)) return std::nullopt;
+  std::string out;
+  avro_output to(out);
+  to.put_bytes(*digits);
+  to.put_long(scale);
+  return out;
 }
 
 void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes) {
-  if (type.means == avro_type::logic::decimal) return append_avro_decimal(out, type, bytes);
+  if (type.means == avro_type::logic::decimal) return append_decimal(out, bytes, static_cast<std::int64_t>(type.scale));
+  if (type.is_big_decimal) {
+    avro_input both(bytes);
+    const std::string_view digits = both.take_bytes();
+    append_decimal(out, digits, both.take_int());
+    return both.expect_end();
+  }
   out += '"';
   type.means == avro_type::logic::uuid ? append_uuid_text(out, bytes) : append_base64(out, bytes);
   out += '"';

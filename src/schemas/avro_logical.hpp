@@ -26,13 +26,13 @@ void append_avro_time(std::string& out, const avro_type& type, std::int64_t valu
 /// Empty if the text is no such time, or is more precise than the type.
 [[nodiscard]] std::optional<std::int64_t> parse_avro_time(const avro_type& type, std::string_view text);
 
-/// Appends a JSON number with all digits of the scale. `bytes` is a big-endian two's complement number. Throws
-/// schema_error if it is far larger than any precision.
-void append_avro_decimal(std::string& out, const avro_type& type, std::string_view bytes);
 /// The bytes of a decimal, padded for a fixed. Empty if the text is not a number that fits precision and scale.
 [[nodiscard]] std::optional<std::string> parse_avro_decimal(const avro_type& type, std::string_view text);
+/// The bytes of a big-decimal with the scale that the text has. Empty if that is no number, or has too many digits.
+[[nodiscard]] std::optional<std::string> parse_avro_big_decimal(std::string_view text);
 
-/// Appends the JSON of bytes or a fixed: a decimal, a UUID with hyphens, or else base64.
+/// Appends the JSON of bytes or a fixed: a decimal with all digits of its scale, a UUID with hyphens, or else base64.
+/// Throws schema_error for a decimal that is malformed, or far larger than any precision.
 void append_avro_bytes(std::string& out, const avro_type& type, std::string_view bytes);
 [[nodiscard]] std::optional<std::string> parse_avro_uuid(std::string_view text);
 

@@ -63,6 +63,7 @@ std::optional<double> avro_real_of(const avro_type& type, const json_value& valu
 std::optional<std::string> avro_bytes_of(const avro_type& type, const json_value& value) {
   const bool is_text = value.is == json_value::kind::string;
   if (type.means == avro_type::logic::decimal) return parse_avro_decimal(type, is_text ? value.text : value.raw);
+  if (type.is_big_decimal && !is_text) return parse_avro_big_decimal(value.raw);
   if (type.means == avro_type::logic::uuid) return parse_avro_uuid(value.text);
   std::string out;
   // Without padding, most words would be valid base64.
@@ -75,6 +76,7 @@ std::string describe_avro_type(const avro_type& type) {
   using enum avro_type::kind;
   constexpr std::size_t listed_max = 200;
   if (type.means != avro_type::logic::none) return describe_logical_type(type);
+  if (type.is_big_decimal) return "a number with at most " + std::to_string(avro_precision_max) + " digits";
   std::string list;
   const auto add = [&list](const std::string& name) {
     if (list.size() < listed_max) list += (list.empty() ? "" : ", ") + name;

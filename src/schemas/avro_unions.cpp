@@ -20,7 +20,7 @@ int rank_of_number(const avro_type& type, const json_value& value) {
     if (value.raw.find_first_of(".eE") != std::string_view::npos) return 1;
     return is_time(type) ? 5 : 6;
   }
-  if (type.means == avro_type::logic::decimal) return avro_bytes_of(type, value) ? 4 : 0;
+  if (type.means == avro_type::logic::decimal || type.is_big_decimal) return avro_bytes_of(type, value) ? 4 : 0;
   if (type.is == float32 || type.is == float64) return !avro_real_of(type, value) ? 0 : type.is == float64 ? 3 : 2;
   return 0;
 }

@@ -82,6 +82,19 @@ TEST_CASE("a JSON value that Avro would have to change is rejected") {
   CHECK_THROWS(avro_of(schema, json));
 }
 
+TEST_CASE("a big-decimal is shown as a number, and keeps its digits and its scale") {
+  const std::string big = logical("bytes", "big-decimal");
+  CHECK(avro_of(big, "-129.95") == "\x08\x04\xcd\x3d\x04");
+  for (const std::string text : {"0", "0.00", "12.30", "-0.005", "1200", "5e3", "-7e-2000", "1e2147483648"})
+    CHECK(shown_again(big, text) == text);
+  CHECK(shown_again(big, "1.50E+1") == "15.0");
+  CHECK(shown_again(big, R"("BM09BA==")") == "-129.95");
+  CHECK(shown_again(R"(["null","double",)" + big + ']', "12.30") == "12.30");
+  for (const std::string& text : {"1e2147483649"s, std::string(1001, '1'), "true"s})
+    CHECK_THROWS_WITH(avro_of(big, text), Contains("at most 1000 digits"));
+  for (const std::string& payload : {"\0"s, "\4\2a"s, "\x08\2a\0\0"s}) CHECK_THROWS(avro_as_json(big, payload));
+}
+
 TEST_CASE("an Avro float is rounded once, and keeps its sign down to zero") {
   CHECK(shown_again(R"("float")", "1.00000005960464477539062500001") == "1.0000001");
   CHECK(shown_again(R"("float")", "-0.0") == "-0.0");
