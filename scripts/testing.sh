@@ -64,9 +64,16 @@ run_tests() {
   passed=$((passed + good)) failed=$((failed + bad)) skipped=$((skipped + left_out))
 }
 
-# run_script COMMAND...: counts as one test.
+# run_script COMMAND...: counts as one test. After a failure, the summary repeats the end of its output.
 run_script() {
-  if "$@"; then passed=$((passed + 1)); else failed=$((failed + 1)) summary+="  FAILED: $*"$'\n'; fi
+  local log
+  log=$(mktemp)
+  if "$@" 2>&1 | tee "$log" && ((PIPESTATUS[0] == 0)); then
+    passed=$((passed + 1))
+  else
+    failed=$((failed + 1)) summary+="$(tail -n 40 "$log")"$'\n'"  FAILED: $*"$'\n'
+  fi
+  rm -f "$log"
 }
 
 # Prints the summary, and fails if a test has.
