@@ -2,12 +2,6 @@
 # Finds what the library stands on, tells what was decided and why, and puts KAFKA_WITH_X=0|1 on asio_kafka_internal.
 
 option(KAFKA_WITH_ZLIB "gzip compression (zlib)" ON)
-# A build folder may still have the value OFF from when that was the default. A value from the command line has no such help text.
-get_property(help CACHE KAFKA_WITH_LIBDEFLATE PROPERTY HELPSTRING)
-if(help MATCHES "zlib still decompresses$" AND NOT "$CACHE{KAFKA_WITH_LIBDEFLATE}")
-  message(STATUS "asio-kafka: KAFKA_WITH_LIBDEFLATE changes from OFF to its new default, AUTO")
-  unset(KAFKA_WITH_LIBDEFLATE CACHE)
-endif()
 set(KAFKA_WITH_LIBDEFLATE AUTO CACHE STRING "faster gzip (libdeflate, beside zlib): ON (required), OFF, or AUTO (when found)")
 option(KAFKA_WITH_LZ4 "lz4 compression" ON)
 option(KAFKA_WITH_ZSTD "zstd compression" ON)
