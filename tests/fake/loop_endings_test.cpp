@@ -216,6 +216,25 @@ TEST_CASE_METHOD(any_loop, "a stuck key holds up its partition once the stored p
   CHECK(handled().size() == 3000);
 }
 
+TEST_CASE("one large record does not let the backlogs of its topic fill the prefetch budget of a parallel loop") {
+  fake_cluster cluster;
+  cluster.create_topic("busy", 32);
+  cluster.append("busy", 0, {{.value = std::string(200'000, 'v')}});
+  const std::vector<fake_record> batch(8, {.value = std::string(1000, 'v')});
+  for (int count = 0; count < 32 * 60; ++count) cluster.append("busy", count % 32, batch);
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers(), .prefetch_bytes_max = 8 << 20});
+  reader.assign_topics({"busy"}, position::oldest());
+  std::atomic<int> handled = 0;
+  std::size_t used = 0;
+  reader.run_parallel(2, [&](const record_view&) {
+    any_loop::pass(5ms);
+    if (++handled != 400) return;
+    used = reader.metrics().prefetch_bytes_used;
+    reader.stop();
+  });
+  CHECK(used < 6 << 20);
+}
+
 TEST_CASE_METHOD(any_loop, "a backlog does not delay the record of a quiet partition in the parallel loops") {
   with_both_parallel_loops();
   CAPTURE(+how);

@@ -39,5 +39,22 @@ TEST_CASE("batches above a partition's share do not arrive one in each fetch") {
   CHECK(fetches_for(300, 1, 50) < 50);
 }
 
+TEST_CASE("batches above the share do not arrive one in each fetch if each topic has another size") {
+  constexpr int topics = 120;
+  fake_cluster cluster;
+  std::vector<std::string> names;
+  for (int number = 0; number < topics; ++number) {
+    cluster.create_topic(names.emplace_back("t" + std::to_string(number)));
+    cluster.append(names.back(), 0, {{.value = std::string(static_cast<std::size_t>(100'000 + (1000 * number)), 'v')}});
+  }
+  consumer reader({.bootstrap_servers = cluster.bootstrap_servers()});
+  reader.assign_topics(names, position::oldest());
+  std::atomic<int> left = topics;
+  reader.run_parallel(2, [&](const record_view&) {
+    if (--left == 0) reader.stop();
+  });
+  CHECK(std::ranges::count(cluster.requests(), api_key::fetch, &recorded_request::key) < 20);
+}
+
 }  // namespace
 }  // namespace kafka

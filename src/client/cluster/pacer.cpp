@@ -163,6 +163,7 @@ pacer::question pacer::question_of(const outgoing& request) {
 void pacer::look_at(const protocol::fetch_request& request, const question& asked) {
   std::uint64_t offsets = 0;
   for (const auto& topic : request.topics) {
+    mix(offsets, topic.topic);
     for (const auto& one : topic.partitions) {
       mix(offsets, static_cast<std::uint64_t>(one.partition));
       mix(offsets, static_cast<std::uint64_t>(one.fetch_offset));

@@ -459,7 +459,8 @@ fetch_wish fetch_machine::wish_for(entry& partition, const source& from) const {
   wish.ask.fetch_offset = state.offset;
   if (from.sent_last_epoch) wish.ask.last_fetched_epoch = state.fetched_epoch;
   // A broker counts at most this limit against min_bytes. With less, it would wait although it has a backlog.
-  const auto most = static_cast<std::int32_t>(partition_limit(state.batch_bytes));
+  state.asked_bytes = partition_limit(state.batch_bytes);
+  const auto most = static_cast<std::int32_t>(state.asked_bytes);
   wish.ask.partition_max_bytes = std::max(from.size.in_whole_batches(most), std::min(config_.fetch_bytes_min, most));
   return wish;
 }

@@ -209,8 +209,10 @@ class fetch_machine {
     std::uint64_t missing_in = 0;
     /// The number of the last response with records for this partition. Partitions with lower numbers are served first.
     std::uint64_t served = 0;
-    /// About the size of the largest batch of its topic that was fetched since the position was set.
+    /// The size that its next batches may have: that of the largest one in its last response, or a guess.
     std::size_t batch_bytes = 0;
+    /// The partition's limit in its last fetch.
+    std::size_t asked_bytes = 0;
     /// A response whose records may belong to another topic of the same name.
     std::optional<deferred_response> deferred;
     /// Since when fetches have followed each other without a gap or an error, and when the last one ended.
@@ -373,9 +375,9 @@ class fetch_machine {
   void check_budget(steady_time now);
   /// How many bytes a response of this broker may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(const source& from, std::size_t brokers) const;
-  /// A broker returns a batch above a partition's limit only for the first partition of a response. So the others of
-  /// its topic must not wait to learn the size for themselves.
-  void learn_batch_size(const std::string& topic, std::size_t bytes);
+  /// A broker returns a batch above a partition's limit only for the first partition of a response. The others that
+  /// got nothing, although the response had `room` bytes left, assume that their batches are as large.
+  void unblock_backlogs(const sent_request& sent, const source& from, std::size_t room);
   void count_backlogs(const sent_request& sent, source& from);
   /// Call it after the partitions of a response with so many `bytes` of records were handled.
   void fit_size(const sent_request& sent, source& from, fetch_size::response seen, std::size_t bytes,

@@ -471,7 +471,10 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   result.follower = state.preferred;
   if (state.probe) result.has_probed_epoch = state.preferred < 0 && state.probe->confirms(begin, state.asked_epoch);
   const shared_bytes set = response.records ? std::move(*response.records) : shared_bytes();
-  if (!set.empty()) state.served = turn_;
+  if (!set.empty()) {
+    state.served = turn_;
+    state.batch_bytes = 0;
+  }
   protocol::read_limits limits;
   limits.decompressed_bytes_max = config_.decompressed_batch_bytes_max;
   limits.checks_crc = rules_.checks_crcs;
@@ -491,7 +494,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     }
     const protocol::record_batch& batch = reader.batch();
     const bool wanted = filter.keeps(batch) && batch.next_offset() > state.offset;
-    if (batch.bytes().size() > state.batch_bytes) learn_batch_size(partition.first.topic, batch.bytes().size());
+    state.batch_bytes = std::max(state.batch_bytes, batch.bytes().size());
     if (wanted) result.batches.push_back(batch);
     // Compaction may have emptied the batch's end: its header, not its last record, says where to continue.
     state.offset = std::max(state.offset, batch.next_offset());
@@ -502,8 +505,8 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
   state.standstills = 0;
   state.reported_failure = {};
   const bool is_cut = !failure && reader.valid_bytes() == 0 && !set.empty();
-  if (is_cut && std::cmp_less(partition_limit(state.batch_bytes), config_.partition_fetch_bytes_max)) {
-    state.batch_bytes = partition_limit(state.batch_bytes);  // only the partition's share was too small
+  if (is_cut && std::cmp_less(state.asked_bytes, config_.partition_fetch_bytes_max)) {
+    state.batch_bytes = state.asked_bytes;  // only the partition's share was too small
   } else if (is_cut) {
     failure = {client_errc::limit_exceeded,
                "the batch at offset " + std::to_string(state.offset) + " is larger than max.partition.fetch.bytes"};

@@ -44,10 +44,22 @@ std::size_t fetch_machine::partition_limit(std::size_t batch_bytes) const noexce
   return std::min(useful, static_cast<std::size_t>(config_.partition_fetch_bytes_max));
 }
 
-void fetch_machine::learn_batch_size(const std::string& topic, std::size_t bytes) {
-  // The margin keeps slowly growing batches from causing this search each time.
-  for (auto next = states_.lower_bound({topic, 0}); next != states_.end() && next->first.topic == topic; ++next)
-    next->second.state.batch_bytes = std::max(next->second.state.batch_bytes, bytes + bytes / 8);
+void fetch_machine::unblock_backlogs(const sent_request& sent, const source& from, std::size_t room) {
+  std::size_t largest = 0;
+  for (const entry* one : from.named) {
+    if (one->second.state.served == turn_) largest = std::max(largest, one->second.state.batch_bytes);
+  }
+  const std::size_t limit = partition_limit(largest);
+  const auto unblock = [&](fetch_state& state) {
+    if (!state.has_backlog || state.served == turn_ || state.asked_bytes > room || state.asked_bytes >= limit) return;
+    state.batch_bytes = std::max(state.batch_bytes, largest);
+    changed_ = true;  // renew() would leave out the partitions that the response has not named
+  };
+  for (entry* one : from.named) unblock(one->second.state);
+  looks_ += states_.size();
+  for (entry& one : states_) {
+    if (one.second.state.asked_by == sent.asker) unblock(one.second.state);
+  }
 }
 
 void fetch_machine::count_backlogs(const sent_request& sent, source& from) {
@@ -76,6 +88,8 @@ void fetch_machine::fit_size(const sent_request& sent, source& from, fetch_size:
   const bool had_backlog = from.backlogs > 0;
   count_backlogs(sent, from);
   if (from.backlogs > 0 && budget_->share_among(1) != SIZE_MAX) {
+    if (std::cmp_less(bytes, from.bytes_max))
+      unblock_backlogs(sent, from, static_cast<std::size_t>(from.bytes_max) - bytes);
     // Idle partitions need no share. Those that the loop has suspended will want theirs.
     behind_ = static_cast<std::size_t>(std::ranges::count_if(states_, [](const entry& one) {
       return one.second.state.end < 0 || one.second.state.offset < one.second.state.end;

@@ -194,6 +194,16 @@ TEST_CASE("a fetch that advances is never delayed, but one whose records make no
   check_growing(standing.pauses(fetch_at(5), fetch_answer("records"), 8));
 }
 
+TEST_CASE("fetches that advance to the same offset in one topic after the other are never delayed") {
+  asking moving(owner::fetcher);
+  for (int topic = 0; topic < 50; ++topic) {
+    protocol::fetch_request request = fetch_at(1);
+    request.topics[0].topic = std::to_string(topic);
+    REQUIRE(moving.ask(request) == moving.now);
+    moving.answer(fetch_answer("records"));
+  }
+}
+
 TEST_CASE("fetches back off if they immediately return errors or no records") {
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetch_answer("", broker_errc::offset_out_of_range), 8));
   check_growing(asking(owner::fetcher).pauses(fetch_at(5), fetch_answer(""), 8));
