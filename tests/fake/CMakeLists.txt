@@ -147,7 +147,7 @@ if(NOT KAFKA_SANITIZE)
 endif()
 # Replaces pthread_create, as the sanitizers do. They also need descriptors of their own.
 if(KAFKA_LINUX AND NOT KAFKA_SANITIZE AND NOT KAFKA_STATIC AND NOT CMAKE_CROSSCOMPILING)
-  target_sources(fake_system PRIVATE scarce_resources_test.cpp)
+  target_sources(fake_system PRIVATE ended_threads_test.cpp scarce_resources_test.cpp)
   target_link_libraries(fake_system PRIVATE $<TARGET_NAME_IF_EXISTS:asio_kafka_rdkafka> ${CMAKE_DL_LIBS})
   target_compile_definitions(fake_system PRIVATE KAFKA_TEST_RDKAFKA=$<TARGET_EXISTS:asio_kafka_rdkafka>)
 endif()

@@ -27,6 +27,13 @@ void note(group::offsets::positions& done, group::offsets::positions::value_type
   last->second.leader_epoch = record.leader_epoch();
 }
 
+/// For a catch block. A thread that exits or is cancelled unwinds without an exception_ptr, and must not be stopped.
+std::exception_ptr caught() {
+  std::exception_ptr out = std::current_exception();
+  if (!out) throw;
+  return out;
+}
+
 /// The blocking loop. `handle` processes the records in hand, and returns how many the next poll may have.
 template <class Handle>
 void run_polls(consumer_engine& engine, const loop_options& options, loop_control& control, const Handle& handle) {
@@ -44,7 +51,8 @@ void run_polls(consumer_engine& engine, const loop_options& options, loop_contro
         (void)engine.wait(std::min(after(patience), steps.in_hand().look_at()), must_stop);
       if (result == loop_steps::polled::records && !must_stop()) records_max = handle(steps);
     } catch (...) {
-      if (!thrown) thrown = std::current_exception();
+      const std::exception_ptr latest = caught();
+      if (!thrown) thrown = latest;
     }
   if (thrown) std::rethrow_exception(thrown);
 }
@@ -63,7 +71,7 @@ void handle_each(consumer_engine& engine, const loop_control& control, loop_step
     try {
       is_handled = handle(record, index);
     } catch (...) {
-      thrown = std::current_exception();
+      thrown = caught();
     }
     is_handled ? void(in_hand.settle(thrown)) : in_hand.leave();
     if (in_hand.is_sign_due()) steps.keep_alive();
@@ -94,11 +102,11 @@ bool handle_batch(poll_in_hand& in_hand, loop_control& control, const batch_hand
     if (!control.is_interrupted(stop)) handler(in_hand.all(), stop);
     if (!control.is_interrupted(stop)) in_hand.finish_first(processed_of(in_hand.all(), *iterated, control));
   } catch (...) {
+    const std::exception_ptr thrown = caught();
     if (control.excuses(stop)) return true;
     if (!control.has_policy()) throw;
-    control.add_report(cause_of(std::current_exception())
-                           .with_context("a batch of " + std::to_string(in_hand.all().size()) +
-                                         " records is retried record by record"));
+    control.add_report(cause_of(thrown).with_context("a batch of " + std::to_string(in_hand.all().size()) +
+                                                     " records is retried record by record"));
     in_hand.restart();
     return false;
   }
