@@ -120,6 +120,8 @@ void consumer_member::leave(steady_time now) {
       after_revoking_ = state::leaving;
       return;
     case state::joining:
+      if (!known_to_coordinator_) return void(state_ = state::gone);  // which then need not be found
+      [[fallthrough]];
     case state::stable:
       if (in_flight_) drop_answer_ = true;
       retry_at_ = now;

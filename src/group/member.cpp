@@ -70,7 +70,9 @@ void member::revoked(steady_time now) {
 void member::leave(steady_time now) {
   leaving_for_good_ = true;
   if (state_ == state::gone) return;
-  if (state_ == state::idle || (state_ == state::leaving && !is_member())) {
+  // Without an id there is nothing to tell the coordinator, so it need not be found either.
+  const bool is_unknown = state_ == state::joining && member_id_.empty() && !in_flight_;
+  if (state_ == state::idle || is_unknown || (state_ == state::leaving && !is_member())) {
     state_ = state::gone;
     return;
   }

@@ -199,5 +199,19 @@ TEST_CASE_METHOD(unclosed_clients, "a client that is destroyed on its IO thread 
   CHECK(until([&] { return is_destroyed.load(); }, 4s));
 }
 
+TEST_CASE_METHOD(unclosed_clients, "a consumer that has never reached its group is destroyed at once") {
+  consumer_config config{.bootstrap_servers = cluster.bootstrap_servers(), .group_id = "g", .log = count_errors()};
+  config.group_protocol = GENERATE(group_protocol::classic, group_protocol::consumer, group_protocol::automatic);
+  CAPTURE(config.group_protocol);
+  cluster.stop_node(1);
+  std::optional<consumer> reader(config);
+  reader->subscribe({"t"});
+  error failure;
+  (void)reader->poll(100ms, failure);
+  const auto began = std::chrono::steady_clock::now();
+  reader.reset();
+  CHECK(std::chrono::steady_clock::now() - began < 1s);
+}
+
 }  // namespace
 }  // namespace kafka
