@@ -123,7 +123,8 @@ class transactional_processor {
   /// - An error that persists with a new producer.
   /// - The error of a record or a dead letter that can never be sent.
   /// - Without `on_error`: other errors that retries cannot solve, such as a missing permission. The rest is logged.
-  /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested.
+  /// - timed_out: the outcome of a transaction is still unknown 30 s after `stop` was requested, or at the consumer's
+  ///   stop_timeout. Committing and aborting then still get a second each.
   void run(const any_handler& handler, std::stop_token stop = {}, const error_handler& on_error = {});
   void run(const any_handler& handler, error& failure, const std::stop_token& stop = {},
            const error_handler& on_error = {});

@@ -168,7 +168,7 @@ TEST_CASE_METHOD(failing_processor, "a stopped processor waits for its last comm
   const auto stopped_at = std::chrono::steady_clock::now();
   finish();
   CHECK(thrown == client_errc::timed_out);
-  CHECK(std::chrono::steady_clock::now() - stopped_at < 10s);
+  CHECK(std::chrono::steady_clock::now() - stopped_at < 2500ms);
 }
 
 TEST_CASE_METHOD(failing_processor, "a processor reports no error if its coordinator is busy for some seconds") {

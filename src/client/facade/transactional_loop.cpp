@@ -646,8 +646,8 @@ error transactional_loop::insist(std::chrono::seconds after_stop, Call call) {
     if (!is_open_outcome(failure)) return failure;
     if (must_stop()) {
       if (!stopped_at_) stopped_at_ = clock::now();
-      const std::chrono::milliseconds limit = config_.consumer.stop_timeout.value_or(after_stop);
-      if (clock::now() - *stopped_at_ >= std::min<std::chrono::milliseconds>(after_stop, limit)) return failure;
+      if (control_) control_->stop();
+      if (clock::now() >= std::min(*stopped_at_ + after_stop, control_ ? control_->deadline() : never)) return failure;
     }
     report_attempt(failure);
     if (to_throw_) return failure;
