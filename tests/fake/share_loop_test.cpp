@@ -128,6 +128,33 @@ TEST_CASE("a loop with a quick handler waits at all brokers, and so does the nex
   REQUIRE(waits.at(5) < 30ms);
 }
 
+TEST_CASE("a loop with a slow handler waits at all brokers again once it has a free thread for each") {
+  fake_cluster cluster({.nodes = 8});
+  cluster.create_topic("t", 8);
+  admin({.bootstrap_servers = cluster.bootstrap_servers()})
+      .alter_configs({{{config_resource::kind::group, "g"}, {{"share.auto.offset.reset", "earliest"}}}});
+  share_consumer worker(cluster.bootstrap_servers(), "t", "g");
+  const auto pass = [](std::chrono::milliseconds time) {
+    (void)client::promised<bool>().wait_until(client::after(time));
+  };
+  std::atomic<std::chrono::steady_clock::time_point> sent_at;
+  const std::jthread sender([&] {
+    for (int job = 0; job < 9; ++job) {
+      pass(job == 0 ? 10s : 1s);
+      sent_at = std::chrono::steady_clock::now();
+      cluster.append("t", job * job % 7, {{.value = "job"}});
+    }
+    pass(2s);
+    worker.stop();
+  });
+  std::atomic<int> prompt = 0;
+  worker.run_parallel(8, [&](const acquired_record&) {
+    prompt += std::chrono::steady_clock::now() - sent_at.load() < 30ms;
+    pass(150ms);
+  });
+  REQUIRE(prompt >= 8);
+}
+
 TEST_CASE("a member that stopped during a long job acquires no further record") {
   job_queue jobs(1);
   share_consumer ending = jobs.member();

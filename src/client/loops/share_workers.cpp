@@ -88,11 +88,15 @@ void share_workers::work() noexcept {
 
 std::shared_ptr<share_supply> share_workers::next_supply(const share_appetite& appetite) {
   ++free_threads_;
+  // With a slow handler, the free threads decide at how many brokers the poll of another thread may wait.
+  const auto is_slow = [this] { return engine_.speed.brokers_max(0) == 0; };
+  if (is_slow()) engine_.nudge();
   const std::lock_guard lock(polling_);
   while (!is_over() && (!supply_ || supply_->is_used_up())) {
     supply_.reset();
-    auto polled = engine_.poll({appetite.demand(free_threads_), static_cast<bool>(options_.on_error), false}, never,
-                               [this] { return is_over(); });
+    const std::size_t free = free_threads_;
+    auto polled = engine_.poll({appetite.demand(free), static_cast<bool>(options_.on_error), false}, never,
+                               [&] { return is_over() || (free_threads_ > free && is_slow()); });
     supply_ = std::make_shared<share_supply>(std::move(polled.records));
     if (is_over()) break;
     if (polled.is_final) throw polled.failure;
