@@ -55,8 +55,9 @@ TEST_CASE("batches do not pile up if a broker needs more than two percent of the
 }
 
 TEST_CASE("while thousands of small batches are in flight, each partition waits for its response") {
-  const auto [partitions, batches_of_each] = GENERATE(std::pair(1000, 3), std::pair(3200, 2));
-  slowed_producer tested({.acks = acks::leader}, partitions, 100ms);
+  const auto [partitions, mebibytes, batches_of_each] =
+      GENERATE(std::tuple(1000, 32U, 3), std::tuple(3200, 32U, 2), std::tuple(3200, 128U, 3));
+  slowed_producer tested({.acks = acks::leader, .buffer_memory = mebibytes << 20U}, partitions, 100ms);
   tested.client.run_for(1s);
   for (int round = 0; round < 3; ++round) {
     for (std::int32_t partition = 0; partition < partitions; ++partition) tested.send("t", "v", partition);

@@ -23,10 +23,14 @@ constexpr std::chrono::milliseconds produce_timeout_min = std::chrono::seconds(1
 /// From this time per request on, a timeout calls the broker slow.
 constexpr auto slow_service = std::chrono::milliseconds(100);
 /// Each batch needs nearly 1 KB that buffer.memory does not count, and costs the broker about as much as a large one.
-/// So while `small_batches_max` below `small_batch_bytes` are in flight, open batches wait for their partition's
+/// So while small_batches_max() below `small_batch_bytes` are in flight, open batches wait for their partition's
 /// response.
 constexpr std::size_t small_batch_bytes = 4096;
-constexpr std::size_t small_batches_max = 3072;
+
+/// Grows with a buffer that is larger than the default.
+constexpr std::size_t small_batches_max(std::size_t buffer_memory) {
+  return 96 * std::max<std::size_t>(buffer_memory >> 20U, 32);
+}
 
 }  // namespace
 
@@ -186,7 +190,8 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
       const bool is_blocked = !state.line.may_send(config_.in_flight_max) && state.line.oldest_unreported();
       const bool has_failed = stopped_ || (transaction_ && transaction_->fatal());
       const std::int32_t full = is_blocked || has_failed ? -1 : full_broker(state, cluster, out, now);
-      const bool awaits_response = is_blocked || (small_batches_ >= small_batches_max && state.line.under_way() > 0);
+      const bool awaits_response =
+          is_blocked || (small_batches_ >= small_batches_max(config_.buffer_memory) && state.line.under_way() > 0);
       accumulator::lingering waits = ends_linger ? none : usual;
       if (awaits_response) waits = blocked;
       if (full >= 0) waits = queued;
