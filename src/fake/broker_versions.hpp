@@ -34,6 +34,8 @@ struct broker_versions {
 
   /// Whether leaders ask the transaction coordinator before they append (since Kafka 3.6, KIP-890).
   [[nodiscard]] bool verifies_transactions() const noexcept { return column >= 2; }
+  /// Whether a user who may write to a topic needs no IdempotentWrite permission (since Kafka 2.8, KIP-679).
+  [[nodiscard]] bool lets_writers_be_idempotent() const noexcept { return column >= 1; }
   /// Whether a partition refuses an unknown producer that does not begin with sequence 0 (before Kafka 2.5).
   [[nodiscard]] bool refuses_unknown_producers() const noexcept { return column == 0; }
 

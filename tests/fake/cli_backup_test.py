@@ -55,7 +55,7 @@ class BackupTest(ApplyTest):
         return gzip.decompress((self.backup / f"{name}.gz").read_bytes()).splitlines(keepends=True)
 
     def lose_cluster_permissions(self):
-        self.apply(principal("ANONYMOUS", acl("t", "ALL"), acl("kafka-cluster", "IDEMPOTENT_WRITE", kind="cluster")), "--force")
+        self.apply(principal("ANONYMOUS", acl("t", "ALL")), "--force")
 
 
 class Backups(BackupTest):

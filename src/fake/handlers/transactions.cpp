@@ -51,15 +51,19 @@ producer_identity init_transactional(call& one, const protocol::init_producer_id
   return out;
 }
 
+bool may_be_idempotent(const call& one) {
+  return may(one, acl_operation::idempotent_write, resource_type::cluster, whole_cluster) ||
+         (one.state().versions().lets_writers_be_idempotent() &&
+          one.state().access().allows_any(one.client().principal(), resource_type::topic, acl_operation::write));
+}
+
 producer_identity init(call& one, const protocol::init_producer_id_request& request) {
   if (one.forced_error() != broker_errc::none) return {.code = one.forced_error()};
   if ((request.producer_id < 0) != (request.producer_epoch < 0)) return {.code = broker_errc::invalid_request};
   if (request.transactional_id && !may_use_transactions(one, acl_operation::write, *request.transactional_id)) {
     return {.code = broker_errc::transactional_id_authorization_failed};
   }
-  if (!request.transactional_id && !may(one, acl_operation::idempotent_write, resource_type::cluster, whole_cluster)) {
-    return {.code = broker_errc::cluster_authorization_failed};
-  }
+  if (!request.transactional_id && !may_be_idempotent(one)) return {.code = broker_errc::cluster_authorization_failed};
   if (request.transactional_id) return init_transactional(one, request);
   if (const auto chosen = one.state().take_chosen_producer()) return *chosen;
   return {broker_errc::none, one.state().next_producer_id(), 0};

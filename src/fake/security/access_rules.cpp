@@ -65,6 +65,11 @@ bool access_rules::allows(std::string_view principal, resource_type type, std::s
   return allowed || (!any_rule && allows_by_default_);
 }
 
+bool access_rules::allows_any(std::string_view principal, resource_type type, acl_operation operation) const {
+  const auto allows_its_name = [&](const access_rule& rule) { return allows(principal, type, rule.name, operation); };
+  return allows(principal, type, {}, operation) || std::ranges::any_of(rules_, allows_its_name);
+}
+
 void access_rules::add(access_rule rule) {
   if (std::find(rules_.begin(), rules_.end(), rule) == rules_.end()) rules_.push_back(std::move(rule));
 }

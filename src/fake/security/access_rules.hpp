@@ -57,6 +57,8 @@ class access_rules {
   [[nodiscard]] bool enabled() const noexcept { return enabled_; }
   [[nodiscard]] bool allows(std::string_view principal, resource_type type, std::string_view name,
                             acl_operation operation) const;
+  /// Whether that holds for at least one resource of the type.
+  [[nodiscard]] bool allows_any(std::string_view principal, resource_type type, acl_operation operation) const;
 
   void add(access_rule rule);
   [[nodiscard]] const std::vector<access_rule>& all() const noexcept { return rules_; }
