@@ -88,6 +88,16 @@ class basic_async_serde {
     attempt begun = core_.write(std::addressof(value), make, out);
     return complete(out, begun, async::untimed_tail<A, B, Token...>(failure, token));
   }
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+  // These compilers destroy the members of a struct twice if it is built inside a co_await expression.
+  template <class... Rest>
+    requires(std::is_aggregate_v<T> && !std::is_trivially_destructible_v<T>)
+  auto async_serialize(T&& value, Rest&&... rest) const {
+    static_assert(sizeof(std::tuple<Rest...>*) == 0,
+                  "g++ 12 miscompiles a temporary struct in co_await: pass a variable");
+    return async_serialize(std::as_const(value), std::forward<Rest>(rest)...);
+  }
+#endif
 
   /// As basic_serde::deserialize.
   /// `async_deserialize(record, [error&], [token])` completes with `void(error_code, T)`.

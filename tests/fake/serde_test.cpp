@@ -246,7 +246,10 @@ TEST_CASE_METHOD(serde_server, "a thousand handlers that meet a new schema share
     // The operations have their own copies of these temporaries.
     auto reading = in.async_deserialize(framed(first, "\6"), std::nullopt);
     const sale one = co_await std::move(reading);
-    auto writing = out.async_serialize({std::make_unique<sale>(one)});
+    auto writing = [&] {
+      const receipt paid{std::make_unique<sale>(one)};
+      return out.async_serialize(paid);
+    }();
     const std::string written = co_await std::move(writing);
     sum += written.substr(5) == "\2\6\0"s ? one.cents : 0;
   };
@@ -336,7 +339,9 @@ TEST_CASE_METHOD(serde_server, "an operation ends with closed when its serde and
   error failure;
   {
     async_client schemas(context.get_executor(), settings());
-    async_json_serde<sale>(schemas, {.topic = "t"}).async_serialize({}, failure, [](error_code, const std::string&) {});
+    const sale one;
+    async_json_serde<sale>(schemas, {.topic = "t"}).async_serialize(one, failure, [](error_code, const std::string&) {
+    });
   }
   context.run();
   CHECK(failure == client_errc::closed);
