@@ -80,8 +80,7 @@ void journal::note_old_offsets(const fake_request& commit) {
     const bool has_old_record = is_transactional && std::exchange(log.after_old_record, {}) == offset;
     const auto since = is_transactional ? log.old_record_at : log.created_at;
     const bool is_late = std::chrono::steady_clock::now() > since + commit_race_max;
-    const bool reads_on = allows_reading_on_ && log.progress == 0;
-    if ((is_late && !has_old_record && !reads_on) || std::cmp_less_equal(offset, log.progress)) continue;
+    if ((is_late && !has_old_record) || std::cmp_less_equal(offset, log.progress)) continue;
     note(text("a commit by name has the old offset ", offset, " for ", partition));
     log.old_offsets.insert(offset);
   }
@@ -286,12 +285,6 @@ void journal::require_from(const topic_partition& partition, std::int64_t offset
 void journal::allow_repeats(std::size_t count) {
   const std::lock_guard lock(mutex_);
   repeats_max_ += std::min(count, SIZE_MAX - repeats_max_);
-}
-
-void journal::allow_reading_on() {
-  allow_rewinds();
-  const std::lock_guard lock(mutex_);
-  allows_reading_on_ = true;
 }
 
 void journal::allow_rewinds() {

@@ -67,8 +67,6 @@ class journal {
   /// This many further records may be processed again.
   void allow_repeats(std::size_t count = SIZE_MAX);
   void allow_rewinds();
-  /// A member may read and commit a recreated topic from its old offset, until metadata makes it start again.
-  void allow_reading_on();
   /// Creates the dead-letter topic.
   void expect_letters();
   /// docs/failures.md: a recreated topic may be read at the old position first, and then from its beginning.
@@ -178,7 +176,6 @@ class journal {
   std::size_t repeats_ = 0;
   std::size_t repeats_max_ = 0;
   bool allows_rewinds_ = false;
-  bool allows_reading_on_ = false;
   bool allows_fetches_by_name_ = false;
 };
 

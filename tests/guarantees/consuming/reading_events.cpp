@@ -317,9 +317,9 @@ void delete_idle_topic_and_wait_an_hour(stage& on) {
 }
 
 void recreate_topic(stage& on) {
-  // src/client/README.md: fetches name no topic id, so a member may read the new topic before it starts again.
-  if (on.has(kafka_2_8) && on.has(transacts)) on.records.allow_reading_on();
   delete_topic(on);
+  // src/client/README.md: if fetches name no topic id, a member relies on a recreation taking more than 100 ms.
+  if (on.has(kafka_2_8) && on.has(transacts)) pass(150ms);
   on.records.grow("orders", 2);
   on.records.append_to_all(40);
 }
