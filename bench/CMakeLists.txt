@@ -4,7 +4,7 @@ add_subdirectory(program)
 # Our C++ clients in the scaled jobs of bench/compare.
 add_executable(scaled_work scaled_work.cpp)
 set_target_properties(scaled_work PROPERTIES CXX_EXTENSIONS OFF)
-target_link_libraries(scaled_work PRIVATE asio_kafka::client)
+target_link_libraries(scaled_work PRIVATE asio_kafka::registry asio_kafka::fake)
 
 # The consumer of bench/concurrency.
 add_executable(waiting_handlers EXCLUDE_FROM_ALL waiting_handlers.cpp)

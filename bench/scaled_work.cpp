@@ -1,7 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 // The scaled jobs of bench/compare: scaled_work BROKERS WORK SIZE NAME. NAME is new for each run, and names its group.
-// Prints a JSON object with the CPU seconds of each measured part. peers/rdkafka_scaled.c does the same.
+// Prints a JSON object with the CPU seconds of each measured part. peers/rdkafka_scaled.c does the same, apart
+// from the work with schemas.
+#include <atomic>
+#include <boost/asio/io_context.hpp>
 #include <chrono>
+#include <cstdint>
 #include <cstdio>
 #include <ctime>
 #include <exception>
@@ -13,7 +17,11 @@
 #include <vector>
 
 #include <kafka/admin.hpp>
+#include <kafka/async.hpp>
+#include <kafka/async_serde.hpp>
+#include <kafka/avro_serde.hpp>
 #include <kafka/consumer.hpp>
+#include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
 
 namespace {
@@ -24,6 +32,21 @@ struct work {
   std::string brokers;
   int size = 0;
   std::string name;
+};
+
+struct order {
+  std::string item;
+  std::int64_t count = 0;
+};
+BOOST_DESCRIBE_STRUCT(order, (), (item, count))
+
+/// A registry in this process, so its CPU time is measured too. The schema of `orders` always gets the same id.
+struct own_registry {
+  own_registry() { (void)orders.serialize({}); }
+
+  kafka::fake_cluster cluster{{.registry = true}};
+  kafka::registry::client schemas{{.url = cluster.registry_url()}};
+  kafka::registry::avro_serde<order> orders{schemas, {.auto_register = true, .topic = "t0"}};
 };
 
 void measure(const char* part, const std::function<void()>& run) {
@@ -90,6 +113,17 @@ void fill_groups(const work& given) {
     require_all(client.alter_group_offsets(given.name + std::to_string(number), offsets));
 }
 
+void fill_orders(const work& given) {
+  require_all(kafka::admin({.bootstrap_servers = given.brokers}).create_topics({{"t0", 12}}));
+  const own_registry registry;
+  kafka::producer writer({.bootstrap_servers = given.brokers});
+  for (int number = 0; number < given.size; ++number) {
+    const std::string key = std::to_string(number);
+    writer.send({.topic = "t0", .key = key, .value = registry.orders.serialize({"item " + key, 1})}, kafka::detached);
+  }
+  if (const kafka::error failure = writer.flush()) throw kafka::error(failure);
+}
+
 // --- measurements
 
 void commit_topics(const work& given) {
@@ -135,6 +169,56 @@ void destroy_producer(const work& given) {
   if (delivered != given.size) throw std::runtime_error("records were lost");
 }
 
+void decode_in_loops(const work& given) {
+  const own_registry registry;
+  std::atomic<std::int64_t> left = 0;
+  const auto config_for = [&](const std::string& loop) {
+    left = given.size;
+    return kafka::consumer_config{.bootstrap_servers = given.brokers, .group_id = given.name + loop};
+  };
+  for (const std::string loop : {"run", "run_parallel"}) {
+    kafka::consumer reader(config_for(loop));
+    reader.subscribe({"t0"});
+    const auto count = [&](const kafka::record_view& record) {
+      if ((left -= registry.orders.deserialize(record).count) == 0) reader.stop();
+    };
+    measure(loop.c_str(), [&] { loop == "run" ? reader.run(count) : reader.run_parallel(2, count); });
+  }
+  boost::asio::io_context context;
+  kafka::registry::async_client schemas(context.get_executor(), {.url = registry.cluster.registry_url()});
+  const kafka::registry::async_avro_serde<order> orders(schemas);
+  kafka::async::consumer reader(context, config_for("async_run"));
+  reader.subscribe({"t0"});
+  const auto count = [&](const kafka::record_view& record) -> boost::asio::awaitable<void> {
+    const order one = co_await orders.async_deserialize(record);
+    if ((left -= one.count) == 0) reader.stop();
+  };
+  reader.async_run(100, count, [&](boost::system::error_code) { context.stop(); });
+  measure("async_run", [&] { context.run(); });
+  if (left != 0) throw std::runtime_error("records are missing");
+}
+
+void use_many_schemas(const work& given) {
+  own_registry registry;
+  std::vector<std::string> values(static_cast<std::size_t>(given.size));
+  measure("register", [&] {
+    for (int number = 0; std::string & value : values) {
+      const std::string name = topic_of(++number);
+      const std::string text = R"({"type":"record","name":")" + name +
+                               R"(","fields":[{"name":"item","type":"string"},{"name":"count","type":"int"}]})";
+      kafka::registry::append_frame(value, {registry.schemas.register_schema(name, {.text = text})->id});
+      value += "\2a\2";
+    }
+  });
+  kafka::registry::client unprepared({.url = registry.cluster.registry_url()});
+  const kafka::registry::avro_serde<order> orders(unprepared);
+  measure("read", [&] {
+    for (const std::string& value : values) {
+      if (orders.deserialize(value, std::nullopt).count != 1) throw std::runtime_error("a record has changed");
+    }
+  });
+}
+
 }  // namespace
 
 int main(int argc, char** argv) try {
@@ -144,6 +228,9 @@ int main(int argc, char** argv) try {
       {"fill-one-topic", [](const work& given) { fill(given, 1, 100); }},
       {"fill-transactions", fill_transactions},
       {"fill-groups", fill_groups},
+      {"fill-orders", fill_orders},
+      {"serdes", decode_in_loops},
+      {"registry", use_many_schemas},
       {"commit-topics", commit_topics},
       {"alter-configs", alter_configs},
       {"first-start", [](const work& given) { read_as_new_group(given, given.size); }},

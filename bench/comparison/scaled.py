@@ -28,6 +28,7 @@ class Job(NamedTuple):
     preparation: str  # a work of scaled_work
     size: int  # the larger one
     parts: dict[str, str]  # what the programs measure, and its description, in which {} stands for the sizes
+    has_peers: bool = True  # whether librdkafka's API can do this work
 
 
 JOBS = {
@@ -37,7 +38,10 @@ JOBS = {
                                                           "destroy": "destroying a member with {} partitions"}),
     "scaled-read-committed": Job("fill-transactions", 20_000, {"read": "reading {} transactions, half of them aborted"}),
     "scaled-destroy-producer": Job("fill-one-topic", 200_000, {"destroy": "destroying a producer with {} unsent records"}),
-    BACKUP: Job("fill-groups", 10_000, {"backup": "`kafka-cli backup` of {} groups", "restore": "`kafka-cli restore` of {} groups"}),
+    BACKUP: Job("fill-groups", 10_000, {"backup": "`kafka-cli backup` of {} groups", "restore": "`kafka-cli restore` of {} groups"}, False),
+    "scaled-serdes": Job("fill-orders", 1_000_000, {loop: f"`{loop}` decodes {{}} Avro records" for loop in ("run", "run_parallel", "async_run")}, False),
+    "scaled-registry": Job("fill-one-topic", 5000, {"register": "registering {} subjects in the embedded registry",
+                                                    "read": "a serde meets {} schema ids of the embedded registry"}, False),
 }
 
 
@@ -80,7 +84,7 @@ def back_up_and_restore(folder: Path, brokers: str, size: int) -> Figures:
 def run_job(arguments: argparse.Namespace, name: str) -> Iterator[Summary]:
     """franz-go has no program for these jobs."""
     folder, job = arguments.bin, JOBS[name]
-    clients = [client for client in arguments.clients if client in ((OURS,) if name == BACKUP else (OURS, LIBRARY, "librdkafka"))]
+    clients = [client for client in arguments.clients if client in ((OURS, LIBRARY, "librdkafka") if job.has_peers else (OURS,))]
     if not clients:
         return
     small = max(1, round(job.size * arguments.scale / FACTOR))
