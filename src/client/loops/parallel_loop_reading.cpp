@@ -174,6 +174,7 @@ void parallel_loop::dispatch(std::vector<record_chunk> chunks) {
       count += some.size();
       to->polled_end = some.back().record.offset() + 1;
       const std::lock_guard lock(mutex_);
+      for (const fresh& one : some) schedule_.expect(one.key);
       for (const fresh& one : some) {
         const key_schedule::ticket ticket =
             schedule_.add(to->number, one.record.offset(), one.record.leader_epoch(), one.key, one.bytes);

@@ -257,9 +257,20 @@ key_schedule::ticket key_schedule::take() {
     of.ready = merge(slots_[out].heap.before, slots_[out].heap.after);
     --of.ready_count;
     put_in_hand(slots_[out]);
+    prefetch_turns();
     return out;
   }
   return none;
+}
+
+void key_schedule::prefetch_turns() const noexcept {
+  if (first_turn_ == last_turn_ || first_turn_ == none) return;
+  const partition& next = lines_[first_turn_];
+  if (const ticket later = lines_[next.next_turn].ready; later != none) system::prefetch_for_writing(&slots_[later]);
+  if (next.ready == none) return;
+  const slot& one = slots_[next.ready];
+  last_of_key_.prefetch(one.key);
+  if (one.same_line.after != none) system::prefetch_for_writing(&slots_[one.same_line.after]);
 }
 
 key_schedule::ticket key_schedule::take_next(ticket after) {

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "client/progress/processed_ranges.hpp"
+#include "system/compiler.hpp"
 
 namespace kafka::client {
 
@@ -44,6 +45,8 @@ class key_schedule {
   /// Adds a record. The offsets in a partition's queue (`line`) must increase, except after rewind(). Records with an
   /// equal `key` are handled in the order in which they were added, even if they are in different partitions.
   ticket add(line to, std::int64_t offset, std::int32_t leader_epoch, std::uint64_t key, std::uint32_t bytes);
+  /// Speeds up an add() of this key that follows soon.
+  KAFKA_ALWAYS_INLINE void expect(std::uint64_t key) const noexcept { last_of_key_.prefetch(key); }
   /// Takes the next record that is ready. Returns `none` if no record can be taken now.
   [[nodiscard]] ticket take();
   /// Takes the next record with the same key as `after`, for the thread that has taken `after` and will handle both in
@@ -114,7 +117,7 @@ class key_schedule {
     ticket before = none;
     ticket after = none;
   };
-  struct slot {
+  struct alignas(64) slot {
     std::int64_t offset = 0;
     std::uint64_t key = 0;
     links same_key;
@@ -164,6 +167,9 @@ class key_schedule {
     /// The table's entry for this key. For a new key, the entry is inserted with the value `none`.
     [[nodiscard]] ticket& at(std::uint64_t key);
     void erase(std::uint64_t key);
+    KAFKA_ALWAYS_INLINE void prefetch(std::uint64_t key) const noexcept {
+      system::prefetch_for_writing(&entries_[home(key)]);
+    }
     void reserve(std::size_t more) {
       while (2 * (count_ + more) > entries_.size()) grow();
     }
@@ -184,6 +190,9 @@ class key_schedule {
     unsigned shift_ = 58;
   };
 
+  /// Partitions take turns, so each one's records have left the processor's cache by its next turn. This fetches what
+  /// the next two calls of take() need. Unless it is inlined, g++ drops its call as having no effect.
+  KAFKA_ALWAYS_INLINE inline void prefetch_turns() const noexcept;
   void make_ready(ticket one);
   [[nodiscard]] ticket merge(ticket one, ticket other) noexcept;
   /// Updates what take() knows of a partition. Call it after each change of the partition.
