@@ -45,12 +45,11 @@ int main(int argc, char** argv) try {
   const std::string file = argc > 1 ? argv[1] : "client.properties";
   asio::io_context context;
 
-  kafka::registry::config registry;
+  kafka::registry::config registry{.log = kafka::log_to_stderr};
   if (const kafka::error failure = kafka::registry::load_properties(file, registry)) throw failure;
   kafka::registry::async_client schemas(context.get_executor(), registry);
 
-  // The handler waits for each invoice, so no other record could join a lingering batch. The log names unreachable
-  // brokers.
+  // The handler waits for each invoice, so no other record could join a lingering batch.
   kafka::producer_config output{.linger = 0ms, .log = kafka::log_to_stderr};
   if (const kafka::error failure = kafka::load_properties(file, output)) throw failure;
   kafka::async::producer producer(context, output);
