@@ -88,8 +88,7 @@ class basic_async_serde {
     attempt begun = core_.write(std::addressof(value), make, out);
     return complete(out, begun, async::untimed_tail<A, B, Token...>(failure, token));
   }
-#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
-  // These compilers destroy the members of a struct twice if it is built inside a co_await expression.
+#ifdef KAFKA_MISCOMPILES_AWAITED_STRUCTS
   template <class... Rest>
     requires(std::is_aggregate_v<T> && !std::is_trivially_destructible_v<T>)
   auto async_serialize(T&& value, Rest&&... rest) const {

@@ -55,3 +55,8 @@
 #else
 #define KAFKA_SAME_CONTAINERS KAFKA_SAME_LIBRARY
 #endif
+
+/// Defined if the compiler destroys the members of a struct twice when it is built inside a co_await expression.
+#if defined(__GNUC__) && !defined(__clang__) && __GNUC__ < 13
+#define KAFKA_MISCOMPILES_AWAITED_STRUCTS
+#endif
