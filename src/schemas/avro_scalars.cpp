@@ -63,7 +63,8 @@ std::optional<double> avro_real_of(const avro_type& type, const json_value& valu
 std::optional<std::string> avro_bytes_of(const avro_type& type, const json_value& value) {
   const bool is_text = value.is == json_value::kind::string;
   if (type.means == avro_type::logic::decimal) return parse_avro_decimal(type, is_text ? value.text : value.raw);
-  if (type.is_big_decimal && !is_text) return parse_avro_big_decimal(value.raw);
+  if (auto number = type.is_big_decimal ? parse_avro_big_decimal(is_text ? value.text : value.raw) : std::nullopt)
+    return number;
   if (type.means == avro_type::logic::uuid) return parse_avro_uuid(value.text);
   std::string out;
   // Without padding, most words would be valid base64.

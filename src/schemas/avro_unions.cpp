@@ -160,7 +160,8 @@ bool needs_wrapping(const avro_type& choice, std::size_t index, std::string_view
         !any_branch([](const avro_type& one) { return one.is == avro_type::kind::record; }))
       return false;
   } else if (!keeps_branches && (is_plain_text(type) || (is_plain_number(type) && json.front() != '"')) &&
-             !any_branch([](const avro_type& one) { return one.means != avro_type::logic::none; })) {
+             !any_branch(
+                 [](const avro_type& one) { return one.means != avro_type::logic::none || one.is_big_decimal; })) {
     return false;
   }
   const json_value value = parse_json(json);
