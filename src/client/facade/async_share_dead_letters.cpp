@@ -65,6 +65,11 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
   } catch (...) {
     thrown = std::current_exception();
   }
+  // The handler may have ended on another executor, but only the coroutine's own may touch a cancellation.
+  const bool throws = co_await boost::asio::this_coro::throw_if_cancelled();
+  co_await boost::asio::this_coro::throw_if_cancelled(false);
+  co_await boost::asio::dispatch(boost::asio::use_awaitable);
+  co_await boost::asio::this_coro::throw_if_cancelled(throws);
   const boost::asio::cancellation_state state = co_await boost::asio::this_coro::cancellation_state;
   const bool is_cancelled =
       was_cancelled ? was_cancelled->load() : state.cancelled() != boost::asio::cancellation_type::none;
@@ -73,9 +78,6 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
   const bool has_heard_stop = handler.takes_token() && token.stop_requested();
   if (has_heard_stop) thrown = nullptr;
   if (!attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) co_return;
-  // The handler may have ended on another executor, but only the loop's strand may touch a cancellation.
-  co_await boost::asio::this_coro::throw_if_cancelled(false);
-  co_await boost::asio::dispatch(boost::asio::use_awaitable);
   co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
   const boost::asio::any_io_executor strand = boost::asio::make_strand(co_await boost::asio::this_coro::executor);
   const error outcome =
