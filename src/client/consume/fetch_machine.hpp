@@ -376,7 +376,7 @@ class fetch_machine {
   /// How many bytes a response of this broker may have when this many brokers are read from.
   [[nodiscard]] std::int32_t share_of(const source& from, std::size_t brokers) const;
   /// A broker returns a batch above a partition's limit only for the first partition of a response. The others that
-  /// got nothing, although the response had `room` bytes left, assume that their batches are as large.
+  /// got nothing, although the response had `room` bytes left, raise their limits towards its size.
   void unblock_backlogs(const sent_request& sent, const source& from, std::size_t room);
   void count_backlogs(const sent_request& sent, source& from);
   /// Call it after the partitions of a response with so many `bytes` of records were handled.

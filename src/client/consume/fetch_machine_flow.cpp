@@ -52,7 +52,8 @@ void fetch_machine::unblock_backlogs(const sent_request& sent, const source& fro
   const std::size_t limit = partition_limit(largest);
   const auto unblock = [&](fetch_state& state) {
     if (!state.has_backlog || state.served == turn_ || state.asked_bytes > room || state.asked_bytes >= limit) return;
-    state.batch_bytes = std::max(state.batch_bytes, largest);
+    // Step by step, because its batches may be far smaller, and it would then get much more than its share.
+    state.batch_bytes = std::max(state.batch_bytes, std::min(largest, 2 * state.asked_bytes));
     changed_ = true;  // renew() would leave out the partitions that the response has not named
   };
   for (entry* one : from.named) unblock(one->second.state);
