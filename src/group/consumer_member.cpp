@@ -105,6 +105,8 @@ void consumer_member::revoked(steady_time now) {
 
 void consumer_member::leave(steady_time now) {
   after_leaving_ = state::gone;
+  // Without a heartbeat there is nothing to tell the coordinator, so it need not be found either.
+  if (!known_to_coordinator_ && (state_ == state::joining || state_ == state::leaving)) state_ = state::gone;
   switch (state_) {
     case state::assigning:
     case state::syncing:
@@ -120,8 +122,6 @@ void consumer_member::leave(steady_time now) {
       after_revoking_ = state::leaving;
       return;
     case state::joining:
-      if (!known_to_coordinator_) return void(state_ = state::gone);  // which then need not be found
-      [[fallthrough]];
     case state::stable:
       if (in_flight_) drop_answer_ = true;
       retry_at_ = now;

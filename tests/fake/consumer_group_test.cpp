@@ -529,6 +529,17 @@ TEST_CASE_METHOD(group_fixture, "automatic joins a group of the classic protocol
   REQUIRE(until({&reader, &classic}, [&] { return reader.assigned().size() == 1 && classic.assigned().size() == 1; }));
 }
 
+TEST_CASE_METHOD(group_fixture, "automatic does not join as a classic member once it is closing") {
+  protocol = group_protocol::automatic;
+  cluster.set_service_time(api_key::consumer_group_heartbeat, 1s);
+  cluster.control(api_key::consumer_group_heartbeat,
+                  [](fake_request& request) { return request.fail(broker_errc::group_id_not_found); });
+  consumer reader = member(settings());
+  (void)reader.poll(500ms);
+  CHECK_FALSE(reader.close(10s));
+  CHECK(requests(api_key::join_group) == 0);
+}
+
 TEST_CASE("automatic is classic where the broker has nothing else") {
   group_fixture old("2.8");
   old.protocol = group_protocol::automatic;

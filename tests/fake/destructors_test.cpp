@@ -208,6 +208,7 @@ TEST_CASE_METHOD(unclosed_clients, "a consumer that has never reached its group 
   reader->subscribe({"t"});
   error failure;
   (void)reader->poll(100ms, failure);
+  if (GENERATE(false, true)) reader->unsubscribe();
   const auto began = std::chrono::steady_clock::now();
   reader.reset();
   CHECK(std::chrono::steady_clock::now() - began < 1s);

@@ -65,7 +65,7 @@ void group_session::forget_member_request(const error& why, steady_time now) {
 
 bool group_session::turns_classic(const reply& answer) const {
   if (config_.group_protocol != group_protocol::automatic || protocol_ != group_protocol::consumer) return false;
-  if (member_->generation() >= 0 || member_->is_gone()) return false;
+  if (member_->generation() >= 0 || member_->is_gone() || assignment_.is_leaving()) return false;
   if (answer.failure == client_errc::unsupported_version) return true;
   const auto* beat = get_if<protocol::consumer_group_heartbeat_response>(&answer.response);
   const auto code = beat ? static_cast<broker_errc>(beat->error_code) : broker_errc::none;
