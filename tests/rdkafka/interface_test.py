@@ -32,7 +32,7 @@ class Interface(unittest.TestCase):
         self.assertEqual(len(exported), 554)  # those of librdkafka, and rd_kafka_global_init
 
     def test_the_page_names_each_missing_function_and_no_other(self):
-        page = (ROOT / "docs/librdkafka.md").read_text()
+        page = (ROOT / "src/rdkafka/README.md").read_text()
         table = re.search(r"<!-- missing functions:.*?-->(.*)<!-- end of missing functions -->", page, re.S)
         patterns = re.findall(r"`(rd_kafka_[\w*]+)`(?=[^|]*\|[^|]*\|\n)", table.group(1))
         unnamed = {name for name in absent() if not any(fnmatch.fnmatch(name, one) for one in patterns)}
