@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The README's program is compiled and run, the table of APIs is compared with the code's, the pieces of C++ in docs/
-# stand in examples/, and links lead somewhere.
+# stand in examples/, links lead somewhere, and the manual stays within its size.
 find_package(Python3 REQUIRED COMPONENTS Interpreter)
 
 add_custom_command(
@@ -30,8 +30,10 @@ add_test(NAME readme/links_lead_somewhere_and_each_example_is_listed
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/readme.py" links)
 add_test(NAME readme/the_pages_name_the_tested_versions_of_kafka
   COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/kafka_versions_test.py")
+add_test(NAME readme/the_manual_stays_within_its_size
+  COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/size_test.py")
 set_tests_properties(readme/the_table_of_apis_is_the_codes readme/the_pages_show_lines_of_the_examples
-  readme/the_pages_name_the_tested_versions_of_kafka
+  readme/the_pages_name_the_tested_versions_of_kafka readme/the_manual_stays_within_its_size
   readme/links_lead_somewhere_and_each_example_is_listed PROPERTIES LABELS readme)
 
 # Only in a build like that of scripts/demo.
