@@ -19,7 +19,7 @@ from cli_test import PATIENCE, Fake
 
 def recipe(page, words):
     """The block of shell commands that has these words."""
-    text = PAGE.with_name(page).read_text(encoding="utf-8")
+    text = (PAGE.parent / page).read_text(encoding="utf-8")
     (block,) = [each for each in re.findall(r"(?ms)^```sh\n(.*?)^```", text) if words in each]
     return block
 
@@ -126,7 +126,7 @@ class BenchRecipes(RecipeTest):
         self.assertIn("zstd", (self.folder / "comparison.html").read_text())
 
     def test_three_processes_give_one_report(self):
-        self.bench("kafka-bench.md", "--processes", "--rate 300 --producers 3 --members 3")
+        self.bench("../bench/program/README.md", "--processes", "--rate 300 --producers 3 --members 3")
         self.assertTrue((self.folder / "report.html").exists())
 
     @unittest.skipUnless(shutil.which("jq"), "jq is not installed")
