@@ -55,7 +55,7 @@ class BackupTest(ApplyTest):
         return gzip.decompress((self.backup / f"{name}.gz").read_bytes()).splitlines(keepends=True)
 
     def lose_cluster_permissions(self):
-        self.apply(principal("ANONYMOUS", acl("t", "ALL")), "--force")
+        self.apply(principal("ANONYMOUS", acl("t", "ALL")) + principal("other", acl("kafka-cluster", "DESCRIBE", kind="cluster")), "--force")
 
 
 class Backups(BackupTest):
