@@ -28,20 +28,21 @@ class Job(NamedTuple):
     preparation: str  # a work of scaled_work
     size: int  # the larger one
     parts: dict[str, str]  # what the programs measure, and its description, in which {} stands for the sizes
-    has_peers: bool = True  # whether librdkafka's API can do this work
+    clients: tuple[str, ...] = (OURS, LIBRARY, "librdkafka")
 
 
 JOBS = {
     "scaled-commit-topics": Job("fill-topics", 8000, {"commit": "a commit of {} topics"}),
-    "scaled-alter-configs": Job("fill-topics", 20_000, {"alter": "altering the configuration of {} topics"}),
+    # librdkafka rejects a response with 20,000 results.
+    "scaled-alter-configs": Job("fill-topics", 20_000, {"alter": "altering the configuration of {} topics"}, (OURS, LIBRARY)),
     "scaled-first-start": Job("fill-partitions", 10_000, {"read": "a new group reads {} partitions from the earliest offset",
                                                           "destroy": "destroying a member with {} partitions"}),
     "scaled-read-committed": Job("fill-transactions", 20_000, {"read": "reading {} transactions, half of them aborted"}),
     "scaled-destroy-producer": Job("fill-one-topic", 200_000, {"destroy": "destroying a producer with {} unsent records"}),
-    BACKUP: Job("fill-groups", 10_000, {"backup": "`kafka-cli backup` of {} groups", "restore": "`kafka-cli restore` of {} groups"}, False),
-    "scaled-serdes": Job("fill-orders", 1_000_000, {loop: f"`{loop}` decodes {{}} Avro records" for loop in ("run", "run_parallel", "async_run")}, False),
+    BACKUP: Job("fill-groups", 10_000, {"backup": "`kafka-cli backup` of {} groups", "restore": "`kafka-cli restore` of {} groups"}, (OURS,)),
+    "scaled-serdes": Job("fill-orders", 1_000_000, {loop: f"`{loop}` decodes {{}} Avro records" for loop in ("run", "run_parallel", "async_run")}, (OURS,)),
     "scaled-registry": Job("fill-one-topic", 5000, {"register": "registering {} subjects in the embedded registry",
-                                                    "read": "a serde meets {} schema ids of the embedded registry"}, False),
+                                                    "read": "a serde meets {} schema ids of the embedded registry"}, (OURS,)),
 }
 
 
@@ -84,7 +85,7 @@ def back_up_and_restore(folder: Path, brokers: str, size: int) -> Figures:
 def run_job(arguments: argparse.Namespace, name: str) -> Iterator[Summary]:
     """franz-go has no program for these jobs."""
     folder, job = arguments.bin, JOBS[name]
-    clients = [client for client in arguments.clients if client in ((OURS, LIBRARY, "librdkafka") if job.has_peers else (OURS,))]
+    clients = [client for client in arguments.clients if client in job.clients]
     if not clients:
         return
     small = max(1, round(job.size * arguments.scale / FACTOR))
