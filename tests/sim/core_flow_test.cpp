@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <map>
 
+#include "rdkafka/cluster/core_rules.hpp"
 #include "support/client_fixtures.hpp"
 
 namespace kafka::client {
@@ -13,8 +14,9 @@ using std::chrono::milliseconds;
 
 class slowed_producer : public test::producer_fixture {
  public:
-  slowed_producer(producer_config settings, std::int32_t partitions, milliseconds service)
-      : producer_fixture(std::move(settings)), partitions_(partitions) {
+  slowed_producer(producer_config settings, std::int32_t partitions, milliseconds service,
+                  const produce_rules& rules = {})
+      : producer_fixture(std::move(settings), 1, "4.3", rules), partitions_(partitions) {
     create_topic("t", partitions);
     cluster.control(api_key::produce,
                     [service](auto&) { return fake_verdict{fake_verdict::kind::delay, {}, service}; });
@@ -55,9 +57,12 @@ TEST_CASE("batches do not pile up if a broker needs more than two percent of the
 }
 
 TEST_CASE("while thousands of small batches are in flight, each partition waits for its response") {
-  const auto [partitions, mebibytes, batches_of_each] =
-      GENERATE(std::tuple(1000, 32U, 3), std::tuple(3200, 32U, 2), std::tuple(3200, 128U, 3));
-  slowed_producer tested({.acks = acks::leader, .buffer_memory = mebibytes << 20U}, partitions, 100ms);
+  const auto [rules, default_mebibytes] =
+      GENERATE(std::pair(produce_rules{}, 32U), std::pair(rdkafka::fixed_produce_rules, 1024U));
+  const auto [partitions, times_default, batches_of_each] =
+      GENERATE(std::tuple(1000, 1U, 3), std::tuple(3200, 1U, 2), std::tuple(3200, 3U, 3));
+  slowed_producer tested({.acks = acks::leader, .buffer_memory = (times_default * default_mebibytes) << 20U},
+                         partitions, 100ms, rules);
   tested.client.run_for(1s);
   for (int round = 0; round < 3; ++round) {
     for (std::int32_t partition = 0; partition < partitions; ++partition) tested.send("t", "v", partition);

@@ -28,8 +28,9 @@ constexpr auto slow_service = std::chrono::milliseconds(100);
 constexpr std::size_t small_batch_bytes = 4096;
 
 /// Grows with a buffer that is larger than the default.
-constexpr std::size_t small_batches_max(std::size_t buffer_memory) {
-  return 96 * std::max<std::size_t>(buffer_memory >> 20U, 32);
+constexpr std::size_t small_batches_max(std::size_t buffer_memory, const produce_rules& rules) {
+  constexpr std::size_t by_default = 3072;
+  return std::max(by_default, buffer_memory / (rules.default_buffer_memory / by_default));
 }
 
 }  // namespace
@@ -191,7 +192,8 @@ produce_machine::next_step produce_machine::next_batch(produce_state& state, con
       const bool has_failed = stopped_ || (transaction_ && transaction_->fatal());
       const std::int32_t full = is_blocked || has_failed ? -1 : full_broker(state, cluster, out, now);
       const bool awaits_response =
-          is_blocked || (small_batches_ >= small_batches_max(config_.buffer_memory) && state.line.under_way() > 0);
+          is_blocked ||
+          (small_batches_ >= small_batches_max(config_.buffer_memory, records_.rules()) && state.line.under_way() > 0);
       accumulator::lingering waits = ends_linger ? none : usual;
       if (awaits_response) waits = blocked;
       if (full >= 0) waits = queued;

@@ -42,6 +42,8 @@ struct produce_rules {
   /// Every record has a record_note, and a record_budget limits the records instead of buffer_memory. buffer_memory
   /// then limits only idle buffers, and new buffers may start small once half of it is in use.
   bool has_notes = false;
+  /// The interface's default for buffer_memory. Only a larger buffer allows more small batches in flight.
+  std::size_t default_buffer_memory = 32U << 20U;
   /// A compressed batch keeps its uncompressed records, too.
   bool keeps_uncompressed = false;
   /// The maximum number of records in a batch. It applies only to records that are appended one by one.

@@ -11,8 +11,10 @@
 
 namespace kafka::rdkafka {
 
-inline constexpr client::produce_rules fixed_produce_rules{
-    .has_notes = true, .librdkafka_retries = true, .omits_unsupported_fields = true};
+inline constexpr client::produce_rules fixed_produce_rules{.has_notes = true,
+                                                           .default_buffer_memory = 1U << 30U,
+                                                           .librdkafka_retries = true,
+                                                           .omits_unsupported_fields = true};
 
 /// Without idempotence, librdkafka's default for max.in.flight is a million. A thousand batches of a partition fill any
 /// link, and are quick to search.
