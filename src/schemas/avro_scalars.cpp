@@ -8,6 +8,7 @@
 #include "base/syntax/base64.hpp"
 #include "schemas/avro_logical.hpp"
 #include "schemas/exact_number.hpp"
+#include "schemas/schema_error.hpp"
 
 namespace kafka::schemas {
 namespace {
@@ -32,6 +33,14 @@ std::string describe_logical_type(const avro_type& type) {
       break;
   }
   return "a UUID";
+}
+
+bool is_readable(const avro_type& type, std::string_view bytes) try {
+  std::string shown;
+  append_avro_bytes(shown, type, bytes);
+  return true;
+} catch (const schema_error&) {
+  return false;
 }
 
 }  // namespace
@@ -70,6 +79,7 @@ std::optional<std::string> avro_bytes_of(const avro_type& type, const json_value
   // Without padding, most words would be valid base64.
   if (!is_text || value.text.size() % 4 != 0 || !decode_any_base64(value.text, out)) return std::nullopt;
   if (type.is == avro_type::kind::fixed && out.size() != type.size) return std::nullopt;
+  if (type.is_big_decimal && !is_readable(type, out)) return std::nullopt;
   return out;
 }
 

@@ -92,7 +92,7 @@ TEST_CASE("a big-decimal is shown as a number, and keeps its digits and its scal
   CHECK(shown_again(big, R"("1200")") == "1200");
   for (const std::string text : {"12.30", R"({"double":1.5})"})
     CHECK(shown_again(R"(["null","double",)" + big + ']', text) == text);
-  for (const std::string& text : {"1e2147483649"s, std::string(1001, '1'), "true"s})
+  for (const std::string& text : {"1e2147483649"s, std::string(1001, '1'), "true"s, R"("")"s, R"("null")"s})
     CHECK_THROWS_WITH(avro_of(big, text), Contains("at most 1000 digits"));
   for (const std::string& payload : {"\0"s, "\4\2a"s, "\x08\2a\0\0"s}) CHECK_THROWS(avro_as_json(big, payload));
 }
