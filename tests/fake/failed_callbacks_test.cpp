@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Listeners that throw, and handlers that are cancelled: neither may look like a success.
+#include <boost/asio/bind_executor.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/use_awaitable.hpp>
 #include <stdexcept>
@@ -160,6 +162,27 @@ TEST_CASE("a share handler that returns after its cancellation has not accepted 
   while (!running.is_over) context.run_one();
   const std::vector released{fake_share_state::record{fake_share_state::status::available, 1}};
   CHECK(test::wait_until([&] { return context.run_one_for(1ms), jobs.state().records == released; }));
+}
+
+TEST_CASE("a share handler that returns on another executor before its cancellation has accepted its record") {
+  const test::job_queue jobs(1);
+  async_scene::call running;
+  boost::asio::io_context context;
+  boost::asio::io_context elsewhere;
+  async::share_consumer worker(context, jobs.config());
+  worker.subscribe({"t"});
+  bool has_started = false;
+  const auto handle = [&](const acquired_record&) -> boost::asio::awaitable<void> {
+    has_started = true;
+    co_await boost::asio::post(boost::asio::bind_executor(elsewhere, boost::asio::use_awaitable));
+  };
+  worker.async_run(1, handle, running.handler());
+  while (!has_started) context.run_one();
+  context.poll();
+  running.cancel();  // takes effect when `context` runs again
+  REQUIRE(elsewhere.poll() == 1);
+  while (!running.is_over) context.run_one();
+  CHECK(test::wait_until([&] { return context.run_one_for(1ms), jobs.state().start_offset == 1; }));
 }
 
 }  // namespace

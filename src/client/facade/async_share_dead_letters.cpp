@@ -65,10 +65,11 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
   } catch (...) {
     thrown = std::current_exception();
   }
-  // The handler may have ended on another executor, but only the coroutine's own may touch a cancellation.
+  // The handler may have ended on another executor, but only the coroutine's own may touch a cancellation. A loop's
+  // flag is read at once, because a cancellation during the way back would release a record that has been processed.
   const bool throws = co_await boost::asio::this_coro::throw_if_cancelled();
   co_await boost::asio::this_coro::throw_if_cancelled(false);
-  co_await boost::asio::dispatch(boost::asio::use_awaitable);
+  if (!was_cancelled) co_await boost::asio::dispatch(boost::asio::use_awaitable);
   co_await boost::asio::this_coro::throw_if_cancelled(throws);
   const boost::asio::cancellation_state state = co_await boost::asio::this_coro::cancellation_state;
   const bool is_cancelled =
@@ -78,6 +79,8 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
   const bool has_heard_stop = handler.takes_token() && token.stop_requested();
   if (has_heard_stop) thrown = nullptr;
   if (!attempt.needs_letter(std::move(thrown), is_cancelled || has_heard_stop)) co_return;
+  co_await boost::asio::this_coro::throw_if_cancelled(false);
+  co_await boost::asio::dispatch(boost::asio::use_awaitable);
   co_await boost::asio::this_coro::reset_cancellation_state(boost::asio::disable_cancellation());
   const boost::asio::any_io_executor strand = boost::asio::make_strand(co_await boost::asio::this_coro::executor);
   const error outcome =
