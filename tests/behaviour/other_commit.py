@@ -29,7 +29,9 @@ def program_for(commit, root, build):
         if "/behaviour.dir/" in unit["command"] or "/kafka_test_world.dir/" in unit["command"]:
             compiler, *options = shlex.split(unit["command"])
             options[options.index("-o") + 1] = output = work / f"{len(inputs)}.o"
-            check_call([*launcher, compiler, f"-I{work}", *options, "-w"], cwd=build)
+            # Replaced, not preceded: a header that the commit lacks must not be found.
+            options = [f"-I{work}" if option == f"-I{root}/include" else option for option in options]
+            check_call([*launcher, compiler, *options, "-w"], cwd=build)
             inputs.append(output)
     for library in (work.parent / "libbehaviour_cluster.so", tree / "build/release/src/libasio_kafka.so", tree / "build/release/rdkafka/librdkafka.so"):
         inputs += [library, f"-Wl,-rpath,{library.parent}"]
