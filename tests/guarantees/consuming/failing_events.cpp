@@ -149,6 +149,7 @@ void interrupt(stage& on, bool throws, const std::function<void()>& cause) {
   on.catch_up();
   // With a token, any stop may repeat a record.
   on.takes_tokens = false;
+  on.config.on_failure.attempts = attempts_max;
   on.stop_all();
   on.start();
 }
