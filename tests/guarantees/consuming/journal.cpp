@@ -2,6 +2,7 @@
 #include "guarantees/consuming/journal.hpp"
 
 #include <algorithm>
+#include <functional>
 #include <stdexcept>
 
 #include "guarantees/cell.hpp"
@@ -56,14 +57,21 @@ void journal::move_to(fake_cluster& cluster) {
     });
   }
   cluster.control(api_key::offset_fetch, [this](fake_request& request) {
-    note_lookup();
+    note_lookup(request);
     return request.pass();
   });
 }
 
-void journal::note_lookup() {
+void journal::note_lookup(const fake_request& lookup) {
+  // A topic whose commit is still open is looked up after the others. A request with topic ids counts for all.
+  const std::string json = lookup.body_json();
+  const auto is_left_out = [&](const topic_partition& one) {
+    return json.find(R"("name":)") != std::string::npos && json.find('"' + one.topic + '"') == std::string::npos;
+  };
   std::unique_lock lock(mutex_);
-  const std::set<topic_partition> partitions = std::exchange(awaiting_lookup_, {});
+  std::set<topic_partition> partitions = awaiting_lookup_;
+  std::erase_if(partitions, is_left_out);
+  std::erase_if(awaiting_lookup_, std::not_fn(is_left_out));
   lock.unlock();
   for (const topic_partition& partition : partitions) take_over(partition);
 }

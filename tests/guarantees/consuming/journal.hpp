@@ -150,7 +150,7 @@ class journal {
   void write(const topic_partition& partition, const std::vector<fake_record>& records) const;
   /// The next record of the log, which this adds. Requires the lock.
   entry& add_entry(const topic_partition& partition);
-  void note_lookup();
+  void note_lookup(const fake_request& lookup);
   void note_old_offsets(const fake_request& commit);
   /// These two require the lock.
   [[nodiscard]] bool may_be_read_twice(std::string_view value) const;
@@ -169,7 +169,7 @@ class journal {
   std::map<topic_partition, partition_log> logs_;
   std::vector<std::string> expected_topics_;
   std::vector<std::string> deleted_topics_;
-  /// Assigned manually since the last OffsetFetch.
+  /// Assigned manually since the last OffsetFetch for their topic.
   std::set<topic_partition> awaiting_lookup_;
   int appended_ = 0;
   std::size_t letters_noted_ = 0;
