@@ -118,6 +118,18 @@ TEST_CASE("a commit that was sent before its member lost the partition may arriv
   REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
 }
 
+TEST_CASE("a commit that waits for a connection is withdrawn when the member's session expires") {
+  constexpr std::uint64_t seed = 1799403963068;
+  group_plan plan(seed);
+  plan.draw_topic_changes();
+  plan.events.draw(plan.random);
+  group_world world(std::move(plan), group_kind::eager, consumer_rules_of(rule_set::librdkafka, seed));
+  world.silent.draw(seed);
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.judge.verdict(), Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("the judge counts what a member has processed since its last poll") {
   group_world world(771006870, group_kind::consumer);
   world.run(60);
