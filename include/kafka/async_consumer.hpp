@@ -203,22 +203,22 @@ class consumer {
     requires(!committable<A>)
   auto async_commit(A&& timeout = std::chrono::minutes(1), B&& failure = {}, C&& token = {}) {
     const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
-    return initiate(tail.token(), engine_, start_commit, positions(), tail.timeout(), tail.failure());
+    return initiate(tail.token(), engine_, start_commit, positions(), false, tail.timeout(), tail.failure());
   }
   template <class... Token, class A = omitted, class B = omitted, class C = omitted>
   auto async_commit(const records& processed, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
     const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
-    return initiate(tail.token(), engine_, start_commit, ends_of(processed), tail.timeout(), tail.failure());
+    return initiate(tail.token(), engine_, start_commit, ends_of(processed), true, tail.timeout(), tail.failure());
   }
   template <class... Token, class A = omitted, class B = omitted, class C = omitted>
   auto async_commit(const record_view& processed, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
     const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
-    return initiate(tail.token(), engine_, start_commit, end_of(processed), tail.timeout(), tail.failure());
+    return initiate(tail.token(), engine_, start_commit, end_of(processed), true, tail.timeout(), tail.failure());
   }
   template <class... Token, class A = omitted, class B = omitted, class C = omitted>
   auto async_commit(std::vector<group_offset> offsets, A&& timeout = {}, B&& failure = {}, C&& token = {}) {
     const timed_tail<A, B, C, Token...> tail(std::chrono::minutes(1), timeout, failure, token);
-    return initiate(tail.token(), engine_, start_commit, std::move(offsets), tail.timeout(), tail.failure());
+    return initiate(tail.token(), engine_, start_commit, std::move(offsets), true, tail.timeout(), tail.failure());
   }
   template <std::same_as<kafka::record> Record, class... Rest>
   auto async_commit(const Record& kept, Rest&&... rest) {
@@ -324,8 +324,9 @@ class consumer {
                          error* failure);
   static void start_run(const engine_ptr& engine, plain_handler done, run_options options, any_handler handler,
                         error* failure);
+  /// `are_chosen`: the application has named the offsets.
   static void start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
-                           std::chrono::milliseconds timeout, error* failure);
+                           bool are_chosen, std::chrono::milliseconds timeout, error* failure);
   static void start_committed(const engine_ptr& engine, result_handler<std::vector<group_offset>> handler,
                               const std::vector<topic_partition>& partitions, std::chrono::milliseconds timeout,
                               error* failure);

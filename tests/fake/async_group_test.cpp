@@ -50,6 +50,25 @@ TEST_CASE_METHOD(async_group_fixture, "async_commit without offsets leaves out t
   CHECK_THAT(request, Catch::Contains(R"("partitionIndex":1)") && !Catch::Contains(R"("partitionIndex":0)"));
 }
 
+TEST_CASE_METHOD(async_group_fixture, "a partition that stays assigned repeats nothing after async_commit") {
+  write(0, 8);
+  std::vector<std::int64_t> handled;
+  run([&](asio::io_context& context) -> asio::awaitable<void> {
+    async::consumer reader(context.get_executor(), settings());
+    reader.assign({{"t", 0}});
+    const auto handle = [&](const record_view& record) -> asio::awaitable<void> {
+      if (record.partition() != 0) co_return;
+      handled.push_back(record.offset());
+      if (handled.size() == 1) co_await reader.async_commit();
+      if (handled.size() == 2) reader.assign({{"t", 0}, {"t", 1}});
+      if (record.offset() == 3) reader.stop();
+    };
+    co_await reader.async_run(handle);
+    co_await reader.async_close();
+  });
+  CHECK(handled == std::vector<std::int64_t>{0, 1, 2, 3});
+}
+
 TEST_CASE_METHOD(async_group_fixture, "a coroutine reads as a member, commits what it has handled, and leaves") {
   write(0, 10);
   consumer_config config = settings();

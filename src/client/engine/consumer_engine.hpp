@@ -188,9 +188,9 @@ class consumer_engine final : public consumer_reader {
   /// What commit() would send now, for commit_offsets().
   [[nodiscard]] group::offsets::positions offsets_to_commit();
   /// Commits explicit offsets. A running loop's later commits do not fall below them for records that it has handed
-  /// out, and a commit that it holds back goes first.
+  /// out, and a commit that it holds back goes first. `are_chosen` is false for those of offsets_to_commit().
   operation_id commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done,
-                              const std::stop_token& stop = {});
+                              const std::stop_token& stop = {}, bool are_chosen = true);
   /// For a commit whose caller does not wait for the result: reports a failure like that of an automatic commit.
   [[nodiscard]] commit_callback unattended() {
     return [this](const error& failure) { on_automatic_commit(failure); };

@@ -40,10 +40,10 @@ void consumer_engine::commit_received(steady_time deadline, commit_callback done
 }
 
 operation_id consumer_engine::commit_offsets(group::offsets::positions what, steady_time deadline, commit_callback done,
-                                             const std::stop_token& stop) {
+                                             const std::stop_token& stop, bool are_chosen) {
   update_progress();
   locked([&] { release_held_commit(); });
-  return commit(std::move(what), deadline, std::move(done), stop);
+  return commit(std::move(what), deadline, std::move(done), stop, are_chosen);
 }
 
 void consumer_engine::post_automatic_commit(group::offsets::positions what) {

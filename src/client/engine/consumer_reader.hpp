@@ -152,9 +152,9 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
 
   /// Commits the offsets for the assignment that the application last saw. Offsets of partitions that were lost since
   /// then are rejected, even if the partitions were assigned again. `done` runs on the strand, unless the call fails at
-  /// once or is cancelled.
+  /// once or is cancelled. `are_chosen`: the application has named these offsets, so an assignment continues at them.
   operation_id commit(group::offsets::positions what, steady_time deadline, std::function<void(error)> done,
-                      const std::stop_token& stop = {});
+                      const std::stop_token& stop = {}, bool are_chosen = true);
   operation_id look_up(std::set<topic_partition> partitions, steady_time deadline,
                        std::function<void(error, group::offsets::positions)> done, const std::stop_token& stop = {});
   /// Updates the commit metrics for offsets that a transaction has committed, or failed to commit. Callable from any

@@ -136,13 +136,13 @@ void consumer_reader::take_stored(group::offsets::committed& done) {
 }
 
 operation_id consumer_reader::commit(group::offsets::positions what, steady_time deadline,
-                                     std::function<void(error)> done, const std::stop_token& stop) {
+                                     std::function<void(error)> done, const std::stop_token& stop, bool are_chosen) {
   auto guard = lock();  // until the commit is posted, so that the core sees commits in the order of the partition_table
   ownership_ids heard = ownership_ids_of(what);
   group::offsets::positions replaced = partitions_.on_commit_requested(what);
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = partitions_.find(where);
-    if (one) one->at.last = position_state::event::committed;
+    if (one && are_chosen) one->at.last = position_state::event::committed;
     if (one) partitions_.note_choice(*one);
   }
   if (!replaced.empty() && stop.stop_possible()) {

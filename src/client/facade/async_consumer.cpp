@@ -231,12 +231,12 @@ std::vector<group_offset> consumer::end_of(const record_view& processed) {
 }
 
 void consumer::start_commit(const engine_ptr& engine, plain_handler handler, const std::vector<group_offset>& offsets,
-                            std::chrono::milliseconds timeout, error* failure) {
+                            bool are_chosen, std::chrono::milliseconds timeout, error* failure) {
   client::start_call<>(engine, std::move(handler), failure, &consumer_engine::cancel,
                        [&](const auto& done, const std::stop_token& stop) -> client::operation_id {
                          group::offsets::positions what;
                          if (error bad = client::positions_of(offsets, what)) return done(std::move(bad)), 0;
-                         return engine->commit_offsets(std::move(what), client::after(timeout), done, stop);
+                         return engine->commit_offsets(std::move(what), client::after(timeout), done, stop, are_chosen);
                        });
 }
 
