@@ -23,6 +23,7 @@ void group_assignment::on_assigned(const std::vector<topic_partition>& partition
 void group_assignment::update(group::membership& member, const cluster_view& view) {
   using kind = group::membership_news::kind;
   for (group::membership_news& one : member.take_news()) {
+    is_lost_ = one.what == kind::lost;
     if (one.what == kind::assigned) {
       on_assigned(one.partitions, view);
       continue;

@@ -59,6 +59,8 @@ class group_assignment {
   [[nodiscard]] bool is_releasing() const noexcept { return !releases_.empty(); }
   /// Whether the member was told to leave.
   [[nodiscard]] bool is_leaving() const noexcept { return is_leaving_; }
+  /// Whether the last news of the member is that it has lost its partitions.
+  [[nodiscard]] bool is_lost() const noexcept { return is_lost_; }
   /// Why leave() has dropped offsets that were not committed yet; empty if it has dropped none.
   [[nodiscard]] const error& uncommitted() const noexcept { return uncommitted_; }
   /// The results of commits. `offsets_` reports them together with the ends of this class's waits for commits, which
@@ -95,6 +97,7 @@ class group_assignment {
   std::map<operation_id, pending_release> releases_;
   operation_id next_release_ = operation_id{1} << 63U;
   bool is_leaving_ = false;
+  bool is_lost_ = false;
   error uncommitted_;
   std::vector<group::offsets::committed> committed_;
 };

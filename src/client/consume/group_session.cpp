@@ -291,8 +291,7 @@ void group_session::step(metadata& cluster, request_id& next_id, steady_time now
   assignment_.update(*member_, cluster.view());
   // A new coordinator may reuse the number of an incomplete generation, and would then accept such a commit. A classic
   // member whose time has expired keeps the number until it has left.
-  const bool has_expired = member_->is_leaving() && !assignment_.is_leaving();
-  if (offsets_.has_forgotten_all_sent() && (member_->generation() != commit_generation_ || has_expired))
+  if (offsets_.has_forgotten_all_sent() && (member_->generation() != commit_generation_ || assignment_.is_lost()))
     (void)take_back_commit(take_back);
   lookups_.request();
   if (coordinator_.is_known()) send_offsets(cluster, is_watched, next_id, now, out);
