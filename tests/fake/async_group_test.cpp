@@ -69,6 +69,21 @@ TEST_CASE_METHOD(async_group_fixture, "a partition that stays assigned repeats n
   CHECK(handled == std::vector<std::int64_t>{0, 1, 2, 3});
 }
 
+TEST_CASE_METHOD(async_group_fixture, "the end of an assignment does not repeat an async_commit over a later one") {
+  write(0, 4);
+  run([&](asio::io_context& context) -> asio::awaitable<void> {
+    async::consumer reader(context.get_executor(), settings());
+    reader.assign({{"t", 0}});
+    for (std::size_t count = 0; count < 2;) count += test::iterate(co_await reader.async_poll());
+    co_await reader.async_commit();
+    write(4, 10);
+    consumer(settings()).commit(std::vector<group_offset>{{{"t", 0}, 5}});
+    reader.unsubscribe();
+    co_await reader.async_close();
+  });
+  CHECK(stored(0) == 5);
+}
+
 TEST_CASE_METHOD(async_group_fixture, "a coroutine reads as a member, commits what it has handled, and leaves") {
   write(0, 10);
   consumer_config config = settings();

@@ -142,7 +142,7 @@ operation_id consumer_reader::commit(group::offsets::positions what, steady_time
   group::offsets::positions replaced = partitions_.on_commit_requested(what);
   for (const auto& [where, offset] : what) {
     assigned_partition* const one = partitions_.find(where);
-    if (one && are_chosen) one->at.last = position_state::event::committed;
+    if (one) one->at.last = are_chosen ? position_state::event::committed : position_state::event::saved;
     if (one) partitions_.note_choice(*one);
   }
   if (!replaced.empty() && stop.stop_possible()) {

@@ -78,9 +78,9 @@ struct position_state {
   partition_progress progress = {};
   /// The end offset that was last passed to on_partition_end.
   std::int64_t reported_end = -1;
-  /// What has happened last: the position was assigned, it was moved by records or a seek, or the application has
-  /// committed an offset of its own choice.
-  enum class event : std::uint8_t { assigned, moved, committed };
+  /// What has happened last: the position was assigned, it was moved by records or a seek, async_commit has
+  /// committed it as it is, or the application has committed an offset of its own choice.
+  enum class event : std::uint8_t { assigned, moved, saved, committed };
   event last = event::assigned;
   /// A move that is reported once the new position has been looked up, such as the first offset in a recreated topic or
   /// in another cluster. Its `to` is not set yet.
