@@ -168,6 +168,15 @@ TEST_CASE("a share loop that cannot read the group's limit does not let the brok
   REQUIRE(jobs.letters().size() == 1);
 }
 
+TEST_CASE("a share loop that stops right after its start knows that its record was on the last delivery") {
+  policy_loop jobs(2, 1);
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(500ms); });
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run(poison));
+  REQUIRE(jobs.letters().size() == 1);
+}
+
 TEST_CASE("an outage uses up neither attempts nor deliveries of a share group, and the policy's backoff grows") {
   policy_loop jobs;
   jobs.policy.backoff = 1s;

@@ -74,6 +74,7 @@ constexpr failed_seed failed_seeds[] = {
     {"backup", 1799162560121},    // the same
 
     {"operations", 1799088320469},  // an abort discards the record that a flush waits for
+    {"share", 1799406904325},       // a loop ends on a last delivery before it has read the limit
     {"failing", 1112},              // a stop repeats a letter whose record there was no memory to keep
 };
 

@@ -16,6 +16,8 @@ constexpr const char* group_limit_key = "share.delivery.count.limit";
 constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
 /// How long the result of a lookup is used. An administrator can change the limit at any time.
 constexpr std::chrono::minutes limit_lifetime{1};
+/// A broker that does not respond holds up the fetches from the others for no longer than this.
+constexpr std::chrono::seconds first_wait_max{2};
 
 /// The group's delivery limit, or 0 if the response does not have it.
 int limit_in(const protocol::describe_configs_response& response) {
@@ -40,6 +42,12 @@ void limit_lookup::ask(const attached_machine::turn& core, std::int32_t node) {
   request.resources.push_back({group_resource, context_.config.group_id, std::vector<std::string>{group_limit_key}});
   request.resources.push_back({broker_resource, std::to_string(node), std::vector<std::string>{broker_limit_key}});
   request_ = core.send(node, lane::control, remote(std::move(request)), context_.config.connection.request_timeout);
+  asked_at_ = context_.now;
+}
+
+bool limit_lookup::holds_up_fetches() {
+  return request_ != 0 && context_.confirmed_until == steady_time() && context_.link->known_limit() == 0 &&
+         !context_.has_reached(asked_at_ + first_wait_max);
 }
 
 void limit_lookup::on_reply(reply& answer) {

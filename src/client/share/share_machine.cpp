@@ -254,7 +254,7 @@ void share_machine::step(const turn& core) {
   end_flushes();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-  } else if (is_wanted) {
+  } else if (is_wanted && !(is_on(context_.config.on_failure) && limit_.holds_up_fetches())) {
     fetch(core, demand);
   }
   for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
