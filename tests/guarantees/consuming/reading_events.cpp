@@ -66,6 +66,8 @@ void repeat_commit_in_callback(stage& on) {
     reader& client = on.app().client();
     client.commit_async([&client](const error&) { client.commit_async([](const error&) {}); });
   });
+  // docs/guarantees.md: with async_poll, the second commit covers all received records, so a crash could skip some.
+  if (!on.has(has_handler)) on.catch_up();
 }
 
 /// The coordinator is slow to apply a commit, and the application does not wait as long for its queries.
@@ -272,6 +274,7 @@ void lose_commit_responses(stage& on) {
 }
 
 void add_partition(stage& on) {
+  if (on.has(transacts) && on.has(subscribes)) on.records.allow_repeats();  // the rebalance may abort a transaction
   const auto added = static_cast<std::int32_t>(on.records.partitions_of({"orders"}).size());
   on.records.grow("orders", added + 1);
   on.records.append({"orders", added}, 10);
