@@ -12,8 +12,6 @@
 namespace kafka::test {
 namespace {
 
-/// The key of a record is its offset modulo this.
-constexpr std::size_t key_count = 3;
 /// A log is truncated only between batches.
 constexpr std::ptrdiff_t batch_records_max = 10;
 /// docs/failures.md: a commit by name that arrives this soon may put an old offset into a recreated topic.

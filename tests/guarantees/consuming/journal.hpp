@@ -26,6 +26,9 @@ constexpr int attempts_max = 3;
 /// every moment. Thread-safe.
 class journal {
  public:
+  /// The key of a record is its offset modulo this.
+  static constexpr std::size_t key_count = 3;
+
   /// `is_parallel`: only records with the same key must be processed in order. `letters_are_outputs`: they are
   /// written in transactions, so later records do not wait for them.
   journal(fake_cluster& cluster, bool is_parallel, bool letters_are_outputs, fake_topic_options topics);

@@ -22,8 +22,14 @@ void expect_next(stage& on, std::size_t before, std::int64_t target) {
            [&] { return on.records.begun(steered).size() >= enough ? "" : "no record follows the seek"; });
   const std::vector<std::int64_t> begun = on.records.begun(steered);
   const auto next = std::span(begun).first(enough).subspan(before);
-  if (std::ranges::count(next, target) == 0)
+  // In a parallel loop, the target's key may be busy in another partition, so the first record of any key may begin.
+  const std::int64_t keys = on.has(is_parallel) ? std::int64_t{journal::key_count} : 1;
+  if (std::ranges::none_of(next, [&](std::int64_t offset) { return offset >= target && offset < target + keys; }))
     broken(guarantee::seek_and_pause_apply_at_once, text(next.back(), " follows a seek to ", target));
+  on.await(guarantee::seek_and_pause_apply_at_once, [&] {
+    const std::vector<std::int64_t> later = on.records.begun(steered);
+    return std::ranges::count(std::span(later).subspan(before), target) > 0 ? "" : "the seek's target never begins";
+  });
 }
 
 void seek_and_check(stage& on, position to, std::int64_t target) {
