@@ -363,9 +363,9 @@ struct consumer_config {
   /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
   std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
   std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
-  /// Share groups: the group's share.delivery.count.limit, which brokers do not report to members. On this delivery the
-  /// member never releases a record that the application has not seen, because the group would skip it permanently.
-  std::int32_t share_delivery_count_limit = 5;
+  /// For share consumers: the group's share.delivery.count.limit, or 0. They also read it, which takes DescribeConfigs
+  /// on the group, and use the lower one. With neither, they treat each redelivery as one that may be the last.
+  std::int32_t share_delivery_count_limit = 0;
   /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
   /// for a seek. A first position counts only if it follows a recreation or a failover. Runs where on_partition_end
   /// does. Without this handler, each move is logged as an error.

@@ -95,8 +95,8 @@ class share_consumer {
   /// returns without acknowledging the record, the record is accepted. If the handler throws or releases the record,
   /// the record is retried after a delay (acquired_record::retry) while the loop continues. Acquires only as many
   /// records as the handler will soon need. When it stops, it releases the records that it has not started and those
-  /// that wait for a retry. Only a record on its last attempt is still processed, because releasing it would skip it
-  /// permanently.
+  /// that wait for a retry. Only a record whose delivery may be the last is still processed, because releasing it could
+  /// skip it permanently; see consumer_config::share_delivery_count_limit.
   ///
   /// With consumer_config::on_failure, a delivery or a release() counts as an attempt, and a rejected record gets a
   /// dead letter. The record stays locked instead of being released if the policy says `wait`, or if the next delivery
@@ -105,9 +105,9 @@ class share_consumer {
   /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
   /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. On a
   /// delivery that may be the last, only stop_timeout and closing trigger the token. If the policy or the token ends a
-  /// last delivery, the record gets a dead letter. Without dead letters, it stays locked for the next poll or loop, and
-  /// close() returns an error. stop_timeout is one deadline from the stop; close() waits for the acknowledgements, and
-  /// the letters of last deliveries, that are still in flight then.
+  /// last delivery, the record gets a dead letter. Without dead letters, or if the group's limit is unknown, it stays
+  /// locked for the next poll or loop, or until close(). stop_timeout is one deadline from the stop; close() waits for
+  /// the acknowledgements, and the letters of last deliveries, that are still in flight then.
   ///
   /// `on_error` receives the errors that poll(timeout, error&) reports, and the exceptions that the handler throws: a
   /// kafka::error with its code, anything else as handler_failed. Without `on_error`, they are logged. Throws what
@@ -135,10 +135,10 @@ class share_consumer {
   [[nodiscard]] uuid instance_id(std::chrono::milliseconds timeout = std::chrono::seconds(30));
   [[nodiscard]] uuid instance_id(error& failure, std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
-  /// Sends the acknowledgements, releases all other records, and leaves the group. Returns an error if a released
-  /// record was on its last delivery, and either was not finished by the application or may need to go to the
-  /// dead-letter topic. Otherwise returns the first failed acknowledgement that no call has reported yet, or timed_out.
-  /// The consumer is closed anyway.
+  /// Sends the acknowledgements, releases all other records, and leaves the group. A waiting record whose delivery may
+  /// be the last is also written to the dead-letter topic of consumer_config::on_failure, so close that producer later.
+  /// Returns an error if such a record has no letter, or a handler still has it. Otherwise returns the first failed
+  /// acknowledgement that no call has reported yet, or timed_out. The consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

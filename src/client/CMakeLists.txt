@@ -225,6 +225,7 @@ kafka_sources(asio_kafka_more_cold GROUP share
   engine/share_engine.cpp
   facade/share_consumer.cpp
   facade/share_dead_letters.cpp
+  share/abandoned_records.cpp
   share/limit_lookup.cpp
   share/share_attempt.cpp
   share/share_machine.cpp

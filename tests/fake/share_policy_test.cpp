@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // consumer_config::on_failure, stop tokens and stop_timeout in the loops of share consumers.
 #include <algorithm>
+#include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/io_context.hpp>
+#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -9,6 +11,7 @@
 #include <functional>
 #include <mutex>
 #include <optional>
+#include <set>
 #include <stdexcept>
 #include <stop_token>
 #include <string>
@@ -40,6 +43,10 @@ struct policy_loop : job_queue {
   }
   void write_letters(letter_headers headers = letter_headers::kafka) {
     policy.dead_letters = dead_letters_to(writer, "failed", headers);
+  }
+  void hide_limit() {
+    cluster.control(api_key::describe_configs,
+                    [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
   }
 
   /// Runs until stop(), or until the job is accepted or rejected. Returns the error that has ended the loop. With
@@ -104,6 +111,7 @@ struct policy_loop : job_queue {
     consumer_config settings = config();
     settings.on_failure = policy;
     settings.stop_timeout = stop_timeout;
+    if (configured_limit != 0) settings.share_delivery_count_limit = configured_limit;
     const auto on_decided = [this](const decided_range& result) {
       if (result.decision != decision::release) stop();
     };
@@ -118,6 +126,7 @@ struct policy_loop : job_queue {
   failure_policy policy;
   std::optional<std::chrono::milliseconds> stop_timeout;
   std::chrono::milliseconds work = 1h;
+  int configured_limit = 0;
   bool stop_at_problem = false;
   std::vector<int> attempts;
   std::vector<steady_clock::time_point> times;
@@ -159,12 +168,121 @@ TEST_CASE("a share loop writes the dead letter after the policy's attempts, what
 }
 
 TEST_CASE("a share loop that cannot read the group's limit does not let the broker archive a failing record") {
-  policy_loop jobs(3);
-  jobs.cluster.control(api_key::describe_configs,
-                       [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+  policy_loop jobs(GENERATE(2, 3));
+  jobs.hide_limit();
   jobs.write_letters();
-  REQUIRE_FALSE(jobs.run(poison));
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    CHECK(jobs.state().records == std::vector{job_state{job_status::acquired, 1}});
+    poison(job);
+  }));
   REQUIRE(jobs.attempts == std::vector{1, 2, 3, 4, 5});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("without the group's limit, a stop keeps a redelivered record, and closing writes a letter and releases it") {
+  const auto [limit, used] = GENERATE(std::pair(2, 1), std::pair(3, 2), std::pair(5, 1));
+  policy_loop jobs(limit, used);
+  const bool is_denied = GENERATE(true, false);
+  if (is_denied) jobs.hide_limit();
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(20s); });
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = 10s;
+  jobs.stop_at_problem = true;
+  const auto cause = GENERATE(client_errc::handler_failed, client_errc::connection_lost);
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) { throw error(cause); }));
+  REQUIRE(jobs.attempts.size() == 1);
+  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, used + 1}});
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.letters().size() == 1);
+  REQUIRE(header_of(jobs.letters()[0], "own") == "header");
+  REQUIRE(jobs.counts().dead_letters == 1);
+  if (limit == 5) REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
+}
+
+TEST_CASE("without the group's limit, restarts of a share loop use up no delivery and write no letter") {
+  policy_loop jobs(2, 1);
+  jobs.hide_limit();
+  jobs.write_letters();
+  for (int restart = 0; restart < 3; ++restart) {
+    REQUIRE(jobs.run([](const acquired_record&) { throw error(client_errc::authentication_failed); }) ==
+            client_errc::authentication_failed);
+  }
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) {}));
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.attempts == std::vector{2, 2, 2, 2});
+  REQUIRE(jobs.letters().empty());
+}
+
+TEST_CASE("without the group's limit, closing writes no letter for a first delivery, or one below a configured limit") {
+  const auto [configured, used] = GENERATE(std::pair(0, 0), std::pair(5, 2));
+  policy_loop jobs(5, used);
+  jobs.hide_limit();
+  jobs.configured_limit = configured;
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, used + 1}});
+}
+
+TEST_CASE("closing a share consumer reports a record whose letter it cannot write") {
+  policy_loop jobs(2, 1);
+  jobs.hide_limit();
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
+  const bool is_rejected = GENERATE(true, false);
+  jobs.cluster.control(api_key::produce, [is_rejected](fake_request& request) {
+    return request.fail(is_rejected ? broker_errc::invalid_record : broker_errc::not_enough_replicas);
+  });
+  const error closed = jobs.close();
+  REQUIRE((is_rejected ? closed == broker_errc::invalid_record : closed == client_errc::timed_out));
+  REQUIRE(closed.message().find("offset 0 of t") != std::string::npos);
+  REQUIRE(closed.message().find("share.delivery.count.limit is unknown") != std::string::npos);
+  REQUIRE(jobs.counts().dead_letters == 0);
+  jobs.writer.purge(purge::all);
+}
+
+TEST_CASE("closing writes the letters of last deliveries that a cancelled share loop has not finished") {
+  job_queue jobs(3);
+  jobs.cluster.create_topic("failed");
+  jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+  REQUIRE(jobs.member().poll(30s).size() == 3);
+  boost::asio::io_context context;
+  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  consumer_config config = jobs.config();
+  config.on_failure = {.backoff = 10s, .backoff_max = 10s, .dead_letters = dead_letters_to(writer, "failed")};
+  async::share_consumer worker(context, config);
+  worker.subscribe({"t"});
+  boost::asio::cancellation_signal signal;
+  int calls = 0;
+  const auto handle = [&](const acquired_record&) -> awaitable<void> {
+    if (++calls == 3) signal.emit(boost::asio::cancellation_type::terminal);
+    co_await boost::asio::post(boost::asio::use_awaitable);
+    throw error(client_errc::connection_lost);
+  };
+  std::optional<boost::system::error_code> ended;
+  const auto on_end = [&](boost::system::error_code code) { ended = code; };
+  worker.async_run(1, handle, boost::asio::bind_cancellation_slot(signal.slot(), on_end));
+  while (!ended) context.run_one();
+  ended.reset();
+  worker.async_close(on_end);
+  while (!ended) context.run_one();
+  REQUIRE_FALSE(*ended);
+  std::multiset<std::string> saved;
+  for (const fake_record& letter : jobs.cluster.records("failed", 0))
+    saved.insert(header_of(letter, "__dlq.errors.offset"));
+  REQUIRE(saved == std::multiset<std::string>{"0", "1", "2"});
+}
+
+TEST_CASE("a share loop writes the letter of a record whose deliveries exceed a limit that was lowered later") {
+  policy_loop jobs(5, 3);
+  jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
   REQUIRE(jobs.letters().size() == 1);
 }
 

@@ -63,9 +63,9 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
 
 TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
   const auto [limit, setting, attempts, withdrawals] =
-      GENERATE(std::tuple(5, 5, 0, 3), std::tuple(5, 5, 1, 3), std::tuple(3, 3, 0, 1), std::tuple(2, 2, 0, 0),
-               std::tuple(2, 5, 2, 0), std::tuple(3, 5, 3, 1), std::tuple(4, 4, 2, 2), std::tuple(2, 5, 0, 0),
-               std::tuple(4, 5, 0, 2));
+      GENERATE(std::tuple(5, 0, 0, 3), std::tuple(5, 0, 1, 3), std::tuple(3, 3, 0, 1), std::tuple(2, 2, 0, 0),
+               std::tuple(2, 0, 2, 0), std::tuple(3, 0, 3, 1), std::tuple(4, 4, 2, 2), std::tuple(2, 5, 0, 0),
+               std::tuple(4, 0, 0, 2));
   share_world world;
   world.set("share.delivery.count.limit", std::to_string(limit));
   world.fill(16);
@@ -82,18 +82,54 @@ TEST_CASE("records that wait for a poll go to other members as long as two deliv
   REQUIRE(user.drain().size() == 16);
 }
 
-TEST_CASE("a member that stops keeps a batch at its second delivery only if the limit may be 2") {
-  const auto [setting, attempts, keeps] =
-      GENERATE(std::tuple(5, 1, false), std::tuple(10, 2, false), std::tuple(2, 0, true), std::tuple(5, 2, true));
+TEST_CASE("a member that stops keeps a redelivered batch, and closing reports it, only if that may be at the limit") {
+  // `limit` is the group's, or 0 if the member may not read it.
+  const auto [limit, setting, attempts, used, keeps] = GENERATE(table<int, int, int, int, bool>({{5, 0, 0, 1, false},
+                                                                                                 {2, 0, 0, 1, true},
+                                                                                                 {2, 5, 3, 1, true},
+                                                                                                 {5, 0, 2, 1, false},
+                                                                                                 {5, 2, 0, 1, true},
+                                                                                                 {0, 0, 0, 0, false},
+                                                                                                 {0, 0, 0, 1, true},
+                                                                                                 {0, 0, 0, 2, true},
+                                                                                                 {0, 0, 1, 1, true},
+                                                                                                 {0, 0, 3, 1, false},
+                                                                                                 {0, 0, 3, 2, true},
+                                                                                                 {0, 5, 2, 1, false},
+                                                                                                 {0, 2, 0, 1, true}}));
   share_world world;
+  limit != 0 ? world.set("share.delivery.count.limit", std::to_string(limit))
+             : world.fail(api_key::describe_configs, broker_errc::group_authorization_failed);
   world.fill(3);
-  use_up_deliveries(world, 1);
+  use_up_deliveries(world, used);
   share_user user(world, {.share_delivery_count_limit = setting});
   user.machine.expect_letters(attempts);
   user.put_back(user.poll());
   user.machine.stop();
   REQUIRE(user.flush().empty());
-  REQUIRE((world.state().records == locked_at(2, 3)) == keeps);
+  REQUIRE((world.state().records == locked_at(used + 1, 3)) == keeps);
+  REQUIRE((user.log.find("grant DescribeConfigs") != std::string::npos) == (limit == 0 && setting == 0));
+  REQUIRE_FALSE(user.close());
+  REQUIRE((user.given_up.message().find("offsets 0 to 2 of t") != std::string::npos) == keeps);
+}
+
+TEST_CASE("a member follows the group's limit within a minute, keeps it in an outage, and rarely repeats a denial") {
+  share_world world;
+  share_user user(world);
+  const auto limit_after = [&](std::chrono::seconds time) {
+    REQUIRE(user.poll(time).empty());
+    return user.machine.link().known_limit();
+  };
+  world.fail(api_key::describe_configs, broker_errc::request_timed_out, 1);
+  REQUIRE(limit_after(20s) == 5);
+  world.set("share.delivery.count.limit", "3");
+  REQUIRE(limit_after(61s) == 3);
+  world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::drop_connection}, 30);
+  REQUIRE(limit_after(120s) == 3);
+  REQUIRE(limit_after(120s) == 3);
+  world.fail(api_key::describe_configs, broker_errc::group_authorization_failed, 1);
+  REQUIRE(limit_after(600s) == 0);
+  REQUIRE(limit_after(600s) == 3);
 }
 
 TEST_CASE("a record that fails at its last delivery is released without a delay") {

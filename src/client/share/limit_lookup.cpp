@@ -14,48 +14,72 @@ constexpr std::int8_t group_resource = 32;
 constexpr const char* group_limit_key = "share.delivery.count.limit";
 /// Before Kafka 4.3, this broker setting applies to all groups.
 constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
-/// How long the result of a lookup is used. An administrator can change the limit at any time.
+/// How long a limit is used. An administrator can change it at any time.
 constexpr std::chrono::minutes limit_lifetime{1};
+/// The pauses after a failure that may resolve itself, and after one that needs an administrator.
+constexpr std::chrono::seconds retry_pause{5};
+constexpr std::chrono::minutes refusal_pause{15};
 /// A broker that does not respond holds up the fetches from the others for no longer than this.
-constexpr std::chrono::seconds first_wait_max{2};
+constexpr std::chrono::seconds hold_max{2};
 
-/// The group's delivery limit, or 0 if the response does not have it.
-int limit_in(const protocol::describe_configs_response& response) {
-  int own = 0;
-  int common = 0;
+/// The value of this setting in the response, or 0.
+int value_in(const protocol::describe_configs_response& response, std::string_view key) {
+  int out = 0;
   for (const auto& result : response.results) {
-    if (result.error_code != 0 && result.resource_type == group_resource) return 0;
     for (const auto& one : result.configs) {
-      if (!one.value || (one.name != group_limit_key && one.name != broker_limit_key)) continue;
-      const std::string& text = *one.value;
-      std::from_chars(text.data(), text.data() + text.size(), one.name == group_limit_key ? own : common);
+      if (one.name == key && one.value) std::from_chars(one.value->data(), one.value->data() + one.value->size(), out);
     }
   }
-  return own != 0 ? own : common;
+  return out;
 }
 
 }  // namespace
 
-void limit_lookup::ask(const attached_machine::turn& core, std::int32_t node) {
-  if (request_ != 0 || !context_.has_reached(context_.confirmed_until)) return;
+void limit_lookup::step(const attached_machine::turn& core, std::int32_t leader) {
+  if (request_ != 0 || (due_at_ && !context_.has_reached(*due_at_))) return;
+  // A member without sessions has not repeated the lookup.
+  if (!due_at_ || *due_at_ + limit_lifetime < context_.now) hold_until_ = context_.now + hold_max;
   protocol::describe_configs_request request;
   request.resources.push_back({group_resource, context_.config.group_id, std::vector<std::string>{group_limit_key}});
-  request.resources.push_back({broker_resource, std::to_string(node), std::vector<std::string>{broker_limit_key}});
-  request_ = core.send(node, lane::control, remote(std::move(request)), context_.config.connection.request_timeout);
-  asked_at_ = context_.now;
-}
-
-bool limit_lookup::holds_up_fetches() {
-  return request_ != 0 && context_.confirmed_until == steady_time() && context_.link->known_limit() == 0 &&
-         !context_.has_reached(asked_at_ + first_wait_max);
+  if (asks_broker_)
+    request.resources.push_back({broker_resource, std::to_string(leader), std::vector<std::string>{broker_limit_key}});
+  request_ = core.send(asks_broker_ ? leader : any_node, lane::control, remote(std::move(request)),
+                       context_.config.connection.request_timeout);
 }
 
 void limit_lookup::on_reply(reply& answer) {
   request_ = 0;
-  const auto* const response = response_to<protocol::describe_configs_request>(answer.response);
-  // Without a response, the last result stays: an outage must not hide which delivery is the last.
-  if (response && !answer.failure) context_.link->confirmed_limit = limit_in(*response);
-  context_.confirmed_until = context_.now + limit_lifetime;
+  due_at_ = context_.now + retry_pause;
+  if (answer.failure == client_errc::unsupported_version) return conclude(0, answer.failure);
+  // After a failure that may resolve itself, the last result stays: an outage must not hide which delivery is the last.
+  if (answer.failure) return;
+  const auto& response = *response_to<protocol::describe_configs_request>(answer.response);
+  if (const int own = value_in(response, group_limit_key)) {
+    asks_broker_ = false;
+    return conclude(own, {});
+  }
+  for (const auto& result : response.results) {
+    const error failure = context_.error_of(result.error_code, result.error_message, api_key::describe_configs, answer);
+    if (failure.retriable()) return;
+    if (failure) return conclude(0, failure);
+  }
+  if (!std::exchange(asks_broker_, true)) {
+    due_at_ = context_.now;
+  } else if (const int common = value_in(response, broker_limit_key)) {
+    conclude(common, {});
+  } else {
+    conclude(0, {client_errc::unsupported_version, answer.broker + " does not report " + broker_limit_key});
+  }
+}
+
+void limit_lookup::conclude(int limit, const error& failure) {
+  context_.link->confirmed_limit = limit;
+  due_at_ = context_.now + (failure ? refusal_pause : limit_lifetime);
+  if (context_.link->known_limit() != 0 || std::exchange(has_warned_, true)) return;
+  context_.out.log.push_back({log_level::warning,
+                              "each redelivery may be a record's last, because the group's delivery limit is unknown; "
+                              "grant DescribeConfigs or set share.delivery.count.limit: " +
+                                  failure.message()});
 }
 
 }  // namespace kafka::client

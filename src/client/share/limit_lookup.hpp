@@ -6,24 +6,31 @@
 
 namespace kafka::client {
 
-/// Reads the group's delivery limit from a broker into share_link::confirmed_limit. Pure.
+/// Keeps share_link::confirmed_limit up to date, by reading the group's delivery limit from the brokers. Pure.
 class limit_lookup {
  public:
   explicit limit_lookup(share_context& context) : context_(context) {}
 
-  /// Sends DescribeConfigs to `node`. Does nothing while a request is in flight, or until the last result has expired,
-  /// even if that result was a failure.
-  void ask(const attached_machine::turn& core, std::int32_t node);
+  /// Sends DescribeConfigs if it is due. `leader` is the broker whose own setting counts for a group that has none.
+  void step(const attached_machine::turn& core, std::int32_t leader);
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
-  /// Whether fetches should wait for the first response. Until then, a record on its last delivery would look like any
-  /// other, and a stop would release it.
-  [[nodiscard]] bool holds_up_fetches();
+  /// Whether fetches should wait for the response, because there is no recent one. Each redelivered record would
+  /// otherwise count as a last delivery, or be judged by an outdated limit.
+  [[nodiscard]] bool holds_up_fetches() { return request_ != 0 && !context_.has_reached(hold_until_); }
   void on_reply(reply& answer);
 
  private:
+  /// `limit` is 0 if the brokers will not tell it, for the reason in `failure`.
+  void conclude(int limit, const error& failure);
+
   share_context& context_;
   request_id request_ = 0;
-  steady_time asked_at_ = {};
+  std::optional<steady_time> due_at_;
+  steady_time hold_until_ = {};
+  /// The group has no limit of its own, so requests include the broker's settings. These need a permission on the
+  /// cluster, and brokers log each denial.
+  bool asks_broker_ = false;
+  bool has_warned_ = false;
 };
 
 }  // namespace kafka::client

@@ -27,6 +27,24 @@ share_rules rules_of(dead_letter_options options, bool has_handler, letter_write
           options.attempts};
 }
 
+std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> link, const dead_letter_topic& to,
+                                                 const record_view& failed, const letter_reason& why,
+                                                 letter_callback done) {
+  const auto out = std::make_shared<letter_write>();
+  const auto on_result = [out, link = std::move(link), done = std::move(done)](const error& failure) {
+    out->failure = failure;
+    out->state = failure ? letter_state::failed : letter_state::written;
+    link->wake();
+    done(failure);
+  };
+  try {
+    write_letter(to, make_letter(to, failed, why), on_result);
+  } catch (...) {
+    on_result(cause_of(std::current_exception()));
+  }
+  return out;
+}
+
 void share_attempt::guard() noexcept {
   auto& known = lease_.from->link->letter_attempts;
   if (rules_.stated_limit != 0 && known != rules_.stated_limit) known = rules_.stated_limit;
@@ -61,23 +79,25 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   if (is_cut_short) next = step::stop;
   if (next == step::retry && is_on(rules_.policy)) next = judge(limit, count);
   // A member that ends leaves the record to another delivery. If there is none, a dead letter is the only way to save
-  // the record, whatever has made the handler fail.
-  const bool is_last = lease_.deliveries >= limit && lease_.may_be_last();
+  // the record, whatever has made the handler fail. If there may be one, the policy leaves the letter to the close.
+  const bool may_be_last = lease_.may_be_last();
+  const bool is_last = rules_.stated_limit != 0 || link.is_closed ? may_be_last : lease_.is_last();
   if (is_last && has_letters() && (next == step::stop || link.is_stopping)) next = step::write_letter;
   if (is_unwritten) std::tie(thrown_, reason_) = std::tie(lease_.letter->thrown, lease_.letter->reason);
   if (next == step::write_letter) return true;
 
-  const bool may_release = lease_.may_release(known_limit);
+  const bool may_release = lease_.may_release() && (rules_.stated_limit == 0 || lease_.deliveries + 2 <= limit);
   const bool is_counted = count.attempts == lease_.attempt;
   // A loop that is restarted after each fatal error must not drive the record to its last delivery, and so to a letter.
-  if (next == step::stop && (is_last || (fatal && has_letters() && !may_release))) {
+  if (next == step::stop && (may_be_last || (fatal && has_letters() && !may_release))) {
     lease_.keep(record_.offset(), state_, kept_for::next_loop);
   } else if (next == step::retry && is_on(rules_.policy) && !(is_counted && may_release)) {
     lease_.keep(record_.offset(), state_, is_counted ? kept_for::next_attempt : kept_for::same_attempt);
   } else {
     settle(fatal ? acknowledged::release : problem ? acknowledged::not_yet : acknowledged::retry);
   }
-  return false;
+  // A close that has begun meanwhile may have missed the kept record.
+  return may_be_last && has_letters() && link.is_closed;
 }
 
 failure_verdict::step share_attempt::judge(int limit, failure_count& count) {
@@ -111,32 +131,21 @@ void share_attempt::write(steady_time now, const letter_callback& done) {
     paused_for_ = pause.until - now;
     return done(pause.failure);
   }
-  const dead_letter_topic& to = rules_.policy.dead_letters;
-  written_ = std::make_shared<std::atomic<letter_state>>(letter_state::in_flight);
-  const auto on_result = [done, state = written_, owner = lease_.from->link](const error& failure) {
-    *state = failure ? letter_state::failed : letter_state::written;
-    owner->wake();
-    done(failure);
-  };
-  try {
-    write_letter(to, make_letter(to, record_, {rules_.group, lease_.attempt, thrown_, thrown_ ? "" : reason_}),
-                 on_result);
-  } catch (...) {
-    on_result(cause_of(std::current_exception()));
-  }
+  written_ = start_letter(lease_.from->link, rules_.policy.dead_letters, record_,
+                          {rules_.group, lease_.attempt, thrown_, thrown_ ? "" : reason_}, done);
 }
 
 void share_attempt::on_written(const error& failure, steady_time now) {
   share_link& link = *lease_.from->link;
   --link.letters_in_flight;
-  if (!failure || (written_ && *written_ == letter_state::written)) {
+  if (!failure || (written_ && written_->state == letter_state::written)) {
     ++link.letters_written;
     return settle(acknowledged::reject);
   }
   // After a write has blocked and failed, further writes pause for as long as it took, so that the loop gets as much
   // time for other records.
   unwritten_letter unwritten{thrown_, reason_, failure, 0, paused_for_, written_};
-  if (written_ && *written_ == letter_state::failed) {
+  if (written_ && written_->state == letter_state::failed) {
     unwritten.writes = lease_.letter ? lease_.letter->writes + 1 : 1;
     if (now - due_at_ >= blocking_write) {
       unwritten.pause = now - due_at_;

@@ -40,13 +40,19 @@ template <class Function>
 struct share_rules {
   failure_policy policy;
   std::string group;
-  /// A delivery limit that takes the place of the group's, or 0.
+  /// dead_letter_options::attempts, or 0.
   int stated_limit = 0;
 };
 
 /// The rules of with_dead_letters: each exception uses up an attempt, and the attempts may be the group's limit. Throws
 /// kafka::error (invalid_argument) if the topic or the handler is missing, or `attempts` is below 1.
 [[nodiscard]] share_rules rules_of(dead_letter_options options, bool has_handler, letter_writer writer);
+
+/// Starts writing the record's dead letter. When it has a result, wakes the share_machine and calls `done`, on any
+/// thread, and possibly inside this call.
+[[nodiscard]] std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> link,
+                                                               const dead_letter_topic& to, const record_view& failed,
+                                                               const letter_reason& why, letter_callback done);
 
 /// Applies share_rules to one call of a handler. It "guards" the record: it holds back a rejection or release by the
 /// handler, so that the broker cannot archive the record before its dead letter is written. Pure.
@@ -90,7 +96,7 @@ class share_attempt {
   /// The record's state as this object has last seen it.
   acknowledged state_ = acknowledged::not_yet;
   steady_time due_at_{};
-  std::shared_ptr<std::atomic<letter_state>> written_;
+  std::shared_ptr<const letter_write> written_;
   /// The remaining time of the letter_pause that has prevented the write.
   steady_time::duration paused_for_{};
   /// Why the record has failed: an exception, or else a constant text.

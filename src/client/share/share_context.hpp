@@ -55,10 +55,6 @@ struct share_context {
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
   bool renews_locks = true;
-  /// When share_link::confirmed_limit expires.
-  steady_time confirmed_until = {};
-  /// A share_ledger needs share_link::confirmed_limit, which has expired, so the step must request it.
-  bool needs_limit = false;
   /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};

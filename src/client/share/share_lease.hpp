@@ -4,6 +4,7 @@
 // handler has received it.
 #pragma once
 
+#include <algorithm>
 #include <atomic>
 #include <chrono>
 #include <cstddef>
@@ -63,19 +64,18 @@ struct letter_pause {
 /// The part of a share consumer's state that each share_lease needs. It may outlive the consumer, and any thread may
 /// use it.
 struct share_link {
-  share_link(std::function<void()> wake_machine, int limit) : wake(std::move(wake_machine)), delivery_limit(limit) {}
-
-  /// A second candidate for the group's delivery limit, or 0. An application that leaves the setting at its default may
-  /// state the real limit only in dead_letter_options::attempts.
-  [[nodiscard]] int possible_limit() const noexcept {
-    const int attempts = letter_attempts;
-    return delivery_limit == default_delivery_limit && attempts >= delivery_limit_min ? attempts : 0;
-  }
+  share_link(std::function<void()> wake_machine, int limit) : wake(std::move(wake_machine)), configured_limit(limit) {}
 
   /// The group's delivery limit according to the brokers, or else to the application; 0 if neither has stated it.
   [[nodiscard]] int known_limit() const noexcept {
     const int confirmed = confirmed_limit;
-    return confirmed != 0 || delivery_limit == default_delivery_limit ? confirmed : delivery_limit;
+    return confirmed != 0 ? confirmed : configured_limit;
+  }
+  /// The lowest limit that the group may have. Whatever could lose a record must assume this one.
+  [[nodiscard]] int lowest_limit() const noexcept {
+    const int known = known_limit();
+    if (known == 0) return std::clamp<int>(letter_attempts, delivery_limit_min, default_delivery_limit);
+    return configured_limit != 0 ? std::min(known, configured_limit) : known;
   }
 
   /// Makes the share_machine take a step.
@@ -85,13 +85,13 @@ struct share_link {
   /// records, and releases those that are waiting unless their delivery may be the last.
   std::atomic<bool> is_stopping{false};
   /// consumer_config::share_delivery_count_limit.
-  const int delivery_limit;
-  /// dead_letter_options::attempts; 0 without with_dead_letters.
+  const int configured_limit;
+  /// dead_letter_options::attempts, which should not exceed the limit; 0 without with_dead_letters.
   std::atomic<int> letter_attempts{0};
   /// A loop is running whose share_attempt objects may have to save a record after the consumer has closed.
   std::atomic<bool> is_guarded{false};
-  /// The group's delivery limit according to DescribeConfigs, or 0 if no response has arrived, or the last one did not
-  /// have the limit.
+  /// The group's delivery limit according to DescribeConfigs, or 0 if no response has arrived, or the last one was a
+  /// refusal.
   std::atomic<int> confirmed_limit{0};
   std::atomic<std::uint64_t> letters_in_flight{0};
   std::atomic<std::uint64_t> letters_written{0};
@@ -141,10 +141,17 @@ enum class kept_for : std::uint8_t {
   next_attempt,  ///< The group has no delivery to spare.
   same_attempt,  ///< The record is not the cause of the failure.
   letter,        ///< Its dead letter is not written yet.
-  next_loop,     ///< The loop is ending, and this delivery or the next is the last.
+  next_loop,     ///< The loop is ending, and this delivery or the next may be the last.
 };
 
 enum class letter_state : std::uint8_t { failed, in_flight, written };
+
+/// One write to the dead-letter topic. Any thread may complete it.
+struct letter_write {
+  std::atomic<letter_state> state{letter_state::in_flight};
+  /// Set before `state` becomes `failed`.
+  error failure;
+};
 
 /// A dead letter that could not be written, or that its loop has stopped waiting for.
 struct unwritten_letter {
@@ -157,8 +164,8 @@ struct unwritten_letter {
   int writes = 0;
   /// The remaining time of the letter_pause.
   steady_time::duration pause{};
-  /// Of the last write; null if a letter_pause prevented it.
-  std::shared_ptr<const std::atomic<letter_state>> state = {};
+  /// The last write; null if a letter_pause prevented it.
+  std::shared_ptr<const letter_write> write = {};
 };
 
 /// Records with consecutive offsets that one fetch has acquired, and their states. The application's acknowledgement of
@@ -233,18 +240,16 @@ struct share_lease {
   /// Releases the records that the application has not received. The caller must notify share_ledger with announce().
   void withdraw() noexcept;
 
-  /// Whether this may be the last delivery, after which the broker archives released records. With a limit of three or
-  /// more, brokers make the last delivery one record at a time.
-  [[nodiscard]] bool may_be_last() const noexcept {
-    const share_link& link = *from->link;
-    return (deliveries >= link.delivery_limit || deliveries == link.possible_limit() ||
-            deliveries == link.confirmed_limit) &&
-           (states.size() == 1 || deliveries == delivery_limit_min);
+  /// Whether this may be the last delivery, after which the broker archives released records. The count exceeds the
+  /// limit if that was lowered while the records were waiting at the broker.
+  [[nodiscard]] bool may_be_last() const noexcept { return deliveries >= from->link->lowest_limit(); }
+  /// Like may_be_last(), but only by the limit that is known.
+  [[nodiscard]] bool is_last() const noexcept {
+    const int known = from->link->known_limit();
+    return known != 0 && deliveries >= known;
   }
-  /// Whether a release leaves one delivery in reserve, in case a member dies. An unknown limit (0) may be the lowest.
-  [[nodiscard]] bool may_release(int limit) const noexcept {
-    return limit != 0 ? deliveries + 2 <= limit : deliveries == 1;
-  }
+  /// Whether a release leaves two deliveries: one for the next member, and one in case that member dies.
+  [[nodiscard]] bool may_release() const noexcept { return deliveries + 2 <= from->link->lowest_limit(); }
   /// Whether the records must not be processed, because their locks are lost and the broker will deliver them again. At
   /// the last delivery, they are processed even without a lock.
   [[nodiscard]] bool is_void() const noexcept { return is_lost && !may_be_last(); }

@@ -34,8 +34,8 @@ bool ends_locks(const error& why) noexcept {
 
 /// The state of the write that a kept record is waiting for; `failed` if there is none.
 letter_state late_letter_of(const share_lease& lease) noexcept {
-  const bool is_waiting = lease.letter && lease.letter->state && lease.offer_at != never && lease.first_unshown();
-  return is_waiting ? lease.letter->state->load() : letter_state::failed;
+  const bool is_waiting = lease.letter && lease.letter->write && lease.offer_at != never && lease.first_unshown();
+  return is_waiting ? lease.letter->write->state.load() : letter_state::failed;
 }
 
 }  // namespace
@@ -112,11 +112,11 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
     const std::int64_t offset = lease->first_offset + (first - begin);
     const auto count = static_cast<std::size_t>(at - first);
     if (what == acknowledged::retry) {
-      // No backoff is needed after the last delivery. A delivery count above the configured limit, or a delivery of
-      // several records together, shows that the group's real limit is higher, so the delivery is not the last.
+      // No backoff is needed after the last delivery. With a limit of three or more, brokers make it one record at a
+      // time. Several records, or a count above the limit, suggest that the real limit is higher.
       const share_link& link = *context_.link;
-      const bool is_final = lease->deliveries == link.delivery_limit && lease->may_be_last() &&
-                            std::max<int>(link.letter_attempts, link.confirmed_limit) <= link.delivery_limit;
+      const bool is_final = lease->deliveries == link.known_limit() &&
+                            (lease->states.size() == 1 || lease->deliveries == delivery_limit_min);
       if (!is_final && !link.is_stopping) context_.retry_counts.retries += count;
       lease->delayed.push_back({offset, count, is_final ? context_.now : context_.now + retry_delay(lease->attempt)});
       lease->delayed_count += count;
@@ -161,21 +161,18 @@ void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bo
 }
 
 bool share_ledger::is_overdue(const share_lease& lease) {
+  // Without any word on the limit, a first delivery is still passed on, so that one member does not hoard jobs.
   const share_link& link = *context_.link;
-  const int possible = link.possible_limit();
-  // Two deliveries must remain: one for the member that processes the record next, and one in case that member fails.
-  const int needed = lease.deliveries + 2;
-  if (needed > link.delivery_limit || (possible != 0 && needed > possible)) return false;
-  if (!context_.has_reached(lease.withdraw_at)) return false;
-  if (link.delivery_limit != default_delivery_limit || possible != 0) return true;
-  // share_delivery_count_limit has its default value, so the group's real limit may be lower. Use the limit that
-  // limit_lookup reads from a broker.
-  if (context_.has_reached(context_.confirmed_until)) {
-    context_.needs_limit = true;
-    return false;
-  }
-  const int confirmed = link.confirmed_limit;
-  return confirmed == 0 ? lease.deliveries == 1 : needed <= confirmed;
+  const bool is_unstated = link.known_limit() == 0 && link.letter_attempts < delivery_limit_min;
+  return (is_unstated ? lease.deliveries == 1 : lease.may_release()) && context_.has_reached(lease.withdraw_at);
+}
+
+bool share_ledger::is_for_next_loop(const share_lease& lease) const noexcept {
+  if (lease.kept == kept_for::next_loop) return true;
+  if (context_.config.on_failure.dead_letters.topic.empty() || lease.is_last()) return false;
+  // Stops during an outage must not drive a record to its last delivery, where the next one writes a letter.
+  if (lease.kept == kept_for::same_attempt) return !lease.may_release();
+  return lease.kept == kept_for::next_attempt && lease.may_be_last();
 }
 
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
@@ -186,18 +183,13 @@ void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease,
     lease->set(lease->first_offset, 1, acknowledged::reject);
     return collect_decisions(lease);
   }
-  // Stops during an outage must not drive a record to its last delivery either, where the next one writes a letter.
-  const bool is_for_next_loop =
-      lease->kept == kept_for::next_loop ||
-      (lease->kept == kept_for::same_attempt && !context_.config.on_failure.dead_letters.topic.empty() &&
-       !lease->may_be_last() && !lease->may_release(context_.link->known_limit()));
   const bool is_late = is_overdue(*lease);
-  if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last() && !is_for_next_loop)) {
+  if (is_late || lease->is_void() || (is_stopping && !lease->may_be_last() && !is_for_next_loop(*lease))) {
     context_.out.has_withdrawn = context_.out.has_withdrawn || is_late;
     lease->withdraw();
     collect_decisions(lease);
   } else if (lease->offer_at != never && letter != letter_state::in_flight &&
-             (is_stopping ? !is_for_next_loop : context_.has_reached(lease->offer_at))) {
+             (is_stopping ? !is_for_next_loop(*lease) : context_.has_reached(lease->offer_at))) {
     lease->offer_at = never;
     context_.out.records.push_back({lease, lease->records_from(lease->first_offset, 1)});
   }
@@ -256,21 +248,7 @@ bool share_ledger::collect(bool listens) {
   return has_news;
 }
 
-void share_ledger::report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last,
-                                   std::string_view why) {
-  if (!lease.may_be_last()) return;
-  const std::string offsets = first == last ? "offset " + std::to_string(first)
-                                            : "offsets " + std::to_string(first) + " to " + std::to_string(last);
-  const std::string what = "closing the consumer releases " + offsets + " of " + to_string(lease.from->partition()) +
-                           " on delivery attempt " + std::to_string(lease.deliveries) + ", which may be the last, ";
-  const error lost = lease.letter
-                         ? lease.letter->failure.with_context(what + "without writing to the dead-letter topic")
-                         : error(client_errc::closed, what + std::string(why));
-  context_.out.log.push_back({log_level::error, lost.message()});
-  if (!context_.out.given_up) context_.out.given_up = lost.with_partition(lease.from->partition());
-}
-
-void share_ledger::release_open(const std::shared_ptr<share_lease>& lease) {
+void share_ledger::release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned) {
   const auto is_open = [](const auto& state) { return state != acknowledged::collected; };
   const auto begin = lease->states.begin();
   const auto end = lease->states.end();
@@ -279,26 +257,18 @@ void share_ledger::release_open(const std::shared_ptr<share_lease>& lease) {
     at = std::find_if_not(at + 1, end, is_open);
     const std::int64_t last = lease->first_offset + (at - begin) - 1;
     queue(lease, {first, last, acknowledged::unused});
-    report_given_up(*lease, first, last, "while a handler or a write to the dead-letter topic is in progress");
+    abandoned.add_running(*lease, first, last);
   }
 }
 
-void share_ledger::release_all(bool awaits_letters) {
-  std::vector<std::shared_ptr<share_lease>> waiting;
+void share_ledger::release_all(abandoned_records& abandoned) {
   for (std::size_t at = 0; at < leases_.size(); ++at) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
-    const letter_state letter = late_letter_of(*lease);
-    if (awaits_letters && letter == letter_state::in_flight && lease->may_be_last()) {
-      waiting.push_back(lease);
-      continue;
-    }
-    if (letter == letter_state::written) look_after_unshown(lease, true);
+    if (late_letter_of(*lease) == letter_state::written) look_after_unshown(lease, true);
     lease->news = share_lease::attention::changed;
     if (const auto first = lease->first_unshown()) {
       lease->withdraw();
-      report_given_up(*lease, *first, lease->last_offset(),
-                      lease->kept == kept_for::nothing ? "before the application has received it"
-                                                       : "although no handler has finished it");
+      abandoned.add_waiting(lease, *first);
     }
     // Guarded records that are being processed keep their states. The handler may still fail a record at its last
     // delivery, and its dead letter must then be written.
@@ -309,9 +279,9 @@ void share_ledger::release_all(bool awaits_letters) {
     }
     collect_decisions(lease);
     release_delayed(lease, true);
-    release_open(lease);
+    release_open(lease, abandoned);
   }
-  leases_.assign(waiting.begin(), waiting.end());
+  leases_.clear();
 }
 
 void share_ledger::lose(const std::function<error(const share_lease::origin&)>& why) {

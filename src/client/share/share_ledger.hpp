@@ -6,6 +6,7 @@
 #include <memory>
 #include <vector>
 
+#include "client/share/abandoned_records.hpp"
 #include "client/share/acquisition.hpp"
 #include "client/share/share_context.hpp"
 
@@ -34,10 +35,8 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
-  /// Releases all records that the application has not acknowledged. At its last delivery, such a record may be
-  /// archived without having been processed or written to the dead-letter topic, so that case is reported as an error.
-  /// With `awaits_letters`, a last delivery stays while its dead letter is in flight.
-  void release_all(bool awaits_letters = false);
+  /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
+  void release_all(abandoned_records& abandoned);
   /// Marks the locks as lost in each partition for which `why` returns an error.
   void lose(const std::function<error(const share_lease::origin&)>& why);
 
@@ -84,11 +83,12 @@ class share_ledger {
   void release_delayed(const std::shared_ptr<share_lease>& lease, bool all);
   /// Whether the records have waited too long for the application, and have enough delivery attempts left.
   [[nodiscard]] bool is_overdue(const share_lease& lease);
+  /// Whether a loop that is ending neither releases nor retries the kept record.
+  [[nodiscard]] bool is_for_next_loop(const share_lease& lease) const noexcept;
   /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if
   /// share_lease::keep() has created the lease and its delay is over, queues its record for the application again.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
-  void release_open(const std::shared_ptr<share_lease>& lease);
-  void report_given_up(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view why);
+  void release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned);
   void renew(const std::shared_ptr<share_lease>& lease);
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
   /// Marks the earlier locks of these offsets as lost, because the offsets were acquired again.

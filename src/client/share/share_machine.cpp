@@ -4,7 +4,6 @@
 #include <algorithm>
 
 #include "client/cluster/outages/stall_clock.hpp"
-#include "client/progress/failure_rules.hpp"
 
 namespace kafka::client {
 
@@ -239,22 +238,20 @@ void share_machine::step(const turn& core) {
   if (is_wanted) {
     context_.active_at = core.now;
     context_.unshown_timeout = demand.unshown_timeout;
-    // The policy must know which delivery is the last, so it does not rely on the application's setting.
-    context_.needs_limit = is_on(context_.config.on_failure);
   }
   follow_user(core);
   member_.step(core);
   place_partitions(core);
   for (auto& [id, session] : sessions_) {
-    if (close_by_) session.ledger().release_all(core.now < *close_by_);
+    if (close_by_) session.ledger().release_all(abandoned_);
     session.look(core);
-    if (std::exchange(context_.needs_limit, false)) limit_.ask(core, id);
   }
+  if (!close_by_ && !sessions_.empty()) limit_.step(core, sessions_.begin()->first);
   if (close_by_) context_.out.records.clear();
   end_flushes();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-  } else if (is_wanted && !(is_on(context_.config.on_failure) && limit_.holds_up_fetches())) {
+  } else if (is_wanted && !limit_.holds_up_fetches()) {
     fetch(core, demand);
   }
   for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
@@ -270,7 +267,8 @@ void share_machine::step(const turn& core) {
   }
   if (!close_by_) return;
   const bool is_over = sessions_.empty() && member_.is_gone();
-  has_ended_ = is_over || context_.has_reached(*close_by_);
+  const bool is_late = context_.has_reached(*close_by_);
+  has_ended_ = abandoned_.collect(is_late) && (is_over || is_late);
   if (has_ended_)
     context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
 }
@@ -296,10 +294,11 @@ void share_machine::fail_all(const error& why) {
   mark_closed();
   for (auto& [id, session] : sessions_) {
     session.lose(why.with_outcome(write_outcome::unknown));
-    session.ledger().release_all();
+    session.ledger().release_all(abandoned_);
     session.ledger().collect(false);
   }
   sessions_.clear();
+  abandoned_.collect(true);
   end_flushes();
 }
 

@@ -31,7 +31,7 @@ class share_machine final : public attached_machine {
   /// Turns off automatic renewal, for applications that rely on the expiry of locks.
   void let_locks_expire() noexcept { context_.renews_locks = false; }
   /// Announces dead_letter_options::attempts, which may be the group's delivery limit; see
-  /// share_link::possible_limit(). Any thread.
+  /// share_link::lowest_limit(). Any thread.
   void expect_letters(int attempts) noexcept { context_.link->letter_attempts = attempts; }
   /// Sets share_link::is_guarded. Any thread.
   void expect_guards(bool expects) noexcept { context_.link->is_guarded = expects; }
@@ -93,6 +93,7 @@ class share_machine final : public attached_machine {
   buffer_pool pool_;
   share_member member_{context_};
   limit_lookup limit_{context_};
+  abandoned_records abandoned_{context_};
   std::map<std::int32_t, share_session> sessions_;
   std::mutex demand_mutex_;
   share_demand demand_;

@@ -135,7 +135,7 @@ void job_board::judge_waiting() {
   const auto may_be_kept = [&](const job& one) {
     const auto index = static_cast<std::size_t>(one.offset - state.start_offset);
     return index < state.records.size() && state.records[index].now == fake_share_state::status::acquired &&
-           state.records[index].attempts + 2 > rules_.attempts_max;
+           state.records[index].attempts + 2 > std::max(lowest_limit(), std::min(3, rules_.attempts_max));
   };
   // A member that ends may release a kept job on its last attempt. It then waits for nobody; judge_lost() checks it.
   const auto is_archived = [&](const job& one) {
@@ -162,10 +162,18 @@ bool job_board::is_finished() {
 
 void job_board::judge_end() {
   std::set<int> letters;
-  for (const fake_record& letter : cluster_.records(letter_topic, 0)) letters.insert(number_in(*letter.value));
+  std::set<int> accused;
+  for (const fake_record& letter : cluster_.records(letter_topic, 0)) {
+    letters.insert(number_in(*letter.value));
+    // Closing saves any waiting job whose delivery may be the last.
+    const std::map<std::string, std::optional<std::string>> headers(letter.headers.begin(), letter.headers.end());
+    if (!headers.at("__dlq.errors.message")->starts_with("the consumer was closed") ||
+        number_in(*headers.at("__dlq.errors.delivery.count")) < lowest_limit())
+      accused.insert(number_in(*letter.value));
+  }
   const std::lock_guard lock(mutex_);
   for (int number = 0; const job& one : jobs_) {
-    if (letters.contains(number) && one.plan.failures == 0 && !one.plan.is_rejected)
+    if (accused.contains(number) && one.plan.failures == 0 && !one.plan.is_rejected)
       broken("false-letter", {"job ", number, " has never failed"});
     if (!one.is_done && !letters.contains(number)) judge_lost(number, one);
     ++number;

@@ -56,9 +56,7 @@ share_member::share_member(int number, const program_cluster& cluster, job_board
     if (meddles(5)) meddle_in_hook(false);
   };
   config_.share_retry_backoff = rules.retry_delay;
-  // The attempts of with_dead_letters name the limit. The policy asks the brokers, which a fault may prevent.
-  if (!rules.has_dead_letters || (rules.has_policy && !is_calm))
-    config_.share_delivery_count_limit = rules.attempts_max;
+  if (!rules.hides_limit && chance(30)) config_.share_delivery_count_limit = rules.attempts_max;
   apply_defaults(config_);
   thread_ = std::jthread([this](const std::stop_token& stop) {
     live(stop);

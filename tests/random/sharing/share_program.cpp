@@ -18,15 +18,20 @@ class share_program {
  public:
   void run() {
     note({rules_.attempts_max, " attempts, retries after ", rules_.retry_delay,
-          rules_.has_dead_letters ? ", dead letters" : "", rules_.has_policy ? " by the policy" : ""});
+          rules_.has_dead_letters ? ", dead letters" : "", rules_.has_policy ? " by the policy" : "",
+          rules_.hides_limit ? ", a hidden limit" : ""});
     start_at_the_beginning();
+    if (rules_.hides_limit) {
+      cluster_.control(api_key::describe_configs,
+                       [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+    }
     if (!rules_.has_dead_letters || chance(40)) board_.create_letter_topic();
-    faults trouble(
-        cluster_,
-        {{api_key::share_fetch, api_key::share_acknowledge, api_key::share_group_heartbeat, api_key::produce},
-         partitions_,
-         {job_board::group}},
-        65);
+    faults trouble(cluster_,
+                   {{api_key::share_fetch, api_key::share_acknowledge, api_key::share_group_heartbeat, api_key::produce,
+                     api_key::describe_configs},
+                    partitions_,
+                    {job_board::group}},
+                   65);
     board_.set_calm(is_calm_ = trouble.is_calm());
     if (chance(50)) world::allow_stalls(std::chrono::nanoseconds(20ms).count());
     const std::ptrdiff_t members_max = between(1, 3);
@@ -51,10 +56,9 @@ class share_program {
   static board_rules any_rules() {
     board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
     drawn.has_policy = drawn.has_dead_letters && chance(60);
-    if (!has_default_settings) return drawn;
-    const consumer_config defaults;
-    return {defaults.share_delivery_count_limit, drawn.has_dead_letters, defaults.share_retry_backoff,
-            drawn.has_policy};
+    drawn.hides_limit = chance(30);
+    if (has_default_settings) drawn.retry_delay = consumer_config().share_retry_backoff;
+    return drawn;
   }
 
   static fake_cluster_options with_limits(const board_rules& rules) {

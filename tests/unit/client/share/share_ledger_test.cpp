@@ -35,7 +35,7 @@ struct held_locks {
   }
   bool respond(const error& result) { return ledger.on_answer({{share_key(), result}}, context.now, 30s); }
 
-  share_context context{{}, std::make_shared<share_link>([] {}, 5), random_source(1)};
+  share_context context{{}, std::make_shared<share_link>([] {}, 0), random_source(1)};
   share_ledger ledger{context};
 };
 
@@ -80,7 +80,6 @@ TEST_CASE_METHOD(held_locks, "a former leader's response to an acknowledgement o
     context.now += 10s;
   }
   REQUIRE_FALSE(send().empty());
-  CHECK_FALSE(context.needs_limit);  // only records that still wait may be withdrawn
   CHECK_FALSE(respond(code));
   CHECK(lease->is_lost);
   CHECK(ledger.first_undecided({}) == INT64_MAX);
@@ -99,9 +98,9 @@ TEST_CASE_METHOD(held_locks, "an acknowledgement is retried until its lock expir
 }
 
 TEST_CASE_METHOD(held_locks, "a retry has no backoff only if the delivery is certainly the last") {
-  const auto [deliveries, count, attempts, is_last] = GENERATE(
-      table<int, unsigned, int, bool>({{5, 1, 5, true}, {6, 1, 5, false}, {5, 2, 5, false}, {5, 1, 6, false}}));
-  context.link->letter_attempts = attempts;
+  const auto [deliveries, count, limit, is_last] = GENERATE(table<int, unsigned, int, bool>(
+      {{5, 1, 5, true}, {2, 2, 2, true}, {6, 1, 5, false}, {5, 2, 5, false}, {5, 1, 6, false}, {5, 1, 0, false}}));
+  context.link->confirmed_limit = limit;
   acquire(0, count, deliveries)->decide(0, 1, acknowledged::retry);
   CHECK(send() == (is_last ? "0" : ""));
 }

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+#include "client/share/abandoned_records.hpp"
+
+#include <string>
+
+#include "client/share/share_attempt.hpp"
+
+namespace kafka::client {
+
+namespace {
+
+constexpr std::string_view without_letter = "without writing to the dead-letter topic";
+
+}  // namespace
+
+void abandoned_records::add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first) {
+  if (!lease->may_be_last()) return;
+  const unwritten_letter* const earlier = lease->letter.get();
+  const dead_letter_topic& to = context_.config.on_failure.dead_letters;
+  if (earlier && earlier->write && earlier->write->state != letter_state::failed) {
+    letters_.push_back({lease, first, earlier->write});
+  } else if (to.writer) {
+    letter_reason why{context_.config.group_id, lease->attempt, nullptr,
+                      "the consumer was closed on a delivery that may be the record's last"};
+    if (earlier) why = {why.group, why.attempts, earlier->thrown, earlier->thrown ? "" : earlier->reason};
+    for (const record_view& one : records(std::vector{lease->records_from(first, SIZE_MAX)}))
+      letters_.push_back({lease, one.offset(), start_letter(lease->from->link, to, one, why, [](const error&) {})});
+  } else if (earlier) {
+    report(*lease, first, first, without_letter, earlier->failure);
+  } else {
+    report(*lease, first, lease->last_offset(),
+           lease->kept == kept_for::nothing ? "before the application has received it"
+                                            : "although no handler has finished it");
+  }
+}
+
+void abandoned_records::add_running(const share_lease& lease, std::int64_t first, std::int64_t last) {
+  if (!lease.may_be_last()) return;
+  if (lease.letter) return report(lease, first, last, without_letter, lease.letter->failure);
+  report(lease, first, last, "while a handler or a write to the dead-letter topic is in progress");
+}
+
+bool abandoned_records::collect(bool gives_up) {
+  std::erase_if(letters_, [&](const awaited_letter& one) {
+    const letter_state state = one.write->state;
+    if (state == letter_state::in_flight && !gives_up) return false;
+    if (state == letter_state::written) {
+      ++context_.link->letters_written;
+    } else {
+      report(*one.lease, one.offset, one.offset, without_letter,
+             state == letter_state::failed
+                 ? one.write->failure
+                 : error(client_errc::timed_out, "the write is still in flight").with_outcome(write_outcome::unknown));
+    }
+    return true;
+  });
+  return letters_.empty();
+}
+
+void abandoned_records::report(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view how,
+                               const error& cause) {
+  const std::string offsets = first == last ? "offset " + std::to_string(first)
+                                            : "offsets " + std::to_string(first) + " to " + std::to_string(last);
+  const std::string what =
+      "closing the consumer releases " + offsets + " of " + to_string(lease.from->partition()) +
+      " on delivery attempt " + std::to_string(lease.deliveries) + ", which may be the last" +
+      (context_.link->known_limit() != 0 ? ", " : " because share.delivery.count.limit is unknown, ") +
+      std::string(how);
+  const error lost = cause ? cause.with_context(what) : error(client_errc::closed, what);
+  context_.out.log.push_back({log_level::error, lost.message()});
+  if (!context_.out.given_up) context_.out.given_up = lost.with_partition(lease.from->partition());
+}
+
+}  // namespace kafka::client
