@@ -217,16 +217,17 @@ struct producer_config {
 /// record, and otherwise `latest`.
 enum class offset_reset : std::uint8_t { earliest, latest, none, by_duration, automatic };
 
-/// A bool that is true by default, and knows whether the application has set it.
-class true_by_default {
+/// A value that converts to and from `Value`, and knows whether the application has set it.
+template <class Value, Value Default>
+class defaulted {
  public:
-  constexpr true_by_default() noexcept = default;
-  constexpr true_by_default(bool value) noexcept : value_(value), is_set_(true) {}
-  constexpr operator bool() const noexcept { return value_; }
+  constexpr defaulted() noexcept = default;
+  constexpr defaulted(Value value) noexcept : value_(value), is_set_(true) {}
+  constexpr operator Value() const noexcept { return value_; }
   [[nodiscard]] constexpr bool is_set() const noexcept { return is_set_; }
 
  private:
-  bool value_ = true;
+  Value value_ = Default;
   bool is_set_ = false;
 };
 
@@ -354,7 +355,7 @@ struct consumer_config {
   bool allow_auto_create_topics = false;
   /// Hides the records of aborted transactions, and waits at an open one until it ends. This default differs from
   /// Java's. A share consumer rejects an explicit `true`, because only its group's setting on the broker decides that.
-  true_by_default read_committed = {};
+  defaulted<bool, true> read_committed = {};
   log_handler log = {};
   /// For share consumers: acquire no more records than a poll returns (KIP-1206). Off: brokers complete the last batch,
   /// which is faster, as long as the application keeps up.
@@ -363,9 +364,10 @@ struct consumer_config {
   /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
   std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
   std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
-  /// For share consumers: the group's share.delivery.count.limit, or 0. They also read it, which takes DescribeConfigs
-  /// on the group, and use the lower one. With neither, they treat each redelivery as one that may be the last.
-  std::int32_t share_delivery_count_limit = 0;
+  /// For share consumers: the group's share.delivery.count.limit. From this delivery on, or from the limit that it
+  /// reads from the brokers, the member avoids releasing a record that the application has not seen, because the group
+  /// could skip it permanently. If this is not set and the limit cannot be read, that holds for every redelivery.
+  defaulted<std::int32_t, 5> share_delivery_count_limit = {};
   /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
   /// for a seek. A first position counts only if it follows a recreation or a failover. Runs where on_partition_end
   /// does. Without this handler, each move is logged as an error.

@@ -105,9 +105,9 @@ class share_consumer {
   /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
   /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. On a
   /// delivery that may be the last, only stop_timeout and closing trigger the token. If the policy or the token ends a
-  /// last delivery, the record gets a dead letter. Without dead letters, or if the group's limit is unknown, it stays
-  /// locked for the next poll or loop, or until close(). stop_timeout is one deadline from the stop; close() waits for
-  /// the acknowledgements, and the letters of last deliveries, that are still in flight then.
+  /// last delivery, the record gets a dead letter; it also stays locked for the next poll or loop if the group's limit
+  /// is unknown. Without dead letters, it only stays locked, and close() returns an error. stop_timeout is one deadline
+  /// from the stop; close() waits for the acknowledgements, and the letters of last deliveries, still in flight then.
   ///
   /// `on_error` receives the errors that poll(timeout, error&) reports, and the exceptions that the handler throws: a
   /// kafka::error with its code, anything else as handler_failed. Without `on_error`, they are logged. Throws what
@@ -137,8 +137,8 @@ class share_consumer {
 
   /// Sends the acknowledgements, releases all other records, and leaves the group. A waiting record whose delivery may
   /// be the last is also written to the dead-letter topic of consumer_config::on_failure, so close that producer later.
-  /// Returns an error if such a record has no letter, or a handler still has it. Otherwise returns the first failed
-  /// acknowledgement that no call has reported yet, or timed_out. The consumer is closed anyway.
+  /// Returns an error if such a record has no letter, or if one in a running handler may still need it. Otherwise it
+  /// returns the first failed acknowledgement that no call has reported, or timed_out. The consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <boost/asio/bind_cancellation_slot.hpp>
 #include <boost/asio/io_context.hpp>
-#include <boost/asio/post.hpp>
 #include <boost/asio/redirect_error.hpp>
 #include <boost/asio/steady_timer.hpp>
 #include <boost/asio/this_coro.hpp>
@@ -179,7 +178,7 @@ TEST_CASE("a share loop that cannot read the group's limit does not let the brok
   REQUIRE(jobs.letters().size() == 1);
 }
 
-TEST_CASE("without the group's limit, a stop keeps a redelivered record, and closing writes a letter and releases it") {
+TEST_CASE("without the group's limit, a stop writes the letter of a redelivered record, and leaves it to the group") {
   const auto [limit, used] = GENERATE(std::pair(2, 1), std::pair(3, 2), std::pair(5, 1));
   policy_loop jobs(limit, used);
   const bool is_denied = GENERATE(true, false);
@@ -191,8 +190,8 @@ TEST_CASE("without the group's limit, a stop keeps a redelivered record, and clo
   const auto cause = GENERATE(client_errc::handler_failed, client_errc::connection_lost);
   REQUIRE_FALSE(jobs.run([&](const acquired_record&) { throw error(cause); }));
   REQUIRE(jobs.attempts.size() == 1);
-  REQUIRE(jobs.letters().empty());
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, used + 1}});
+  REQUIRE_FALSE(jobs.writer.close());
   REQUIRE_FALSE(jobs.close());
   REQUIRE(jobs.letters().size() == 1);
   REQUIRE(header_of(jobs.letters()[0], "own") == "header");
@@ -200,7 +199,7 @@ TEST_CASE("without the group's limit, a stop keeps a redelivered record, and clo
   if (limit == 5) REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
 }
 
-TEST_CASE("without the group's limit, restarts of a share loop use up no delivery and write no letter") {
+TEST_CASE("without the group's limit, restarts of a share loop use up no delivery and repeat no letter") {
   policy_loop jobs(2, 1);
   jobs.hide_limit();
   jobs.write_letters();
@@ -211,10 +210,10 @@ TEST_CASE("without the group's limit, restarts of a share loop use up no deliver
   REQUIRE_FALSE(jobs.run([](const acquired_record&) {}));
   REQUIRE_FALSE(jobs.close());
   REQUIRE(jobs.attempts == std::vector{2, 2, 2, 2});
-  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.letters().size() == 1);
 }
 
-TEST_CASE("without the group's limit, closing writes no letter for a first delivery, or one below a configured limit") {
+TEST_CASE("without the group's limit, a stop writes no letter for a first delivery, or one below a configured limit") {
   const auto [configured, used] = GENERATE(std::pair(0, 0), std::pair(5, 2));
   policy_loop jobs(5, used);
   jobs.hide_limit();
@@ -227,25 +226,35 @@ TEST_CASE("without the group's limit, closing writes no letter for a first deliv
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, used + 1}});
 }
 
-TEST_CASE("closing a share consumer reports a record whose letter it cannot write") {
+TEST_CASE("closing a share consumer repeats a letter that the stop could not write, and reports it if that fails") {
+  enum class cause : std::uint8_t { rejected_once, rejected, outage };
+  const cause why = GENERATE(cause::rejected_once, cause::rejected, cause::outage);
   policy_loop jobs(2, 1);
   jobs.hide_limit();
   jobs.write_letters();
   jobs.stop_at_problem = true;
+  jobs.stop_timeout = 3s;
+  const auto code = why == cause::outage ? broker_errc::not_enough_replicas : broker_errc::invalid_record;
+  jobs.cluster.control(
+      api_key::produce, [code](fake_request& request) { return request.fail(code); },
+      why == cause::rejected_once ? 1 : 100'000);
   REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
-  const bool is_rejected = GENERATE(true, false);
-  jobs.cluster.control(api_key::produce, [is_rejected](fake_request& request) {
-    return request.fail(is_rejected ? broker_errc::invalid_record : broker_errc::not_enough_replicas);
-  });
+  REQUIRE(steady_clock::now() - jobs.times[0] < 4s);
+  REQUIRE(jobs.letters().empty());
   const error closed = jobs.close();
-  REQUIRE((is_rejected ? closed == broker_errc::invalid_record : closed == client_errc::timed_out));
-  REQUIRE(closed.message().find("offset 0 of t") != std::string::npos);
-  REQUIRE(closed.message().find("share.delivery.count.limit is unknown") != std::string::npos);
-  REQUIRE(jobs.counts().dead_letters == 0);
+  REQUIRE(jobs.counts().dead_letters == (why == cause::rejected_once ? 1 : 0));
+  if (why == cause::rejected_once) {
+    REQUIRE_FALSE(closed);
+  } else {
+    REQUIRE((why == cause::rejected ? closed == code : closed == client_errc::timed_out));
+    REQUIRE(closed.message().find("offset 0 of t") != std::string::npos);
+    REQUIRE(closed.message().find("share.delivery.count.limit is unknown") != std::string::npos);
+  }
   jobs.writer.purge(purge::all);
 }
 
-TEST_CASE("closing writes the letters of last deliveries that a cancelled share loop has not finished") {
+TEST_CASE("a share loop that is cancelled or closed saves each last delivery that it has not finished, once") {
+  const bool is_cancelled = GENERATE(true, false);
   job_queue jobs(3);
   jobs.cluster.create_topic("failed");
   jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
@@ -256,25 +265,46 @@ TEST_CASE("closing writes the letters of last deliveries that a cancelled share 
   config.on_failure = {.backoff = 10s, .backoff_max = 10s, .dead_letters = dead_letters_to(writer, "failed")};
   async::share_consumer worker(context, config);
   worker.subscribe({"t"});
-  boost::asio::cancellation_signal signal;
-  int calls = 0;
   const auto handle = [&](const acquired_record&) -> awaitable<void> {
-    if (++calls == 3) signal.emit(boost::asio::cancellation_type::terminal);
-    co_await boost::asio::post(boost::asio::use_awaitable);
     throw error(client_errc::connection_lost);
+    co_return;
   };
+  boost::asio::cancellation_signal signal;
   std::optional<boost::system::error_code> ended;
   const auto on_end = [&](boost::system::error_code code) { ended = code; };
+  const auto saved = [&] {
+    std::multiset<std::string> out;
+    for (const fake_record& letter : jobs.cluster.records("failed", 0))
+      out.insert(header_of(letter, "__dlq.errors.offset"));
+    return out;
+  };
   worker.async_run(1, handle, boost::asio::bind_cancellation_slot(signal.slot(), on_end));
-  while (!ended) context.run_one();
-  ended.reset();
-  worker.async_close(on_end);
-  while (!ended) context.run_one();
-  REQUIRE_FALSE(*ended);
-  std::multiset<std::string> saved;
-  for (const fake_record& letter : jobs.cluster.records("failed", 0))
-    saved.insert(header_of(letter, "__dlq.errors.offset"));
-  REQUIRE(saved == std::multiset<std::string>{"0", "1", "2"});
+  while (worker.metrics().failures.waiting < 3) context.run_one();
+  if (is_cancelled) {
+    signal.emit(boost::asio::cancellation_type::terminal);
+    while (!ended) context.run_one();
+    REQUIRE(saved().size() == 3);
+  }
+  std::optional<boost::system::error_code> closed;
+  worker.async_close([&](boost::system::error_code code) { closed = code; });
+  while (!closed || !ended) context.run_one();
+  REQUIRE_FALSE(*closed);
+  REQUIRE(saved() == std::multiset<std::string>{"0", "1", "2"});
+}
+
+TEST_CASE("a share loop notices within seconds that a lowered limit makes its waiting record's delivery the last") {
+  policy_loop jobs(5, 1);
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = 4s;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) {
+    if (jobs.attempts.size() == 1) {
+      jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+    } else {
+      jobs.stop();
+    }
+    throw error(client_errc::connection_lost);
+  }));
+  REQUIRE(jobs.letters().size() == 1);
 }
 
 TEST_CASE("a share loop writes the letter of a record whose deliveries exceed a limit that was lowered later") {

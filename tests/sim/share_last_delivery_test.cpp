@@ -12,6 +12,11 @@ void use_up_deliveries(share_world& world, int count) {
   REQUIRE_FALSE(earlier.close());
 }
 
+/// 0 leaves the setting alone.
+consumer_config with_limit(int limit) {
+  return limit != 0 ? consumer_config{.share_delivery_count_limit = limit} : consumer_config();
+}
+
 std::vector<fake_share_state::record> locked_at(int delivery, std::size_t count = 1) {
   return {count, {fake_share_state::status::acquired, delivery}};
 }
@@ -69,7 +74,7 @@ TEST_CASE("records that wait for a poll go to other members as long as two deliv
   share_world world;
   world.set("share.delivery.count.limit", std::to_string(limit));
   world.fill(16);
-  share_user user(world, {.share_delivery_count_limit = setting});
+  share_user user(world, with_limit(setting));
   user.machine.expect_letters(attempts);
   for (int delivery = 1; delivery <= withdrawals + 1; ++delivery) {
     acquired_records found = user.poll();
@@ -102,7 +107,7 @@ TEST_CASE("a member that stops keeps a redelivered batch, and closing reports it
              : world.fail(api_key::describe_configs, broker_errc::group_authorization_failed);
   world.fill(3);
   use_up_deliveries(world, used);
-  share_user user(world, {.share_delivery_count_limit = setting});
+  share_user user(world, with_limit(setting));
   user.machine.expect_letters(attempts);
   user.put_back(user.poll());
   user.machine.stop();
@@ -120,16 +125,57 @@ TEST_CASE("a member follows the group's limit within a minute, keeps it in an ou
     REQUIRE(user.poll(time).empty());
     return user.machine.link().known_limit();
   };
-  world.fail(api_key::describe_configs, broker_errc::request_timed_out, 1);
   REQUIRE(limit_after(20s) == 5);
   world.set("share.delivery.count.limit", "3");
   REQUIRE(limit_after(61s) == 3);
-  world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::drop_connection}, 30);
+  world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::drop_connection}, 12);
   REQUIRE(limit_after(120s) == 3);
   REQUIRE(limit_after(120s) == 3);
   world.fail(api_key::describe_configs, broker_errc::group_authorization_failed, 1);
   REQUIRE(limit_after(600s) == 0);
   REQUIRE(limit_after(600s) == 3);
+}
+
+TEST_CASE("the first fetch waits for a lookup of the limit that has failed once, but not if the limit is configured") {
+  share_world world;
+  world.fill(1);
+  const int setting = GENERATE(0, 4);
+  setting == 0 ? world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 1)
+               : world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::delay, {}, 1500ms});
+  share_user user(world, with_limit(setting));
+  REQUIRE(user.poll().size() == 1);
+  REQUIRE(user.machine.link().known_limit() == (setting == 0 ? 5 : 4));
+}
+
+TEST_CASE("the error of a close that skips several ranges of records says how many the log has") {
+  share_world world(1, 2);
+  world.set("share.delivery.count.limit", "2");
+  for (const int index : {0, 1}) world.fill(3, index);
+  use_up_deliveries(world, 1);
+  share_user user(world);
+  user.put_back(user.poll());
+  REQUIRE_FALSE(user.close());
+  REQUIRE(user.given_up.message().find("the log names 3 more") != std::string::npos);
+}
+
+TEST_CASE(
+    "with_dead_letters releases an interrupted record after its letter, unless the delivery is known as the last") {
+  const bool is_hidden = GENERATE(true, false);
+  share_world world;
+  is_hidden ? world.fail(api_key::describe_configs, broker_errc::group_authorization_failed)
+            : world.set("share.delivery.count.limit", "2");
+  world.fill(1);
+  use_up_deliveries(world, 1);
+  share_user user(world);
+  const acquired_records found = user.poll();
+  const acquired_record job = first_of(found);
+  const client::share_rules rules = letter_rules(2);
+  client::share_attempt attempt(rules, job);
+  REQUIRE(attempt.needs_letter(nullptr, true));
+  REQUIRE(start_letter(attempt, world.now(), {}));
+  attempt.on_written({}, world.now());
+  REQUIRE(user.until([&] { return !user.decided.empty(); }));
+  REQUIRE(user.decided[0].decision == (is_hidden ? decision::release : decision::reject));
 }
 
 TEST_CASE("a record that fails at its last delivery is released without a delay") {

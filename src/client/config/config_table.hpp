@@ -38,20 +38,19 @@ using policy_member = Value failure_policy::*;
 
 /// The member of `Config` that a row describes.
 template <class Config>
-using config_member =
-    std::variant<std::string Config::*, secret Config::*, std::chrono::milliseconds Config::*, std::size_t Config::*,
-                 std::int32_t Config::*, std::optional<std::int32_t> Config::*, double Config::*, bool Config::*,
-                 oauth_grant Config::*, assertion_algorithm Config::*, metadata_authentication Config::*,
-                 security_protocol Config::*, token_provider Config::*, credentials_provider Config::*,
-                 metadata_recovery Config::*, address_family Config::*, kafka::acks Config::*,
-                 kafka::compression Config::*, kafka::partitioning Config::*, kafka::idempotence Config::*,
-                 offset_reset Config::*, kafka::group_protocol Config::*, log_handler Config::*,
-                 partition_function Config::*, delivery_batch_handler Config::*, produce_observer Config::*,
-                 request_observer Config::*, send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*,
-                 rebalance_listener Config::*, partition_end_handler Config::*, position_move_handler Config::*,
-                 work_executor Config::*, thread_start_handler Config::*,
-                 std::optional<std::chrono::milliseconds> Config::*, kafka::processing_order Config::*,
-                 true_by_default Config::*, policy_member<std::int32_t>, policy_member<std::chrono::milliseconds>>;
+using config_member = std::variant<
+    std::string Config::*, secret Config::*, std::chrono::milliseconds Config::*, std::size_t Config::*,
+    std::int32_t Config::*, std::optional<std::int32_t> Config::*, double Config::*, bool Config::*,
+    oauth_grant Config::*, assertion_algorithm Config::*, metadata_authentication Config::*,
+    security_protocol Config::*, token_provider Config::*, credentials_provider Config::*, metadata_recovery Config::*,
+    address_family Config::*, kafka::acks Config::*, kafka::compression Config::*, kafka::partitioning Config::*,
+    kafka::idempotence Config::*, offset_reset Config::*, kafka::group_protocol Config::*, log_handler Config::*,
+    partition_function Config::*, delivery_batch_handler Config::*, produce_observer Config::*,
+    request_observer Config::*, send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*,
+    rebalance_listener Config::*, partition_end_handler Config::*, position_move_handler Config::*,
+    work_executor Config::*, thread_start_handler Config::*, std::optional<std::chrono::milliseconds> Config::*,
+    kafka::processing_order Config::*, defaulted<bool, true> Config::*, defaulted<std::int32_t, 5> Config::*,
+    policy_member<std::int32_t>, policy_member<std::chrono::milliseconds>>;
 
 template <class Config>
 struct config_row {

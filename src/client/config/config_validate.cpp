@@ -186,8 +186,6 @@ error validate(const consumer_config& config) {
   if (config.poll_records_min > config.poll_records_max)
     return invalid("min.poll.records: " + std::to_string(config.poll_records_min) +
                    " must not exceed max.poll.records, which is " + std::to_string(config.poll_records_max));
-  if (config.share_delivery_count_limit == 1)
-    return invalid("share.delivery.count.limit: no group has a limit of 1; the lowest is 2");
   if (error failure = check_group(config)) return failure;
   if (static_cast<std::size_t>(config.fetch_bytes_max) > response_limit(config))
     return invalid("fetch.max.bytes: " + std::to_string(config.fetch_bytes_max) +

@@ -38,6 +38,11 @@ template <class Value>
 constexpr bool is_optional_v = std::is_same_v<Value, std::optional<std::int32_t>> ||
                                std::is_same_v<Value, std::optional<std::chrono::milliseconds>>;
 
+template <class Value>
+constexpr bool is_defaulted_v = false;
+template <class Value, Value Default>
+constexpr bool is_defaulted_v<defaulted<Value, Default>> = true;
+
 /// Converts a member to the number that stands for it in the table, and back.
 template <class Value>
 std::int64_t as_number(const Value& value, std::int64_t unit) noexcept {
@@ -58,8 +63,10 @@ Value from_number(std::int64_t number, std::int64_t unit) noexcept {
     return number == config_unset ? Value{} : Value{from_number<typename Value::value_type>(number, unit)};
   } else if constexpr (std::is_same_v<Value, std::size_t>) {
     return size_limit(number);
-  } else if constexpr (std::is_same_v<Value, true_by_default>) {
+  } else if constexpr (std::is_same_v<Value, defaulted<bool, true>>) {
     return number != 0;
+  } else if constexpr (is_defaulted_v<Value>) {
+    return static_cast<std::int32_t>(number);
   } else {
     return static_cast<Value>(number);
   }
@@ -67,9 +74,8 @@ Value from_number(std::int64_t number, std::int64_t unit) noexcept {
 
 /// Whether a member is handled as a number. Functions have no text form, and secrets none that may be shown.
 template <class Value>
-constexpr bool is_number_v =
-    std::is_arithmetic_v<Value> || std::is_enum_v<Value> || std::is_same_v<Value, true_by_default> ||
-    std::is_same_v<Value, std::chrono::milliseconds> || is_optional_v<Value>;
+constexpr bool is_number_v = std::is_arithmetic_v<Value> || std::is_enum_v<Value> || is_defaulted_v<Value> ||
+                             std::is_same_v<Value, std::chrono::milliseconds> || is_optional_v<Value>;
 
 /// What a row says about its values, whatever its struct and its member are, so that the code for that is compiled
 /// once.

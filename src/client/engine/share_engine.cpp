@@ -241,6 +241,15 @@ acquired_records share_engine::take_rest() {
   return is_closed() ? acquired_records() : queue_.take(SIZE_MAX, false);
 }
 
+void share_engine::save_waiting(steady_time until, std::function<void(error)> done) {
+  auto guard = lock();
+  if (is_closed()) {
+    guard.unlock();
+    return done({});
+  }
+  command([id = flushes_.add(std::move(done)), until](share_machine& machine) { machine.save_waiting(id, until); });
+}
+
 void share_engine::end_loop() {
   const auto guard = lock();
   on_interrupt_ = nullptr;
@@ -371,7 +380,6 @@ void share_engine::keep(share_results& results) {
   for (const auto& [node_id, bytes] : results.fetch_limits)
     metrics_.fetch_bytes_limits[node_id] = static_cast<std::uint64_t>(bytes);
   if (results.refusal) refusal_ = results.refusal;
-  if (!given_up_) given_up_ = results.given_up;
   if (results.has_withdrawn) pace_.on_withdrawn();
   if (results.records.empty() && !results.has_withdrawn) return;
   for (leased_chunk& one : results.records) {
@@ -406,7 +414,7 @@ void share_engine::take(actions& step) {
       queue_ = {};
       left.swap(leaving_);
       outcome = unreported_ ? unreported_ : *results.end;
-      if (given_up_) outcome = given_up_;
+      if (results.given_up) outcome = results.given_up;
     }
   }
   wake_waiter();

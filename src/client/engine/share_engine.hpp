@@ -90,6 +90,11 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// Call it after stop_acquiring() and a flush. Returns the records that were not released, because they may be at
   /// their last delivery attempt.
   [[nodiscard]] acquired_records take_rest();
+  /// Whether a loop must end with save_waiting().
+  [[nodiscard]] bool needs_saving() const noexcept { return config_.on_failure.dead_letters.writer && !is_closed(); }
+  /// Writes the dead letters of the waiting records whose delivery may be the last. They stay locked, but the producer
+  /// may be gone by the time that the consumer closes. `done` is called once, on any thread, by `until`.
+  void save_waiting(steady_time until, std::function<void(error)> done);
   void end_loop();
 
   /// Sends the pending acknowledgements. `done` is called once, on any thread.
@@ -166,9 +171,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   share_metrics metrics_;
   std::vector<std::function<void(error)>> leaving_;
   /// The error of the first failed acknowledgement that has not been reported to the application. Closing returns it,
-  /// unless `given_up_` is set.
+  /// unless share_results::given_up is set.
   error unreported_;
-  error given_up_;
   bool has_left_ = false;
 };
 

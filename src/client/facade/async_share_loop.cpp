@@ -53,6 +53,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     flushing,   ///< Sends the acknowledgements, and waits for the fetches in flight.
     last_jobs,  ///< Handles the records that were not released, as they may be at their delivery limit.
     last_flush,
+    saving,  ///< Waits for the dead letters of the records that stay locked.
     over,
   };
   struct job {
@@ -91,7 +92,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     if (phase_ == phase::last_jobs && !ends_at_once_) start_jobs();
     if (phase_ == phase::polling || !jobs_.empty()) return;
     if (supply_) std::exchange(supply_, nullptr)->put_back(*engine_);
-    if (ends_at_once_) return complete();
+    if (ends_at_once_) return is_saved_ || !engine_->needs_saving() ? complete() : save_waiting();
     if (phase_ == phase::stopping) flush(phase::flushing);
     if (phase_ == phase::last_jobs) flush(phase::last_flush);
   }
@@ -223,6 +224,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
   }
 
   void on_flushed(const error& late) {
+    if (ends_at_once_) return;  // a cancellation has overtaken the flush
     if (late) report(late);
     if (phase_ == phase::flushing) {
       supply_ = std::make_shared<client::share_supply>(engine_->take_rest());
@@ -233,6 +235,13 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       while (const error problem = engine_->take_problem()) report(problem);
     }
     ends_at_once_ = true;
+  }
+
+  void save_waiting() {
+    if (std::exchange(phase_, phase::saving) == phase::saving) return;
+    engine_->save_waiting(ending_.flush_deadline(), [weak = weak_from_this()](const error&) {
+      on_strand(weak, [](coroutine_loop& loop) { loop.is_saved_ = true; });
+    });
   }
 
   void complete() {
@@ -262,6 +271,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
 
   phase phase_ = phase::polling;
   bool ends_at_once_ = false;
+  bool is_saved_ = false;
   error outcome_;
   std::shared_ptr<client::share_supply> supply_;
   std::list<job> jobs_;

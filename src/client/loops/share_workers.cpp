@@ -40,6 +40,7 @@ void share_workers::run() {
   }
   on_threads(options_.concurrency, [this] { work(); });
   const error late = finish();
+  save_waiting();
   ending_.expire();
   timer.reset();
   engine_.end_loop();
@@ -147,6 +148,17 @@ error share_workers::finish() noexcept {
   } catch (...) {
     fail(std::current_exception());
     return {};
+  }
+}
+
+void share_workers::save_waiting() noexcept {
+  try {
+    if (!engine_.needs_saving()) return;
+    const auto over = std::make_shared<promised<error>>();
+    engine_.save_waiting(ending_.flush_deadline(), [over](error why) { over->set(std::move(why)); });
+    (void)over->get();
+  } catch (...) {
+    fail(std::current_exception());
   }
 }
 

@@ -36,6 +36,7 @@ class share_workers {
   /// Called after the workers have ended. Sends the acknowledgements, and handles the records that must not be released
   /// because they may be at their last delivery attempt. Returns the error of a flush that did not complete.
   [[nodiscard]] error finish() noexcept;
+  void save_waiting() noexcept;
   /// Passes the error to `on_error`, or logs it if there is no such handler. An exception from `on_error` goes to
   /// fail().
   void report(const error& problem);

@@ -13,18 +13,32 @@ constexpr std::string_view without_letter = "without writing to the dead-letter 
 
 }  // namespace
 
+bool abandoned_records::save(share_lease& lease, std::int64_t first, bool retries) {
+  const dead_letter_topic& to = context_.config.on_failure.dead_letters;
+  if (!to.writer || !lease.may_be_last()) return false;
+  letter_reason why{context_.config.group_id, lease.attempt, nullptr,
+                    "the consumer stopped on a delivery that may be the record's last"};
+  if (const auto& own = lease.letter) why = {why.group, why.attempts, own->thrown, own->thrown ? "" : own->reason};
+  lease.copies.resize(lease.states.size());
+  bool is_writing = false;
+  for (const record_view& one : records(std::vector{lease.records_from(first, SIZE_MAX)})) {
+    auto& copy = lease.copies[static_cast<std::size_t>(one.offset() - lease.first_offset)];
+    if (!copy || (retries && copy->state == letter_state::failed))
+      copy = start_letter(lease.from->link, to, one, why, [](const error&) {});
+    is_writing = is_writing || copy->state == letter_state::in_flight;
+  }
+  return is_writing;
+}
+
 void abandoned_records::add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first) {
   if (!lease->may_be_last()) return;
   const unwritten_letter* const earlier = lease->letter.get();
-  const dead_letter_topic& to = context_.config.on_failure.dead_letters;
   if (earlier && earlier->write && earlier->write->state != letter_state::failed) {
     letters_.push_back({lease, first, earlier->write});
-  } else if (to.writer) {
-    letter_reason why{context_.config.group_id, lease->attempt, nullptr,
-                      "the consumer was closed on a delivery that may be the record's last"};
-    if (earlier) why = {why.group, why.attempts, earlier->thrown, earlier->thrown ? "" : earlier->reason};
-    for (const record_view& one : records(std::vector{lease->records_from(first, SIZE_MAX)}))
-      letters_.push_back({lease, one.offset(), start_letter(lease->from->link, to, one, why, [](const error&) {})});
+  } else if (context_.config.on_failure.dead_letters.writer) {
+    save(*lease, first, true);
+    for (std::int64_t at = first; at <= lease->last_offset(); ++at)
+      letters_.push_back({lease, at, lease->copies[static_cast<std::size_t>(at - lease->first_offset)]});
   } else if (earlier) {
     report(*lease, first, first, without_letter, earlier->failure);
   } else {
@@ -44,9 +58,7 @@ bool abandoned_records::collect(bool gives_up) {
   std::erase_if(letters_, [&](const awaited_letter& one) {
     const letter_state state = one.write->state;
     if (state == letter_state::in_flight && !gives_up) return false;
-    if (state == letter_state::written) {
-      ++context_.link->letters_written;
-    } else {
+    if (state != letter_state::written) {
       report(*one.lease, one.offset, one.offset, without_letter,
              state == letter_state::failed
                  ? one.write->failure
@@ -68,7 +80,16 @@ void abandoned_records::report(const share_lease& lease, std::int64_t first, std
       std::string(how);
   const error lost = cause ? cause.with_context(what) : error(client_errc::closed, what);
   context_.out.log.push_back({log_level::error, lost.message()});
-  if (!context_.out.given_up) context_.out.given_up = lost.with_partition(lease.from->partition());
+  if (first_report_) {
+    further_records_ += last - first + 1;
+  } else {
+    first_report_ = lost.with_partition(lease.from->partition());
+  }
+}
+
+error abandoned_records::failure() const {
+  if (further_records_ == 0) return first_report_;
+  return first_report_.with_context("the log names " + std::to_string(further_records_) + " more like this");
 }
 
 }  // namespace kafka::client

@@ -9,21 +9,26 @@
 
 namespace kafka::client {
 
-/// The unfinished records that closing releases on a delivery that may be the last, so that the group may skip them.
-/// Each either gets a dead letter or is reported as an error. Pure.
+/// The unfinished records that a loop or the consumer leaves on a delivery that may be the last, so that the group may
+/// skip them. Each either gets one dead letter or is reported as an error when closing releases it. Pure.
 ///
-/// A letter is not followed by a rejection, so a record that has deliveries left still goes to another member.
+/// These letters are not followed by a rejection, so a record that has deliveries left can still be processed.
 class abandoned_records {
  public:
   explicit abandoned_records(share_context& context) : context_(context) {}
 
-  /// Adds the records from `first` on, which no handler has. Writes their letters, if the failure policy has a topic.
+  /// Writes the missing letters of the records from `first` on, which no handler has, if the failure policy has a
+  /// topic. With `retries`, also those that have failed. Returns whether one is in flight.
+  bool save(share_lease& lease, std::int64_t first, bool retries);
+  /// Saves or reports such records, because closing releases them.
   void add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first);
   /// Reports records that a handler still has. Its share_attempt writes the letter, unless the handler succeeds.
   void add_running(const share_lease& lease, std::int64_t first, std::int64_t last);
-  /// Counts or reports the letters that have a result. With `gives_up`, also reports the others. Returns whether none
+  /// Reports the letters that have failed. With `gives_up`, also reports the others. Returns whether none
   /// is left.
   bool collect(bool gives_up);
+  /// The first report, and the number of further records; empty if there was none.
+  [[nodiscard]] error failure() const;
 
  private:
   struct awaited_letter {
@@ -37,6 +42,8 @@ class abandoned_records {
 
   share_context& context_;
   std::vector<awaited_letter> letters_;
+  error first_report_;
+  std::int64_t further_records_ = 0;
 };
 
 }  // namespace kafka::client

@@ -14,13 +14,20 @@ constexpr std::int8_t group_resource = 32;
 constexpr const char* group_limit_key = "share.delivery.count.limit";
 /// Before Kafka 4.3, this broker setting applies to all groups.
 constexpr const char* broker_limit_key = "group.share.delivery.count.limit";
-/// How long a limit is used. An administrator can change it at any time.
+/// How long a limit is used. An administrator can lower it at any time, which endangers the redelivered records that
+/// the member holds.
 constexpr std::chrono::minutes limit_lifetime{1};
+constexpr std::chrono::seconds limit_lifetime_with_redeliveries{2};
 /// The pauses after a failure that may resolve itself, and after one that needs an administrator.
-constexpr std::chrono::seconds retry_pause{5};
+constexpr backoff retry_pause{std::chrono::milliseconds(100), std::chrono::seconds(30)};
 constexpr std::chrono::minutes refusal_pause{15};
 /// A broker that does not respond holds up the fetches from the others for no longer than this.
 constexpr std::chrono::seconds hold_max{2};
+
+bool is_denied(const error& failure) noexcept {
+  return failure == broker_errc::group_authorization_failed || failure == broker_errc::cluster_authorization_failed ||
+         failure == client_errc::unsupported_version;
+}
 
 /// The value of this setting in the response, or 0.
 int value_in(const protocol::describe_configs_response& response, std::string_view key) {
@@ -36,9 +43,14 @@ int value_in(const protocol::describe_configs_response& response, std::string_vi
 }  // namespace
 
 void limit_lookup::step(const attached_machine::turn& core, std::int32_t leader) {
-  if (request_ != 0 || (due_at_ && !context_.has_reached(*due_at_))) return;
+  if (request_ != 0) return;
+  if (due_at_) {
+    const bool is_urgent = read_at_ && context_.holds_redelivery;
+    if (!context_.has_reached(is_urgent ? *read_at_ + limit_lifetime_with_redeliveries : *due_at_)) return;
+  }
   // A member without sessions has not repeated the lookup.
-  if (!due_at_ || *due_at_ + limit_lifetime < context_.now) hold_until_ = context_.now + hold_max;
+  const bool is_outdated = !due_at_ || *due_at_ + limit_lifetime < context_.now;
+  if (is_outdated && context_.link->configured_limit == 0) hold_until_ = context_.now + hold_max;
   protocol::describe_configs_request request;
   request.resources.push_back({group_resource, context_.config.group_id, std::vector<std::string>{group_limit_key}});
   if (asks_broker_)
@@ -49,10 +61,8 @@ void limit_lookup::step(const attached_machine::turn& core, std::int32_t leader)
 
 void limit_lookup::on_reply(reply& answer) {
   request_ = 0;
-  due_at_ = context_.now + retry_pause;
-  if (answer.failure == client_errc::unsupported_version) return conclude(0, answer.failure);
-  // After a failure that may resolve itself, the last result stays: an outage must not hide which delivery is the last.
-  if (answer.failure) return;
+  read_at_.reset();
+  if (answer.failure) return conclude(0, answer.failure);
   const auto& response = *response_to<protocol::describe_configs_request>(answer.response);
   if (const int own = value_in(response, group_limit_key)) {
     asks_broker_ = false;
@@ -60,7 +70,6 @@ void limit_lookup::on_reply(reply& answer) {
   }
   for (const auto& result : response.results) {
     const error failure = context_.error_of(result.error_code, result.error_message, api_key::describe_configs, answer);
-    if (failure.retriable()) return;
     if (failure) return conclude(0, failure);
   }
   if (!std::exchange(asks_broker_, true)) {
@@ -73,6 +82,14 @@ void limit_lookup::on_reply(reply& answer) {
 }
 
 void limit_lookup::conclude(int limit, const error& failure) {
+  if (failure && !is_denied(failure)) {
+    // The last result stays: an outage must not hide which delivery is the last.
+    due_at_ = context_.now + retry_pause.wait(failures_++, context_.random);
+    return;
+  }
+  failures_ = 0;
+  hold_until_ = {};
+  if (!failure) read_at_ = context_.now;
   context_.link->confirmed_limit = limit;
   due_at_ = context_.now + (failure ? refusal_pause : limit_lifetime);
   if (context_.link->known_limit() != 0 || std::exchange(has_warned_, true)) return;

@@ -16,16 +16,19 @@ class limit_lookup {
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
   /// Whether fetches should wait for the response, because there is no recent one. Each redelivered record would
   /// otherwise count as a last delivery, or be judged by an outdated limit.
-  [[nodiscard]] bool holds_up_fetches() { return request_ != 0 && !context_.has_reached(hold_until_); }
+  [[nodiscard]] bool holds_up_fetches() { return !context_.has_reached(hold_until_); }
   void on_reply(reply& answer);
 
  private:
-  /// `limit` is 0 if the brokers will not tell it, for the reason in `failure`.
+  /// `limit` is 0 after a `failure`.
   void conclude(int limit, const error& failure);
 
   share_context& context_;
   request_id request_ = 0;
   std::optional<steady_time> due_at_;
+  /// When the limit was read, if the last lookup succeeded.
+  std::optional<steady_time> read_at_;
+  unsigned failures_ = 0;
   steady_time hold_until_ = {};
   /// The group has no limit of its own, so requests include the broker's settings. These need a permission on the
   /// cluster, and brokers log each denial.

@@ -32,6 +32,7 @@ std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> lin
                                                  letter_callback done) {
   const auto out = std::make_shared<letter_write>();
   const auto on_result = [out, link = std::move(link), done = std::move(done)](const error& failure) {
+    if (!failure) ++link->letters_written;
     out->failure = failure;
     out->state = failure ? letter_state::failed : letter_state::written;
     link->wake();
@@ -79,10 +80,15 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   if (is_cut_short) next = step::stop;
   if (next == step::retry && is_on(rules_.policy)) next = judge(limit, count);
   // A member that ends leaves the record to another delivery. If there is none, a dead letter is the only way to save
-  // the record, whatever has made the handler fail. If there may be one, the policy leaves the letter to the close.
+  // the record, whatever has made the handler fail. If there may be one, the policy keeps the record for
+  // abandoned_records, which cannot reach the producer of with_dead_letters.
   const bool may_be_last = lease_.may_be_last();
-  const bool is_last = rules_.stated_limit != 0 || link.is_closed ? may_be_last : lease_.is_last();
-  if (is_last && has_letters() && (next == step::stop || link.is_stopping)) next = step::write_letter;
+  const bool is_last = lease_.is_last();
+  const bool is_ending = next != step::write_letter && (next == step::stop || link.is_stopping);
+  if (is_ending && has_letters() && (is_last || (may_be_last && (rules_.stated_limit != 0 || link.is_closed)))) {
+    next = step::write_letter;
+    if (!is_last) after_letter_ = acknowledged::release;
+  }
   if (is_unwritten) std::tie(thrown_, reason_) = std::tie(lease_.letter->thrown, lease_.letter->reason);
   if (next == step::write_letter) return true;
 
@@ -139,8 +145,7 @@ void share_attempt::on_written(const error& failure, steady_time now) {
   share_link& link = *lease_.from->link;
   --link.letters_in_flight;
   if (!failure || (written_ && written_->state == letter_state::written)) {
-    ++link.letters_written;
-    return settle(acknowledged::reject);
+    return settle(after_letter_);
   }
   // After a write has blocked and failed, further writes pause for as long as it took, so that the loop gets as much
   // time for other records.

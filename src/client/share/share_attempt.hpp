@@ -73,7 +73,7 @@ class share_attempt {
   [[nodiscard]] bool needs_letter(std::exception_ptr thrown, bool is_interrupted = false);
   /// Calls `done` once, on any thread, and possibly inside this call. During a letter_pause, it fails at once.
   void write(steady_time now, const letter_callback& done);
-  /// Rejects the record after a successful write. Otherwise keeps it for another write. If the write is still in
+  /// Finishes the record after a successful write. Otherwise keeps it for another write. If the write is still in
   /// flight, share_ledger acts on its result.
   void on_written(const error& failure, steady_time now);
 
@@ -95,6 +95,8 @@ class share_attempt {
   share_lease& lease_;
   /// The record's state as this object has last seen it.
   acknowledged state_ = acknowledged::not_yet;
+  /// A letter that is only a precaution leaves the record to the group.
+  acknowledged after_letter_ = acknowledged::reject;
   steady_time due_at_{};
   std::shared_ptr<const letter_write> written_;
   /// The remaining time of the letter_pause that has prevented the write.

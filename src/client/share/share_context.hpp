@@ -28,7 +28,7 @@ struct share_results {
   std::vector<leased_chunk> records;
   /// Records were released because the application did not reach them in time.
   bool has_withdrawn = false;
-  /// Set if closing released a record at its last delivery, before it was processed or its dead letter was written.
+  /// Set with `end` if closing released a record at its last delivery, neither processed nor in a dead letter.
   error given_up;
   std::vector<std::pair<operation_id, error>> flushes;
   /// The result of closing, once it is complete.
@@ -55,6 +55,8 @@ struct share_context {
   std::uint64_t flushes = 0;
   bool has_reported_renewal = false;
   bool renews_locks = true;
+  /// A share_ledger has a record that is not on its first delivery. Each step computes it again.
+  bool holds_redelivery = false;
   /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};

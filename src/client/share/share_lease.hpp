@@ -84,7 +84,7 @@ struct share_link {
   /// A consumer loop, such as run(), is ending, or has ended and no poll has followed. The consumer acquires no
   /// records, and releases those that are waiting unless their delivery may be the last.
   std::atomic<bool> is_stopping{false};
-  /// consumer_config::share_delivery_count_limit.
+  /// consumer_config::share_delivery_count_limit, or 0 if that is not set.
   const int configured_limit;
   /// dead_letter_options::attempts, which should not exceed the limit; 0 without with_dead_letters.
   std::atomic<int> letter_attempts{0};
@@ -305,6 +305,8 @@ struct share_lease {
   /// For a lease that keep() has created: when its record is queued for the application again.
   steady_time offer_at = never;
   steady_time withdraw_at = never;
+  /// Empty, or for each record: its letter from abandoned_records::save(), if any.
+  std::vector<std::shared_ptr<const letter_write>> copies;
 
  private:
   static constexpr std::size_t withdrawn = ~(SIZE_MAX >> 1U);

@@ -140,6 +140,8 @@ void share_ledger::adopt_successors(share_lease& lease) {
     // one must renew at once.
     next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
     mark_lost(*next, lease.why_lost);
+    if (!lease.copies.empty())
+      next->copies = {lease.copies[static_cast<std::size_t>(next->first_offset - lease.first_offset)]};
     next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
                                                   : retry_delay(lease.attempt + lease.waits));
     if (next->kept == kept_for::next_attempt || next->kept == kept_for::same_attempt) ++context_.retry_counts.retries;
@@ -179,7 +181,6 @@ void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease,
   if (!lease->first_unshown()) return;
   const letter_state letter = late_letter_of(*lease);
   if (letter == letter_state::written && lease->show(lease->first_offset)) {
-    ++context_.link->letters_written;
     lease->set(lease->first_offset, 1, acknowledged::reject);
     return collect_decisions(lease);
   }
@@ -232,6 +233,7 @@ bool share_ledger::collect(bool listens) {
       collect_decisions(lease);
     }
     if (lease->open == 0) continue;
+    context_.holds_redelivery = context_.holds_redelivery || lease->deliveries > 1;
     if (!lease->is_lost && context_.has_reached(lease->expires)) mark_lost(*lease, client_errc::lock_expired);
     look_after_unshown(lease, is_stopping);
     release_delayed(lease, is_stopping || lease->is_lost);
@@ -246,6 +248,16 @@ bool share_ledger::collect(bool listens) {
     return true;
   });
   return has_news;
+}
+
+bool share_ledger::save_waiting(abandoned_records& abandoned, bool retries) {
+  bool is_writing = false;
+  for (const auto& lease : leases_) {
+    // The loop has just tried to write the letter of a record that it has given up.
+    const auto first = lease->letter ? std::nullopt : lease->first_unshown();
+    if (first && abandoned.save(*lease, *first, retries)) is_writing = true;
+  }
+  return is_writing;
 }
 
 void share_ledger::release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned) {

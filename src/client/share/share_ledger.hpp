@@ -35,6 +35,8 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
+  /// Calls abandoned_records::save() for the records that wait. Returns whether a letter is in flight.
+  [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
   /// Marks the locks as lost in each partition for which `why` returns an error.

@@ -25,7 +25,8 @@ constexpr std::chrono::seconds unassigned_threshold{20};
 
 share_machine::share_machine(consumer_config config, std::function<void()> wake, std::uint64_t seed)
     : context_{std::move(config), nullptr, random_source(seed)} {
-  context_.link = std::make_shared<share_link>(std::move(wake), context_.config.share_delivery_count_limit);
+  const auto& limit = context_.config.share_delivery_count_limit;
+  context_.link = std::make_shared<share_link>(std::move(wake), limit.is_set() ? std::int32_t{limit} : 0);
   uuid id;
   for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
   context_.member_id = id.str();
@@ -197,6 +198,18 @@ void share_machine::end_flushes() {
   context_.deadline = std::min(context_.deadline, flushes_.deadline());
 }
 
+void share_machine::follow_saves() {
+  if (saves_.empty()) return;
+  const bool is_new = std::exchange(has_new_save_, false);
+  bool is_writing = false;
+  for (auto& [id, session] : sessions_) is_writing = session.ledger().save_waiting(abandoned_, is_new) || is_writing;
+  std::erase_if(saves_, [&](const auto& one) {
+    if (is_writing && !context_.has_reached(one.second)) return false;
+    context_.out.flushes.emplace_back(one.first, error());
+    return true;
+  });
+}
+
 void share_machine::look_for_outages(const turn& core, bool is_wanted) {
   using subject = outage::subject;
   const error& refusal = member_.last_failure();
@@ -232,6 +245,7 @@ void share_machine::step(const turn& core) {
   context_.now = core.now;
   context_.deadline = never;
   context_.retry_counts.waiting = 0;
+  context_.holds_redelivery = false;
   if (has_ended_) return;
   const share_demand demand = present_demand();
   const bool is_wanted = demand.records > 0;
@@ -249,6 +263,7 @@ void share_machine::step(const turn& core) {
   if (!close_by_ && !sessions_.empty()) limit_.step(core, sessions_.begin()->first);
   if (close_by_) context_.out.records.clear();
   end_flushes();
+  follow_saves();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
   } else if (is_wanted && !limit_.holds_up_fetches()) {
@@ -269,8 +284,9 @@ void share_machine::step(const turn& core) {
   const bool is_over = sessions_.empty() && member_.is_gone();
   const bool is_late = context_.has_reached(*close_by_);
   has_ended_ = abandoned_.collect(is_late) && (is_over || is_late);
-  if (has_ended_)
-    context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
+  if (!has_ended_) return;
+  context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
+  context_.out.given_up = abandoned_.failure();
 }
 
 std::vector<node> share_machine::on_reply(reply& answer, metadata& topics, steady_time now) {
@@ -300,6 +316,7 @@ void share_machine::fail_all(const error& why) {
   sessions_.clear();
   abandoned_.collect(true);
   end_flushes();
+  follow_saves();
 }
 
 }  // namespace kafka::client

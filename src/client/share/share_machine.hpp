@@ -51,6 +51,12 @@ class share_machine final : public attached_machine {
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.add(operation, {operation}, until); }
   void cancel_flush(operation_id operation) { flushes_.erase(operation); }
+  /// Writes the dead letters of abandoned_records::save(). Completes like a flush, but without an error: closing
+  /// repeats and reports the letters that have failed.
+  void save_waiting(operation_id operation, steady_time until) {
+    saves_.emplace_back(operation, until);
+    has_new_save_ = true;
+  }
   /// Sends the application's acknowledgements, releases all other records, ends the sessions and leaves the group.
   void close(steady_time until) {
     mark_closed();
@@ -87,6 +93,7 @@ class share_machine final : public attached_machine {
   /// Returns false if there is none.
   bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
   void end_flushes();
+  void follow_saves();
   void look_for_outages(const turn& core, bool is_wanted);
 
   share_context context_;
@@ -112,6 +119,8 @@ class share_machine final : public attached_machine {
   /// While one broker has a backlog, the time of the next fetch from another broker.
   steady_time probe_at_{};
   timed_list<waiting_flush> flushes_;
+  std::vector<std::pair<operation_id, steady_time>> saves_;
+  bool has_new_save_ = false;
   std::optional<steady_time> close_by_;
   bool has_ended_ = false;
   outage_reporter outages_;

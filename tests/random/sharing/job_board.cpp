@@ -165,9 +165,9 @@ void job_board::judge_end() {
   std::set<int> accused;
   for (const fake_record& letter : cluster_.records(letter_topic, 0)) {
     letters.insert(number_in(*letter.value));
-    // Closing saves any waiting job whose delivery may be the last.
+    // The end of a loop or member saves any waiting job whose delivery may be the last.
     const std::map<std::string, std::optional<std::string>> headers(letter.headers.begin(), letter.headers.end());
-    if (!headers.at("__dlq.errors.message")->starts_with("the consumer was closed") ||
+    if (!headers.at("__dlq.errors.message")->starts_with("the consumer stopped") ||
         number_in(*headers.at("__dlq.errors.delivery.count")) < lowest_limit())
       accused.insert(number_in(*letter.value));
   }
