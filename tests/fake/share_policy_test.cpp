@@ -255,6 +255,8 @@ TEST_CASE("closing a share consumer repeats a letter that the stop could not wri
 
 TEST_CASE("a share loop that is cancelled or closed saves each last delivery that it has not finished, once") {
   const bool is_cancelled = GENERATE(true, false);
+  // A malformed record's first letter fails, and waits for its retry.
+  const auto cause = GENERATE(client_errc::connection_lost, client_errc::malformed_record);
   job_queue jobs(3);
   jobs.cluster.create_topic("failed");
   jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
@@ -266,9 +268,13 @@ TEST_CASE("a share loop that is cancelled or closed saves each last delivery tha
   async::share_consumer worker(context, config);
   worker.subscribe({"t"});
   const auto handle = [&](const acquired_record&) -> awaitable<void> {
-    throw error(client_errc::connection_lost);
+    throw error(cause);
     co_return;
   };
+  if (cause == client_errc::malformed_record)
+    jobs.cluster.control(
+        api_key::produce, [](fake_request& request) { return request.fail(broker_errc::invalid_record); }, 3);
+  int problems = 0;
   boost::asio::cancellation_signal signal;
   std::optional<boost::system::error_code> ended;
   const auto on_end = [&](boost::system::error_code code) { ended = code; };
@@ -278,8 +284,9 @@ TEST_CASE("a share loop that is cancelled or closed saves each last delivery tha
       out.insert(header_of(letter, "__dlq.errors.offset"));
     return out;
   };
-  worker.async_run(1, handle, boost::asio::bind_cancellation_slot(signal.slot(), on_end));
-  while (worker.metrics().failures.waiting < 3) context.run_one();
+  worker.async_run({.on_error = [&](const error&) { ++problems; }}, handle,
+                   boost::asio::bind_cancellation_slot(signal.slot(), on_end));
+  while (problems < 3) context.run_one();
   if (is_cancelled) {
     signal.emit(boost::asio::cancellation_type::terminal);
     while (!ended) context.run_one();
@@ -305,6 +312,36 @@ TEST_CASE("a share loop notices within seconds that a lowered limit makes its wa
     throw error(client_errc::connection_lost);
   }));
   REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop does not release a failed record by a limit that was lowered before or during its backoff") {
+  const bool is_before = GENERATE(true, false);
+  policy_loop jobs;
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = is_before ? 0s : 5s;
+  jobs.policy.attempts = 3;
+  jobs.work = 3s;  // lets the first lookup grow old
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(300ms); });
+  REQUIRE_FALSE(jobs.run(
+      [&](const acquired_record& job) {
+        if (jobs.attempts.size() == (is_before ? 1 : 2))
+          jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+        jobs.attempts.size() == 1 ? void(job.release()) : poison(job);
+      },
+      true));
+  REQUIRE(jobs.attempts == std::vector{1, 2, 3});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop with dead letters leaves its retries to the group while two deliveries remain") {
+  policy_loop jobs;
+  jobs.write_letters();
+  std::vector<int> deliveries;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    deliveries.push_back(jobs.state().records.at(0).attempts);
+    poison(job);
+  }));
+  REQUIRE(deliveries == std::vector{1, 2, 3, 4, 4});
 }
 
 TEST_CASE("a share loop writes the letter of a record whose deliveries exceed a limit that was lowered later") {

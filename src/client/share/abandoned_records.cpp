@@ -15,11 +15,12 @@ constexpr std::string_view without_letter = "without writing to the dead-letter 
 
 bool abandoned_records::save(share_lease& lease, std::int64_t first, bool retries) {
   const dead_letter_topic& to = context_.config.on_failure.dead_letters;
-  if (!to.writer || !lease.may_be_last()) return false;
   letter_reason why{context_.config.group_id, lease.attempt, nullptr,
                     "the consumer stopped on a delivery that may be the record's last"};
   if (const auto& own = lease.letter) why = {why.group, why.attempts, own->thrown, own->thrown ? "" : own->reason};
   lease.copies.resize(lease.states.size());
+  if (lease.letter && lease.letter->write && lease.letter->write->state != letter_state::failed)
+    lease.copies[0] = lease.letter->write;
   bool is_writing = false;
   for (const record_view& one : records(std::vector{lease.records_from(first, SIZE_MAX)})) {
     auto& copy = lease.copies[static_cast<std::size_t>(one.offset() - lease.first_offset)];
@@ -32,15 +33,12 @@ bool abandoned_records::save(share_lease& lease, std::int64_t first, bool retrie
 
 void abandoned_records::add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first) {
   if (!lease->may_be_last()) return;
-  const unwritten_letter* const earlier = lease->letter.get();
-  if (earlier && earlier->write && earlier->write->state != letter_state::failed) {
-    letters_.push_back({lease, first, earlier->write});
-  } else if (context_.config.on_failure.dead_letters.writer) {
+  if (context_.config.on_failure.dead_letters.writer) {
     save(*lease, first, true);
     for (std::int64_t at = first; at <= lease->last_offset(); ++at)
       letters_.push_back({lease, at, lease->copies[static_cast<std::size_t>(at - lease->first_offset)]});
-  } else if (earlier) {
-    report(*lease, first, first, without_letter, earlier->failure);
+  } else if (lease->letter) {
+    report(*lease, first, first, without_letter, lease->letter->failure);
   } else {
     report(*lease, first, lease->last_offset(),
            lease->kept == kept_for::nothing ? "before the application has received it"

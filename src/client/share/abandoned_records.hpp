@@ -17,10 +17,10 @@ class abandoned_records {
  public:
   explicit abandoned_records(share_context& context) : context_(context) {}
 
-  /// Writes the missing letters of the records from `first` on, which no handler has, if the failure policy has a
-  /// topic. With `retries`, also those that have failed. Returns whether one is in flight.
+  /// Writes the missing letters of the records from `first` on, which no handler has. The failure policy must have a
+  /// topic. With `retries`, also repeats those that have failed. Returns whether one is in flight.
   bool save(share_lease& lease, std::int64_t first, bool retries);
-  /// Saves or reports such records, because closing releases them.
+  /// Saves or reports such records if their delivery may be the last, because closing releases them.
   void add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first);
   /// Reports records that a handler still has. Its share_attempt writes the letter, unless the handler succeeds.
   void add_running(const share_lease& lease, std::int64_t first, std::int64_t last);

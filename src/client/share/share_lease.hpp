@@ -138,7 +138,7 @@ enum class acknowledged : std::uint8_t {
 /// Why a record whose handler has ended stays locked by this member.
 enum class kept_for : std::uint8_t {
   nothing,
-  next_attempt,  ///< The group has no delivery to spare.
+  next_attempt,  ///< The group may have no delivery to spare.
   same_attempt,  ///< The record is not the cause of the failure.
   letter,        ///< Its dead letter is not written yet.
   next_loop,     ///< The loop is ending, and this delivery or the next may be the last.

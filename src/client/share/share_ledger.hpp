@@ -35,7 +35,7 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
-  /// Calls abandoned_records::save() for the records that wait. Returns whether a letter is in flight.
+  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter is in flight.
   [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
@@ -87,6 +87,8 @@ class share_ledger {
   [[nodiscard]] bool is_overdue(const share_lease& lease);
   /// Whether a loop that is ending neither releases nor retries the kept record.
   [[nodiscard]] bool is_for_next_loop(const share_lease& lease) const noexcept;
+  /// Whether a kept record whose backoff is over is released for its next attempt.
+  [[nodiscard]] bool is_for_next_delivery(const share_lease& lease) const noexcept;
   /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if
   /// share_lease::keep() has created the lease and its delay is over, queues its record for the application again.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);

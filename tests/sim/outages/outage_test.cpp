@@ -314,6 +314,8 @@ TEST_CASE("outage: an idle consumer spends less than a tenth of its traffic and 
   site self({does, rule_set::native, 1, 1});
   self.cluster.state().find_node(2)->rack = std::string(rack_bytes, 'r');
   self.is_idle = true;
+  // A share consumer's lookups of its delivery limit are no probes, and too rare for the first sample.
+  self.fail(api_key::describe_configs, broker_errc::group_authorization_failed);
   self.work(5s);
   const auto bytes_in = [&](std::chrono::seconds time) {
     const std::size_t before = self.process().bytes_sent() + self.process().bytes_received();
