@@ -100,7 +100,8 @@ class share_consumer {
   ///
   /// With consumer_config::on_failure, a delivery or a release() counts as an attempt, and a rejected record gets a
   /// dead letter. The record stays locked instead of being released if the policy says `wait`, or if the next delivery
-  /// would be the last. Without dead letters, a record's last attempt ends the loop with the handler's exception.
+  /// would be the last; with dead letters, also on any redelivery. Without them, a record's last attempt ends the loop
+  /// with the handler's exception.
   ///
   /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
   /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. On a

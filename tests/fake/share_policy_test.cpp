@@ -314,26 +314,21 @@ TEST_CASE("a share loop notices within seconds that a lowered limit makes its wa
   REQUIRE(jobs.letters().size() == 1);
 }
 
-TEST_CASE("a share loop does not release a failed record by a limit that was lowered before or during its backoff") {
-  const bool is_before = GENERATE(true, false);
+TEST_CASE("a share loop with dead letters loses no failing record if the limit is lowered during an attempt") {
+  const std::size_t lowered_in = GENERATE(1U, 2U);
   policy_loop jobs;
   jobs.write_letters();
-  jobs.policy.backoff = jobs.policy.backoff_max = is_before ? 0s : 5s;
   jobs.policy.attempts = 3;
-  jobs.work = 3s;  // lets the first lookup grow old
-  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(300ms); });
-  REQUIRE_FALSE(jobs.run(
-      [&](const acquired_record& job) {
-        if (jobs.attempts.size() == (is_before ? 1 : 2))
-          jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
-        jobs.attempts.size() == 1 ? void(job.release()) : poison(job);
-      },
-      true));
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    if (jobs.attempts.size() == lowered_in)
+      jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
+    poison(job);
+  }));
   REQUIRE(jobs.attempts == std::vector{1, 2, 3});
   REQUIRE(jobs.letters().size() == 1);
 }
 
-TEST_CASE("a share loop with dead letters leaves its retries to the group while two deliveries remain") {
+TEST_CASE("a share loop with dead letters leaves only the first retry to the group") {
   policy_loop jobs;
   jobs.write_letters();
   std::vector<int> deliveries;
@@ -341,7 +336,7 @@ TEST_CASE("a share loop with dead letters leaves its retries to the group while 
     deliveries.push_back(jobs.state().records.at(0).attempts);
     poison(job);
   }));
-  REQUIRE(deliveries == std::vector{1, 2, 3, 4, 4});
+  REQUIRE(deliveries == std::vector{1, 2, 2, 2, 2});
 }
 
 TEST_CASE("a share loop writes the letter of a record whose deliveries exceed a limit that was lowered later") {

@@ -57,12 +57,10 @@ void limit_lookup::step(const attached_machine::turn& core, std::int32_t leader)
     request.resources.push_back({broker_resource, std::to_string(leader), std::vector<std::string>{broker_limit_key}});
   request_ = core.send(asks_broker_ ? leader : any_node, lane::control, remote(std::move(request)),
                        context_.config.connection.request_timeout);
-  context_.awaits_limit = true;
 }
 
 void limit_lookup::on_reply(reply& answer) {
   request_ = 0;
-  context_.awaits_limit = false;
   read_at_.reset();
   if (answer.failure) return conclude(0, answer.failure);
   const auto& response = *response_to<protocol::describe_configs_request>(answer.response);

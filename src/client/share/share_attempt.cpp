@@ -94,12 +94,12 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
 
   const bool may_release = lease_.may_release() && (rules_.stated_limit == 0 || lease_.deliveries + 2 <= limit);
   const bool is_counted = count.attempts == lease_.attempt;
-  // The limit may be outdated, or lowered during the backoff, so share_ledger releases a redelivery only after that.
-  const bool releases_later = has_letters() && rules_.stated_limit == 0 && lease_.deliveries > 1;
+  // An administrator can lower the limit at any moment, so only the release of a first delivery is always safe.
+  const bool must_stay = has_letters() && rules_.stated_limit == 0 && lease_.deliveries > 1;
   // A loop that is restarted after each fatal error must not drive the record to its last delivery, and so to a letter.
   if (next == step::stop && (may_be_last || (fatal && has_letters() && !may_release))) {
     lease_.keep(record_.offset(), state_, kept_for::next_loop);
-  } else if (next == step::retry && is_on(rules_.policy) && (!is_counted || !may_release || releases_later)) {
+  } else if (next == step::retry && is_on(rules_.policy) && (!is_counted || !may_release || must_stay)) {
     lease_.keep(record_.offset(), state_, is_counted ? kept_for::next_attempt : kept_for::same_attempt);
   } else {
     settle(fatal ? acknowledged::release : problem ? acknowledged::not_yet : acknowledged::retry);

@@ -57,8 +57,6 @@ struct share_context {
   bool renews_locks = true;
   /// A share_ledger has a record that is not on its first delivery. Each step computes it again.
   bool holds_redelivery = false;
-  /// limit_lookup has a request in flight.
-  bool awaits_limit = false;
   /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};

@@ -177,12 +177,6 @@ bool share_ledger::is_for_next_loop(const share_lease& lease) const noexcept {
   return lease.kept == kept_for::next_attempt && lease.may_be_last();
 }
 
-bool share_ledger::is_for_next_delivery(const share_lease& lease) const noexcept {
-  // A release would forget the attempts that the member has made within this delivery.
-  return lease.kept == kept_for::next_attempt && lease.attempt == lease.deliveries + 1 &&
-         context_.config.on_failure.dead_letters.writer && lease.may_release() && !context_.awaits_limit;
-}
-
 void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping) {
   if (!lease->first_unshown()) return;
   const letter_state letter = late_letter_of(*lease);
@@ -198,10 +192,6 @@ void share_ledger::look_after_unshown(const std::shared_ptr<share_lease>& lease,
   } else if (lease->offer_at != never && letter != letter_state::in_flight &&
              (is_stopping ? !is_for_next_loop(*lease) : context_.has_reached(lease->offer_at))) {
     lease->offer_at = never;
-    if (is_for_next_delivery(*lease) && lease->show(lease->first_offset)) {
-      lease->set(lease->first_offset, 1, acknowledged::release);
-      return collect_decisions(lease);
-    }
     context_.out.records.push_back({lease, lease->records_from(lease->first_offset, 1)});
   }
 }

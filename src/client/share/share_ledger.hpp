@@ -87,8 +87,6 @@ class share_ledger {
   [[nodiscard]] bool is_overdue(const share_lease& lease);
   /// Whether a loop that is ending neither releases nor retries the kept record.
   [[nodiscard]] bool is_for_next_loop(const share_lease& lease) const noexcept;
-  /// Whether a kept record whose backoff is over is released for its next attempt.
-  [[nodiscard]] bool is_for_next_delivery(const share_lease& lease) const noexcept;
   /// Releases the records that the application has not received and that should not wait any longer. Otherwise, if
   /// share_lease::keep() has created the lease and its delay is over, queues its record for the application again.
   void look_after_unshown(const std::shared_ptr<share_lease>& lease, bool is_stopping);
