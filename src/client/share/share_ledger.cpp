@@ -165,8 +165,11 @@ void share_ledger::release_delayed(const std::shared_ptr<share_lease>& lease, bo
 bool share_ledger::is_overdue(const share_lease& lease) {
   // Without any word on the limit, a first delivery is still passed on, so that one member does not hoard jobs.
   const share_link& link = *context_.link;
-  const bool is_unstated = link.known_limit() == 0 && link.letter_attempts < delivery_limit_min;
-  return (is_unstated ? lease.deliveries == 1 : lease.may_release()) && context_.has_reached(lease.withdraw_at);
+  bool may_release = link.known_limit() != 0 ? lease.may_release() : lease.deliveries == 1;
+  // The attempts of with_dead_letters count deliveries, so they stand in for a limit that is not configured.
+  if (const int attempts = link.letter_attempts; link.configured_limit == 0 && attempts >= delivery_limit_min)
+    may_release = lease.may_release() && lease.deliveries + 2 <= attempts;
+  return may_release && context_.has_reached(lease.withdraw_at);
 }
 
 bool share_ledger::is_for_next_loop(const share_lease& lease) const noexcept {
