@@ -46,6 +46,8 @@ struct dead_letter_topic {
 /// and for a producer that could lose a letter after reporting success: one with acks::none or a transactional_id.
 [[nodiscard]] dead_letter_topic dead_letters_to(producer& writer, std::string topic,
                                                 letter_headers headers = letter_headers::kafka);
+/// A share consumer may need letters until it has closed. If `writer` is destroyed earlier, it therefore goes on for up
+/// to five seconds, with its operations and the callbacks of its configuration.
 [[nodiscard]] dead_letter_topic dead_letters_to(async::producer& writer, std::string topic,
                                                 letter_headers headers = letter_headers::kafka);
 /// For a transactional_processor. It needs no producer, because it always writes letters in its own transactions.

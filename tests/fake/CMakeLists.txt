@@ -100,6 +100,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     share_callbacks_test.cpp
     share_consumer_test.cpp
     share_loop_test.cpp
+    share_limit_test.cpp
     share_policy_test.cpp
     telemetry_test.cpp)
 if(KAFKA_HAVE_TLS)

@@ -2,6 +2,7 @@
 #pragma once
 
 #include <chrono>
+#include <string>
 #include <vector>
 
 #include <kafka/fake_cluster.hpp>
@@ -28,6 +29,11 @@ struct job_queue {
     share_consumer out(config(), std::move(on_decided));
     out.subscribe({"t"});
     return out;
+  }
+  void set_limit(int limit) {
+    const config_resource group{config_resource::kind::group, "g"};
+    REQUIRE_FALSE(
+        manager.alter_configs({{group, {{"share.delivery.count.limit", std::to_string(limit)}}}}).at(0).failure);
   }
   [[nodiscard]] fake_share_state state() const { return cluster.share_state("g", "t", 0); }
 

@@ -26,6 +26,7 @@
 #include "client/engine/sending/declared_topics.hpp"
 #include "client/engine/sending/drop_log.hpp"
 #include "client/engine/sending/hooked_record.hpp"
+#include "client/engine/sending/letter_holds.hpp"
 #include "client/engine/sending/outage_watch.hpp"
 #include "client/engine/sending/topic_routes.hpp"
 #include "client/engine/sending/transaction_admission.hpp"
@@ -202,6 +203,8 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] const producer_config& config() const noexcept { return config_; }
   [[nodiscard]] const accumulator& records() const noexcept { return records_; }
   [[nodiscard]] accumulator& records() noexcept { return records_; }
+  [[nodiscard]] letter_holds& holds() noexcept { return holds_; }
+  [[nodiscard]] bool is_over() const noexcept { return over_; }
 
   /// Handles the results of a step of the core; on the strand.
   void take(actions& step);
@@ -361,6 +364,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   accumulator records_;
   pending_calls<error> calls_;
   produce_metrics metrics_;
+  letter_holds holds_;
   const std::function<void(completed_batch&)> on_result_;
   const std::shared_ptr<const log_handler> hook_log_;  // null without on_send
   const core* machine_ = nullptr;                      // for the strand, until over_

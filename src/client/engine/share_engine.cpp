@@ -5,6 +5,7 @@
 #include <new>
 
 #include "client/admin/operation.hpp"
+#include "client/progress/letter.hpp"
 #include "protocol/version_limits.hpp"
 #include "system/random.hpp"
 
@@ -71,6 +72,7 @@ share_engine::share_engine(consumer_config config, decision_handler on_decided, 
       workers_(config_.compression_threads, config_.share_unpack_on, "share_unpack_on", config_.connection, config_.log,
                *runtime_) {
   machine_.use(workers_.outlet());
+  if (const auto& writer = config_.on_failure.dead_letters.writer) letter_hold_ = writer->hold();
 }
 
 std::shared_ptr<share_engine> share_engine::make(consumer_config config, decision_handler on_decided,
@@ -251,11 +253,13 @@ void share_engine::save_waiting(steady_time until, std::function<void(error)> do
 }
 
 void share_engine::end_loop() {
+  std::shared_ptr<const void> hold;  // ends without the lock
   const auto guard = lock();
   on_interrupt_ = nullptr;
   if (--loops_ > 0) return;
   is_stop_watched_ = false;
   machine_.expect_guards(false);
+  if (has_left_) hold.swap(letter_hold_);
 }
 
 // --- flushing and closing
@@ -404,6 +408,7 @@ void share_engine::take(actions& step) {
   }
   std::vector<std::function<void(error)>> left;
   error outcome;
+  std::shared_ptr<const void> hold;  // ends without the lock
   {
     const auto guard = lock();
     keep(results);
@@ -411,6 +416,7 @@ void share_engine::take(actions& step) {
     for (const auto& [why, is_refusal] : step.reachability) shut_out_ = is_refusal ? why : error();
     if (results.end) {
       has_left_ = true;
+      if (loops_ == 0) hold.swap(letter_hold_);
       queue_ = {};
       left.swap(leaving_);
       outcome = unreported_ ? unreported_ : *results.end;

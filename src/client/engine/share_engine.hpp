@@ -174,6 +174,8 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// unless share_results::given_up is set.
   error unreported_;
   bool has_left_ = false;
+  /// See letter_writer::hold. Kept until the consumer has left and its loops have ended.
+  std::shared_ptr<const void> letter_hold_;
 };
 
 }  // namespace kafka::client

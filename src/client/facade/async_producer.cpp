@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // The asynchronous interface of producer_engine. It only turns callbacks into completions.
+#include <boost/asio/steady_timer.hpp>
 #include <kafka/async.hpp>
 #include <utility>
 
@@ -14,6 +15,9 @@ namespace {
 
 using client::producer_engine;
 
+/// As long as a destroyed share consumer may take to close.
+constexpr std::chrono::seconds held_max{5};
+
 std::shared_ptr<producer_engine> make_producer_engine(const boost::asio::any_io_executor& executor,
                                                       producer_config config) {
   return client::make_engine_on<producer_engine>(executor, std::move(config));
@@ -21,6 +25,23 @@ std::shared_ptr<producer_engine> make_producer_engine(const boost::asio::any_io_
 
 void end_producer(producer_engine& engine) {
   engine.shut_down(client::producer_closed(), nullptr);
+}
+
+/// Shuts a destroyed producer down, once no share consumer may need it for a dead letter. The group skips a record on
+/// its last delivery, so that letter could not be written later.
+void end_destroyed(const std::shared_ptr<producer_engine>& engine) {
+  const auto end = [engine] { engine->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr); };
+  if (engine->is_over() || engine->holds().empty()) return end();
+  // The pending wait owns the engine, so that the execution context destroys it if it never runs again.
+  const auto timer = std::make_shared<boost::asio::steady_timer>(client::strand_of(engine->running()), held_max);
+  timer->async_wait([timer, end](const boost::system::error_code&) { end(); });
+  engine->holds().after_all([weak_engine = std::weak_ptr(engine), weak_timer = std::weak_ptr(timer)] {
+    const auto alive = weak_engine.lock();
+    if (!alive) return;
+    alive->running().call([weak_timer] {
+      if (const auto waiting = weak_timer.lock()) waiting->cancel();
+    });
+  });
 }
 
 void start_transaction_call(const std::shared_ptr<producer_engine>& engine, client::transaction_call::any call,
@@ -57,7 +78,7 @@ producer& producer::operator=(producer&& other) noexcept {
 producer::~producer() {
   if (!engine_) return;
   engine_->running().meter().silence();
-  engine_->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr);
+  end_destroyed(engine_);
   engine_->log_unreported();  // here, because the executor may never run again
 }
 

@@ -4,6 +4,7 @@
 #include <cstdint>
 #include <exception>
 #include <functional>
+#include <memory>
 #include <string>
 #include <string_view>
 
@@ -19,6 +20,8 @@ using letter_callback = std::function<void(const error& failure)>;
 struct letter_writer {
   /// Never blocks. Calls `done` once, on any thread, and possibly inside the call.
   std::function<void(const message& letter, letter_callback done)> enqueue;
+  /// While the result exists, an asynchronous producer that is destroyed goes on for a few seconds.
+  std::function<std::shared_ptr<const void>()> hold = [] { return nullptr; };
 };
 
 /// Why a record is given up. Borrows.

@@ -2,12 +2,16 @@
 #pragma once
 
 #include <memory>
+#include <string>
 #include <string_view>
 #include <vector>
 
 #include "client/share/share_context.hpp"
 
 namespace kafka::client {
+
+/// For messages: the offsets, their partition and their delivery count.
+[[nodiscard]] std::string describe(const share_lease& lease, std::int64_t first, std::int64_t last);
 
 /// The unfinished records that a loop or the consumer leaves on a delivery that may be the last, so that the group may
 /// skip them. Each either gets one dead letter or is reported as an error when closing releases it. Pure.
@@ -17,11 +21,18 @@ class abandoned_records {
  public:
   explicit abandoned_records(share_context& context) : context_(context) {}
 
-  /// Writes the missing letters of the records from `first` on, which no handler has. The failure policy must have a
-  /// topic. With `retries`, also repeats those that have failed. Returns whether one is in flight.
-  bool save(share_lease& lease, std::int64_t first, bool retries);
+  struct letters {
+    bool is_writing = false;
+    /// Why one of them has failed.
+    error failure;
+  };
+  /// Writes the missing letters of these records, which no handler has. The failure policy must have a topic. With
+  /// `retries`, also repeats those that have failed.
+  letters save(share_lease& lease, std::int64_t first, std::int64_t last, bool retries);
   /// Saves or reports such records if their delivery may be the last, because closing releases them.
   void add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first);
+  /// The same for records that were released before the member learned that their delivery may be the last.
+  void add_released(const released_range& range);
   /// Reports records that a handler still has. Its share_attempt writes the letter, unless the handler succeeds.
   void add_running(const share_lease& lease, std::int64_t first, std::int64_t last);
   /// Reports the letters that have failed. With `gives_up`, also reports the others. Returns whether none
@@ -35,10 +46,13 @@ class abandoned_records {
     std::shared_ptr<const share_lease> lease;
     std::int64_t offset = 0;
     std::shared_ptr<const letter_write> write;
+    std::string_view event;
   };
 
-  void report(const share_lease& lease, std::int64_t first, std::int64_t last, std::string_view how,
-              const error& cause = {});
+  void await_letters(std::string_view event, const std::shared_ptr<share_lease>& lease, std::int64_t first,
+                     std::int64_t last);
+  void report(std::string_view event, const share_lease& lease, std::int64_t first, std::int64_t last,
+              std::string_view how, const error& cause = {});
 
   share_context& context_;
   std::vector<awaited_letter> letters_;

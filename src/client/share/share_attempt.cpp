@@ -31,7 +31,8 @@ std::shared_ptr<const letter_write> start_letter(std::shared_ptr<share_link> lin
                                                  const record_view& failed, const letter_reason& why,
                                                  letter_callback done) {
   const auto out = std::make_shared<letter_write>();
-  const auto on_result = [out, link = std::move(link), done = std::move(done)](const error& failure) {
+  const auto on_result = [out, link = std::move(link), done = std::move(done),
+                          hold = to.writer->hold()](const error& failure) {
     if (!failure) ++link->letters_written;
     out->failure = failure;
     out->state = failure ? letter_state::failed : letter_state::written;

@@ -37,6 +37,15 @@ struct share_results {
   std::vector<std::pair<std::int32_t, std::int32_t>> fetch_limits;
 };
 
+/// Redelivered records whose release has a result; see released_records.
+struct released_range {
+  std::shared_ptr<share_lease> lease;
+  std::int64_t first = 0;
+  std::int64_t last = 0;
+  /// The broker that has applied the limit, or any_node if the lock was lost.
+  std::int32_t leader = any_node;
+};
+
 /// The state that the share_member, share_session and share_ledger objects of one share consumer have in common.
 struct share_context {
   consumer_config config;
@@ -57,12 +66,16 @@ struct share_context {
   bool renews_locks = true;
   /// A share_ledger has a record that is not on its first delivery. Each step computes it again.
   bool holds_redelivery = false;
+  /// From each share_ledger to released_records.
+  std::vector<released_range> released = {};
   /// How long acquired records wait for the application before they are released. Copied from the last share_demand.
   steady_time::duration unshown_timeout = unshown_timeout_min;
   work_outlet workers = {};
   /// The retries so far, and the records that wait at the end of the last step. share_link counts the dead letters.
   failure_counts retry_counts = {};
 
+  /// Whether the failure policy writes dead letters.
+  [[nodiscard]] bool has_letters() const noexcept { return config.on_failure.dead_letters.writer != nullptr; }
   /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {
     if (when > now) deadline = std::min(deadline, when);

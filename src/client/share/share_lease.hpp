@@ -305,6 +305,8 @@ struct share_lease {
   /// For a lease that keep() has created: when its record is queued for the application again.
   steady_time offer_at = never;
   steady_time withdraw_at = never;
+  /// At some time, the limit that the brokers had confirmed allowed a further delivery of these redelivered records.
+  bool has_seemed_safe = false;
   /// Empty, or for each record: its letter from abandoned_records::save(), if any.
   std::vector<std::shared_ptr<const letter_write>> copies;
 

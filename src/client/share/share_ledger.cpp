@@ -71,6 +71,7 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
+    note_safety(*one.lease);
     // If locks are not renewed, a redelivered record that the application does not reach is not released. Its lock
     // expires instead.
     if (one.lease->deliveries == 1 || context_.renews_locks)
@@ -129,7 +130,9 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
       queue(lease, {offset, offset + (at - first) - 1, what});
     }
   }
-  if (lease->open == lease->delayed_count) lease->forget_records();
+  // released_records may need the records for their letters.
+  if (lease->open == lease->delayed_count && (lease->deliveries == 1 || !context_.has_letters()))
+    lease->forget_records();
 }
 
 void share_ledger::adopt_successors(share_lease& lease) {
@@ -230,6 +233,7 @@ bool share_ledger::collect(bool listens) {
   const bool is_stopping = context_.link->is_stopping;
   for (std::size_t at = 0; at < leases_.size(); ++at) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
+    note_safety(*lease);
     if (lease->news.exchange(listens ? attention::listening : attention::quiet) == attention::changed) {
       has_news = true;
       context_.active_at = context_.now;
@@ -257,9 +261,11 @@ bool share_ledger::save_waiting(abandoned_records& abandoned, bool retries) {
   bool is_writing = false;
   for (const auto& lease : leases_) {
     const auto first = lease->first_unshown();
-    if (first && lease->may_be_last() && abandoned.save(*lease, *first, retries)) is_writing = true;
+    if (first && lease->may_be_last() && abandoned.save(*lease, *first, lease->last_offset(), retries).is_writing)
+      is_writing = true;
   }
-  return is_writing;
+  const auto is_checked = [this](const entry& one) { return needs_check(one); };
+  return is_writing || std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
 }
 
 void share_ledger::release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned) {
@@ -379,7 +385,18 @@ void share_ledger::fail_sent(const error& why) {
   for (const entry& one : std::exchange(sent_, {})) finish(one, why);
 }
 
+void share_ledger::note_safety(share_lease& lease) const noexcept {
+  if (lease.deliveries > 1 && context_.link->confirmed_limit != 0 && !lease.may_be_last()) lease.has_seemed_safe = true;
+}
+
+bool share_ledger::needs_check(const entry& one) const noexcept {
+  // Without dead letters, the group is meant to skip a record that the application releases often enough.
+  return one.lease->has_seemed_safe &&
+         (one.what == acknowledged::unused || (one.what == acknowledged::release && context_.has_letters()));
+}
+
 void share_ledger::finish(const entry& one, const error& why) {
+  if (needs_check(one)) context_.released.push_back({one.lease, one.first, one.last, why ? any_node : node_});
   if (one.what == acknowledged::renew && !one.lease->is_lost) {
     const bool was_reported = std::exchange(context_.has_reported_renewal, static_cast<bool>(why));
     if (why && !was_reported)

@@ -27,7 +27,7 @@ class share_ledger {
  public:
   using ranges = std::map<share_key, std::vector<protocol::acknowledged_range>>;
 
-  explicit share_ledger(share_context& context) : context_(context) {}
+  share_ledger(share_context& context, std::int32_t node) : context_(context), node_(node) {}
 
   /// Starts tracking the acquired records, whose locks last from `since` for `duration`.
   void add(const acquisition& acquired, steady_time since, std::chrono::milliseconds duration);
@@ -35,7 +35,8 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
-  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter is in flight.
+  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter is in flight, or a
+  /// release that released_records will get.
   [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
@@ -95,9 +96,13 @@ class share_ledger {
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
   /// Marks the earlier locks of these offsets as lost, because the offsets were acquired again.
   void supersede(const share_key& key, std::int64_t first, std::int64_t last);
+  void note_safety(share_lease& lease) const noexcept;
+  /// Whether released_records gets these records once the entry has its result.
+  [[nodiscard]] bool needs_check(const entry& one) const noexcept;
   void finish(const entry& one, const error& why);
 
   share_context& context_;
+  const std::int32_t node_;
   /// The leases with records whose acknowledgement is not queued yet, including those whose locks are lost.
   std::vector<std::shared_ptr<share_lease>> leases_;
   std::vector<entry> queued_;

@@ -167,13 +167,24 @@ bool share_machine::fetch_from_next(const turn& core, share_demand demand, bool 
   return false;
 }
 
+bool share_machine::expects_records() {
+  return context_.link->is_stopping &&
+         std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
+}
+
+void share_machine::follow_limit(const turn& core) {
+  released_.step(has_new_save_);
+  const auto check_at = released_.broker_to_ask();
+  if (!check_at && (close_by_ || sessions_.empty())) return;
+  limit_.step(core, {sessions_.empty() ? std::nullopt : std::optional(sessions_.begin()->first), check_at,
+                     close_by_ || !saves_.empty() || released_.is_full()});
+}
+
 void share_machine::end_flushes() {
   if (flushes_.empty()) return;
   // While a consumer loop is ending, a flush first waits for the fetches in flight, because the records that they
   // acquire must still be released or handled.
-  const bool expects_records =
-      context_.link->is_stopping && std::ranges::any_of(sessions_, [](auto& one) { return one.second.is_fetching(); });
-  if (!expects_records && flushes_.back().number == 0) {
+  if (!expects_records() && flushes_.back().number == 0) {
     ++context_.flushes;
     for (auto newest = flushes_.end(); newest != flushes_.begin() && (--newest)->number == 0;)
       newest->number = context_.flushes;
@@ -201,10 +212,10 @@ void share_machine::end_flushes() {
 void share_machine::follow_saves() {
   if (saves_.empty()) return;
   const bool is_new = std::exchange(has_new_save_, false);
-  bool is_writing = false;
-  for (auto& [id, session] : sessions_) is_writing = session.ledger().save_waiting(abandoned_, is_new) || is_writing;
+  bool is_busy = expects_records() || released_.is_busy();
+  for (auto& [id, session] : sessions_) is_busy = session.ledger().save_waiting(abandoned_, is_new) || is_busy;
   std::erase_if(saves_, [&](const auto& one) {
-    if (is_writing && !context_.has_reached(one.second)) return false;
+    if (is_busy && !context_.has_reached(one.second)) return false;
     context_.out.flushes.emplace_back(one.first, error());
     return true;
   });
@@ -260,16 +271,16 @@ void share_machine::step(const turn& core) {
     if (close_by_) session.ledger().release_all(abandoned_);
     session.look(core);
   }
-  if (!close_by_ && !sessions_.empty()) limit_.step(core, sessions_.begin()->first);
+  follow_limit(core);
   if (close_by_) context_.out.records.clear();
   end_flushes();
   follow_saves();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-  } else if (is_wanted && !limit_.holds_up_fetches()) {
+  } else if (is_wanted && !limit_.holds_up_fetches() && !released_.is_full()) {
     fetch(core, demand);
   }
-  for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty());
+  for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty() || !saves_.empty());
   std::erase_if(sessions_, [](const auto& one) { return one.second.is_over(); });
 
   while (!topics_.empty() && context_.has_reached(check_at_)) {
@@ -283,8 +294,9 @@ void share_machine::step(const turn& core) {
   if (!close_by_) return;
   const bool is_over = sessions_.empty() && member_.is_gone();
   const bool is_late = context_.has_reached(*close_by_);
-  has_ended_ = abandoned_.collect(is_late) && (is_over || is_late);
+  has_ended_ = abandoned_.collect(is_late) && ((is_over && !released_.is_busy()) || is_late);
   if (!has_ended_) return;
+  released_.give_up();
   context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
   context_.out.given_up = abandoned_.failure();
 }
@@ -314,6 +326,8 @@ void share_machine::fail_all(const error& why) {
     session.ledger().collect(false);
   }
   sessions_.clear();
+  released_.step(false);
+  released_.give_up();
   abandoned_.collect(true);
   end_flushes();
   follow_saves();

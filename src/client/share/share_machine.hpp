@@ -10,6 +10,7 @@
 
 #include "base/timed_list.hpp"
 #include "client/share/limit_lookup.hpp"
+#include "client/share/released_records.hpp"
 #include "client/share/share_member.hpp"
 #include "client/share/share_session.hpp"
 
@@ -51,8 +52,8 @@ class share_machine final : public attached_machine {
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.add(operation, {operation}, until); }
   void cancel_flush(operation_id operation) { flushes_.erase(operation); }
-  /// Writes the dead letters of abandoned_records::save(). Completes like a flush, but without an error: closing
-  /// repeats and reports the letters that have failed.
+  /// Writes the dead letters of abandoned_records::save() and of released_records, also for the fetches and releases in
+  /// flight. Completes like a flush, but without an error: closing repeats and reports the letters that have failed.
   void save_waiting(operation_id operation, steady_time until) {
     saves_.emplace_back(operation, until);
     has_new_save_ = true;
@@ -92,6 +93,9 @@ class share_machine final : public attached_machine {
   /// Fetches from the least recently used broker whose has_backlog() equals `with_backlog` and that can take a fetch.
   /// Returns false if there is none.
   bool fetch_from_next(const turn& core, share_demand demand, bool with_backlog, std::chrono::milliseconds wait);
+  /// Whether a consumer loop is ending while a fetch may still acquire records.
+  [[nodiscard]] bool expects_records();
+  void follow_limit(const turn& core);
   void end_flushes();
   void follow_saves();
   void look_for_outages(const turn& core, bool is_wanted);
@@ -101,6 +105,7 @@ class share_machine final : public attached_machine {
   share_member member_{context_};
   limit_lookup limit_{context_};
   abandoned_records abandoned_{context_};
+  released_records released_{context_, limit_, abandoned_};
   std::map<std::int32_t, share_session> sessions_;
   std::mutex demand_mutex_;
   share_demand demand_;

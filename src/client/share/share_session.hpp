@@ -23,7 +23,7 @@ class share_session {
   static constexpr std::chrono::milliseconds response_grace{250};
 
   share_session(share_context& context, buffer_pool& pool, std::int32_t node)
-      : context_(context), pool_(pool), node_(node), ledger_(context) {}
+      : context_(context), pool_(pool), node_(node), ledger_(context, node) {}
 
   /// Sets the partitions to fetch from this broker. Locks in other partitions remain as long as this broker is their
   /// leader.

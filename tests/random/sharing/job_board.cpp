@@ -103,13 +103,13 @@ void job_board::decided(const decided_range& range) {
 }
 
 void job_board::logged(std::string_view text) {
-  if (text.find("closing the consumer releases offset") == std::string_view::npos) return;
+  if (text.find(", which may be the last") == std::string_view::npos) return;
   const auto number_after = [&text](std::string_view words) {
     text.remove_prefix(text.find(words) + words.size());
     return number_in(text);
   };
-  const bool is_range = text.find("releases offsets ") != std::string_view::npos;
-  const int first = number_after(is_range ? "releases offsets " : "releases offset ");
+  const bool is_range = text.find(" offsets ") != std::string_view::npos;
+  const int first = number_after(is_range ? " offsets " : " offset ");
   const int last = is_range ? number_after(" to ") : first;
   const int partition = number_after(joined({" of ", topic, "-"}));
   const std::lock_guard lock(mutex_);
@@ -135,7 +135,8 @@ void job_board::judge_waiting() {
   const auto may_be_kept = [&](const job& one) {
     const auto index = static_cast<std::size_t>(one.offset - state.start_offset);
     return index < state.records.size() && state.records[index].now == fake_share_state::status::acquired &&
-           state.records[index].attempts + 2 > std::max(lowest_limit(), std::min(3, rules_.attempts_max));
+           state.records[index].attempts + 2 >
+               std::max(lowest_limit(), rules_.lowers_limit ? 2 : std::min(3, rules_.attempts_max));
   };
   // A member that ends may release a kept job on its last attempt. It then waits for nobody; judge_lost() checks it.
   const auto is_archived = [&](const job& one) {
@@ -167,7 +168,7 @@ void job_board::judge_end() {
     letters.insert(number_in(*letter.value));
     // The end of a loop or member saves any waiting job whose delivery may be the last.
     const std::map<std::string, std::optional<std::string>> headers(letter.headers.begin(), letter.headers.end());
-    if (!headers.at("__dlq.errors.message")->starts_with("the consumer stopped") ||
+    if (!headers.at("__dlq.errors.message")->starts_with("the consumer left") ||
         number_in(*headers.at("__dlq.errors.delivery.count")) < lowest_limit())
       accused.insert(number_in(*letter.value));
   }

@@ -33,6 +33,8 @@ struct board_rules {
   bool has_policy = false;
   /// Members may not read the group's limit, and none is configured with it.
   bool hides_limit = false;
+  /// At some time, an administrator lowers the group's limit to 2.
+  bool lowers_limit = false;
 };
 
 /// Thread-safe. Members have numbers.
@@ -99,7 +101,9 @@ class job_board {
   };
 
   /// The first delivery that a member may have to take for the last. A fault can keep it from reading the limit.
-  [[nodiscard]] int lowest_limit() const { return rules_.hides_limit || !is_calm_ ? 2 : rules_.attempts_max; }
+  [[nodiscard]] int lowest_limit() const {
+    return rules_.hides_limit || rules_.lowers_limit || !is_calm_ ? 2 : rules_.attempts_max;
+  }
   void judge_lost(int number, const job& lost) const;
 
   fake_cluster& cluster_;

@@ -20,7 +20,7 @@ class share_program {
     note({rules_.attempts_max, " attempts, retries after ", rules_.retry_delay,
           rules_.has_dead_letters ? ", dead letters" : "", rules_.has_policy ? " by the policy" : "",
           rules_.hides_limit ? ", a hidden limit" : ""});
-    start_at_the_beginning();
+    configure_group("share.auto.offset.reset", "earliest");
     if (rules_.hides_limit) {
       cluster_.control(api_key::describe_configs,
                        [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
@@ -43,6 +43,7 @@ class share_program {
       pass(up_to(3s));
       board_.judge_waiting();
       if (chance(8)) board_.create_letter_topic();
+      if (rules_.lowers_limit && is_calm_ && chance(25)) configure_group("share.delivery.count.limit", "2");
       if (chance(stop_percent)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
     }
     trouble.heal();
@@ -57,6 +58,7 @@ class share_program {
     board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
     drawn.has_policy = drawn.has_dead_letters && chance(60);
     drawn.hides_limit = chance(30);
+    drawn.lowers_limit = drawn.has_policy && !drawn.hides_limit && drawn.attempts_max > 2 && chance(50);
     if (has_default_settings) drawn.retry_delay = consumer_config().share_retry_backoff;
     return drawn;
   }
@@ -69,10 +71,11 @@ class share_program {
     return out;
   }
 
-  void start_at_the_beginning() {
+  void configure_group(const std::string& key, const std::string& value) {
+    note({"the group gets ", key, "=", value});
     const config_resource group{config_resource::kind::group, job_board::group};
-    admin({.bootstrap_servers = cluster_.bootstrap_servers(), .connection = cluster_.connection()})
-        .alter_configs({{group, {{"share.auto.offset.reset", "earliest"}}}});
+    (void)admin({.bootstrap_servers = cluster_.bootstrap_servers(), .connection = cluster_.connection()})
+        .alter_configs({{group, {{key, value}}}});
   }
 
   void add_jobs() {

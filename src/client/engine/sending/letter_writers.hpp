@@ -27,7 +27,11 @@ namespace kafka::client {
     const auto finish = [once](const delivery_result& result) { std::exchange(*once, nullptr)(result.error()); };
     if (const auto alive = weak.lock()) alive->enqueue(letter, finish, limit_of_operations(alive->config()));
   };
-  return std::make_shared<letter_writer>(letter_writer{enqueue});
+  const auto hold = [weak = std::weak_ptr(engine), origin = process_origin()] {
+    const auto alive = origin.is_inherited() ? nullptr : weak.lock();
+    return alive ? alive->holds().add() : nullptr;
+  };
+  return std::make_shared<letter_writer>(letter_writer{enqueue, hold});
 }
 
 /// What dead_letters_to does for both producers.

@@ -36,7 +36,7 @@ struct held_locks {
   bool respond(const error& result) { return ledger.on_answer({{share_key(), result}}, context.now, 30s); }
 
   share_context context{{}, std::make_shared<share_link>([] {}, 0), random_source(1)};
-  share_ledger ledger{context};
+  share_ledger ledger{context, 1};
 };
 
 TEST_CASE_METHOD(held_locks, "acknowledgements that were rejected together are sent again one acquisition at a time") {

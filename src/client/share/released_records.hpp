@@ -1,0 +1,55 @@
+// SPDX-License-Identifier: Apache-2.0
+#pragma once
+
+#include <optional>
+#include <vector>
+
+#include "client/share/abandoned_records.hpp"
+#include "client/share/limit_lookup.hpp"
+
+namespace kafka::client {
+
+/// The redelivered records that a member has released because the group's limit seemed to allow another delivery. An
+/// administrator can lower the limit at any moment, so only a lookup after the release shows that the group has not
+/// skipped them. Those that it may have skipped get a dead letter, or are reported. Pure.
+class released_records {
+ public:
+  released_records(share_context& context, const limit_lookup& limit, abandoned_records& abandoned)
+      : context_(context), limit_(limit), abandoned_(abandoned) {}
+
+  /// Takes share_context::released, and judges the records for which the limit has been read. With `retries`, letters
+  /// that have failed are repeated without their backoff. Call it before limit_lookup::step().
+  void step(bool retries);
+  /// Logs the records for which the limit could not be read, and forgets them.
+  void give_up();
+
+  /// The broker that limit_lookup should ask, if records wait for the limit.
+  [[nodiscard]] std::optional<std::int32_t> broker_to_ask() const noexcept;
+  /// Whether a record waits for the limit, or for a letter that is in flight.
+  [[nodiscard]] bool is_busy() const noexcept { return !unchecked_.empty() || is_writing_; }
+  /// Whether fetches must wait, because each range keeps the memory of a response.
+  [[nodiscard]] bool is_full() const noexcept;
+
+ private:
+  struct unchecked_range : released_range {
+    /// The lookups that had begun before the release was complete.
+    std::uint64_t lookups = 0;
+  };
+  struct skipped_range : released_range {
+    unsigned failures = 0;
+    /// `never` while its letters are being written.
+    steady_time write_at = {};
+  };
+
+  /// Returns whether all letters of the range are written.
+  bool write_letters(skipped_range& range, bool retries);
+
+  share_context& context_;
+  const limit_lookup& limit_;
+  abandoned_records& abandoned_;
+  std::vector<unchecked_range> unchecked_;
+  std::vector<skipped_range> skipped_;
+  bool is_writing_ = false;
+};
+
+}  // namespace kafka::client

@@ -1,0 +1,308 @@
+// SPDX-License-Identifier: Apache-2.0
+// A share loop with dead letters loses no record to its group's delivery limit, even an unknown or a changed one.
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <set>
+
+#include "fake/share_policy_loop.hpp"
+
+namespace kafka::test {
+namespace {
+
+TEST_CASE("a share loop that cannot read the group's limit does not let the broker archive a failing record") {
+  policy_loop jobs(GENERATE(2, 3));
+  jobs.hide_limit();
+  jobs.write_letters();
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    CHECK(jobs.state().records == std::vector{job_state{job_status::acquired, 1}});
+    poison(job);
+  }));
+  REQUIRE(jobs.attempts == std::vector{1, 2, 3, 4, 5});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("without the group's limit, a stop writes the letter of a redelivered record, and leaves it to the group") {
+  const auto [limit, used] = GENERATE(std::pair(2, 1), std::pair(3, 2), std::pair(5, 1));
+  policy_loop jobs(limit, used);
+  const bool is_denied = GENERATE(true, false);
+  if (is_denied) jobs.hide_limit();
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(20s); });
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = 10s;
+  jobs.stop_at_problem = true;
+  const auto cause = GENERATE(client_errc::handler_failed, client_errc::connection_lost);
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) { throw error(cause); }));
+  REQUIRE(jobs.attempts.size() == 1);
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, used + 1}});
+  REQUIRE_FALSE(jobs.writer.close());
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.letters().size() == 1);
+  REQUIRE(header_of(jobs.letters()[0], "own") == "header");
+  REQUIRE(jobs.counts().dead_letters == 1);
+  if (limit == 5) REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
+}
+
+TEST_CASE("without the group's limit, restarts of a share loop use up no delivery and repeat no letter") {
+  policy_loop jobs(2, 1);
+  jobs.hide_limit();
+  jobs.write_letters();
+  for (int restart = 0; restart < 3; ++restart) {
+    REQUIRE(jobs.run([](const acquired_record&) { throw error(client_errc::authentication_failed); }) ==
+            client_errc::authentication_failed);
+  }
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) {}));
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.attempts == std::vector{2, 2, 2, 2});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("without the group's limit, a stop writes no letter for a first delivery, or one below a configured limit") {
+  const auto [configured, used] = GENERATE(std::pair(0, 0), std::pair(5, 2));
+  policy_loop jobs(5, used);
+  jobs.hide_limit();
+  jobs.configured_limit = configured;
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, used + 1}});
+}
+
+TEST_CASE("closing a share consumer repeats a letter that the stop could not write, and reports it if that fails") {
+  enum class cause : std::uint8_t { rejected_once, rejected, outage };
+  const cause why = GENERATE(cause::rejected_once, cause::rejected, cause::outage);
+  policy_loop jobs(2, 1);
+  jobs.hide_limit();
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  jobs.stop_timeout = 3s;
+  const auto code = why == cause::outage ? broker_errc::not_enough_replicas : broker_errc::invalid_record;
+  jobs.cluster.control(
+      api_key::produce, [code](fake_request& request) { return request.fail(code); },
+      why == cause::rejected_once ? 1 : 100'000);
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
+  REQUIRE(steady_clock::now() - jobs.times[0] < 4s);
+  REQUIRE(jobs.letters().empty());
+  const error closed = jobs.close();
+  REQUIRE(jobs.counts().dead_letters == (why == cause::rejected_once ? 1 : 0));
+  if (why == cause::rejected_once) {
+    REQUIRE_FALSE(closed);
+  } else {
+    REQUIRE((why == cause::rejected ? closed == code : closed == client_errc::timed_out));
+    REQUIRE(closed.message().find("offset 0 of t") != std::string::npos);
+    REQUIRE(closed.message().find("share.delivery.count.limit is unknown") != std::string::npos);
+  }
+  jobs.writer.purge(purge::all);
+}
+
+TEST_CASE("a share loop that is cancelled or closed saves each last delivery that it has not finished, once") {
+  const bool is_cancelled = GENERATE(true, false);
+  // A malformed record's first letter fails, and waits for its retry.
+  const auto cause = GENERATE(client_errc::connection_lost, client_errc::malformed_record);
+  job_queue jobs(3);
+  jobs.cluster.create_topic("failed");
+  jobs.set_limit(2);
+  REQUIRE(jobs.member().poll(30s).size() == 3);
+  boost::asio::io_context context;
+  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  consumer_config config = jobs.config();
+  config.on_failure = {.backoff = 10s, .backoff_max = 10s, .dead_letters = dead_letters_to(writer, "failed")};
+  async::share_consumer worker(context, config);
+  worker.subscribe({"t"});
+  const auto handle = [&](const acquired_record&) -> awaitable<void> {
+    throw error(cause);
+    co_return;
+  };
+  if (cause == client_errc::malformed_record)
+    jobs.cluster.control(
+        api_key::produce, [](fake_request& request) { return request.fail(broker_errc::invalid_record); }, 3);
+  int problems = 0;
+  boost::asio::cancellation_signal signal;
+  std::optional<boost::system::error_code> ended;
+  const auto on_end = [&](boost::system::error_code code) { ended = code; };
+  const auto saved = [&] {
+    std::multiset<std::string> out;
+    for (const fake_record& letter : jobs.cluster.records("failed", 0))
+      out.insert(header_of(letter, "__dlq.errors.offset"));
+    return out;
+  };
+  worker.async_run({.on_error = [&](const error&) { ++problems; }}, handle,
+                   boost::asio::bind_cancellation_slot(signal.slot(), on_end));
+  while (problems < 3) context.run_one();
+  if (is_cancelled) {
+    signal.emit(boost::asio::cancellation_type::terminal);
+    while (!ended) context.run_one();
+    REQUIRE(saved().size() == 3);
+  }
+  std::optional<boost::system::error_code> closed;
+  worker.async_close([&](boost::system::error_code code) { closed = code; });
+  while (!closed || !ended) context.run_one();
+  REQUIRE_FALSE(*closed);
+  REQUIRE(saved() == std::multiset<std::string>{"0", "1", "2"});
+}
+
+TEST_CASE("a share loop notices within seconds that a lowered limit makes its waiting record's delivery the last") {
+  policy_loop jobs(5, 1);
+  jobs.write_letters();
+  jobs.policy.backoff = jobs.policy.backoff_max = 4s;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record&) {
+    if (jobs.attempts.size() == 1) {
+      jobs.set_limit(2);
+    } else {
+      jobs.stop();
+    }
+    throw error(client_errc::connection_lost);
+  }));
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop with dead letters loses no failing record if the limit is lowered during an attempt") {
+  const std::size_t lowered_in = GENERATE(1U, 2U);
+  policy_loop jobs;
+  jobs.write_letters();
+  jobs.policy.attempts = 3;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    if (jobs.attempts.size() == lowered_in) jobs.set_limit(2);
+    poison(job);
+  }));
+  REQUIRE(jobs.attempts == std::vector{1, 2, 3});
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop with dead letters leaves only the first retry to the group") {
+  policy_loop jobs;
+  jobs.write_letters();
+  std::vector<int> deliveries;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    deliveries.push_back(jobs.state().records.at(0).attempts);
+    poison(job);
+  }));
+  REQUIRE(deliveries == std::vector{1, 2, 2, 2, 2});
+}
+
+TEST_CASE("a share loop writes the letter of a record whose deliveries exceed a limit that was lowered later") {
+  policy_loop jobs(5, 3);
+  jobs.set_limit(2);
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([](const acquired_record&) { throw error(client_errc::connection_lost); }));
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop that stops right after its start knows that its record was on the last delivery") {
+  policy_loop jobs(2, 1);
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(500ms); });
+  jobs.write_letters();
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run(poison));
+  REQUIRE(jobs.letters().size() == 1);
+}
+
+TEST_CASE("a share loop that ends writes the letter of a released record if the limit has just been lowered") {
+  enum class ending : std::uint8_t { outage, failure, fatal, token };
+  const ending how = GENERATE(ending::outage, ending::failure, ending::fatal, ending::token);
+  const bool is_lowered = GENERATE(true, false);
+  policy_loop jobs(5, 1);
+  jobs.write_letters();
+  (void)jobs.run(
+      [&](const acquired_record&) {
+        if (is_lowered) jobs.set_limit(2);
+        if (how == ending::fatal) throw error(client_errc::authentication_failed);
+        jobs.stop();
+        if (how != ending::token)
+          throw error(how == ending::outage ? client_errc::connection_lost : client_errc::handler_failed);
+      },
+      how == ending::token);
+  REQUIRE(jobs.letters().size() == (is_lowered ? 1 : 0));
+  REQUIRE_FALSE(jobs.writer.close());
+  REQUIRE_FALSE(jobs.close());
+  REQUIRE(jobs.state().start_offset == (is_lowered ? 1 : 0));
+  if (is_lowered) REQUIRE(header_of(jobs.letters()[0], "own") == "header");
+}
+
+/// An asynchronous member and the producer of its letters, in a group with a limit of 2.
+struct asynchronous_pair : job_queue {
+  explicit asynchronous_pair(std::optional<std::chrono::milliseconds> stop_timeout = {}) : job_queue(1) {
+    cluster.create_topic("failed");
+    set_limit(2);
+    REQUIRE(first_delivery.size() == 1);
+    consumer_config settings = config();
+    settings.on_failure = {.backoff = 10s, .backoff_max = 10s, .dead_letters = dead_letters_to(*writer, "failed")};
+    settings.stop_timeout = stop_timeout;
+    worker.emplace(context, settings).subscribe({"t"});
+    const auto handle = [this](const acquired_record&) -> awaitable<void> {
+      ++calls;
+      throw error(client_errc::connection_lost);
+      co_return;
+    };
+    worker->async_run(
+        {.on_error = [](const error&) {}}, handle,
+        boost::asio::bind_cancellation_slot(signal.slot(), [this](boost::system::error_code) { has_ended = true; }));
+  }
+  void pass_job_on() {
+    first_delivery = {};
+    REQUIRE(earlier.flush().empty());
+  }
+  void run_until(const std::function<bool()>& is_done) {
+    while (!is_done()) context.run_one();
+  }
+
+  share_consumer earlier = member();
+  acquired_records first_delivery = earlier.poll(30s);
+  boost::asio::io_context context;
+  std::optional<async::producer> writer{std::in_place, context,
+                                        producer_config{.bootstrap_servers = cluster.bootstrap_servers()}};
+  std::optional<async::share_consumer> worker;
+  boost::asio::cancellation_signal signal;
+  int calls = 0;
+  bool has_ended = false;
+};
+
+TEST_CASE("a cancelled share loop writes the letter of a last delivery that its open fetch acquires") {
+  asynchronous_pair jobs;
+  jobs.context.run_for(10100ms);
+  jobs.signal.emit(boost::asio::cancellation_type::terminal);
+  jobs.context.run_for(20ms);
+  jobs.pass_job_on();
+  jobs.run_until([&] { return jobs.has_ended; });
+  REQUIRE(jobs.calls == 0);
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 2}});
+  REQUIRE(jobs.cluster.records("failed", 0).size() == 1);
+}
+
+TEST_CASE("an asynchronous producer that is destroyed still writes the letters of a share consumer's last deliveries") {
+  const bool stops = GENERATE(true, false);
+  const bool is_producer_first = GENERATE(true, false);
+  asynchronous_pair jobs(0ms);
+  jobs.pass_job_on();
+  jobs.run_until([&] { return jobs.calls == 1; });
+  jobs.cluster.control(api_key::produce, [](fake_request& request) { return request.delay(1s); });
+  if (stops) {
+    jobs.worker->stop();
+    jobs.run_until([&] { return jobs.has_ended; });
+  }
+  const auto begin = steady_clock::now();
+  if (is_producer_first) jobs.writer.reset();
+  jobs.worker.reset();
+  jobs.writer.reset();
+  jobs.context.run();
+  REQUIRE(steady_clock::now() - begin < 3s);
+  REQUIRE(jobs.state().start_offset == 1);
+  REQUIRE(jobs.cluster.records("failed", 0).size() == 1);
+}
+
+TEST_CASE("a share consumer that stays open keeps its destroyed producer for only five seconds") {
+  asynchronous_pair jobs;
+  jobs.cluster.control(api_key::produce, [](fake_request& request) { return request.swallow(); });
+  error failure;
+  jobs.writer->async_send({.topic = "failed"}, failure, [](boost::system::error_code, delivery) {});
+  const auto begin = steady_clock::now();
+  jobs.writer.reset();
+  jobs.run_until([&] { return static_cast<bool>(failure); });
+  REQUIRE(failure == client_errc::closed);
+  REQUIRE(steady_clock::now() - begin >= 5s);
+  REQUIRE(steady_clock::now() - begin < 6s);
+}
+
+}  // namespace
+}  // namespace kafka::test
