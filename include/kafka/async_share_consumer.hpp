@@ -97,8 +97,8 @@ class share_consumer {
   /// cannot recover, or with which the failure policy ends it. Like stop(), partial and total cancellation let the
   /// handlers finish and wait for their acknowledgements; handlers that still run after stop_timeout are cancelled.
   /// Terminal cancellation, and closing or destroying the consumer, cancel the handlers, and wait for nothing else but
-  /// dead letters, and for the responses that may call for one. A cancelled handler's record is unfinished even if the
-  /// handler returns, and is treated like one whose token was triggered.
+  /// dead letters and, within request_timeout, for the responses that may call for one. A cancelled handler's record is
+  /// unfinished even if the handler returns, and is treated like one whose token was triggered.
   ///
   /// `async_run(options or concurrency, handler, [error&], [token])` completes with `void(error_code)`.
   template <class... Token, class A = omitted, class B = omitted>

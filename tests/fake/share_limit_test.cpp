@@ -220,6 +220,27 @@ TEST_CASE("a share loop that ends writes the letter of a released record if the 
   if (is_lowered) REQUIRE(header_of(jobs.letters()[0], "own") == "header");
 }
 
+TEST_CASE("without dead letters, closing reports an interrupted record if the limit has just been lowered") {
+  policy_loop jobs(5, 1);
+  REQUIRE_FALSE(jobs.run(
+      [&](const acquired_record&) {
+        jobs.set_limit(2);
+        jobs.stop();
+      },
+      true));
+  REQUIRE(jobs.close().message().find("offset 0 of t") != std::string::npos);
+}
+
+TEST_CASE("without dead letters, a failing record ends its share loop although the limit is lowered meanwhile") {
+  policy_loop jobs(5, 1);
+  jobs.policy.attempts = 4;
+  REQUIRE(jobs.run([&](const acquired_record&) {
+    jobs.set_limit(2);
+    throw error(client_errc::handler_failed);
+  }) == client_errc::handler_failed);
+  REQUIRE(jobs.attempts == std::vector{2, 3, 4});
+}
+
 /// An asynchronous member and the producer of its letters, in a group with a limit of 2.
 struct asynchronous_pair : job_queue {
   explicit asynchronous_pair(std::optional<std::chrono::milliseconds> stop_timeout = {}) : job_queue(1) {
@@ -239,6 +260,14 @@ struct asynchronous_pair : job_queue {
         {.on_error = [](const error&) {}}, handle,
         boost::asio::bind_cancellation_slot(signal.slot(), [this](boost::system::error_code) { has_ended = true; }));
   }
+  [[nodiscard]] producer_config writer_config() {
+    producer_config out{.bootstrap_servers = cluster.bootstrap_servers(), .compression = compression::lz4};
+    out.compress_on = [this](const std::function<void()>& task) {
+      CHECK_FALSE(is_executor_gone);
+      task();
+    };
+    return out;
+  }
   void pass_job_on() {
     first_delivery = {};
     REQUIRE(earlier.flush().empty());
@@ -247,11 +276,11 @@ struct asynchronous_pair : job_queue {
     while (!is_done()) context.run_one();
   }
 
+  bool is_executor_gone = false;
   share_consumer earlier = member();
   acquired_records first_delivery = earlier.poll(30s);
   boost::asio::io_context context;
-  std::optional<async::producer> writer{std::in_place, context,
-                                        producer_config{.bootstrap_servers = cluster.bootstrap_servers()}};
+  std::optional<async::producer> writer{std::in_place, context, writer_config()};
   std::optional<async::share_consumer> worker;
   boost::asio::cancellation_signal signal;
   int calls = 0;
@@ -285,6 +314,7 @@ TEST_CASE("an asynchronous producer that is destroyed still writes the letters o
   if (is_producer_first) jobs.writer.reset();
   jobs.worker.reset();
   jobs.writer.reset();
+  jobs.is_executor_gone = true;
   jobs.context.run();
   REQUIRE(steady_clock::now() - begin < 3s);
   REQUIRE(jobs.state().start_offset == 1);

@@ -67,13 +67,13 @@ TEST_CASE("a share loop gives up a malformed or rejected record at once, and kee
 
 TEST_CASE("without dead letters, the last attempt ends a share loop and leaves the record to the group") {
   policy_loop jobs;
-  const auto [attempts, deliveries] = GENERATE(std::pair(2, 2), std::pair(7, 4));
+  const int attempts = GENERATE(2, 7);
   jobs.policy.attempts = attempts;
   const error failure = jobs.run([](const acquired_record&) { throw error(client_errc::handler_failed, "poison"); });
   REQUIRE(failure.message().find("poison") != std::string::npos);
   REQUIRE(std::ssize(jobs.attempts) == attempts);
   REQUIRE_FALSE(jobs.close());
-  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, deliveries}});
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
 }
 
 TEST_CASE("without dead letters, a share handler's rejection takes effect under a policy") {

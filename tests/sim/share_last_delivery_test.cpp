@@ -203,16 +203,56 @@ TEST_CASE("the letter of a released record is repeated until it is written, and 
   REQUIRE((member.user.given_up == broker_errc::invalid_record) == !recovers);
 }
 
-TEST_CASE("closing repeats a failed lookup of the limit after a release, and logs the records if none succeeds") {
+TEST_CASE("closing repeats a failed lookup of the limit after a release, and names the records if none succeeds") {
   share_world world;
   member_with_letters member(world, true);
   const bool recovers = GENERATE(true, false);
   world.fail(api_key::describe_configs, broker_errc::unknown_server_error, recovers ? 12 : SIZE_MAX);
   world.set("share.delivery.count.limit", "2");
   member.user.machine.close(world.now() + 20s);
-  REQUIRE_FALSE(member.user.close());
+  const error closed = member.user.close();
   REQUIRE(member.offsets.size() == (recovers ? 3 : 0));
-  REQUIRE((member.user.log.find("after the release of offsets 0 to 2 of t") != std::string::npos) == !recovers);
+  REQUIRE((recovers ? !closed : closed.message().find("offsets 0 to 2 of t") != std::string::npos));
+}
+
+TEST_CASE("without dead letters, a limit that cannot be read after a release hardly delays closing, and is no error") {
+  share_world world;
+  member_with_letters member(world, false);
+  world.fail(api_key::describe_configs,
+             GENERATE(broker_errc::unknown_server_error, broker_errc::group_authorization_failed));
+  const steady_time begin = world.now();
+  REQUIRE_FALSE(member.user.close());
+  REQUIRE(world.now() - begin <= 2s);
+  REQUIRE_FALSE(member.user.given_up);
+  REQUIRE(member.user.log.find("after the release of offsets 0 to 2 of t") != std::string::npos);
+}
+
+TEST_CASE("only a member with dead letters pauses, and says so, while many released records wait for the limit") {
+  const bool has_letters = GENERATE(true, false);
+  share_world world;
+  world.fill(297);
+  member_with_letters member(world, has_letters);
+  share_user& user = member.user;
+  world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 8);
+  for (const acquired_record& one : user.poll()) one.offset() % 2 == 0 ? one.accept() : one.release();
+  REQUIRE(user.flush().empty());
+  REQUIRE(user.poll(3s).empty() == has_letters);
+  REQUIRE(user.problems.size() == (has_letters ? 1 : 0));
+  REQUIRE_FALSE(user.poll(1min).empty());
+  REQUIRE(member.offsets.empty());
+}
+
+TEST_CASE("closing saves or reports a waiting record once after the member has noticed a lowered limit") {
+  share_world world;
+  world.set("share.delivery.count.limit", "3");
+  const bool has_letters = GENERATE(true, false);
+  member_with_letters member(world, has_letters);
+  world.set("share.delivery.count.limit", "2");
+  member.user.wait(5s);
+  REQUIRE_FALSE(member.user.close());
+  REQUIRE(member.offsets.size() == (has_letters ? 3 : 0));
+  REQUIRE(static_cast<bool>(member.user.given_up) == !has_letters);
+  REQUIRE(member.user.given_up.message().find("the log names") == std::string::npos);
 }
 
 TEST_CASE("the first fetch waits for a lookup of the limit that has failed once, but not if the limit is configured") {

@@ -204,6 +204,7 @@ class producer_engine : public std::enable_shared_from_this<producer_engine> {
   [[nodiscard]] const accumulator& records() const noexcept { return records_; }
   [[nodiscard]] accumulator& records() noexcept { return records_; }
   [[nodiscard]] letter_holds& holds() noexcept { return holds_; }
+  [[nodiscard]] codec_workers& workers() noexcept { return workers_; }
   [[nodiscard]] bool is_over() const noexcept { return over_; }
 
   /// Handles the results of a step of the core; on the strand.

@@ -32,6 +32,7 @@ void end_producer(producer_engine& engine) {
 void end_destroyed(const std::shared_ptr<producer_engine>& engine) {
   const auto end = [engine] { engine->shut_down({client_errc::closed, "the producer was destroyed"}, nullptr); };
   if (engine->is_over() || engine->holds().empty()) return end();
+  engine->workers().work_in_place();
   // The pending wait owns the engine, so that the execution context destroys it if it never runs again.
   const auto timer = std::make_shared<boost::asio::steady_timer>(client::strand_of(engine->running()), held_max);
   timer->async_wait([timer, end](const boost::system::error_code&) { end(); });

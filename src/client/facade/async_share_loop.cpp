@@ -209,7 +209,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
     }
   }
 
-  /// Cancels the running handlers. The loop then waits only for them and for dead letters, not for acknowledgements.
+  /// Cancels the running handlers. The loop then waits only for them and for share_engine::save_waiting().
   void cancel_all() {
     ends_at_once_ = true;
     ending_.interrupt();

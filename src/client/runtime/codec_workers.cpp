@@ -2,6 +2,7 @@
 #include "client/runtime/codec_workers.hpp"
 
 #include <algorithm>
+#include <atomic>
 #include <condition_variable>
 #include <functional>
 #include <mutex>
@@ -48,6 +49,8 @@ class codec_workers::link {
     ended_.wait(lock, [this] { return running_ == (current == this ? 1U : 0U); });
     last.swap(pool_);
   }
+
+  std::atomic<bool> works_in_place{false};
 
  private:
   /// Marks this thread as running a task of the client, and reports the end of that task to stop().
@@ -104,6 +107,7 @@ codec_workers::codec_workers(std::int32_t threads, const work_executor& own, con
   }
   outlet_.post = [client = link_, queue, own, own_name, log = own ? log : log_handler()](
                      const std::function<void()>& task, const void* partition) {
+    if (client->works_in_place) return client->run(task);
     bool is_taken = false;
     guarded(log, own_name, [&] {
       std::function<void()> checked = [client, task] { client->run(task); };
@@ -116,6 +120,10 @@ codec_workers::codec_workers(std::int32_t threads, const work_executor& own, con
     });
     if (!is_taken) client->run(task);
   };
+}
+
+void codec_workers::work_in_place() noexcept {
+  if (link_) link_->works_in_place = true;
 }
 
 void codec_workers::stop() {

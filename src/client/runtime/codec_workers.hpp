@@ -28,6 +28,8 @@ class codec_workers {
   ~codec_workers() { stop(); }
 
   [[nodiscard]] const work_outlet& outlet() const noexcept { return outlet_; }
+  /// From now on, whoever posts a task runs it, so the application may destroy its executor.
+  void work_in_place() noexcept;
   /// Waits for the tasks that other threads are running. No task begins afterwards, so tasks may refer to the client.
   void stop();
 

@@ -52,7 +52,6 @@ steady_time limit_lookup::next_due(const need& of) const noexcept {
 }
 
 void limit_lookup::step(const attached_machine::turn& core, const need& of) {
-  leader_ = of.leader.value_or(leader_);
   if (request_ != 0 || (due_at_ && !context_.has_reached(next_due(of)))) return;
   // A member without sessions has not repeated the lookup.
   const bool is_outdated = !due_at_ || *due_at_ + limit_lifetime < context_.now;
@@ -60,13 +59,14 @@ void limit_lookup::step(const attached_machine::turn& core, const need& of) {
   protocol::describe_configs_request request;
   request.resources.push_back({group_resource, context_.config.group_id, std::vector<std::string>{group_limit_key}});
   if (asks_broker_) {
-    request.resources.push_back({broker_resource, std::to_string(leader_), std::vector<std::string>{broker_limit_key}});
+    request.resources.push_back(
+        {broker_resource, std::to_string(of.leader), std::vector<std::string>{broker_limit_key}});
   }
   // Brokers learn of a change one by one, so a check goes to the one that has applied the limit, unless that fails.
-  last_sent_ = {++lookups_, of.check_at && failures_ == 0 && !asks_broker_ ? *of.check_at : any_node};
+  last_sent_ = {++lookups_, of.check_at && failures_ == 0 ? *of.check_at : any_node};
   const auto timeout = context_.config.connection.request_timeout;
   request_ =
-      core.send(asks_broker_ ? leader_ : last_sent_.broker, lane::control, remote(std::move(request)),
+      core.send(asks_broker_ ? of.leader : last_sent_.broker, lane::control, remote(std::move(request)),
                 last_sent_.broker != any_node ? std::min<std::chrono::milliseconds>(timeout, hold_max) : timeout);
 }
 
@@ -94,11 +94,13 @@ void limit_lookup::on_reply(reply& answer) {
 
 void limit_lookup::conclude(int limit, const error& failure) {
   if (failure && !is_denied(failure)) {
+    last_failure_ = failure;
     // The last result stays: an outage must not hide which delivery is the last.
     due_at_ = context_.now + retry_pause.wait(failures_++, context_.random);
     return;
   }
   failures_ = 0;
+  last_failure_ = {};
   last_read_ = last_sent_;
   hold_until_ = {};
   context_.link->confirmed_limit = limit;

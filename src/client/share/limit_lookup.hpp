@@ -12,8 +12,8 @@ class limit_lookup {
   explicit limit_lookup(share_context& context) : context_(context) {}
 
   struct need {
-    /// The broker whose own setting counts for a group that has none. Empty: the same as before.
-    std::optional<std::int32_t> leader;
+    /// The broker whose own setting counts for a group that has none.
+    std::int32_t leader = any_node;
     /// See released_records::broker_to_ask().
     std::optional<std::int32_t> check_at;
     /// The member waits for that check.
@@ -23,12 +23,14 @@ class limit_lookup {
   void step(const attached_machine::turn& core, const need& of);
   /// How many lookups have begun.
   [[nodiscard]] std::uint64_t lookups() const noexcept { return lookups_; }
-  /// Whether a lookup that began after so many others has had a response that counts for this broker, or the member may
-  /// not read the limit any more.
+  /// Whether a lookup that began after so many others has had a response that counts for this broker, or another one
+  /// could tell nothing new: the member may not read the limit, or only a broker's restart can change it.
   [[nodiscard]] bool has_read_after(std::uint64_t others, std::int32_t broker) const noexcept {
-    if (context_.link->confirmed_limit == 0) return true;
+    if (context_.link->confirmed_limit == 0 || asks_broker_) return true;
     return last_read_.number > others && (last_read_.broker == broker || last_read_.broker == any_node);
   }
+  /// Why the last lookup has failed, unless it was denied.
+  [[nodiscard]] const error& last_failure() const noexcept { return last_failure_; }
   [[nodiscard]] bool awaits(request_id id) const noexcept { return request_ == id; }
   /// Whether fetches should wait for the response, because there is no recent one. Each redelivered record would
   /// otherwise count as a last delivery, or be judged by an outdated limit.
@@ -54,8 +56,8 @@ class limit_lookup {
   std::optional<steady_time> due_at_;
   /// When the last lookup ended.
   steady_time ended_at_{};
-  std::int32_t leader_ = any_node;
   unsigned failures_ = 0;
+  error last_failure_;
   steady_time hold_until_ = {};
   /// The group has no limit of its own, so requests include the broker's settings. These need a permission on the
   /// cluster, and brokers log each denial.

@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 #include "client/share/released_records.hpp"
 
+#include <algorithm>
+#include <string>
 #include <utility>
+
+#include "base/syntax/phrases.hpp"
 
 namespace kafka::client {
 
 namespace {
 
-constexpr std::size_t ranges_max = 100;
+constexpr std::size_t many_with_letters = 100;
+constexpr std::size_t many_without_letters = 10'000;
+constexpr std::chrono::seconds closing_wait_without_letters{2};
 constexpr backoff letter_retry{std::chrono::milliseconds(100), std::chrono::seconds(30)};
 
 }  // namespace
@@ -15,6 +21,7 @@ constexpr backoff letter_retry{std::chrono::milliseconds(100), std::chrono::seco
 void released_records::step(bool retries) {
   for (released_range& one : std::exchange(context_.released, {}))
     unchecked_.push_back({std::move(one), limit_.lookups()});
+  limit_wait();
   std::erase_if(unchecked_, [&](const unchecked_range& one) {
     if (!limit_.has_read_after(one.lookups, one.leader)) return false;
     if (one.lease->may_be_last()) skipped_.push_back({one});
@@ -29,6 +36,19 @@ void released_records::step(bool retries) {
       skipped_.push_back(std::move(one));
     }
   }
+}
+
+void released_records::limit_wait() {
+  const error& failure = limit_.last_failure();
+  if (context_.has_letters()) {
+    const bool is_stuck = failure && !unchecked_.empty() && has_many();
+    if (!std::exchange(has_reported_pause_, is_stuck) && is_stuck)
+      context_.report(failure.with_context("fetching pauses until the group's delivery limit can be read"));
+    return;
+  }
+  if (context_.link->is_closed) close_by_ = std::min(close_by_, context_.now + closing_wait_without_letters);
+  const bool is_denied = context_.link->confirmed_limit == 0;
+  if (is_denied || unchecked_.size() >= 2 * many_without_letters || context_.has_reached(close_by_)) (void)give_up();
 }
 
 bool released_records::write_letters(skipped_range& range, bool retries) {
@@ -47,19 +67,23 @@ bool released_records::write_letters(skipped_range& range, bool retries) {
   return false;
 }
 
-void released_records::give_up() {
-  for (const unchecked_range& one : std::exchange(unchecked_, {})) {
-    context_.out.log.push_back({log_level::warning, "could not read the group's delivery limit after the release of " +
-                                                        describe(*one.lease, one.first, one.last)});
-  }
+error released_records::give_up() {
+  if (unchecked_.empty()) return {};
+  const unchecked_range& first = unchecked_.front();
+  std::string what = "could not read the group's delivery limit after the release of " +
+                     describe(*first.lease, first.first, first.last);
+  if (unchecked_.size() > 1) what += ", and of " + counted(unchecked_.size() - 1, "further range");
+  unchecked_.clear();
+  context_.out.log.push_back({log_level::warning, what});
+  return context_.has_letters() ? error(client_errc::timed_out, std::move(what)) : error();
 }
 
 std::optional<std::int32_t> released_records::broker_to_ask() const noexcept {
   return unchecked_.empty() ? std::nullopt : std::optional(unchecked_.front().leader);
 }
 
-bool released_records::is_full() const noexcept {
-  return unchecked_.size() + skipped_.size() >= ranges_max;
+bool released_records::has_many() const noexcept {
+  return unchecked_.size() + skipped_.size() >= (context_.has_letters() ? many_with_letters : many_without_letters);
 }
 
 }  // namespace kafka::client

@@ -12,6 +12,8 @@ namespace kafka::client {
 /// The redelivered records that a member has released because the group's limit seemed to allow another delivery. An
 /// administrator can lower the limit at any moment, so only a lookup after the release shows that the group has not
 /// skipped them. Those that it may have skipped get a dead letter, or are reported. Pure.
+///
+/// Without dead letters, a check can save no record, so it never holds up fetches, and closing only briefly.
 class released_records {
  public:
   released_records(share_context& context, const limit_lookup& limit, abandoned_records& abandoned)
@@ -20,15 +22,18 @@ class released_records {
   /// Takes share_context::released, and judges the records for which the limit has been read. With `retries`, letters
   /// that have failed are repeated without their backoff. Call it before limit_lookup::step().
   void step(bool retries);
-  /// Logs the records for which the limit could not be read, and forgets them.
-  void give_up();
+  /// Logs the records for which the limit could not be read, and forgets them. Returns an error if they could have had
+  /// letters.
+  [[nodiscard]] error give_up();
 
   /// The broker that limit_lookup should ask, if records wait for the limit.
   [[nodiscard]] std::optional<std::int32_t> broker_to_ask() const noexcept;
   /// Whether a record waits for the limit, or for a letter that is in flight.
   [[nodiscard]] bool is_busy() const noexcept { return !unchecked_.empty() || is_writing_; }
-  /// Whether fetches must wait, because each range keeps the memory of a response.
-  [[nodiscard]] bool is_full() const noexcept;
+  /// Whether so many ranges wait that the limit should be read at once.
+  [[nodiscard]] bool has_many() const noexcept;
+  /// With dead letters, each range keeps the memory of a response.
+  [[nodiscard]] bool holds_up_fetches() const noexcept { return context_.has_letters() && has_many(); }
 
  private:
   struct unchecked_range : released_range {
@@ -41,6 +46,8 @@ class released_records {
     steady_time write_at = {};
   };
 
+  /// Reports a failing lookup that holds up fetches or, without dead letters, stops waiting for it.
+  void limit_wait();
   /// Returns whether all letters of the range are written.
   bool write_letters(skipped_range& range, bool retries);
 
@@ -50,6 +57,9 @@ class released_records {
   std::vector<unchecked_range> unchecked_;
   std::vector<skipped_range> skipped_;
   bool is_writing_ = false;
+  bool has_reported_pause_ = false;
+  /// Without dead letters: until when closing waits for the limit.
+  steady_time close_by_ = never;
 };
 
 }  // namespace kafka::client

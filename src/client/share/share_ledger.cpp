@@ -84,7 +84,8 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
 }
 
 void share_ledger::queue(const std::shared_ptr<share_lease>& lease, acknowledged_span span) {
-  queued_.push_back({span, lease, lease->expires, context_.flushes});
+  const bool releases = span.what == acknowledged::release || span.what == acknowledged::unused;
+  queued_.push_back({span, lease, lease->expires, context_.flushes, releases && lease->has_seemed_safe});
 }
 
 std::chrono::milliseconds share_ledger::retry_delay(int failure) const noexcept {
@@ -264,7 +265,7 @@ bool share_ledger::save_waiting(abandoned_records& abandoned, bool retries) {
     if (first && lease->may_be_last() && abandoned.save(*lease, *first, lease->last_offset(), retries).is_writing)
       is_writing = true;
   }
-  const auto is_checked = [this](const entry& one) { return needs_check(one); };
+  const auto is_checked = [](const entry& one) { return one.needs_check; };
   return is_writing || std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
 }
 
@@ -286,6 +287,12 @@ void share_ledger::release_all(abandoned_records& abandoned) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
     if (late_letter_of(*lease) == letter_state::written) look_after_unshown(lease, true);
     lease->news = share_lease::attention::changed;
+    if (lease->has_seemed_safe && lease->may_be_last()) {
+      // Only the releases that were decided earlier need a check. `abandoned` gets the other records below.
+      collect_decisions(lease);
+      release_delayed(lease, true);
+      lease->has_seemed_safe = false;
+    }
     if (const auto first = lease->first_unshown()) {
       lease->withdraw();
       abandoned.add_waiting(lease, *first);
@@ -389,14 +396,8 @@ void share_ledger::note_safety(share_lease& lease) const noexcept {
   if (lease.deliveries > 1 && context_.link->confirmed_limit != 0 && !lease.may_be_last()) lease.has_seemed_safe = true;
 }
 
-bool share_ledger::needs_check(const entry& one) const noexcept {
-  // Without dead letters, the group is meant to skip a record that the application releases often enough.
-  return one.lease->has_seemed_safe &&
-         (one.what == acknowledged::unused || (one.what == acknowledged::release && context_.has_letters()));
-}
-
 void share_ledger::finish(const entry& one, const error& why) {
-  if (needs_check(one)) context_.released.push_back({one.lease, one.first, one.last, why ? any_node : node_});
+  if (one.needs_check) context_.released.push_back({one.lease, one.first, one.last, why ? any_node : node_});
   if (one.what == acknowledged::renew && !one.lease->is_lost) {
     const bool was_reported = std::exchange(context_.has_reported_renewal, static_cast<bool>(why));
     if (why && !was_reported)

@@ -72,6 +72,8 @@ class share_ledger {
     std::shared_ptr<share_lease> lease;
     steady_time expires;
     std::uint64_t flushes_before = 0;
+    /// released_records gets these records once the entry has its result.
+    bool needs_check = false;
     bool goes_alone = false;
     /// The error of an earlier attempt, if the broker may have applied that attempt.
     std::shared_ptr<const error> doubt = {};
@@ -97,8 +99,6 @@ class share_ledger {
   /// Marks the earlier locks of these offsets as lost, because the offsets were acquired again.
   void supersede(const share_key& key, std::int64_t first, std::int64_t last);
   void note_safety(share_lease& lease) const noexcept;
-  /// Whether released_records gets these records once the entry has its result.
-  [[nodiscard]] bool needs_check(const entry& one) const noexcept;
   void finish(const entry& one, const error& why);
 
   share_context& context_;

@@ -176,8 +176,8 @@ void share_machine::follow_limit(const turn& core) {
   released_.step(has_new_save_);
   const auto check_at = released_.broker_to_ask();
   if (!check_at && (close_by_ || sessions_.empty())) return;
-  limit_.step(core, {sessions_.empty() ? std::nullopt : std::optional(sessions_.begin()->first), check_at,
-                     close_by_ || !saves_.empty() || released_.is_full()});
+  limit_.step(core, {sessions_.empty() ? any_node : sessions_.begin()->first, check_at,
+                     close_by_ || !saves_.empty() || released_.has_many()});
 }
 
 void share_machine::end_flushes() {
@@ -277,7 +277,7 @@ void share_machine::step(const turn& core) {
   follow_saves();
   if (!context_.out.records.empty()) {
     acquired_at_ = core.now;
-  } else if (is_wanted && !limit_.holds_up_fetches() && !released_.is_full()) {
+  } else if (is_wanted && !limit_.holds_up_fetches() && !released_.holds_up_fetches()) {
     fetch(core, demand);
   }
   for (auto& [id, session] : sessions_) session.maintain(core, close_by_ || !flushes_.empty() || !saves_.empty());
@@ -296,8 +296,8 @@ void share_machine::step(const turn& core) {
   const bool is_late = context_.has_reached(*close_by_);
   has_ended_ = abandoned_.collect(is_late) && ((is_over && !released_.is_busy()) || is_late);
   if (!has_ended_) return;
-  released_.give_up();
-  context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
+  context_.out.end = released_.give_up();
+  if (!is_over) context_.out.end = error(client_errc::timed_out, "timed out leaving the share group");
   context_.out.given_up = abandoned_.failure();
 }
 
@@ -327,7 +327,7 @@ void share_machine::fail_all(const error& why) {
   }
   sessions_.clear();
   released_.step(false);
-  released_.give_up();
+  (void)released_.give_up();
   abandoned_.collect(true);
   end_flushes();
   follow_saves();
