@@ -99,9 +99,9 @@ class share_consumer {
   /// skip it permanently; see consumer_config::share_delivery_count_limit.
   ///
   /// With consumer_config::on_failure, a delivery or a release() counts as an attempt, and a rejected record gets a
-  /// dead letter. The record stays locked instead of being released if the policy says `wait`, or if the next delivery
-  /// would be the last; with dead letters, also on any redelivery. Without them, a record's last attempt ends the loop
-  /// with the handler's exception.
+  /// dead letter. The record stays locked instead of being released if the policy says `wait`, if it was redelivered,
+  /// or if the next delivery would be the last. Without dead letters, a record's last attempt ends the loop with the
+  /// handler's exception.
   ///
   /// A handler's std::stop_token is triggered when the loop ends or the consumer closes; for a lost lock, see
   /// acquired_record::is_lost. Its record is then delivered again, unless the handler has acknowledged it. On a
@@ -167,9 +167,9 @@ struct dead_letter_options {
 /// then is it rejected. The handler's exception is rethrown.
 ///
 /// If the write fails, its error is thrown and the record stays locked. The write is retried with backoff, without
-/// calling `handler` again. The record also stays locked between the last two attempts instead of being delivered
-/// again, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks and
-/// then fails, further writes pause for as long as that write has blocked.
+/// calling `handler` again. A redelivered record also stays locked between its attempts, as does any record between its
+/// last two, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks
+/// and then fails, further writes pause for as long as that write has blocked.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic, attempts or a handler.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

@@ -98,6 +98,7 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     other_servers_test.cpp
     request_metrics_test.cpp
     share_callbacks_test.cpp
+    share_cancellation_test.cpp
     share_consumer_test.cpp
     share_loop_test.cpp
     share_limit_test.cpp

@@ -5,13 +5,6 @@
 namespace kafka::test {
 namespace {
 
-/// Acquires and releases all records so many times.
-void use_up_deliveries(share_world& world, int count) {
-  share_user earlier(world);
-  for (int round = 0; round < count; ++round) REQUIRE_FALSE(earlier.poll().empty());
-  REQUIRE_FALSE(earlier.close());
-}
-
 /// 0 leaves the setting alone.
 consumer_config with_limit(int limit) {
   return limit != 0 ? consumer_config{.share_delivery_count_limit = limit} : consumer_config();
@@ -134,125 +127,6 @@ TEST_CASE("a member follows the group's limit within a minute, keeps it in an ou
   world.fail(api_key::describe_configs, broker_errc::group_authorization_failed, 1);
   REQUIRE(limit_after(600s) == 0);
   REQUIRE(limit_after(600s) == 3);
-}
-
-/// A member whose dead letters go to `offsets`, and that has acquired three records on their second delivery.
-struct member_with_letters {
-  member_with_letters(share_world& world, bool has_letters) : user(prepared(world), config(has_letters)) {
-    user.put_back(user.poll());
-  }
-  static share_world& prepared(share_world& world) {
-    world.fill(3);
-    use_up_deliveries(world, 1);
-    return world;
-  }
-  consumer_config config(bool has_letters) {
-    const auto write = [this](const message& letter, const client::letter_callback& done) {
-      if (failures > 0) return --failures, done(broker_errc::invalid_record);
-      offsets.emplace_back(letter.value.view());
-      done({});
-    };
-    consumer_config out;
-    if (has_letters)
-      out.on_failure.dead_letters = {"dlq", {}, std::make_shared<client::letter_writer>(client::letter_writer{write})};
-    return out;
-  }
-
-  int failures = 0;
-  std::vector<std::string> offsets;
-  share_user user;
-};
-
-TEST_CASE("records that a member releases just after the limit was lowered get their letters, or are reported") {
-  enum class release : std::uint8_t { surplus, stop, lost_lock, close };
-  const release how = GENERATE(release::surplus, release::stop, release::lost_lock, release::close);
-  const bool has_letters = GENERATE(true, false);
-  const bool is_lowered = GENERATE(true, false);
-  share_world world(3);
-  member_with_letters member(world, has_letters);
-  share_user& user = member.user;
-  if (how == release::surplus) {
-    world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::delay, {}, 3s}, 1);
-  }
-  if (is_lowered) world.set("share.delivery.count.limit", "2");
-  if (how == release::stop) user.machine.stop(), user.tick();
-  if (how == release::lost_lock) {
-    for (const std::int32_t node : {1, 2, 3}) world.cluster.drop_connections(node);
-  }
-  if (how != release::close) user.wait(10s);
-  REQUIRE_FALSE(user.close());
-  REQUIRE(world.state().start_offset == (is_lowered ? 3 : 0));
-  REQUIRE(member.offsets ==
-          (is_lowered && has_letters ? std::vector<std::string>{"0", "1", "2"} : std::vector<std::string>()));
-  REQUIRE((user.given_up.message().find("offsets 0 to 2 of t") != std::string::npos) == (is_lowered && !has_letters));
-}
-
-TEST_CASE("the letter of a released record is repeated until it is written, and closing reports one that is not") {
-  share_world world;
-  member_with_letters member(world, true);
-  const bool recovers = GENERATE(true, false);
-  member.failures = recovers ? 7 : 1000;
-  world.set("share.delivery.count.limit", "2");
-  member.user.machine.stop();
-  member.user.tick();
-  member.user.wait(1min);
-  REQUIRE(member.offsets.size() == (recovers ? 3 : 0));
-  REQUIRE(member.user.problems.at(0) == broker_errc::invalid_record);
-  REQUIRE(member.user.problems.size() < 15);
-  REQUIRE_FALSE(member.user.close());
-  REQUIRE((member.user.given_up == broker_errc::invalid_record) == !recovers);
-}
-
-TEST_CASE("closing repeats a failed lookup of the limit after a release, and names the records if none succeeds") {
-  share_world world;
-  member_with_letters member(world, true);
-  const bool recovers = GENERATE(true, false);
-  world.fail(api_key::describe_configs, broker_errc::unknown_server_error, recovers ? 12 : SIZE_MAX);
-  world.set("share.delivery.count.limit", "2");
-  member.user.machine.close(world.now() + 20s);
-  const error closed = member.user.close();
-  REQUIRE(member.offsets.size() == (recovers ? 3 : 0));
-  REQUIRE((recovers ? !closed : closed.message().find("offsets 0 to 2 of t") != std::string::npos));
-}
-
-TEST_CASE("without dead letters, a limit that cannot be read after a release hardly delays closing, and is no error") {
-  share_world world;
-  member_with_letters member(world, false);
-  world.fail(api_key::describe_configs,
-             GENERATE(broker_errc::unknown_server_error, broker_errc::group_authorization_failed));
-  const steady_time begin = world.now();
-  REQUIRE_FALSE(member.user.close());
-  REQUIRE(world.now() - begin <= 2s);
-  REQUIRE_FALSE(member.user.given_up);
-  REQUIRE(member.user.log.find("after the release of offsets 0 to 2 of t") != std::string::npos);
-}
-
-TEST_CASE("only a member with dead letters pauses, and says so, while many released records wait for the limit") {
-  const bool has_letters = GENERATE(true, false);
-  share_world world;
-  world.fill(297);
-  member_with_letters member(world, has_letters);
-  share_user& user = member.user;
-  world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 8);
-  for (const acquired_record& one : user.poll()) one.offset() % 2 == 0 ? one.accept() : one.release();
-  REQUIRE(user.flush().empty());
-  REQUIRE(user.poll(3s).empty() == has_letters);
-  REQUIRE(user.problems.size() == (has_letters ? 1 : 0));
-  REQUIRE_FALSE(user.poll(1min).empty());
-  REQUIRE(member.offsets.empty());
-}
-
-TEST_CASE("closing saves or reports a waiting record once after the member has noticed a lowered limit") {
-  share_world world;
-  world.set("share.delivery.count.limit", "3");
-  const bool has_letters = GENERATE(true, false);
-  member_with_letters member(world, has_letters);
-  world.set("share.delivery.count.limit", "2");
-  member.user.wait(5s);
-  REQUIRE_FALSE(member.user.close());
-  REQUIRE(member.offsets.size() == (has_letters ? 3 : 0));
-  REQUIRE(static_cast<bool>(member.user.given_up) == !has_letters);
-  REQUIRE(member.user.given_up.message().find("the log names") == std::string::npos);
 }
 
 TEST_CASE("the first fetch waits for a lookup of the limit that has failed once, but not if the limit is configured") {

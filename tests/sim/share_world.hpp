@@ -172,6 +172,13 @@ class share_user {
   std::string log;
 };
 
+/// Acquires and releases all records so many times.
+inline void use_up_deliveries(share_world& world, int count) {
+  share_user earlier(world);
+  for (int round = 0; round < count; ++round) REQUIRE_FALSE(earlier.poll().empty());
+  REQUIRE_FALSE(earlier.close());
+}
+
 inline std::vector<std::int64_t> offsets_from(std::int64_t first, std::size_t count) {
   std::vector<std::int64_t> out(count);
   std::iota(out.begin(), out.end(), first);

@@ -21,12 +21,16 @@ constexpr backoff letter_retry{std::chrono::milliseconds(100), std::chrono::seco
 void released_records::step(bool retries) {
   for (released_range& one : std::exchange(context_.released, {}))
     unchecked_.push_back({std::move(one), limit_.lookups()});
-  limit_wait();
-  std::erase_if(unchecked_, [&](const unchecked_range& one) {
-    if (!limit_.has_read_after(one.lookups, one.leader)) return false;
-    if (one.lease->may_be_last()) skipped_.push_back({one});
-    return true;
-  });
+  watch_lookup();
+  const auto is_read = [this](const unchecked_range& one) { return limit_.has_read_after(one.lookups, one.leader); };
+  // Each lookup is made for the oldest range, so the others need no look before that one has its result.
+  if (!unchecked_.empty() && is_read(unchecked_.front())) {
+    std::erase_if(unchecked_, [&](const unchecked_range& one) {
+      if (!is_read(one)) return false;
+      if (one.lease->may_be_last()) skipped_.push_back({one});
+      return true;
+    });
+  }
   is_writing_ = false;
   const bool keeps_trying = context_.has_letters() && !context_.link->is_closed;
   for (skipped_range& one : std::exchange(skipped_, {})) {
@@ -38,7 +42,7 @@ void released_records::step(bool retries) {
   }
 }
 
-void released_records::limit_wait() {
+void released_records::watch_lookup() {
   const error& failure = limit_.last_failure();
   if (context_.has_letters()) {
     const bool is_stuck = failure && !unchecked_.empty() && has_many();

@@ -13,7 +13,7 @@ namespace kafka::client {
 /// administrator can lower the limit at any moment, so only a lookup after the release shows that the group has not
 /// skipped them. Those that it may have skipped get a dead letter, or are reported. Pure.
 ///
-/// Without dead letters, a check can save no record, so it never holds up fetches, and closing only briefly.
+/// Without dead letters, a check can save no record, so fetches never wait for it, and closing waits only briefly.
 class released_records {
  public:
   released_records(share_context& context, const limit_lookup& limit, abandoned_records& abandoned)
@@ -47,7 +47,7 @@ class released_records {
   };
 
   /// Reports a failing lookup that holds up fetches or, without dead letters, stops waiting for it.
-  void limit_wait();
+  void watch_lookup();
   /// Returns whether all letters of the range are written.
   bool write_letters(skipped_range& range, bool retries);
 
