@@ -167,9 +167,9 @@ struct dead_letter_options {
 /// then is it rejected. The handler's exception is rethrown.
 ///
 /// If the write fails, its error is thrown and the record stays locked. The write is retried with backoff, without
-/// calling `handler` again. A redelivered record also stays locked between its attempts, as does any record between its
-/// last two, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks
-/// and then fails, further writes pause for as long as that write has blocked.
+/// calling `handler` again. The record also stays locked between the last two attempts instead of being delivered
+/// again, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks and
+/// then fails, further writes pause for as long as that write has blocked.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic, attempts or a handler.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

@@ -16,6 +16,7 @@ kafka_sources(asio_kafka_fast GROUP bytes
   records/record_batch_format.cpp
   records/record_batch_reader.cpp
   records/record_batch_writer.cpp
+  records/record_copy.cpp
   records/record_cursor.cpp
   records/records.cpp
   varint.cpp)

@@ -259,7 +259,7 @@ TEST_CASE("a record whose dead-letter write fails on the last attempt is redeliv
         throw std::runtime_error("poison");
       },
       5);
-  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 4}});
 }
 
 TEST_CASE("close returns the error of a dead-letter write that it has to abandon") {

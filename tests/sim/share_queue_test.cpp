@@ -307,7 +307,7 @@ TEST_CASE("a record whose dead-letter write fails stays locked, and is rejected 
   }
   for (const steady_time end = world.now() + 20min; world.now() < end;)
     REQUIRE(fail_job(first_of(user.poll(11s)), 5, down));
-  REQUIRE(world.state().records == std::vector{job_state{job_status::acquired, 2}});
+  REQUIRE(world.state().records == std::vector{job_state{job_status::acquired, 4}});
   REQUIRE(fail_job(first_of(user.poll(11s)), 5, {}));
   REQUIRE(user.flush().empty());
   REQUIRE(world.state().start_offset == 1);

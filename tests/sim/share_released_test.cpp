@@ -145,6 +145,39 @@ TEST_CASE("closing saves or reports a waiting record once after the member has n
   REQUIRE(member.user.given_up.message().find("the log names") == std::string::npos);
 }
 
+TEST_CASE("a redelivered record that waits for its retry does not keep its batch in memory") {
+  const bool is_kept = GENERATE(true, false);
+  share_world world;
+  world.fill(20'000);
+  consumer_config config{.poll_records_max = 1, .exact_records = true};
+  config.on_failure.dead_letters = letter_rules(5).policy.dead_letters;
+  share_user user(world, config);
+  first_of(user.poll()).release();
+  const acquired_records found = user.poll();
+  const acquired_record job = first_of(found);
+  REQUIRE(job.attempt() == 2);
+  const auto pinned = [](const acquired_record& one) {
+    return client::acquired_queue::lease_of(one).records_from(0, 1).data.bytes().pinned_bytes();
+  };
+  const std::size_t fetched = pinned(job);
+  if (is_kept) {
+    const client::share_rules rules{config.on_failure, "g"};
+    REQUIRE_FALSE(
+        client::share_attempt(rules, job).needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
+    user.wait(15s);
+    const acquired_records again = user.poll();
+    REQUIRE(first_of(again).attempt() == 3);
+    REQUIRE(first_of(again).value().view() == "0");
+    REQUIRE(first_of(again).timestamp() == job.timestamp());
+    REQUIRE(pinned(first_of(again)) < fetched / 10);
+  } else {
+    job.retry();
+    user.wait(50ms);
+    REQUIRE(pinned(job) > 0);
+    REQUIRE(pinned(job) < fetched / 10);
+  }
+}
+
 TEST_CASE("the check of a release asks the leader, because other brokers may not know the lowered limit yet") {
   share_world world(3);
   const std::int32_t leader = GENERATE(1, 2, 3);

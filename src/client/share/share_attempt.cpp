@@ -96,7 +96,8 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   const bool may_release = lease_.may_release() && (rules_.stated_limit == 0 || lease_.deliveries + 2 <= limit);
   const bool is_counted = count.attempts == lease_.attempt;
   // An administrator can lower the limit at any moment, so only the release of a first delivery is always safe.
-  const bool must_stay = lease_.deliveries > 1;
+  // The attempts of with_dead_letters are deliveries, which its caller keeps within the limit.
+  const bool must_stay = rules_.stated_limit == 0 && lease_.deliveries > 1;
   // A loop that is restarted after each fatal error must not drive the record to its last delivery, and so to a letter.
   if (next == step::stop && (may_be_last || (fatal && has_letters() && !may_release))) {
     lease_.keep(record_.offset(), state_, kept_for::next_loop);

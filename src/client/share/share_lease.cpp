@@ -3,6 +3,8 @@
 
 #include <algorithm>
 
+#include "protocol/records/record_copy.hpp"
+
 namespace kafka::client {
 
 bool share_lease::set_guarded(std::atomic<acknowledged>& state, acknowledged what) noexcept {
@@ -47,9 +49,24 @@ void share_lease::forget_records() {
   records_ = {};
 }
 
+void share_lease::copy_records_out() {
+  const record_chunk fetched = records_from(first_offset, SIZE_MAX);
+  const records all(std::vector{fetched});
+  const std::vector<record_view> views(all.begin(), all.end());
+  std::size_t bytes = 0;
+  for (const record_view& one : views) bytes += one.key().size() + one.value().size();
+  if (views.empty() || bytes >= fetched.data.bytes().pinned_bytes() / 4) return;
+  buffer_pool unpooled(0);
+  if (auto copy = copy_records(fetched, views, unpooled)) {
+    const std::lock_guard lock(mutex_);
+    records_ = std::move(*copy);
+  }
+}
+
 bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpose,
                        std::optional<unwritten_letter> unwritten) {
   auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);
+  if (kept == kept_for::nothing) next->copy_records_out();
   next->kept = purpose;
   next->attempt = attempt + (purpose == kept_for::next_attempt ? 1 : 0);
   next->waits = waits + (purpose == kept_for::same_attempt ? 1 : 0);

@@ -258,6 +258,9 @@ struct share_lease {
   [[nodiscard]] record_chunk records_from(std::int64_t offset, std::size_t count);
   /// Drops this lease's reference to the fetched buffer. The application must have acknowledged every record.
   void forget_records();
+  /// Replaces that reference with a copy of the records, unless they make up much of the buffer. Brokers redeliver a
+  /// record with its whole batch, so each record that waits could otherwise keep a batch of its own alive.
+  void copy_records_out();
   /// Moves a record to a new share_lease, its "successor", without releasing its lock. After a delay, the application
   /// receives the record again. Returns false if the record's state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, kept_for purpose, std::optional<unwritten_letter> unwritten = {});

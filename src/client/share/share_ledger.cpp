@@ -131,9 +131,13 @@ void share_ledger::collect_decisions(const std::shared_ptr<share_lease>& lease) 
       queue(lease, {offset, offset + (at - first) - 1, what});
     }
   }
+  if (lease->open != lease->delayed_count) return;
   // released_records may need the records for their letters.
-  if (lease->open == lease->delayed_count && (lease->deliveries == 1 || !context_.has_letters()))
+  if (lease->deliveries == 1 || !context_.has_letters()) {
     lease->forget_records();
+  } else if (lease->open > 0) {
+    lease->copy_records_out();
+  }
 }
 
 void share_ledger::adopt_successors(share_lease& lease) {
