@@ -178,6 +178,19 @@ TEST_CASE("a redelivered record that waits for its retry does not keep its batch
   }
 }
 
+TEST_CASE("closing right after a redelivered record has failed writes its letter if the limit has just been lowered") {
+  share_world world;
+  member_with_letters member(world, true);
+  const acquired_records found = member.user.poll();
+  world.set("share.delivery.count.limit", "2");
+  const client::share_rules rules{member.config(true).on_failure, "g"};
+  for (const acquired_record& job : found)
+    REQUIRE_FALSE(
+        client::share_attempt(rules, job).needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
+  REQUIRE_FALSE(member.user.close());
+  REQUIRE(member.offsets == std::vector<std::string>{"0", "1", "2"});
+}
+
 TEST_CASE("the check of a release asks the leader, because other brokers may not know the lowered limit yet") {
   share_world world(3);
   const std::int32_t leader = GENERATE(1, 2, 3);

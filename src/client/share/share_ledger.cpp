@@ -144,6 +144,7 @@ void share_ledger::adopt_successors(share_lease& lease) {
   for (auto& next : lease.take_successors()) {
     next->expires = lease.expires;
     next->release_by = lease.release_by;
+    next->has_seemed_safe = lease.has_seemed_safe;
     // `never` means that a renewal of the lock is under way. Its result goes only to the old share_lease, so the new
     // one must renew at once.
     next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
