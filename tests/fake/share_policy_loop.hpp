@@ -62,7 +62,9 @@ struct policy_loop : job_queue {
         std::unique_lock lock(mutex);
         std::condition_variable_any().wait_for(lock, token, work, [] { return false; });
       };
-      blocking->run(awaits_token ? share_consumer::any_handler(wait) : note, failure, {}, on_error);
+      share_consumer::any_handler chosen = awaits_token ? share_consumer::any_handler(wait) : note;
+      if (wrapping) chosen = with_dead_letters(writer, *wrapping, note);
+      blocking->run(chosen, failure, {}, on_error);
       return failure;
     }
     const auto plain = [&](const acquired_record& job) -> awaitable<void> { co_return note(job); };
@@ -74,8 +76,14 @@ struct policy_loop : job_queue {
       }
     };
     bool has_ended = false;
-    asynchronous->async_run({.on_error = on_error}, awaits_token ? async::share_consumer::any_handler(wait) : plain,
-                            failure, [&](boost::system::error_code) { has_ended = true; });
+    async::share_consumer::any_handler chosen = awaits_token ? async::share_consumer::any_handler(wait) : plain;
+    std::optional<async::producer> own_writer;
+    if (wrapping) {
+      own_writer.emplace(context, producer_config{.bootstrap_servers = cluster.bootstrap_servers()});
+      chosen = async::with_dead_letters(*own_writer, *wrapping, plain);
+    }
+    asynchronous->async_run({.on_error = on_error}, chosen, failure,
+                            [&](boost::system::error_code) { has_ended = true; });
     while (!has_ended) context.run_one();
     return failure;
   }
@@ -116,6 +124,8 @@ struct policy_loop : job_queue {
 
   const bool is_asynchronous = GENERATE(false, true);
   failure_policy policy;
+  /// run() passes its handler through with_dead_letters. An asynchronous loop has a producer that ends with it.
+  std::optional<dead_letter_options> wrapping;
   std::optional<std::chrono::milliseconds> stop_timeout;
   std::chrono::milliseconds work = 1h;
   int configured_limit = 0;

@@ -149,6 +149,7 @@ share_engine::poll_result share_engine::poll_now(const poll_request& request) {
   }
   const steady_time now = std::chrono::steady_clock::now();
   const share_demand demand = pace_.adapt(request.demand, now);
+  if (request.hands_over) route_letters(nullptr);
   machine_.resume();
   try {
     out.records = queue_.take(static_cast<std::size_t>(demand.records), request.hands_over);
@@ -209,9 +210,15 @@ bool share_engine::take_back(acquired_records& taken) {
 
 // --- loops
 
-void share_engine::begin_loop(int letter_attempts, bool is_guarded, std::function<void()> on_interrupt) {
-  if (letter_attempts > 0) machine_.expect_letters(letter_attempts);
+void share_engine::route_letters(const std::shared_ptr<const letter_route>& route) {
+  if (std::exchange(loop_route_, route) != route)
+    command([route](share_machine& machine) { machine.route_letters(route); });
+}
+
+void share_engine::begin_loop(const stated_letters& letters, bool is_guarded, std::function<void()> on_interrupt) {
+  if (letters.attempts > 0) machine_.expect_letters(letters.attempts);
   const auto guard = lock();
+  route_letters(letters.route);
   on_interrupt_ = std::move(on_interrupt);
   if (is_guarded) machine_.expect_guards(true);
   ++loops_;
@@ -249,6 +256,7 @@ void share_engine::save_waiting(steady_time until, std::function<void(error)> do
     guard.unlock();
     return done({});
   }
+  if (!config_.on_failure.dead_letters.writer) until = std::min(until, after(check_wait_without_policy));
   command([id = flushes_.add(std::move(done)), until](share_machine& machine) { machine.save_waiting(id, until); });
 }
 

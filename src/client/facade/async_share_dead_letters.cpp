@@ -14,6 +14,7 @@
 #include <stop_token>
 #include <utility>
 
+#include "base/construct.hpp"
 #include "client/engine/client_base.hpp"
 
 namespace kafka::client {
@@ -99,11 +100,14 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
     writer.async_send(letter, *failure,
                       [failure, done = std::move(done)](boost::system::error_code, delivery) { done(*failure); });
   };
-  client::share_rules rules = client::rules_of(std::move(options), static_cast<bool>(handler), {send});
+  error refusal;
+  dead_letter_topic later = call_or_report(refusal, [&] { return dead_letters_to(writer, options.topic); });
+  client::share_rules rules =
+      client::rules_of(std::move(options), static_cast<bool>(handler), {send}, std::move(later));
   const auto wrapped = std::make_shared<const client::wrapped_handler>(std::move(rules), std::move(handler));
   return client::letter_handler<share_consumer::record_handler>{
       [wrapped](const acquired_record& record) { return client::handle_or_write(wrapped, record); },
-      wrapped->first.stated_limit};
+      wrapped->first.stated};
 }
 
 }  // namespace kafka::async

@@ -39,15 +39,18 @@ share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_o
     writer.send(letter, failure);
     done(failure);
   };
-  client::share_rules rules = client::rules_of(std::move(options), static_cast<bool>(handler), {send});
-  const int attempts = rules.stated_limit;
+  error refusal;
+  dead_letter_topic later = call_or_report(refusal, [&] { return dead_letters_to(writer, options.topic); });
+  client::share_rules rules =
+      client::rules_of(std::move(options), static_cast<bool>(handler), {send}, std::move(later));
+  const client::stated_letters stated = rules.stated;
   auto call = [rules = std::move(rules),
                handler = share_consumer::any_handler(std::move(handler))](const acquired_record& record) {
     client::share_attempt attempt(rules, record);
     client::make_attempt(attempt, handler, {});
     if (attempt.problem) std::rethrow_exception(attempt.problem);
   };
-  return client::letter_handler<share_consumer::record_handler>{std::move(call), attempts};
+  return client::letter_handler<share_consumer::record_handler>{std::move(call), stated};
 }
 
 // --- without exceptions

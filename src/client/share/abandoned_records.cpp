@@ -24,19 +24,21 @@ std::string describe(const share_lease& lease, std::int64_t first, std::int64_t 
 
 abandoned_records::letters abandoned_records::save(share_lease& lease, std::int64_t first, std::int64_t last,
                                                    bool retries) {
-  const dead_letter_topic& to = context_.config.on_failure.dead_letters;
-  letter_reason why{context_.config.group_id, lease.attempt, nullptr,
-                    "the consumer left the record unfinished on a delivery that may be its last"};
-  if (const auto& own = lease.letter) why = {why.group, why.attempts, own->thrown, own->thrown ? "" : own->reason};
+  letter_reason why{
+      {}, lease.attempt, nullptr, "the consumer left the record unfinished on a delivery that may be its last"};
+  if (const auto& own = lease.letter) why = {{}, why.attempts, own->thrown, own->thrown ? "" : own->reason};
   lease.copies.resize(lease.states.size());
   if (lease.letter && lease.letter->write && lease.letter->write->state != letter_state::failed)
     lease.copies[0] = lease.letter->write;
   letters out;
   const auto count = static_cast<std::size_t>(last - first + 1);
   for (const record_view& one : records(std::vector{lease.records_from(first, count)})) {
+    const auto route = context_.route_of(lease, one.offset());
+    if (!route) continue;
+    why.group = route->group;
     auto& copy = lease.copies[static_cast<std::size_t>(one.offset() - lease.first_offset)];
     if (!copy || (retries && copy->state == letter_state::failed))
-      copy = start_letter(lease.from->link, to, one, why, [](const error&) {});
+      copy = start_letter(lease.from->link, route->to, one, why, [](const error&) {});
     const letter_state state = copy->state;
     if (state == letter_state::in_flight) out.is_writing = true;
     if (state == letter_state::failed && !out.failure) out.failure = copy->failure;
@@ -44,29 +46,33 @@ abandoned_records::letters abandoned_records::save(share_lease& lease, std::int6
   return out;
 }
 
-void abandoned_records::await_letters(std::string_view event, const std::shared_ptr<share_lease>& lease,
-                                      std::int64_t first, std::int64_t last) {
-  save(*lease, first, last, true);
-  for (std::int64_t at = first; at <= last; ++at)
-    letters_.push_back({lease, at, lease->copies[static_cast<std::size_t>(at - lease->first_offset)], event});
+void abandoned_records::save_or_report(std::string_view event, const released_range& range, std::string_view how,
+                                       const error& cause) {
+  share_lease& lease = *range.lease;
+  save(lease, range.first, range.last, true);
+  const auto copy_of = [&](std::int64_t at) { return lease.copies[static_cast<std::size_t>(at - lease.first_offset)]; };
+  for (std::int64_t at = range.first; at <= range.last; ++at) {
+    if (const auto copy = copy_of(at)) {
+      if (copy->state != letter_state::written) letters_.push_back({range.lease, at, copy, event});
+      continue;
+    }
+    const std::int64_t first = at;
+    while (at < range.last && !copy_of(at + 1)) ++at;
+    report(event, lease, first, at, how, cause);
+  }
 }
 
 void abandoned_records::add_waiting(const std::shared_ptr<share_lease>& lease, std::int64_t first) {
   if (!lease->may_be_last()) return;
-  if (context_.has_letters()) {
-    await_letters(closing, lease, first, lease->last_offset());
-  } else if (lease->letter) {
-    report(closing, *lease, first, first, without_letter, lease->letter->failure);
-  } else {
-    report(closing, *lease, first, lease->last_offset(),
-           lease->kept == kept_for::nothing ? "before the application has received it"
-                                            : "although no handler has finished it");
-  }
+  const released_range range{lease, first, lease->last_offset()};
+  if (lease->letter) return save_or_report(closing, range, without_letter, lease->letter->failure);
+  save_or_report(closing, range,
+                 lease->kept == kept_for::nothing ? "before the application has received it"
+                                                  : "although no handler has finished it");
 }
 
 void abandoned_records::add_released(const released_range& range) {
-  if (context_.has_letters()) return await_letters(released, range.lease, range.first, range.last);
-  report(released, *range.lease, range.first, range.last, "before it noticed that the group's limit had changed");
+  save_or_report(released, range, "before it noticed that the group's limit had changed");
 }
 
 void abandoned_records::add_running(const share_lease& lease, std::int64_t first, std::int64_t last) {

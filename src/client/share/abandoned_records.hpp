@@ -26,7 +26,7 @@ class abandoned_records {
     /// Why one of them has failed.
     error failure;
   };
-  /// Writes the missing letters of these records, which no handler has. The failure policy must have a topic. With
+  /// Writes the missing letters of these records, which no handler has, as far as they have a letter_route. With
   /// `retries`, also repeats those that have failed.
   letters save(share_lease& lease, std::int64_t first, std::int64_t last, bool retries);
   /// Saves or reports such records if their delivery may be the last, because closing releases them.
@@ -49,8 +49,9 @@ class abandoned_records {
     std::string_view event;
   };
 
-  void await_letters(std::string_view event, const std::shared_ptr<share_lease>& lease, std::int64_t first,
-                     std::int64_t last);
+  /// Starts the letters that collect() waits for, and reports the records that have no letter_route.
+  void save_or_report(std::string_view event, const released_range& range, std::string_view how,
+                      const error& cause = {});
   void report(std::string_view event, const share_lease& lease, std::int64_t first, std::int64_t last,
               std::string_view how, const error& cause = {});
 

@@ -13,7 +13,6 @@ namespace {
 
 constexpr std::size_t many_with_letters = 100;
 constexpr std::size_t many_without_letters = 10'000;
-constexpr std::chrono::seconds closing_wait_without_letters{2};
 constexpr backoff letter_retry{std::chrono::milliseconds(100), std::chrono::seconds(30)};
 
 }  // namespace
@@ -32,27 +31,27 @@ void released_records::step(bool retries) {
     });
   }
   is_writing_ = false;
-  const bool keeps_trying = context_.has_letters() && !context_.link->is_closed;
   for (skipped_range& one : std::exchange(skipped_, {})) {
-    if (!keeps_trying) {
+    if (context_.link->is_closed || write_letters(one, retries)) {
       abandoned_.add_released(one);
-    } else if (!write_letters(one, retries)) {
+    } else {
       skipped_.push_back(std::move(one));
     }
   }
 }
 
 void released_records::watch_lookup() {
-  const error& failure = limit_.last_failure();
+  if (context_.link->is_closed && !context_.policy_route)
+    close_by_ = std::min(close_by_, context_.now + check_wait_without_policy);
+  is_late_ = context_.has_reached(close_by_);
   if (context_.has_letters()) {
+    const error& failure = limit_.last_failure();
     const bool is_stuck = failure && !unchecked_.empty() && has_many();
     if (!std::exchange(has_reported_pause_, is_stuck) && is_stuck)
       context_.report(failure.with_context("fetching pauses until the group's delivery limit can be read"));
-    return;
+  } else if (context_.link->confirmed_limit == 0 || unchecked_.size() >= 2 * many_without_letters) {
+    (void)give_up();
   }
-  if (context_.link->is_closed) close_by_ = std::min(close_by_, context_.now + closing_wait_without_letters);
-  const bool is_denied = context_.link->confirmed_limit == 0;
-  if (is_denied || unchecked_.size() >= 2 * many_without_letters || context_.has_reached(close_by_)) (void)give_up();
 }
 
 bool released_records::write_letters(skipped_range& range, bool retries) {
@@ -68,7 +67,7 @@ bool released_records::write_letters(skipped_range& range, bool retries) {
     range.write_at = context_.now + letter_retry.wait(range.failures++, context_.random);
     (void)context_.has_reached(range.write_at);
   }
-  return false;
+  return letters.failure == client_errc::closed;
 }
 
 error released_records::give_up() {

@@ -9,11 +9,15 @@
 
 namespace kafka::client {
 
+/// How long the end of a loop, and closing, wait for released_records unless the failure policy writes dead letters. A
+/// limit is rarely lowered, so this should hardly delay a shutdown during an outage.
+inline constexpr std::chrono::seconds check_wait_without_policy{2};
+
 /// The redelivered records that a member has released because the group's limit seemed to allow another delivery. An
 /// administrator can lower the limit at any moment, so only a lookup after the release shows that the group has not
 /// skipped them. Those that it may have skipped get a dead letter, or are reported. Pure.
 ///
-/// Without dead letters, a check can save no record, so fetches never wait for it, and closing waits only briefly.
+/// Without dead letters, a check can save no record, so fetches never wait for it.
 class released_records {
  public:
   released_records(share_context& context, const limit_lookup& limit, abandoned_records& abandoned)
@@ -29,7 +33,7 @@ class released_records {
   /// The broker that limit_lookup should ask, if records wait for the limit.
   [[nodiscard]] std::optional<std::int32_t> broker_to_ask() const noexcept;
   /// Whether a record waits for the limit, or for a letter that is in flight.
-  [[nodiscard]] bool is_busy() const noexcept { return !unchecked_.empty() || is_writing_; }
+  [[nodiscard]] bool is_busy() const noexcept { return (!unchecked_.empty() && !is_late_) || is_writing_; }
   /// Whether so many ranges wait that the limit should be read at once.
   [[nodiscard]] bool has_many() const noexcept;
   /// With dead letters, each range keeps the memory of a response.
@@ -46,9 +50,9 @@ class released_records {
     steady_time write_at = {};
   };
 
-  /// Reports a failing lookup that holds up fetches or, without dead letters, stops waiting for it.
+  /// Reports a failing lookup that holds up fetches, or stops waiting for it.
   void watch_lookup();
-  /// Returns whether all letters of the range are written.
+  /// Returns whether all letters of the range are written, or their producer is closed.
   bool write_letters(skipped_range& range, bool retries);
 
   share_context& context_;
@@ -58,8 +62,9 @@ class released_records {
   std::vector<skipped_range> skipped_;
   bool is_writing_ = false;
   bool has_reported_pause_ = false;
-  /// Without dead letters: until when closing waits for the limit.
+  /// Until when closing waits for the limit, and whether that has passed.
   steady_time close_by_ = never;
+  bool is_late_ = false;
 };
 
 }  // namespace kafka::client

@@ -73,9 +73,19 @@ struct share_context {
   work_outlet workers = {};
   /// The retries so far, and the records that wait at the end of the last step. share_link counts the dead letters.
   failure_counts retry_counts = {};
+  /// Null unless the failure policy writes dead letters.
+  std::shared_ptr<const letter_route> policy_route = {};
+  /// Null unless the handler of the latest loop is with_dead_letters itself, and the application has not polled since.
+  std::shared_ptr<const letter_route> loop_route = {};
 
-  /// Whether the failure policy writes dead letters.
-  [[nodiscard]] bool has_letters() const noexcept { return config.on_failure.dead_letters.writer != nullptr; }
+  /// Whether any record may have a letter_route.
+  [[nodiscard]] bool has_letters() const noexcept { return policy_route || link->has_routes; }
+  /// Null if this record cannot get a dead letter.
+  [[nodiscard]] std::shared_ptr<const letter_route> route_of(share_lease& lease, std::int64_t offset) const {
+    if (policy_route) return policy_route;
+    const auto own = lease.route_of(offset);
+    return own ? own : lease.loop_route;
+  }
   /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {
     if (when > now) deadline = std::min(deadline, when);

@@ -68,6 +68,7 @@ bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpos
   auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);
   if (kept == kept_for::nothing) next->copy_records_out();
   next->kept = purpose;
+  if (auto route = route_of(offset)) next->set_route(offset, std::move(route));
   next->attempt = attempt + (purpose == kept_for::next_attempt ? 1 : 0);
   next->waits = waits + (purpose == kept_for::same_attempt ? 1 : 0);
   if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
@@ -85,6 +86,18 @@ bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpos
 std::vector<std::shared_ptr<share_lease>> share_lease::take_successors() {
   const std::lock_guard lock(mutex_);
   return std::exchange(successors_, {});
+}
+
+std::shared_ptr<const letter_route> share_lease::route_of(std::int64_t offset) {
+  const std::lock_guard lock(mutex_);
+  return routes_.empty() ? nullptr : routes_[static_cast<std::size_t>(offset - first_offset)];
+}
+
+void share_lease::set_route(std::int64_t offset, std::shared_ptr<const letter_route> route) {
+  from->link->has_routes = true;
+  const std::lock_guard lock(mutex_);
+  routes_.resize(states.size());
+  routes_[static_cast<std::size_t>(offset - first_offset)] = std::move(route);
 }
 
 }  // namespace kafka::client

@@ -20,6 +20,7 @@
 #include <vector>
 
 #include <kafka/acquired_records.hpp>
+#include <kafka/failure_policy.hpp>
 
 #include "base/time.hpp"
 #include "protocol/records/record_chunk.hpp"
@@ -61,6 +62,12 @@ struct letter_pause {
   steady_time until{};
 };
 
+/// Where the share_machine writes the dead letters of records that no handler has.
+struct letter_route {
+  dead_letter_topic to;
+  std::string group;
+};
+
 /// The part of a share consumer's state that each share_lease needs. It may outlive the consumer, and any thread may
 /// use it.
 struct share_link {
@@ -88,6 +95,8 @@ struct share_link {
   const int configured_limit;
   /// dead_letter_options::attempts, which should not exceed the limit; 0 without with_dead_letters.
   std::atomic<int> letter_attempts{0};
+  /// with_dead_letters has given a letter_route to a record or a loop.
+  std::atomic<bool> has_routes{false};
   /// A loop is running whose share_attempt objects may have to save a record after the consumer has closed.
   std::atomic<bool> is_guarded{false};
   /// The group's delivery limit according to DescribeConfigs, or 0 if no response has arrived, or the last one was a
@@ -265,6 +274,10 @@ struct share_lease {
   /// receives the record again. Returns false if the record's state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, kept_for purpose, std::optional<unwritten_letter> unwritten = {});
   [[nodiscard]] std::vector<std::shared_ptr<share_lease>> take_successors();
+  /// The route of the with_dead_letters that has last had this record, or null. An application may choose among several
+  /// for each record.
+  [[nodiscard]] std::shared_ptr<const letter_route> route_of(std::int64_t offset);
+  void set_route(std::int64_t offset, std::shared_ptr<const letter_route> route);
 
   const std::shared_ptr<const origin> from;
   const std::int64_t first_offset;
@@ -310,6 +323,8 @@ struct share_lease {
   steady_time withdraw_at = never;
   /// At some time, the limit that the brokers had confirmed allowed a further delivery of these redelivered records.
   bool has_seemed_safe = false;
+  /// For redelivered records: share_context::loop_route when the member got them, or else the next one.
+  std::shared_ptr<const letter_route> loop_route;
   /// Empty, or for each record: its letter from abandoned_records::save(), if any.
   std::vector<std::shared_ptr<const letter_write>> copies;
 
@@ -324,6 +339,8 @@ struct share_lease {
   std::mutex mutex_;  // guards what follows
   record_chunk records_;
   std::vector<std::shared_ptr<share_lease>> successors_;
+  /// Empty, or one for each record.
+  std::vector<std::shared_ptr<const letter_route>> routes_;
 };
 
 /// Records that are waiting for a poll: the last `chunk.count` records of their share_lease.

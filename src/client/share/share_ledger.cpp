@@ -71,7 +71,7 @@ void share_ledger::add(const acquisition& acquired, steady_time since, std::chro
   for (const acknowledged_span& one : acquired.answered) supersede(acquired.from->key, one.first, one.last);
   for (const leased_chunk& one : acquired.records) {
     start_lock(*leases_.emplace_back(one.lease), since, duration);
-    note_safety(*one.lease);
+    note_redelivery(*one.lease);
     // If locks are not renewed, a redelivered record that the application does not reach is not released. Its lock
     // expires instead.
     if (one.lease->deliveries == 1 || context_.renews_locks)
@@ -239,7 +239,7 @@ bool share_ledger::collect(bool listens) {
   const bool is_stopping = context_.link->is_stopping;
   for (std::size_t at = 0; at < leases_.size(); ++at) {
     const std::shared_ptr<share_lease> lease = leases_[at];  // successors join the list
-    note_safety(*lease);
+    note_redelivery(*lease);
     if (lease->news.exchange(listens ? attention::listening : attention::quiet) == attention::changed) {
       has_news = true;
       context_.active_at = context_.now;
@@ -270,8 +270,12 @@ bool share_ledger::save_waiting(abandoned_records& abandoned, bool retries) {
     if (first && lease->may_be_last() && abandoned.save(*lease, *first, lease->last_offset(), retries).is_writing)
       is_writing = true;
   }
+  return is_writing;
+}
+
+bool share_ledger::releases_redelivery() const noexcept {
   const auto is_checked = [](const entry& one) { return one.needs_check; };
-  return is_writing || std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
+  return std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
 }
 
 void share_ledger::release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned) {
@@ -397,8 +401,10 @@ void share_ledger::fail_sent(const error& why) {
   for (const entry& one : std::exchange(sent_, {})) finish(one, why);
 }
 
-void share_ledger::note_safety(share_lease& lease) const noexcept {
-  if (lease.deliveries > 1 && context_.link->confirmed_limit != 0 && !lease.may_be_last()) lease.has_seemed_safe = true;
+void share_ledger::note_redelivery(share_lease& lease) const noexcept {
+  if (lease.deliveries <= 1) return;
+  if (context_.link->confirmed_limit != 0 && !lease.may_be_last()) lease.has_seemed_safe = true;
+  if (!lease.loop_route) lease.loop_route = context_.loop_route;
 }
 
 void share_ledger::finish(const entry& one, const error& why) {

@@ -35,9 +35,10 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
-  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter, or a release that
-  /// released_records must check, is in flight.
+  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter is in flight.
   [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
+  /// Whether a release that released_records must check has no result yet.
+  [[nodiscard]] bool releases_redelivery() const noexcept;
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
   /// Marks the locks as lost in each partition for which `why` returns an error.
@@ -98,8 +99,8 @@ class share_ledger {
   void start_lock(share_lease& lease, steady_time since, std::chrono::milliseconds duration) const;
   /// Marks the earlier locks of these offsets as lost, because the offsets were acquired again.
   void supersede(const share_key& key, std::int64_t first, std::int64_t last);
-  /// Updates share_lease::has_seemed_safe.
-  void note_safety(share_lease& lease) const noexcept;
+  /// Updates share_lease::has_seemed_safe and share_lease::loop_route.
+  void note_redelivery(share_lease& lease) const noexcept;
   void finish(const entry& one, const error& why);
 
   share_context& context_;

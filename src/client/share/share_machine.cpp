@@ -27,6 +27,8 @@ share_machine::share_machine(consumer_config config, std::function<void()> wake,
     : context_{std::move(config), nullptr, random_source(seed)} {
   const auto& limit = context_.config.share_delivery_count_limit;
   context_.link = std::make_shared<share_link>(std::move(wake), limit.is_set() ? std::int32_t{limit} : 0);
+  if (const dead_letter_topic& to = context_.config.on_failure.dead_letters; to.writer)
+    context_.policy_route = std::make_shared<letter_route>(letter_route{to, context_.config.group_id});
   uuid id;
   for (auto& part : id.bytes) part = static_cast<std::uint8_t>(context_.random.next());
   context_.member_id = id.str();
@@ -212,8 +214,11 @@ void share_machine::end_flushes() {
 void share_machine::follow_saves() {
   if (saves_.empty()) return;
   const bool is_new = std::exchange(has_new_save_, false);
-  bool is_busy = expects_records() || released_.is_busy();
-  for (auto& [id, session] : sessions_) is_busy = session.ledger().save_waiting(abandoned_, is_new) || is_busy;
+  bool is_busy = released_.is_busy() || (context_.policy_route && expects_records());
+  for (auto& [id, session] : sessions_) {
+    if (context_.policy_route && session.ledger().save_waiting(abandoned_, is_new)) is_busy = true;
+    is_busy = is_busy || session.ledger().releases_redelivery();
+  }
   std::erase_if(saves_, [&](const auto& one) {
     if (is_busy && !context_.has_reached(one.second)) return false;
     context_.out.flushes.emplace_back(one.first, error());

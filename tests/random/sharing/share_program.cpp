@@ -58,7 +58,7 @@ class share_program {
     board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
     drawn.has_policy = drawn.has_dead_letters && chance(60);
     drawn.hides_limit = chance(30);
-    drawn.lowers_limit = drawn.has_policy && !drawn.hides_limit && drawn.attempts_max > 2 && chance(50);
+    drawn.lowers_limit = drawn.has_dead_letters && !drawn.hides_limit && drawn.attempts_max > 2 && chance(50);
     if (has_default_settings) drawn.retry_delay = consumer_config().share_retry_backoff;
     return drawn;
   }
