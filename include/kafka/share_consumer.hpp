@@ -171,8 +171,9 @@ struct dead_letter_options {
 /// again, so that the broker has a delivery left if this member exits before the write succeeds. If a write blocks and
 /// then fails, further writes pause for as long as that write has blocked.
 ///
-/// While `writer` is open, the consumer also uses it for a record that the group skips because its limit was lowered,
-/// and for one that close() releases on its last delivery.
+/// Unless `writer` is transactional or has acks::none, the consumer also uses it while it is open: for a record that
+/// the group skips because its limit was lowered, and for one that the end of a loop or close() leaves on its last
+/// delivery.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic, attempts or a handler.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

@@ -1,5 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 // Share loops in a group whose delivery limit is unknown, or is lowered while they run.
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/post.hpp>
+
 #include "fake/share_policy_loop.hpp"
 
 namespace kafka::test {
@@ -306,6 +310,53 @@ TEST_CASE("with_dead_letters also saves the records that its stop releases unsee
   worker.run(with_dead_letters(jobs.writer, {"first", "g", 5}, handle));
   REQUIRE(jobs.letters("first") == std::vector<std::string>{"2"});
   REQUIRE_FALSE(worker.close());
+}
+
+TEST_CASE("a cancelled loop of with_dead_letters writes letters for its waiting records only on their last delivery") {
+  const bool is_last = GENERATE(true, false);
+  redelivered_jobs jobs;
+  jobs.cluster.control(api_key::describe_configs,
+                       [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+  consumer_config config = jobs.config();
+  if (is_last) config.share_delivery_count_limit = 2;
+  boost::asio::io_context context;
+  boost::asio::cancellation_signal cancel;
+  {
+    async::producer writer(context, {.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+    async::share_consumer worker(context, config);
+    worker.subscribe({"t"});
+    const auto handle = [&](const acquired_record& job) -> awaitable<void> {
+      job.accept();
+      if (job.offset() == 0) co_return;  // after one quick job, the loop acquires the other two
+      boost::asio::post(context, [&] { cancel.emit(boost::asio::cancellation_type::terminal); });
+      boost::asio::steady_timer timer(context, 1h);
+      co_await timer.async_wait(boost::asio::use_awaitable);
+    };
+    bool has_ended = false;
+    error failure;
+    worker.async_run(1, async::with_dead_letters(writer, {"first", "g", 2}, handle), failure,
+                     boost::asio::bind_cancellation_slot(cancel.slot(), [&](auto) { has_ended = true; }));
+    while (!has_ended) context.run_one();
+    REQUIRE(failure == client_errc::cancelled);
+    REQUIRE(jobs.letters("first").size() == (is_last ? 1 : 0));
+  }
+  context.restart();
+  context.run();
+  REQUIRE(jobs.letters("first").size() == (is_last ? 1 : 0));
+}
+
+TEST_CASE("after a lowered limit, with_dead_letters keeps its own topic beside that of the failure policy") {
+  policy_loop jobs(5, 1);
+  jobs.cluster.create_topic("own");
+  jobs.write_letters();
+  jobs.wrapping = {"own", "g", 5};
+  jobs.stop_at_problem = true;
+  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
+    jobs.set_limit(2);
+    poison(job);
+  }));
+  REQUIRE(jobs.cluster.records("own", 0).size() == 1);
+  REQUIRE(jobs.letters().empty());
 }
 
 TEST_CASE("closing repeats the letter of with_dead_letters that has failed on a record's last delivery") {

@@ -112,24 +112,49 @@ TEST_CASE("without dead letters, a limit that cannot be read after a release har
              GENERATE(broker_errc::unknown_server_error, broker_errc::group_authorization_failed));
   const steady_time begin = world.now();
   REQUIRE_FALSE(member.user.close());
-  REQUIRE(world.now() - begin <= 2s);
+  REQUIRE(world.now() - begin <= 3s);
   REQUIRE_FALSE(member.user.given_up);
   REQUIRE(member.user.log.find("after the release of offsets 0 to 2 of t") != std::string::npos);
 }
 
 TEST_CASE("only a member with dead letters pauses, and says so, while many released records wait for the limit") {
   const bool has_letters = GENERATE(true, false);
+  const bool has_many = GENERATE(true, false);
   share_world world;
-  world.fill(297);
+  world.fill(has_many ? 40'200 : 2000);
   member_with_letters member(world, has_letters);
   share_user& user = member.user;
-  world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 8);
-  for (const acquired_record& one : user.poll()) one.offset() % 2 == 0 ? one.accept() : one.release();
-  REQUIRE(user.flush().empty());
-  REQUIRE(user.poll(3s).empty() == has_letters);
-  REQUIRE(user.problems.size() == (has_letters ? 1 : 0));
-  REQUIRE_FALSE(user.poll(1min).empty());
+  world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 10);
+  for (acquired_records found; !(found = user.poll(3s)).empty();) {
+    for (const acquired_record& one : found)
+      one.attempt() == 1 || (one.attempt() == 2 && one.offset() % 2 == 0) ? one.release() : one.accept();
+  }
+  REQUIRE(user.problems.size() == (has_letters && has_many ? 1 : 0));
+  REQUIRE(user.poll(2min).empty() == !(has_letters && has_many));
   REQUIRE(member.offsets.empty());
+}
+
+TEST_CASE("the check of a released record does not keep its batch in memory") {
+  share_world world;
+  world.fill(5000);
+  consumer_config config{.poll_records_max = 1, .exact_records = true};
+  config.on_failure.dead_letters = letter_rules(5).policy.dead_letters;
+  share_user user(world, config);
+  first_of(user.poll()).release();
+  const acquired_records found = user.poll();
+  client::share_lease& lease = client::acquired_queue::lease_of(first_of(found));
+  const auto copy = lease.extract(0, 0)->records_from(0, 1);
+  REQUIRE(copy.data.bytes().pinned_bytes() < lease.records_from(0, 1).data.bytes().pinned_bytes() / 10);
+  REQUIRE((*records(std::vector{copy}).begin()).value().view() == "0");
+}
+
+TEST_CASE("a release that a slow broker confirms late during closing is still checked") {
+  share_world world;
+  member_with_letters member(world, false);
+  world.answer(api_key::share_acknowledge, fake_verdict{fake_verdict::kind::delay, {}, 5s}, 1);
+  world.set("share.delivery.count.limit", "2");
+  REQUIRE_FALSE(member.user.close());
+  REQUIRE(member.user.given_up.message().find("offsets 0 to 2") != std::string::npos);
 }
 
 TEST_CASE("closing saves or reports a waiting record once after the member has noticed a lowered limit") {

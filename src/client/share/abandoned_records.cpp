@@ -30,13 +30,15 @@ abandoned_records::letters abandoned_records::save(share_lease& lease, std::int6
   lease.copies.resize(lease.states.size());
   if (lease.letter && lease.letter->write && lease.letter->write->state != letter_state::failed)
     lease.copies[0] = lease.letter->write;
+  // The attempts of with_dead_letters are often below the limit, so it would copy whole batches of good records.
+  const bool is_needed = context_.policy_route || lease.letter || lease.deliveries >= context_.link->likely_limit();
   letters out;
   const auto count = static_cast<std::size_t>(last - first + 1);
   for (const record_view& one : records(std::vector{lease.records_from(first, count)})) {
     const auto route = context_.route_of(lease, one.offset());
-    if (!route) continue;
-    why.group = route->group;
     auto& copy = lease.copies[static_cast<std::size_t>(one.offset() - lease.first_offset)];
+    if (!route || (!copy && !is_needed)) continue;
+    why.group = route->group;
     if (!copy || (retries && copy->state == letter_state::failed))
       copy = start_letter(lease.from->link, route->to, one, why, [](const error&) {});
     const letter_state state = copy->state;

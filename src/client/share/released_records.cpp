@@ -11,21 +11,35 @@ namespace kafka::client {
 
 namespace {
 
-constexpr std::size_t many_with_letters = 100;
-constexpr std::size_t many_without_letters = 10'000;
+/// The limit is read at once for this many ranges, or bytes of their records. Twice as many pause the fetches or,
+/// without dead letters, are given up.
+constexpr std::size_t many_ranges = 10'000;
+constexpr std::size_t many_bytes = std::size_t{16} << 20U;
 constexpr backoff letter_retry{std::chrono::milliseconds(100), std::chrono::seconds(30)};
 
 }  // namespace
 
+void released_records::add(released_range range) {
+  // A release that a slow broker has just confirmed must leave time for its check.
+  if (range.leader != any_node) close_by_ = never;
+  std::size_t bytes = 0;
+  if (auto own = context_.has_letters() ? range.lease->extract(range.first, range.last) : nullptr) {
+    bytes = own->records_from(range.first, 1).data.bytes().pinned_bytes();
+    range.lease = std::move(own);
+  }
+  bytes_ += bytes;
+  unchecked_.push_back({std::move(range), limit_.lookups(), bytes});
+}
+
 void released_records::step(bool retries) {
-  for (released_range& one : std::exchange(context_.released, {}))
-    unchecked_.push_back({std::move(one), limit_.lookups()});
+  for (released_range& one : std::exchange(context_.released, {})) add(std::move(one));
   watch_lookup();
   const auto is_read = [this](const unchecked_range& one) { return limit_.has_read_after(one.lookups, one.leader); };
   // Each lookup is made for the oldest range, so the others need no look before that one has its result.
   if (!unchecked_.empty() && is_read(unchecked_.front())) {
     std::erase_if(unchecked_, [&](const unchecked_range& one) {
       if (!is_read(one)) return false;
+      bytes_ -= one.bytes;
       if (one.lease->may_be_last()) skipped_.push_back({one});
       return true;
     });
@@ -46,10 +60,10 @@ void released_records::watch_lookup() {
   is_late_ = context_.has_reached(close_by_);
   if (context_.has_letters()) {
     const error& failure = limit_.last_failure();
-    const bool is_stuck = failure && !unchecked_.empty() && has_many();
+    const bool is_stuck = failure && is_full();
     if (!std::exchange(has_reported_pause_, is_stuck) && is_stuck)
       context_.report(failure.with_context("fetching pauses until the group's delivery limit can be read"));
-  } else if (context_.link->confirmed_limit == 0 || unchecked_.size() >= 2 * many_without_letters) {
+  } else if (context_.link->confirmed_limit == 0 || is_full()) {
     (void)give_up();
   }
 }
@@ -72,13 +86,17 @@ bool released_records::write_letters(skipped_range& range, bool retries) {
 
 error released_records::give_up() {
   if (unchecked_.empty()) return {};
-  const unchecked_range& first = unchecked_.front();
-  std::string what = "could not read the group's delivery limit after the release of " +
-                     describe(*first.lease, first.first, first.last);
-  if (unchecked_.size() > 1) what += ", and of " + counted(unchecked_.size() - 1, "further range");
-  unchecked_.clear();
-  context_.out.log.push_back({log_level::warning, what});
-  return context_.has_letters() ? error(client_errc::timed_out, std::move(what)) : error();
+  const auto text_of = [](const unchecked_range& one) {
+    return "could not read the group's delivery limit after the release of " +
+           describe(*one.lease, one.first, one.last);
+  };
+  const auto all = std::exchange(unchecked_, {});
+  bytes_ = 0;
+  std::string what = text_of(all.front());
+  if (all.size() > 1) what += ", and of " + counted(all.size() - 1, "further range");
+  if (!context_.has_letters()) return context_.out.log.push_back({log_level::warning, what}), error();
+  for (const unchecked_range& one : all) context_.out.log.push_back({log_level::warning, text_of(one)});
+  return {client_errc::timed_out, std::move(what)};
 }
 
 std::optional<std::int32_t> released_records::broker_to_ask() const noexcept {
@@ -86,7 +104,11 @@ std::optional<std::int32_t> released_records::broker_to_ask() const noexcept {
 }
 
 bool released_records::has_many() const noexcept {
-  return unchecked_.size() + skipped_.size() >= (context_.has_letters() ? many_with_letters : many_without_letters);
+  return unchecked_.size() >= many_ranges || bytes_ >= many_bytes;
+}
+
+bool released_records::is_full() const noexcept {
+  return unchecked_.size() >= 2 * many_ranges || bytes_ >= 2 * many_bytes;
 }
 
 }  // namespace kafka::client

@@ -10,8 +10,9 @@
 namespace kafka::client {
 
 /// How long the end of a loop, and closing, wait for released_records unless the failure policy writes dead letters. A
-/// limit is rarely lowered, so this should hardly delay a shutdown during an outage.
-inline constexpr std::chrono::seconds check_wait_without_policy{2};
+/// limit is rarely lowered, so this should hardly delay a shutdown during an outage. It leaves limit_lookup time to ask
+/// a second broker.
+inline constexpr std::chrono::seconds check_wait_without_policy{3};
 
 /// The redelivered records that a member has released because the group's limit seemed to allow another delivery. An
 /// administrator can lower the limit at any moment, so only a lookup after the release shows that the group has not
@@ -36,13 +37,14 @@ class released_records {
   [[nodiscard]] bool is_busy() const noexcept { return (!unchecked_.empty() && !is_late_) || is_writing_; }
   /// Whether so many ranges wait that the limit should be read at once.
   [[nodiscard]] bool has_many() const noexcept;
-  /// With dead letters, each range keeps the memory of a response.
-  [[nodiscard]] bool holds_up_fetches() const noexcept { return context_.has_letters() && has_many(); }
+  [[nodiscard]] bool holds_up_fetches() const noexcept { return context_.has_letters() && is_full(); }
 
  private:
   struct unchecked_range : released_range {
     /// The lookups that had begun before the release was complete.
     std::uint64_t lookups = 0;
+    /// The memory that its records keep alive.
+    std::size_t bytes = 0;
   };
   struct skipped_range : released_range {
     unsigned failures = 0;
@@ -50,6 +52,8 @@ class released_records {
     steady_time write_at = {};
   };
 
+  void add(released_range range);
+  [[nodiscard]] bool is_full() const noexcept;
   /// Reports a failing lookup that holds up fetches, or stops waiting for it.
   void watch_lookup();
   /// Returns whether all letters of the range are written, or their producer is closed.
@@ -59,6 +63,8 @@ class released_records {
   const limit_lookup& limit_;
   abandoned_records& abandoned_;
   std::vector<unchecked_range> unchecked_;
+  /// The sum of their `bytes`.
+  std::size_t bytes_ = 0;
   std::vector<skipped_range> skipped_;
   bool is_writing_ = false;
   bool has_reported_pause_ = false;

@@ -71,8 +71,7 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   if (is_rejected && !has_letters()) return settle(acknowledged::reject), false;
 
   const share_link& link = *lease_.from->link;
-  const int known_limit = rules_.stated.attempts != 0 ? rules_.stated.attempts : link.known_limit();
-  const int limit = known_limit != 0 ? known_limit : default_delivery_limit;
+  const int limit = rules_.stated.attempts != 0 ? rules_.stated.attempts : link.likely_limit();
   const bool is_cut_short = link.is_closed || (is_interrupted && !is_rejected);
   reason_ = is_rejected    ? "the handler rejected the record"
             : is_cut_short ? "the handler was interrupted on the record's last delivery"

@@ -63,6 +63,21 @@ void share_lease::copy_records_out() {
   }
 }
 
+std::shared_ptr<share_lease> share_lease::extract(std::int64_t first, std::int64_t last) {
+  record_chunk wanted = records_from(first, static_cast<std::size_t>(last - first + 1));
+  if (wanted.count == 0) return nullptr;
+  auto out = std::make_shared<share_lease>(from, first, std::move(wanted), deliveries);
+  out->copy_records_out();
+  out->attempt = attempt;
+  out->loop_route = loop_route;
+  if (letter) out->letter = std::make_unique<unwritten_letter>(*letter);
+  for (std::int64_t at = first; at <= last; ++at) {
+    if (auto route = route_of(at)) out->set_route(at, std::move(route));
+    if (!copies.empty()) out->copies.push_back(copies[static_cast<std::size_t>(at - first_offset)]);
+  }
+  return out;
+}
+
 bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpose,
                        std::optional<unwritten_letter> unwritten) {
   auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);

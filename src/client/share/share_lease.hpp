@@ -78,6 +78,11 @@ struct share_link {
     const int confirmed = confirmed_limit;
     return confirmed != 0 ? confirmed : configured_limit;
   }
+  /// known_limit(), or else the default of brokers.
+  [[nodiscard]] int likely_limit() const noexcept {
+    const int known = known_limit();
+    return known != 0 ? known : default_delivery_limit;
+  }
   /// The lowest limit that the group may have. Whatever could lose a record must assume this one.
   [[nodiscard]] int lowest_limit() const noexcept {
     const int known = known_limit();
@@ -270,6 +275,9 @@ struct share_lease {
   /// Replaces that reference with a copy of the records, unless they make up much of the buffer. Brokers redeliver a
   /// record with its whole batch, so each record that waits could otherwise keep a batch of its own alive.
   void copy_records_out();
+  /// For share_ledger: a share_lease with only what the dead letters of these records need, and little other memory.
+  /// Null after forget_records().
+  [[nodiscard]] std::shared_ptr<share_lease> extract(std::int64_t first, std::int64_t last);
   /// Moves a record to a new share_lease, its "successor", without releasing its lock. After a delay, the application
   /// receives the record again. Returns false if the record's state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, kept_for purpose, std::optional<unwritten_letter> unwritten = {});

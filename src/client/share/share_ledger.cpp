@@ -270,12 +270,8 @@ bool share_ledger::save_waiting(abandoned_records& abandoned, bool retries) {
     if (first && lease->may_be_last() && abandoned.save(*lease, *first, lease->last_offset(), retries).is_writing)
       is_writing = true;
   }
-  return is_writing;
-}
-
-bool share_ledger::releases_redelivery() const noexcept {
   const auto is_checked = [](const entry& one) { return one.needs_check; };
-  return std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
+  return is_writing || std::ranges::any_of(queued_, is_checked) || std::ranges::any_of(sent_, is_checked);
 }
 
 void share_ledger::release_open(const std::shared_ptr<share_lease>& lease, abandoned_records& abandoned) {

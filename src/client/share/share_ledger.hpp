@@ -35,10 +35,9 @@ class share_ledger {
   /// With `listens`, the next acknowledgement wakes the share_machine. Returns whether the application changed any
   /// share_lease.
   bool collect(bool listens);
-  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter is in flight.
+  /// Calls abandoned_records::save() for the waiting last deliveries. Returns whether a letter, or a release that
+  /// released_records must check, is in flight.
   [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
-  /// Whether a release that released_records must check has no result yet.
-  [[nodiscard]] bool releases_redelivery() const noexcept;
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
   /// Marks the locks as lost in each partition for which `why` returns an error.

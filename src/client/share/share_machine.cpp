@@ -214,11 +214,8 @@ void share_machine::end_flushes() {
 void share_machine::follow_saves() {
   if (saves_.empty()) return;
   const bool is_new = std::exchange(has_new_save_, false);
-  bool is_busy = released_.is_busy() || (context_.policy_route && expects_records());
-  for (auto& [id, session] : sessions_) {
-    if (context_.policy_route && session.ledger().save_waiting(abandoned_, is_new)) is_busy = true;
-    is_busy = is_busy || session.ledger().releases_redelivery();
-  }
+  bool is_busy = expects_records() || released_.is_busy();
+  for (auto& [id, session] : sessions_) is_busy = session.ledger().save_waiting(abandoned_, is_new) || is_busy;
   std::erase_if(saves_, [&](const auto& one) {
     if (is_busy && !context_.has_reached(one.second)) return false;
     context_.out.flushes.emplace_back(one.first, error());

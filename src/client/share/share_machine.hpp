@@ -57,9 +57,8 @@ class share_machine final : public attached_machine {
   void mark_closed() noexcept { context_.link->is_closed = true; }
   void flush(operation_id operation, steady_time until) { flushes_.add(operation, {operation}, until); }
   void cancel_flush(operation_id operation) { flushes_.erase(operation); }
-  /// Writes the dead letters of released_records and, for the failure policy, those of the waiting last deliveries.
-  /// Also waits for the fetches and releases in flight that may add some. Completes like a flush, but without an error:
-  /// closing repeats and reports the letters that have failed.
+  /// Writes the dead letters of abandoned_records::save() and of released_records, also for the fetches and releases in
+  /// flight. Completes like a flush, but without an error: closing repeats and reports the letters that have failed.
   void save_waiting(operation_id operation, steady_time until) {
     saves_.emplace_back(operation, until);
     has_new_save_ = true;
