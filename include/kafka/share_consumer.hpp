@@ -172,8 +172,8 @@ struct dead_letter_options {
 /// then fails, further writes pause for as long as that write has blocked.
 ///
 /// Unless `writer` is transactional or has acks::none, the consumer also uses it while it is open: for a record that
-/// the group skips because its limit was lowered, and for one that the end of a loop or close() leaves on its last
-/// delivery.
+/// the group skips because its limit was lowered, and for one that the end of a loop or close() leaves on its known
+/// last delivery.
 ///
 /// `writer` must outlive the result. Throws kafka::error (invalid_argument) without a topic, attempts or a handler.
 [[nodiscard]] share_consumer::record_handler with_dead_letters(producer& writer KAFKA_BORROWED,

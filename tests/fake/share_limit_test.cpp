@@ -313,10 +313,12 @@ TEST_CASE("with_dead_letters also saves the records that its stop releases unsee
 }
 
 TEST_CASE("a cancelled loop of with_dead_letters writes letters for its waiting records only on their last delivery") {
-  const bool is_last = GENERATE(true, false);
+  const auto [is_last, is_denied] = GENERATE(std::pair(true, true), std::pair(true, false), std::pair(false, true));
   redelivered_jobs jobs;
-  jobs.cluster.control(api_key::describe_configs,
-                       [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+  if (is_denied) {
+    jobs.cluster.control(api_key::describe_configs,
+                         [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
+  }
   consumer_config config = jobs.config();
   if (is_last) config.share_delivery_count_limit = 2;
   boost::asio::io_context context;
@@ -345,21 +347,24 @@ TEST_CASE("a cancelled loop of with_dead_letters writes letters for its waiting 
   REQUIRE(jobs.letters("first").size() == (is_last ? 1 : 0));
 }
 
-TEST_CASE("after a lowered limit, with_dead_letters keeps its own topic beside that of the failure policy") {
-  policy_loop jobs(5, 1);
-  jobs.cluster.create_topic("own");
-  jobs.write_letters();
-  jobs.wrapping = {"own", "g", 5};
-  jobs.stop_at_problem = true;
-  REQUIRE_FALSE(jobs.run([&](const acquired_record& job) {
-    jobs.set_limit(2);
-    poison(job);
-  }));
-  REQUIRE(jobs.cluster.records("own", 0).size() == 1);
-  REQUIRE(jobs.letters().empty());
+TEST_CASE("after a lowered limit, the failure policy writes the letters for which with_dead_letters has no producer") {
+  redelivered_jobs jobs;
+  consumer_config config = jobs.config();
+  config.on_failure.dead_letters = dead_letters_to(jobs.writer, "first");
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  const acquired_records found = worker.poll(30s);
+  producer brief({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  for (const acquired_record& job : found) REQUIRE_THROWS(with_dead_letters(brief, {"second", "g", 5}, poison)(job));
+  REQUIRE_FALSE(brief.close());
+  jobs.set_limit(2);
+  for (const acquired_record& job : found) job.release();
+  REQUIRE_FALSE(worker.close());
+  REQUIRE(jobs.letters("first").size() == 3);
 }
 
-TEST_CASE("closing repeats the letter of with_dead_letters that has failed on a record's last delivery") {
+TEST_CASE("a letter of with_dead_letters that has failed on a record's last delivery is later written once") {
+  const bool restarts = GENERATE(false, true);
   job_queue jobs(1);
   jobs.set_limit(2);
   REQUIRE(jobs.member().poll(30s).size() == 1);
@@ -369,9 +374,17 @@ TEST_CASE("closing repeats the letter of with_dead_letters that has failed on a 
   jobs.cluster.control(api_key::produce, [&](fake_request& request) {
     return is_broken ? request.fail(broker_errc::invalid_record) : request.pass();
   });
-  share_consumer worker = jobs.member();
-  worker.run(with_dead_letters(writer, {"failed", "g", 2}, poison), {}, [&](const error&) { worker.stop(); });
+  std::stop_source first;
+  std::stop_source second;
+  share_consumer worker = jobs.member([&](const decided_range&) { second.request_stop(); });
+  const auto handler = with_dead_letters(writer, {"failed", "g", 2}, poison);
+  worker.run(handler, first.get_token(), [&](const error&) {
+    // The loop repeats the write once after its stop, and once more when it ends.
+    if (!first.request_stop() && restarts) is_broken = false;
+  });
+  REQUIRE(jobs.cluster.records("failed", 0).size() == (restarts ? 1 : 0));
   is_broken = false;
+  if (restarts) worker.run(handler, second.get_token());
   REQUIRE_FALSE(worker.close());
   REQUIRE(jobs.cluster.records("failed", 0).size() == 1);
 }

@@ -27,20 +27,25 @@ abandoned_records::letters abandoned_records::save(share_lease& lease, std::int6
   letter_reason why{
       {}, lease.attempt, nullptr, "the consumer left the record unfinished on a delivery that may be its last"};
   if (const auto& own = lease.letter) why = {{}, why.attempts, own->thrown, own->thrown ? "" : own->reason};
-  lease.copies.resize(lease.states.size());
   if (lease.letter && lease.letter->write && lease.letter->write->state != letter_state::failed)
-    lease.copies[0] = lease.letter->write;
-  // The attempts of with_dead_letters are often below the limit, so it would copy whole batches of good records.
-  const bool is_needed = context_.policy_route || lease.letter || lease.deliveries >= context_.link->likely_limit();
+    lease.add_note(lease.first_offset, {nullptr, lease.letter->write});
+  // The attempts of with_dead_letters are often below the limit. If they stood in for an unknown one here, whole
+  // batches of good records would be copied.
+  const bool is_needed = context_.policy_route || lease.letter || context_.link->known_limit() != 0 ||
+                         lease.deliveries >= default_delivery_limit;
   letters out;
   const auto count = static_cast<std::size_t>(last - first + 1);
   for (const record_view& one : records(std::vector{lease.records_from(first, count)})) {
-    const auto route = context_.route_of(lease, one.offset());
-    auto& copy = lease.copies[static_cast<std::size_t>(one.offset() - lease.first_offset)];
+    auto [route, copy] = lease.note_of(one.offset());
+    if (!route) route = lease.loop_route;
+    // Only the policy's producer is meant to outlive the consumer.
+    if (context_.policy_route) route = context_.policy_route;
     if (!route || (!copy && !is_needed)) continue;
-    why.group = route->group;
-    if (!copy || (retries && copy->state == letter_state::failed))
+    if (!copy || (retries && copy->state == letter_state::failed)) {
+      why.group = route->group;
       copy = start_letter(lease.from->link, route->to, one, why, [](const error&) {});
+      lease.add_note(one.offset(), {nullptr, copy});
+    }
     const letter_state state = copy->state;
     if (state == letter_state::in_flight) out.is_writing = true;
     if (state == letter_state::failed && !out.failure) out.failure = copy->failure;
@@ -52,14 +57,13 @@ void abandoned_records::save_or_report(std::string_view event, const released_ra
                                        const error& cause) {
   share_lease& lease = *range.lease;
   save(lease, range.first, range.last, true);
-  const auto copy_of = [&](std::int64_t at) { return lease.copies[static_cast<std::size_t>(at - lease.first_offset)]; };
   for (std::int64_t at = range.first; at <= range.last; ++at) {
-    if (const auto copy = copy_of(at)) {
+    if (const auto copy = lease.note_of(at).copy) {
       if (copy->state != letter_state::written) letters_.push_back({range.lease, at, copy, event});
       continue;
     }
     const std::int64_t first = at;
-    while (at < range.last && !copy_of(at + 1)) ++at;
+    while (at < range.last && !lease.note_of(at + 1).copy) ++at;
     report(event, lease, first, at, how, cause);
   }
 }

@@ -71,7 +71,8 @@ bool share_attempt::needs_letter(std::exception_ptr thrown, bool is_interrupted)
   if (is_rejected && !has_letters()) return settle(acknowledged::reject), false;
 
   const share_link& link = *lease_.from->link;
-  const int limit = rules_.stated.attempts != 0 ? rules_.stated.attempts : link.likely_limit();
+  const int known_limit = rules_.stated.attempts != 0 ? rules_.stated.attempts : link.known_limit();
+  const int limit = known_limit != 0 ? known_limit : default_delivery_limit;
   const bool is_cut_short = link.is_closed || (is_interrupted && !is_rejected);
   reason_ = is_rejected    ? "the handler rejected the record"
             : is_cut_short ? "the handler was interrupted on the record's last delivery"
@@ -133,6 +134,12 @@ void share_attempt::write(steady_time now, const letter_callback& done) {
   share_link& link = *lease_.from->link;
   ++link.letters_in_flight;
   due_at_ = now;
+  // The end of an earlier loop may have repeated the write that had failed.
+  const auto copy = lease_.letter ? lease_.note_of(record_.offset()).copy : nullptr;
+  if (const letter_state state = copy ? copy->state.load() : letter_state::failed; state != letter_state::failed) {
+    written_ = copy;
+    return done(state == letter_state::written ? error() : lease_.letter->failure);
+  }
   std::unique_lock lock(link.pause_mutex);
   const letter_pause pause = link.pause;
   lock.unlock();

@@ -71,7 +71,7 @@ class share_attempt {
   /// dealt with here.
   share_attempt(const share_rules& rules, const acquired_record& record, bool guards = true)
       : rules_(rules), record_(record), lease_(acquired_queue::lease_of(record)) {
-    if (rules.stated.route && lease_.deliveries > 1) lease_.set_route(record.offset(), rules.stated.route);
+    if (rules.stated.route && lease_.deliveries > 1) lease_.add_note(record.offset(), {rules.stated.route, nullptr});
     if (guards) guard();
   }
 

@@ -80,11 +80,6 @@ struct share_context {
 
   /// Whether any record may have a letter_route.
   [[nodiscard]] bool has_letters() const noexcept { return policy_route || link->has_routes; }
-  /// Null if this record cannot get a dead letter.
-  [[nodiscard]] std::shared_ptr<const letter_route> route_of(share_lease& lease, std::int64_t offset) const {
-    if (auto own = lease.route_of(offset)) return own;
-    return lease.loop_route ? lease.loop_route : policy_route;
-  }
   /// Whether `when` has been reached. If not, schedules a step for that time.
   [[nodiscard]] bool has_reached(steady_time when) noexcept {
     if (when > now) deadline = std::min(deadline, when);

@@ -71,10 +71,7 @@ std::shared_ptr<share_lease> share_lease::extract(std::int64_t first, std::int64
   out->attempt = attempt;
   out->loop_route = loop_route;
   if (letter) out->letter = std::make_unique<unwritten_letter>(*letter);
-  for (std::int64_t at = first; at <= last; ++at) {
-    if (auto route = route_of(at)) out->set_route(at, std::move(route));
-    if (!copies.empty()) out->copies.push_back(copies[static_cast<std::size_t>(at - first_offset)]);
-  }
+  for (std::int64_t at = first; at <= last; ++at) out->add_note(at, note_of(at));
   return out;
 }
 
@@ -83,7 +80,7 @@ bool share_lease::keep(std::int64_t offset, acknowledged before, kept_for purpos
   auto next = std::make_shared<share_lease>(from, offset, records_from(offset, 1), deliveries);
   if (kept == kept_for::nothing) next->copy_records_out();
   next->kept = purpose;
-  if (auto route = route_of(offset)) next->set_route(offset, std::move(route));
+  next->add_note(offset, note_of(offset));
   next->attempt = attempt + (purpose == kept_for::next_attempt ? 1 : 0);
   next->waits = waits + (purpose == kept_for::same_attempt ? 1 : 0);
   if (unwritten) next->letter = std::make_unique<unwritten_letter>(std::move(*unwritten));
@@ -103,16 +100,19 @@ std::vector<std::shared_ptr<share_lease>> share_lease::take_successors() {
   return std::exchange(successors_, {});
 }
 
-std::shared_ptr<const letter_route> share_lease::route_of(std::int64_t offset) {
+letter_note share_lease::note_of(std::int64_t offset) {
   const std::lock_guard lock(mutex_);
-  return routes_.empty() ? nullptr : routes_[static_cast<std::size_t>(offset - first_offset)];
+  return notes_.empty() ? letter_note() : notes_[static_cast<std::size_t>(offset - first_offset)];
 }
 
-void share_lease::set_route(std::int64_t offset, std::shared_ptr<const letter_route> route) {
-  from->link->has_routes = true;
+void share_lease::add_note(std::int64_t offset, letter_note added) {
+  if (!added.route && !added.copy) return;
+  if (added.route) from->link->has_routes = true;
   const std::lock_guard lock(mutex_);
-  routes_.resize(states.size());
-  routes_[static_cast<std::size_t>(offset - first_offset)] = std::move(route);
+  notes_.resize(states.size());
+  letter_note& note = notes_[static_cast<std::size_t>(offset - first_offset)];
+  if (added.route) note.route = std::move(added.route);
+  if (added.copy) note.copy = std::move(added.copy);
 }
 
 }  // namespace kafka::client

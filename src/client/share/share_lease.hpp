@@ -78,11 +78,6 @@ struct share_link {
     const int confirmed = confirmed_limit;
     return confirmed != 0 ? confirmed : configured_limit;
   }
-  /// known_limit(), or else the default of brokers.
-  [[nodiscard]] int likely_limit() const noexcept {
-    const int known = known_limit();
-    return known != 0 ? known : default_delivery_limit;
-  }
   /// The lowest limit that the group may have. Whatever could lose a record must assume this one.
   [[nodiscard]] int lowest_limit() const noexcept {
     const int known = known_limit();
@@ -180,6 +175,14 @@ struct unwritten_letter {
   steady_time::duration pause{};
   /// The last write; null if a letter_pause prevented it.
   std::shared_ptr<const letter_write> write = {};
+};
+
+/// What is known of one record's dead letter outside its handler. Both may be null.
+struct letter_note {
+  /// From the with_dead_letters that has last had the record. An application may choose among several.
+  std::shared_ptr<const letter_route> route;
+  /// From abandoned_records::save().
+  std::shared_ptr<const letter_write> copy;
 };
 
 /// Records with consecutive offsets that one fetch has acquired, and their states. The application's acknowledgement of
@@ -282,10 +285,9 @@ struct share_lease {
   /// receives the record again. Returns false if the record's state is not `before`.
   bool keep(std::int64_t offset, acknowledged before, kept_for purpose, std::optional<unwritten_letter> unwritten = {});
   [[nodiscard]] std::vector<std::shared_ptr<share_lease>> take_successors();
-  /// The route of the with_dead_letters that has last had this record, or null. An application may choose among several
-  /// for each record.
-  [[nodiscard]] std::shared_ptr<const letter_route> route_of(std::int64_t offset);
-  void set_route(std::int64_t offset, std::shared_ptr<const letter_route> route);
+  [[nodiscard]] letter_note note_of(std::int64_t offset);
+  /// Sets those parts of the record's note that are not null in `added`.
+  void add_note(std::int64_t offset, letter_note added);
 
   const std::shared_ptr<const origin> from;
   const std::int64_t first_offset;
@@ -333,8 +335,6 @@ struct share_lease {
   bool has_seemed_safe = false;
   /// For redelivered records: share_context::loop_route when the member got them, or else the next one.
   std::shared_ptr<const letter_route> loop_route;
-  /// Empty, or for each record: its letter from abandoned_records::save(), if any.
-  std::vector<std::shared_ptr<const letter_write>> copies;
 
  private:
   static constexpr std::size_t withdrawn = ~(SIZE_MAX >> 1U);
@@ -348,7 +348,7 @@ struct share_lease {
   record_chunk records_;
   std::vector<std::shared_ptr<share_lease>> successors_;
   /// Empty, or one for each record.
-  std::vector<std::shared_ptr<const letter_route>> routes_;
+  std::vector<letter_note> notes_;
 };
 
 /// Records that are waiting for a poll: the last `chunk.count` records of their share_lease.

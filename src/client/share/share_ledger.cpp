@@ -149,8 +149,6 @@ void share_ledger::adopt_successors(share_lease& lease) {
     // one must renew at once.
     next->renew_at = lease.renew_at != never ? lease.renew_at : context_.now;
     mark_lost(*next, lease.why_lost);
-    if (!lease.copies.empty())
-      next->copies = {lease.copies[static_cast<std::size_t>(next->first_offset - lease.first_offset)]};
     next->offer_at = context_.now + (next->letter ? std::max(letter_delay_min, retry_delay(next->letter->writes))
                                                   : retry_delay(lease.attempt + lease.waits));
     if (next->kept == kept_for::next_attempt || next->kept == kept_for::same_attempt) ++context_.retry_counts.retries;
