@@ -51,7 +51,7 @@ void share_lease::forget_records() {
 
 void share_lease::copy_records_out() {
   const record_chunk fetched = records_from(first_offset, SIZE_MAX);
-  const records all(std::vector{fetched});
+  const auto all = records(std::vector{fetched});
   const std::vector<record_view> views(all.begin(), all.end());
   std::size_t bytes = 0;
   for (const record_view& one : views) bytes += one.key().size() + one.value().size();
