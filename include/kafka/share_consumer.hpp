@@ -139,7 +139,8 @@ class share_consumer {
   /// Sends the acknowledgements, releases all other records, and leaves the group. A waiting record whose delivery may
   /// be the last is also written to the dead-letter topic of consumer_config::on_failure, so close that producer later.
   /// Returns an error if such a record has no letter, or if one in a running handler may still need it. Otherwise it
-  /// returns the first failed acknowledgement that no call has reported, or timed_out. The consumer is closed anyway.
+  /// returns the first failed acknowledgement that no call has reported, or timed_out, also if the group's limit could
+  /// not be read after the release of a redelivered record. The consumer is closed anyway.
   error close(std::chrono::milliseconds timeout = std::chrono::seconds(30));
 
  private:

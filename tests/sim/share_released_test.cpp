@@ -105,16 +105,17 @@ TEST_CASE("closing repeats a failed lookup of the limit after a release, and nam
   REQUIRE((recovers ? !closed : closed.message().find("offsets 0 to 2 of t") != std::string::npos));
 }
 
-TEST_CASE("without dead letters, a limit that cannot be read after a release hardly delays closing, and is no error") {
+TEST_CASE("without dead letters, closing soon fails and names the released records if it cannot read the limit") {
   share_world world;
   member_with_letters member(world, false);
+  const bool is_denied = GENERATE(false, true);
   world.fail(api_key::describe_configs,
-             GENERATE(broker_errc::unknown_server_error, broker_errc::group_authorization_failed));
+             is_denied ? broker_errc::group_authorization_failed : broker_errc::unknown_server_error);
   const steady_time begin = world.now();
-  REQUIRE_FALSE(member.user.close());
+  const error closed = member.user.close();
   REQUIRE(world.now() - begin <= 3s);
-  REQUIRE_FALSE(member.user.given_up);
-  REQUIRE(member.user.log.find("after the release of offsets 0 to 2 of t") != std::string::npos);
+  REQUIRE((is_denied ? member.user.given_up : closed).message().find("offsets 0 to 2 of t") != std::string::npos);
+  REQUIRE(member.user.log.find("offsets 0 to 2 of t") != std::string::npos);
 }
 
 TEST_CASE("only a member with dead letters pauses, and says so, while many released records wait for the limit") {
@@ -249,7 +250,8 @@ TEST_CASE("without dead letters, a member keeps at most 20,000 released ranges f
     for (const acquired_record& one : found) one.attempt() < 2 + one.offset() % 2 ? one.release() : one.accept();
   }
   REQUIRE(world.state().start_offset == 41'000);
-  REQUIRE(user.log.find("further ranges") != std::string::npos);
+  REQUIRE(user.log.find("after releasing redelivered records at offsets 1 to ") != std::string::npos);
+  REQUIRE(user.close().message().find("offsets 1 to ") != std::string::npos);
 }
 
 }  // namespace

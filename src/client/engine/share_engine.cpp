@@ -428,7 +428,8 @@ void share_engine::take(actions& step) {
       queue_ = {};
       left.swap(leaving_);
       outcome = unreported_ ? unreported_ : *results.end;
-      if (results.given_up) outcome = results.given_up;
+      skipped_ = results.given_up ? results.given_up : results.unchecked;
+      if (results.given_up || !outcome) outcome = skipped_;
     }
   }
   wake_waiter();

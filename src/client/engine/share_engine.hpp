@@ -118,6 +118,10 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// Closes the share_machine, which leaves the group. `done` is called once, on any thread. The caller must keep the
   /// engine alive until then, and call shut_down() afterwards.
   void leave(steady_time until, std::function<void(error)> done);
+  /// After leave(): the error that names records which the group may skip although they are unfinished, if any.
+  [[nodiscard]] error skipped() const {
+    return locked([&] { return skipped_; });
+  }
   void shut_down(error why, std::function<void()> done, steady_time push_by = without_last_push);
 
   [[nodiscard]] const consumer_config& config() const noexcept { return config_; }
@@ -176,6 +180,7 @@ class share_engine final : public poll_waiter, public std::enable_shared_from_th
   /// The error of the first failed acknowledgement that has not been reported to the application. Closing returns it,
   /// unless share_results::given_up is set.
   error unreported_;
+  error skipped_;
   bool has_left_ = false;
   /// See letter_writer::hold. Kept until the consumer has left and its loops have ended.
   std::shared_ptr<const void> letter_hold_;

@@ -15,11 +15,14 @@ constexpr std::string_view without_letter = "without writing to the dead-letter 
 
 }  // namespace
 
-std::string describe(const share_lease& lease, std::int64_t first, std::int64_t last) {
+std::string describe(const topic_partition& partition, std::int64_t first, std::int64_t last) {
   const std::string offsets = first == last ? "offset " + std::to_string(first)
                                             : "offsets " + std::to_string(first) + " to " + std::to_string(last);
-  return offsets + " of " + to_string(lease.from->partition()) + " on delivery attempt " +
-         std::to_string(lease.deliveries);
+  return offsets + " of " + to_string(partition);
+}
+
+std::string describe(const share_lease& lease, std::int64_t first, std::int64_t last) {
+  return describe(lease.from->partition(), first, last) + " on delivery attempt " + std::to_string(lease.deliveries);
 }
 
 abandoned_records::letters abandoned_records::save(share_lease& lease, std::int64_t first, std::int64_t last,

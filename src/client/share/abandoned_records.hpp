@@ -10,7 +10,9 @@
 
 namespace kafka::client {
 
-/// For messages: the offsets, their partition and their delivery count.
+/// For messages: the offsets and their partition.
+[[nodiscard]] std::string describe(const topic_partition& partition, std::int64_t first, std::int64_t last);
+/// The same, with their delivery count.
 [[nodiscard]] std::string describe(const share_lease& lease, std::int64_t first, std::int64_t last);
 
 /// The unfinished records that a loop or the consumer leaves on a delivery that may be the last, so that the group may

@@ -2,10 +2,9 @@
 #include "client/share/released_records.hpp"
 
 #include <algorithm>
+#include <map>
 #include <string>
 #include <utility>
-
-#include "base/syntax/phrases.hpp"
 
 namespace kafka::client {
 
@@ -63,7 +62,7 @@ void released_records::watch_lookup() {
     const bool is_stuck = failure && is_full();
     if (!std::exchange(has_reported_pause_, is_stuck) && is_stuck)
       context_.report(failure.with_context("fetching pauses until the group's delivery limit can be read"));
-  } else if (context_.link->confirmed_limit == 0 || is_full()) {
+  } else if (is_full()) {
     (void)give_up();
   }
 }
@@ -85,18 +84,22 @@ bool released_records::write_letters(skipped_range& range, bool retries) {
 }
 
 error released_records::give_up() {
-  if (unchecked_.empty()) return {};
-  const auto text_of = [](const unchecked_range& one) {
-    return "could not read the group's delivery limit after the release of " +
-           describe(*one.lease, one.first, one.last);
-  };
-  const auto all = std::exchange(unchecked_, {});
+  std::map<topic_partition, std::pair<std::int64_t, std::int64_t>> spans;
+  for (const unchecked_range& one : std::exchange(unchecked_, {})) {
+    auto& [first, last] = spans.try_emplace(one.lease->from->partition(), one.first, one.last).first->second;
+    first = std::min(first, one.first);
+    last = std::max(last, one.last);
+  }
   bytes_ = 0;
-  std::string what = text_of(all.front());
-  if (all.size() > 1) what += ", and of " + counted(all.size() - 1, "further range");
-  if (!context_.has_letters()) return context_.out.log.push_back({log_level::warning, what}), error();
-  for (const unchecked_range& one : all) context_.out.log.push_back({log_level::warning, text_of(one)});
-  return {client_errc::timed_out, std::move(what)};
+  for (const auto& [partition, span] : spans) {
+    const error unknown(client_errc::timed_out,
+                        "could not read the group's delivery limit after releasing redelivered records at " +
+                            describe(partition, span.first, span.second) +
+                            "; if it was lowered, the group may skip them");
+    context_.out.log.push_back({log_level::warning, unknown.message()});
+    if (!first_unknown_) first_unknown_ = unknown.with_partition(partition);
+  }
+  return first_unknown_;
 }
 
 std::optional<std::int32_t> released_records::broker_to_ask() const noexcept {

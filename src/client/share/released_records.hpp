@@ -27,8 +27,8 @@ class released_records {
   /// Takes share_context::released, and judges the records for which the limit has been read. With `retries`, letters
   /// that have failed are repeated without their backoff. Call it before limit_lookup::step().
   void step(bool retries);
-  /// Logs the records for which the limit could not be read, and forgets them. Returns an error if they could have had
-  /// letters.
+  /// Logs the records for which the limit could not be read, and forgets them. Returns the first such error of any
+  /// call.
   [[nodiscard]] error give_up();
 
   /// The broker that limit_lookup should ask, if records wait for the limit.
@@ -66,6 +66,7 @@ class released_records {
   /// The sum of their `bytes`.
   std::size_t bytes_ = 0;
   std::vector<skipped_range> skipped_;
+  error first_unknown_;
   bool is_writing_ = false;
   bool has_reported_pause_ = false;
   /// Until when closing waits for the limit, and whether that has passed.

@@ -30,6 +30,8 @@ struct share_results {
   bool has_withdrawn = false;
   /// Set with `end` if closing released a record at its last delivery, neither processed nor in a dead letter.
   error given_up;
+  /// Set with `end` if the member could not tell whether a record that it has released was at its last delivery.
+  error unchecked;
   std::vector<std::pair<operation_id, error>> flushes;
   /// The result of closing, once it is complete.
   std::optional<error> end;

@@ -298,8 +298,8 @@ void share_machine::step(const turn& core) {
   const bool is_late = context_.has_reached(*close_by_);
   has_ended_ = abandoned_.collect(is_late) && ((is_over && !released_.is_busy()) || is_late);
   if (!has_ended_) return;
-  context_.out.end = released_.give_up();
-  if (!is_over) context_.out.end = error(client_errc::timed_out, "timed out leaving the share group");
+  context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
+  context_.out.unchecked = released_.give_up();
   context_.out.given_up = abandoned_.failure();
 }
 

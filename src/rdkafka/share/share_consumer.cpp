@@ -230,7 +230,7 @@ void rd_kafka_share_s::call_back() {
   }
 }
 
-void rd_kafka_share_s::close(const queue_ptr& to) {
+kafka::error rd_kafka_share_s::close(const queue_ptr& to) {
   // Only a poll or a commit accepts implicitly.
   if (is_explicit_) send_decisions();
   if (to) client->main->forward(to);
@@ -245,4 +245,5 @@ void rd_kafka_share_s::close(const queue_ptr& to) {
     }));
   });
   while (!to && !is_closed()) serve(*client, *client->main, -1);
+  return to ? kafka::error() : engine_->skipped();
 }

@@ -50,8 +50,8 @@ struct rd_kafka_share_s {
                                               kafka::decision what);
   /// The results by partition; null if there was nothing to commit.
   [[nodiscard]] kafka::rdkafka::list_ptr commit(int timeout_ms);
-  /// Callbacks go to `to` meanwhile. Null: serves them, and waits for the end.
-  void close(const kafka::rdkafka::queue_ptr& to);
+  /// Callbacks go to `to` meanwhile. Null: serves them, waits for the end, and returns share_engine::skipped().
+  kafka::error close(const kafka::rdkafka::queue_ptr& to);
   [[nodiscard]] bool is_closing() const noexcept { return engine_->is_closed(); }
   [[nodiscard]] bool is_closed() const noexcept { return *is_closed_; }
 

@@ -58,7 +58,10 @@ rd_kafka_share_t* rd_kafka_share_consumer_new(rd_kafka_conf_t* conf, char* text,
   }
 }
 rd_kafka_error_t* rd_kafka_share_consumer_close_queue(rd_kafka_share_t* consumer, rd_kafka_queue_t* to) {
-  return while_open(consumer, [&] { return consumer->close(to ? to->to : nullptr), nullptr; });
+  return while_open(consumer, [&] {
+    const kafka::error skipped = consumer->close(to ? to->to : nullptr);
+    return skipped ? new_error(skipped) : nullptr;
+  });
 }
 rd_kafka_error_t* rd_kafka_share_consumer_close(rd_kafka_share_t* consumer) {
   return rd_kafka_share_consumer_close_queue(consumer, nullptr);
@@ -70,7 +73,7 @@ rd_kafka_error_t* rd_kafka_share_destroy_flags(rd_kafka_share_t* consumer, int f
   if (!consumer || consumer->client->origin.is_inherited()) return nullptr;
   if (rd_kafka_error_t* const refused = enter(consumer)) return refused;
   if (!consumer->is_closing() && !consumer->client->has_failed && (flags & RD_KAFKA_DESTROY_F_NO_CONSUMER_CLOSE) == 0)
-    consumer->close(nullptr);
+    (void)consumer->close(nullptr);
   delete consumer;
   return nullptr;
 }
