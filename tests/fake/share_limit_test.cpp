@@ -192,5 +192,18 @@ TEST_CASE("without dead letters, a failing record ends its share loop although t
   REQUIRE(jobs.attempts == std::vector{2, 3, 4});
 }
 
+TEST_CASE("a close that times out names the redelivered records whose release the broker has not confirmed") {
+  job_queue jobs(2);
+  REQUIRE(jobs.member().poll(30s).size() == 2);
+  share_consumer worker = jobs.member();
+  const acquired_records found = worker.poll(30s);
+  REQUIRE(found.size() == 2);
+  for (const api_key key : {api_key::share_acknowledge, api_key::share_fetch})
+    jobs.cluster.control(key, [](fake_request& request) { return request.delay(1h); });
+  const error closed = worker.close(50ms);
+  REQUIRE(closed == client_errc::timed_out);
+  REQUIRE(closed.message().find("offsets 0 to 1 of t") != std::string::npos);
+}
+
 }  // namespace
 }  // namespace kafka::test

@@ -82,7 +82,7 @@ class share_user {
     if (results.refusal) refusal = results.refusal;
     if (!results.flushes.empty()) flushed_ = results.flushes.back().second;
     if (results.given_up) given_up = results.given_up;
-    if (results.end) end = *results.end ? *results.end : results.unchecked;
+    if (results.end) end = results.unchecked ? results.unchecked : *results.end;
   }
   void tick() {
     *is_woken_ = true;

@@ -25,6 +25,10 @@ std::string describe(const share_lease& lease, std::int64_t first, std::int64_t 
   return describe(lease.from->partition(), first, last) + " on delivery attempt " + std::to_string(lease.deliveries);
 }
 
+error with_further(const error& first, std::int64_t further) {
+  return further > 0 ? first.with_context("the log names " + std::to_string(further) + " more like this") : first;
+}
+
 abandoned_records::letters abandoned_records::save(share_lease& lease, std::int64_t first, std::int64_t last,
                                                    bool retries) {
   letter_reason why{
@@ -121,8 +125,7 @@ void abandoned_records::report(std::string_view event, const share_lease& lease,
 }
 
 error abandoned_records::failure() const {
-  if (further_records_ == 0) return first_report_;
-  return first_report_.with_context("the log names " + std::to_string(further_records_) + " more like this");
+  return with_further(first_report_, further_records_);
 }
 
 }  // namespace kafka::client

@@ -14,6 +14,8 @@ namespace kafka::client {
 [[nodiscard]] std::string describe(const topic_partition& partition, std::int64_t first, std::int64_t last);
 /// The same, with their delivery count.
 [[nodiscard]] std::string describe(const share_lease& lease, std::int64_t first, std::int64_t last);
+/// The first of several errors that are all logged, with the number of the others.
+[[nodiscard]] error with_further(const error& first, std::int64_t further);
 
 /// The unfinished records that a loop or the consumer leaves on a delivery that may be the last, so that the group may
 /// skip them. Each either gets one dead letter or is reported as an error when closing releases it. Pure.

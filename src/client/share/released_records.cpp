@@ -84,6 +84,7 @@ bool released_records::write_letters(skipped_range& range, bool retries) {
 }
 
 error released_records::give_up() {
+  for (released_range& one : std::exchange(context_.released, {})) unchecked_.push_back({std::move(one)});
   std::map<topic_partition, std::pair<std::int64_t, std::int64_t>> spans;
   for (const unchecked_range& one : std::exchange(unchecked_, {})) {
     auto& [first, last] = spans.try_emplace(one.lease->from->partition(), one.first, one.last).first->second;
@@ -97,9 +98,9 @@ error released_records::give_up() {
                             describe(partition, span.first, span.second) +
                             "; if it was lowered, the group may skip them");
     context_.out.log.push_back({log_level::warning, unknown.message()});
-    if (!first_unknown_) first_unknown_ = unknown.with_partition(partition);
+    if (unknown_spans_++ == 0) first_unknown_ = unknown.with_partition(partition);
   }
-  return first_unknown_;
+  return with_further(first_unknown_, unknown_spans_ - 1);
 }
 
 std::optional<std::int32_t> released_records::broker_to_ask() const noexcept {

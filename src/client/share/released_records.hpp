@@ -67,6 +67,7 @@ class released_records {
   std::size_t bytes_ = 0;
   std::vector<skipped_range> skipped_;
   error first_unknown_;
+  std::int64_t unknown_spans_ = 0;
   bool is_writing_ = false;
   bool has_reported_pause_ = false;
   /// Until when closing waits for the limit, and whether that has passed.

@@ -314,6 +314,14 @@ void share_ledger::release_all(abandoned_records& abandoned) {
   leases_.clear();
 }
 
+void share_ledger::give_up_releases() {
+  for (auto* const entries : {&queued_, &sent_}) {
+    for (entry& one : *entries) {
+      if (std::exchange(one.needs_check, false)) context_.released.push_back({one.lease, one.first, one.last});
+    }
+  }
+}
+
 void share_ledger::lose(const std::function<error(const share_lease::origin&)>& why) {
   const auto judge = [&](share_lease& lease) {
     if (!lease.is_lost) mark_lost(lease, why(*lease.from));

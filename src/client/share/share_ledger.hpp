@@ -40,6 +40,8 @@ class share_ledger {
   [[nodiscard]] bool save_waiting(abandoned_records& abandoned, bool retries);
   /// Releases all records that the application has not acknowledged, and passes the unfinished ones to `abandoned`.
   void release_all(abandoned_records& abandoned);
+  /// Passes the releases that have no result yet to released_records, because closing no longer waits for them.
+  void give_up_releases();
   /// Marks the locks as lost in each partition for which `why` returns an error.
   void lose(const std::function<error(const share_lease::origin&)>& why);
 

@@ -299,6 +299,7 @@ void share_machine::step(const turn& core) {
   has_ended_ = abandoned_.collect(is_late) && ((is_over && !released_.is_busy()) || is_late);
   if (!has_ended_) return;
   context_.out.end = is_over ? error() : error(client_errc::timed_out, "timed out leaving the share group");
+  for (auto& [id, session] : sessions_) session.ledger().give_up_releases();
   context_.out.unchecked = released_.give_up();
   context_.out.given_up = abandoned_.failure();
 }
