@@ -429,7 +429,7 @@ void share_engine::take(actions& step) {
       left.swap(leaving_);
       outcome = unreported_ ? unreported_ : *results.end;
       skipped_ = results.given_up ? results.given_up : results.unchecked;
-      if (outcome && results.unchecked) outcome = outcome.with_context(results.unchecked.message());
+      if (outcome && results.unchecked) outcome = outcome.with_context(results.unchecked.cause());
       if (results.given_up || !outcome) outcome = skipped_;
     }
   }

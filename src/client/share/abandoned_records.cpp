@@ -85,7 +85,7 @@ void abandoned_records::add_waiting(const std::shared_ptr<share_lease>& lease, s
 }
 
 void abandoned_records::add_released(const released_range& range) {
-  save_or_report(released, range, "before it noticed that the group's limit had changed");
+  save_or_report(released, range, "while the limit that it had last read allowed another");
 }
 
 void abandoned_records::add_running(const share_lease& lease, std::int64_t first, std::int64_t last) {
