@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // Share loops in a group whose delivery limit is unknown, or is lowered while they run.
+#include <future>
+
 #include "fake/share_policy_loop.hpp"
 
 namespace kafka::test {
@@ -203,6 +205,33 @@ TEST_CASE("a close that times out names the redelivered records whose release th
   const error closed = worker.close(50ms);
   REQUIRE(closed == client_errc::timed_out);
   REQUIRE(closed.message().find("offsets 0 to 1 of t") != std::string::npos);
+}
+
+TEST_CASE("closing names a skipped record and the unchecked ones in the same error") {
+  job_queue jobs(2);
+  REQUIRE(jobs.member().poll(30s).size() == 2);
+  std::promise<void> logged;
+  std::once_flag once;
+  consumer_config config = jobs.config();
+  config.log = [&](log_level level, std::string_view) {
+    if (level == log_level::error) std::call_once(once, [&] { logged.set_value(); });
+  };
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  const acquired_records found = worker.poll(30s);
+  REQUIRE(found.size() == 2);
+  jobs.set_limit(2);
+  for (const acquired_record& job : found) {
+    if (job.offset() == 1) {
+      REQUIRE(logged.get_future().wait_for(30s) == std::future_status::ready);
+      jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(1h); });
+    }
+    job.release();
+    REQUIRE(worker.flush().empty());
+  }
+  const std::string text = worker.close(200ms).message();
+  REQUIRE(text.find("offset 0 of t") != std::string::npos);
+  REQUIRE(text.find("offset 1 of t") != std::string::npos);
 }
 
 }  // namespace

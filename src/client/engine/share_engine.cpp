@@ -427,10 +427,11 @@ void share_engine::take(actions& step) {
       if (loops_ == 0) hold.swap(letter_hold_);
       queue_ = {};
       left.swap(leaving_);
-      outcome = unreported_ ? unreported_ : *results.end;
-      skipped_ = results.given_up ? results.given_up : results.unchecked;
-      if (outcome && results.unchecked) outcome = outcome.with_context(results.unchecked.cause());
-      if (results.given_up || !outcome) outcome = skipped_;
+      const auto with_unchecked = [&unchecked = results.unchecked](const error& first) {
+        return !first ? unchecked : unchecked ? first.with_context(unchecked.cause()) : first;
+      };
+      skipped_ = with_unchecked(results.given_up);
+      outcome = results.given_up ? skipped_ : with_unchecked(unreported_ ? unreported_ : *results.end);
     }
   }
   wake_waiter();
