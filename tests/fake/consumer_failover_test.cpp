@@ -117,6 +117,20 @@ TEST_CASE_METHOD(two_clusters, "a commit that is pending during a failover fails
   CHECK_FALSE(standby.committed_offset("g", "t", 0));
 }
 
+TEST_CASE("a commit does not reach the mirror if its coordinator lookup is the first request there") {
+  two_clusters self(GENERATE("2.1", "3.9", "4.4"));
+  consumer_config settings = self.config();
+  settings.commit_first_position = false;
+  consumer reader(settings);
+  self.read_all(reader);
+  REQUIRE_FALSE(self.commit(reader, 25));
+  reader.assign(std::vector<assignment>());  // no fetch fails, so nothing asks for metadata
+  self.standby.mirror_from(self.primary);
+  self.fail_over();
+  CHECK(self.commit(reader, 40) == broker_errc::illegal_generation);
+  CHECK(self.standby.committed_offset("g", "t", 0) == 25 + two_clusters::shift);
+}
+
 TEST_CASE("without a committed offset in the new cluster, a topic counts as recreated and is read from its start") {
   two_clusters self(GENERATE("2.1", "4.4"));
   const std::string group = GENERATE("", "g");

@@ -259,6 +259,7 @@ bool broker_directory::take_over(broker& entry, lane from, lane to, steady_time 
     if (!is_same_address(server.address, entry.address)) continue;
     const auto open = server.links.find(from);
     if (open == server.links.end() || !open->second.ready || server.throttled_until > now) continue;
+    if (open->second.may_be_foreign) continue;
     lanes_[open->second.id] = {entry.address.id, to};
     entry.links[to] = std::move(open->second);
     server.links.erase(open);

@@ -74,6 +74,9 @@ class broker_directory {
     steady_time transfer_until{};
     /// Nothing has shown yet that the peer belongs to the client's cluster.
     bool is_unverified = false;
+    /// It leads to a bootstrap server of any cluster, because the client had lost its own. No broker takes it over
+    /// before a Metadata response has named that cluster.
+    bool may_be_foreign = false;
     /// When its responses last seemed outdated.
     steady_time lagged_at{};
     /// The latest series of coordinator lookups.

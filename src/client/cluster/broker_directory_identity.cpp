@@ -32,7 +32,8 @@ void broker_directory::identify(broker_lane where, link& made, action::open_conn
                                 steady_time now) const {
   if (!config_.check_cluster) return;
   made.is_unverified = cluster_id_.empty();
-  if (cluster_id_.empty() || (where.node_id < 0 && has_lost_cluster())) return;
+  made.may_be_foreign = !cluster_id_.empty() && where.node_id < 0 && has_lost_cluster();
+  if (cluster_id_.empty() || made.may_be_foreign) return;
   const bool is_harmless = fetches_by_id_ && where.lane == lane::fetch;
   made.is_unverified = where.node_id >= 0 && !has_lost_connection_ && (now < trusted_until_ || is_harmless);
   opening.cluster_id = cluster_id_;
@@ -67,7 +68,7 @@ error broker_directory::on_cluster_id(connection_id connection, const std::strin
       if (other != connection) close_link(other, "the cluster was replaced", out);
     }
   }
-  if (from) from->is_unverified = false;
+  if (from) from->is_unverified = from->may_be_foreign = false;
   if (cluster_id_ == cluster_id) return {};
   cluster_id_ = cluster_id;
   trusted_until_ = now + std::min<steady_time::duration>(trust_min + trusted_round_trips * round_trip, trust_max);
