@@ -157,8 +157,11 @@ void core::deliver_replies(steady_time now) {
       case owner::transaction:
         if (producer_) producer_->on_reply(to, answer, now);
         break;
-      case owner::fetcher:
       case owner::group:
+        // A consumer that only commits needs no metadata, but without the cluster id, it would not notice a failover.
+        if (metadata_.asked() == 0) metadata_.invalidate();
+        [[fallthrough]];
+      case owner::fetcher:
         if (consumer_) consumer_->on_reply(to, answer, now);
         break;
       case owner::attached:

@@ -122,7 +122,7 @@ TEST_CASE("a commit does not reach the mirror if its coordinator lookup is the f
   consumer_config settings = self.config();
   settings.commit_first_position = false;
   consumer reader(settings);
-  self.read_all(reader);
+  if (GENERATE(true, false)) self.read_all(reader);
   REQUIRE_FALSE(self.commit(reader, 25));
   reader.assign(std::vector<assignment>());  // no fetch fails, so nothing asks for metadata
   self.standby.mirror_from(self.primary);

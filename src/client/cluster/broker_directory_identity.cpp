@@ -113,7 +113,10 @@ void broker_directory::look_elsewhere(connection_id connection, steady_time now,
 void broker_directory::on_coordinator_lookup(connection_id connection, steady_time now, network_actions& out) {
   const auto where = find(connection);
   if (!where) return;
-  auto& series = ready_link(where->node_id, where->lane).lookups;
+  link& asked = ready_link(where->node_id, where->lane);
+  // Metadata shows a move sooner than the coordinator's refused handshake, and causes no back-off.
+  if (asked.may_be_foreign) has_misrouting_ = true;
+  auto& series = asked.lookups;
   if (series.count == 0 || now - series.last > lookup_pause_max) series = {now, now, 0};
   series.last = now;
   if (++series.count < vain_lookups || now - series.first < vain_lookups_time) return;
