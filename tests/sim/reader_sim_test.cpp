@@ -428,6 +428,17 @@ TEST_CASE("a late response neither hides a recreated topic, nor counts as silenc
   REQUIRE_THAT(world.verdict, Catch::Matchers::Equals(""));
 }
 
+TEST_CASE("the pause before a repeated request does not outlast a short request timeout") {
+  const std::uint64_t seed = 1799499787906;
+  reader_plan plan(seed);
+  plan.draw_cluster_events();
+  reader_world world(std::move(plan), consumer_rules_of(rule_set::librdkafka, seed));
+  world.silent.draw(seed);
+  world.run(60);
+  REQUIRE(world.heal());
+  REQUIRE_THAT(world.verdict, Catch::Matchers::Equals(""));
+}
+
 TEST_CASE("a reader gets each visible record once and in order, whatever happens to brokers, transactions and topics",
           "[seeded]") {
   const seeds tried(500, /*once_failed=*/{1166, 93002065});

@@ -432,7 +432,10 @@ void router::send_to_any(steady_time now) {
 void router::release_delayed(steady_time now) {
   pacer_.set_time(now);
   for (auto next = delayed_.begin(); next != delayed_.end();) {
-    if (next->due == never) next->due = pacer_.due(pacer::question_of(next->request), now);
+    // A pause that outlasted the deadline would count as a failure, and so hold back each repetition too.
+    if (next->due == never)
+      next->due =
+          std::min(pacer_.due(pacer::question_of(next->request), now), now + (next->request.deadline - now) / 2);
     if (next->due > now && next->request.deadline > now) {
       ++next;
       continue;
