@@ -74,53 +74,7 @@ kafka_sources(asio_kafka_consumer_fast GROUP consumer_machines
   consume/topics/topic_id_gate.cpp
   consume/topics/whole_topics.cpp
   core_consumer.cpp)
-kafka_sources(asio_kafka_consumer_fast GROUP consuming
-  consume/consume_metrics.cpp
-  engine/consumer_arguments.cpp
-  engine/consumer_engine.cpp
-  engine/consumer_engine_commits.cpp
-  engine/consumer_engine_group.cpp
-  engine/consumer_engine_progress.cpp
-  engine/consumer_reader.cpp
-  engine/consumer_reader_calls.cpp
-  engine/fetched_queue.cpp
-  engine/offering_engine.cpp
-  engine/poll_waiter.cpp
-  engine/unpacking.cpp
-  progress/acknowledged_commits.cpp
-  progress/partition_failover.cpp
-  progress/partition_progress.cpp
-  progress/partition_table.cpp
-  progress/processed_ranges.cpp
-  progress/skip_filter.cpp)
-kafka_sources(asio_kafka_consumer_fast GROUP loops
-  facade/consumer.cpp
-  facade/transactional_loop.cpp
-  facade/transactional_processor.cpp
-  loops/consumer_loop.cpp
-  loops/consumer_workers.cpp
-  loops/consumer_workers_threads.cpp
-  loops/kept_batch.cpp
-  loops/loop_control.cpp
-  loops/parallel_loop.cpp
-  loops/parallel_loop_failures.cpp
-  loops/parallel_loop_reading.cpp
-  loops/poll_in_hand.cpp
-  loops/poll_in_hand_failures.cpp
-  progress/key_schedule.cpp)
-kafka_sources(asio_kafka_consumer_cold GROUP failures
-  progress/failure_rules.cpp
-  progress/letter.cpp)
-# What uses the application's Asio has its own objects, so that other programs link none of it.
-kafka_sources(asio_kafka_more_async_fast GROUP async
-  async/async_operation.cpp
-  facade/async_admin.cpp
-  facade/async_consumer.cpp
-  facade/async_poll.cpp
-  facade/async_producer.cpp
-  facade/async_run.cpp
-  facade/async_run_concurrent.cpp
-  facade/async_send_all.cpp)
+include(consuming.cmake)
 # The admin operations that producers and consumers use.
 kafka_sources(asio_kafka_small GROUP queries
   admin/admin_requests.cpp
@@ -211,30 +165,6 @@ kafka_sources(asio_kafka_more_cold GROUP metric_list
   facade/metric_list.cpp
   facade/prometheus_writer.cpp)
 
-# Share groups have their own objects, so that other programs do not link them.
-kafka_sources(asio_kafka_more_fast GROUP share_records
-  loops/share_loop.cpp
-  loops/share_workers.cpp
-  share/acquired_queue.cpp
-  share/acquisition.cpp
-  share/opened_batches.cpp
-  share/share_lease.cpp
-  share/share_ledger.cpp)
-kafka_sources(asio_kafka_more_cold GROUP share
-  admin/share_offsets.cpp
-  engine/share_engine.cpp
-  facade/share_consumer.cpp
-  facade/share_dead_letters.cpp
-  share/abandoned_records.cpp
-  share/limit_lookup.cpp
-  share/released_records.cpp
-  share/share_attempt.cpp
-  share/share_machine.cpp
-  share/share_member.cpp
-  share/share_session.cpp)
-kafka_sources(asio_kafka_more_async_cold GROUP async_share
-  facade/async_share_consumer.cpp
-  facade/async_share_dead_letters.cpp
-  facade/async_share_loop.cpp)
+include(sharing.cmake)
 
 target_compile_definitions(asio_kafka_small PRIVATE "KAFKA_VERSION=\"${PROJECT_VERSION}\"")

@@ -10,7 +10,7 @@
 #include <stdexcept>
 #include <thread>
 
-#include "client/facade/transactional_loop.hpp"
+#include "client/loops/transactional_loop.hpp"
 #include "support/catch.hpp"
 #include "support/wait_until.hpp"
 

@@ -31,7 +31,7 @@ _LAW = (
     (r"src/io/", dict(ours=("base", "io"), boost=("asio", "system", "version"), system=())),
     (r"src/protocol/", dict(ours=("base", "protocol"), boost=("endian",), system=("zlib", "libdeflate", "lz4", "zstd", "snappy", "zdict"))),
     (r"src/group/", dict(ours=("base", "protocol", "group"), boost=(), system=())),
-    (r"src/client/(async/|facade/async)", dict(ours=("base", "io", "protocol", "group", "client"), boost=("asio", "system"), system=())),
+    (r"src/client/(async/|facade/async|loops/(\w+/)?async)", dict(ours=("base", "io", "protocol", "group", "client"), boost=("asio", "system"), system=())),
     (r"src/client/(runtime/|diagnosis/diagnose\.|facade/password_salting)", dict(ours=("base", "io", "protocol", "group", "client", "net"), boost=(), system=())),
     (r"src/client/cluster/network_actions", dict(ours=("base", "protocol", "client", "net"), boost=(), system=())),
     (r"src/client/config/login_settings", dict(ours=("base", "client", "net"), boost=(), system=())),

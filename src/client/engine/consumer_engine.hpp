@@ -23,7 +23,7 @@ namespace kafka::client {
 
 class poll_operation;
 
-/// An async_run, as the other calls of its consumer see it; see facade/async_run.cpp. Thread-safe.
+/// An async_run, as the other calls of its consumer see it; see loops/async_run.cpp. Thread-safe.
 class async_loop {
  public:
   async_loop(const async_loop&) = delete;

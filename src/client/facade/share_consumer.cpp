@@ -6,7 +6,7 @@
 #include "base/process.hpp"
 #include "client/engine/share_engine.hpp"
 #include "client/facade/close_failure.hpp"
-#include "client/loops/share_workers.hpp"
+#include "client/loops/share/share_workers.hpp"
 #include "client/runtime/inherited.hpp"
 
 namespace kafka {

@@ -5,7 +5,7 @@
 #include "base/process.hpp"
 #include "client/engine/consumer_engine.hpp"
 #include "client/facade/close_failure.hpp"
-#include "client/facade/transactional_loop.hpp"
+#include "client/loops/transactional_loop.hpp"
 #include "client/runtime/inherited.hpp"
 
 namespace kafka {

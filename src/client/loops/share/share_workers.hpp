@@ -9,7 +9,7 @@
 
 #include <kafka/share_consumer.hpp>
 
-#include "client/loops/share_loop.hpp"
+#include "client/loops/share/share_loop.hpp"
 #include "client/progress/loop_options.hpp"
 
 namespace kafka::client {

@@ -16,7 +16,7 @@
 
 #include "base/assertion.hpp"
 #include "client/async/tagged_strand.hpp"
-#include "client/facade/async_run.hpp"
+#include "client/loops/async_run.hpp"
 #include "client/loops/parallel_loop.hpp"
 
 namespace kafka::async {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/share_loop.hpp"
+#include "client/loops/share/share_loop.hpp"
 
 #include <algorithm>
 #include <memory>

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // async::consumer::async_run: the loop of consumer::run, with a coroutine as its handler.
-#include "client/facade/async_run.hpp"
+#include "client/loops/async_run.hpp"
 
 #include <algorithm>
 #include <boost/asio/bind_cancellation_slot.hpp>

@@ -6,7 +6,7 @@
 
 #include <kafka/async_share_consumer.hpp>
 
-#include "client/loops/share_loop.hpp"
+#include "client/loops/share/share_loop.hpp"
 
 namespace kafka::client {
 

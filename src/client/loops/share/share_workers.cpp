@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/loops/share_workers.hpp"
+#include "client/loops/share/share_workers.hpp"
 
 #include <algorithm>
 #include <condition_variable>

@@ -11,8 +11,8 @@
 #include <list>
 
 #include "client/async/async_operation.hpp"
-#include "client/facade/async_share_dead_letters.hpp"
-#include "client/loops/share_loop.hpp"
+#include "client/loops/share/async_share_dead_letters.hpp"
+#include "client/loops/share/share_loop.hpp"
 #include "client/progress/loop_options.hpp"
 
 namespace kafka::async {

@@ -7,7 +7,7 @@
 #include <kafka/share_consumer.hpp>
 
 #include "base/construct.hpp"
-#include "client/loops/share_loop.hpp"
+#include "client/loops/share/share_loop.hpp"
 
 namespace kafka {
 

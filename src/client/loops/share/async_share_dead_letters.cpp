@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 // Dead letters of share groups in coroutines.
-#include "client/facade/async_share_dead_letters.hpp"
+#include "client/loops/share/async_share_dead_letters.hpp"
 
 #include <boost/asio/co_spawn.hpp>
 #include <boost/asio/dispatch.hpp>

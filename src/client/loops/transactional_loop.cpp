@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-#include "client/facade/transactional_loop.hpp"
+#include "client/loops/transactional_loop.hpp"
 
 #include <algorithm>
 #include <utility>

@@ -1,0 +1,49 @@
+# SPDX-License-Identifier: Apache-2.0
+# The consumer's engine, its progress and its loops.
+kafka_sources(asio_kafka_consumer_fast GROUP consuming
+  consume/consume_metrics.cpp
+  engine/consumer_arguments.cpp
+  engine/consumer_engine.cpp
+  engine/consumer_engine_commits.cpp
+  engine/consumer_engine_group.cpp
+  engine/consumer_engine_progress.cpp
+  engine/consumer_reader.cpp
+  engine/consumer_reader_calls.cpp
+  engine/fetched_queue.cpp
+  engine/offering_engine.cpp
+  engine/poll_waiter.cpp
+  engine/unpacking.cpp
+  progress/acknowledged_commits.cpp
+  progress/partition_failover.cpp
+  progress/partition_progress.cpp
+  progress/partition_table.cpp
+  progress/processed_ranges.cpp
+  progress/skip_filter.cpp)
+kafka_sources(asio_kafka_consumer_fast GROUP loops
+  facade/consumer.cpp
+  loops/transactional_loop.cpp
+  facade/transactional_processor.cpp
+  loops/consumer_loop.cpp
+  loops/consumer_workers.cpp
+  loops/consumer_workers_threads.cpp
+  loops/kept_batch.cpp
+  loops/loop_control.cpp
+  loops/parallel_loop.cpp
+  loops/parallel_loop_failures.cpp
+  loops/parallel_loop_reading.cpp
+  loops/poll_in_hand.cpp
+  loops/poll_in_hand_failures.cpp
+  progress/key_schedule.cpp)
+kafka_sources(asio_kafka_consumer_cold GROUP failures
+  progress/failure_rules.cpp
+  progress/letter.cpp)
+# What uses the application's Asio has its own objects, so that other programs link none of it.
+kafka_sources(asio_kafka_more_async_fast GROUP async
+  async/async_operation.cpp
+  facade/async_admin.cpp
+  facade/async_consumer.cpp
+  facade/async_poll.cpp
+  facade/async_producer.cpp
+  loops/async_run.cpp
+  loops/async_run_concurrent.cpp
+  facade/async_send_all.cpp)
