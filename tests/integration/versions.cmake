@@ -107,7 +107,7 @@ if(integration_newest IN_LIST integration_versions)
   set_tests_properties(integration/${integration_newest}/Schemas PROPERTIES FIXTURES_REQUIRED integration/${integration_newest})
   mark_slow(integration/${integration_newest} Faults Telemetry Schemas)
   mark_nightly(integration/${integration_newest} VerifiableProducer)
-  mark_slow(integration SchemaPeers)
+  mark_slow(integration SchemaPeers RegistryPeers)
   if(integration_has_yaml)
     add_test(integration/${integration_newest}/Apply "${integration_python}" -B "${integration_tests}/apply_test.py"
       "${integration_cli}" "${integration_broker}" "${integration_folder}/kafka-${integration_newest}-apply" ${integration_newest})
