@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 cmake_minimum_required(VERSION 3.22...3.25)
-project(asio_kafka VERSION 0.12.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
+project(asio_kafka VERSION 0.13.0 DESCRIPTION "An Apache Kafka client for C++20 on Boost.Asio" LANGUAGES CXX)
 
 # Meson's cmake.subproject configures this project on its own, but wants only what an including project gets.
 if(MESON_PS_LOADED)
