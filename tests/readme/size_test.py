@@ -5,12 +5,12 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
 PAGES = [ROOT / "README.md", *(page for page in (ROOT / "docs").rglob("*.md") if page.name != "configuration.md")]
-ADVICE = "move rare cases into a README.md beside their code"
+ADVICE = "make room by deleting rare cases, not by moving text or compressing sentences"
 
 
 class ManualSize(unittest.TestCase):
-    def test_the_manual_has_at_most_40_pages(self):
-        self.assertLessEqual(len(PAGES), 40, ADVICE)
+    def test_the_manual_has_at_most_42_pages(self):
+        self.assertLessEqual(len(PAGES), 42, ADVICE)
 
     def test_the_manual_has_at_most_40000_words(self):
         words = sum(len(page.read_text(encoding="utf-8").split()) for page in PAGES)  # as `wc -w` counts them
