@@ -340,6 +340,8 @@ struct consumer_config {
   /// limit, no further batches are decompressed ahead; poll decompresses the rest. A blocking poll that has nothing
   /// else to return decompresses a batch itself if the executor has not started on it, so it never waits for a busy
   /// executor. An async_poll does wait.
+  ///
+  /// For a share consumer, the executor only helps to decompress the batches of each response. Nothing waits for it.
   work_executor unpack_on = {};
   /// Where to continue when a position is outside the log: its records were deleted, or the offset never existed. Also
   /// where a group starts that has no committed offset.
@@ -364,19 +366,17 @@ struct consumer_config {
   /// next one. Each attempt doubles the delay, up to share_retry_backoff_max. 0: failed records are released at once.
   std::chrono::milliseconds share_retry_backoff = std::chrono::seconds(1);
   std::chrono::milliseconds share_retry_backoff_max = std::chrono::seconds(10);
-  /// For share consumers: the group's share.delivery.count.limit. From this delivery on, or from the limit that it
-  /// reads from the brokers, the member avoids releasing a record that the application has not seen, because the group
-  /// could skip it permanently. If this is not set and the limit cannot be read, that holds for every redelivery.
-  defaulted<std::int32_t, 5> share_delivery_count_limit = {};
+  /// For share consumers: the group's share.delivery.count.limit, at least 2. With 0, the member reads it from the
+  /// brokers; if it cannot, every redelivery may be the last. If both are known, the lower one counts. On the last
+  /// delivery, the member avoids releasing a record, because the group would skip it permanently.
+  std::int32_t share_delivery_count_limit = 0;
   /// Called when the consumer has moved a position by itself, before any record from the new position is returned. Not
   /// for a seek. A first position counts only if it follows a recreation or a failover. Runs where on_partition_end
   /// does. Without this handler, each move is logged as an error.
   position_move_handler on_position_moved = {};
   /// The most threads that decompress batches at a time, before they are polled; see
-  /// producer_config::compression_threads. unpack_on or share_unpack_on takes precedence.
+  /// producer_config::compression_threads. unpack_on takes precedence.
   std::int32_t compression_threads = 0;
-  /// For share consumers, which ignore unpack_on: this executor helps to decompress the batches of each response.
-  work_executor share_unpack_on = {};
   /// Collects records into larger batches: polls and loops hold back fewer records than this, for at most
   /// poll_wait_max after the first of them has arrived. At most poll_records_max. Not for share consumers.
   std::size_t poll_records_min = 1;

@@ -15,7 +15,6 @@ kafka_sources(asio_kafka_more_cold GROUP share
   loops/share/share_dead_letters.cpp
   share/abandoned_records.cpp
   share/limit_lookup.cpp
-  share/released_records.cpp
   share/share_attempt.cpp
   share/share_machine.cpp
   share/share_member.cpp

@@ -229,9 +229,7 @@ TEST_CASE_METHOD(workers_fixture, "a share consumer hands batches to workers, an
   REQUIRE_FALSE(manager.alter_share_group_offsets("g", {{{"t", 0}, 0}}).at(0).failure);
   reading.group_id = "g";
   reading.compression_threads = 2;
-  if (GENERATE(true, false)) reading.share_unpack_on = holding();
-  std::atomic<bool> has_used_unpack_on = false;
-  reading.unpack_on = [&](const task&) { has_used_unpack_on = true; };
+  if (GENERATE(true, false)) reading.unpack_on = holding();
   {
     share_consumer member(reading);
     member.subscribe({"t"});
@@ -242,9 +240,8 @@ TEST_CASE_METHOD(workers_fixture, "a share consumer hands batches to workers, an
       polled.accept_all();
     }
   }
-  CHECK_FALSE(has_used_unpack_on);
-  CHECK((census.started > 0) == !reading.share_unpack_on);
-  for (const task& late : take_tasks(reading.share_unpack_on ? 1 : 0)) late();
+  CHECK((census.started > 0) == !reading.unpack_on);
+  for (const task& late : take_tasks(reading.unpack_on ? 1 : 0)) late();
 }
 
 TEST_CASE_METHOD(workers_fixture, "io_thread_cpu_us grows while the IO thread compresses", "[real_time]") {

@@ -47,6 +47,7 @@ constexpr std::array<config_word, 3> protocol_words{{{"classic", static_cast<int
 constexpr std::array<config_word, 3> order_words{{{"key", static_cast<int>(processing_order::key)},
                                                   {"partition", static_cast<int>(processing_order::partition)},
                                                   {"none", static_cast<int>(processing_order::none)}}};
+constexpr std::array<config_word, 1> zero_word{{{"0", 0}}};
 constexpr std::array<config_word, 1> unset_default{{{"default", config_unset}}};
 constexpr std::array<config_word, 2> recovery_words{{{"rebootstrap", static_cast<int>(metadata_recovery::rebootstrap)},
                                                      {"none", static_cast<int>(metadata_recovery::none)}}};
@@ -498,7 +499,6 @@ constexpr std::array consumer_rows{
                  own},
     consumer_row{"", "unpack_on", &consumer_config::unpack_on,
                  "Decompresses batches before they are polled, on threads of the application."},
-    consumer_row{"", "share_unpack_on", &consumer_config::share_unpack_on, "The same for share consumers."},
     consumer_row{"auto.offset.reset", "offset_reset", &consumer_config::offset_reset,
                  "[Where to start](consuming.md#positions) without a committed offset, and where to continue if the "
                  "position is outside the log. `automatic` is `earliest` with a `group.id`, and otherwise `latest`.",
@@ -536,14 +536,10 @@ constexpr std::array consumer_rows{
                  longest,
                  {},
                  own},
-    consumer_row{"share.delivery.count.limit",
-                 "share_delivery_count_limit",
+    consumer_row{"share.delivery.count.limit", "share_delivery_count_limit",
                  &consumer_config::share_delivery_count_limit,
-                 "For share consumers: the group's setting of this name. Set it, even to 5, if they may not read it.",
-                 2,
-                 INT16_MAX,
-                 {},
-                 own},
+                 "For share consumers: the group's setting of this name. 0: read it from the brokers.", 2, INT16_MAX,
+                 zero_word, own},
     consumer_row{
         "", "on_position_moved", &consumer_config::on_position_moved,
         "Called when the consumer has moved a position by itself. If it is not set, each move is logged as an error."},

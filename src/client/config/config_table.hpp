@@ -49,8 +49,8 @@ using config_member = std::variant<
     request_observer Config::*, send_hook Config::*, std::shared_ptr<kafka::assignor> Config::*,
     rebalance_listener Config::*, partition_end_handler Config::*, position_move_handler Config::*,
     work_executor Config::*, thread_start_handler Config::*, std::optional<std::chrono::milliseconds> Config::*,
-    kafka::processing_order Config::*, defaulted<bool, true> Config::*, defaulted<std::int32_t, 5> Config::*,
-    policy_member<std::int32_t>, policy_member<std::chrono::milliseconds>>;
+    kafka::processing_order Config::*, defaulted<bool, true> Config::*, policy_member<std::int32_t>,
+    policy_member<std::chrono::milliseconds>>;
 
 template <class Config>
 struct config_row {

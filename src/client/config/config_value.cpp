@@ -39,9 +39,7 @@ constexpr bool is_optional_v = std::is_same_v<Value, std::optional<std::int32_t>
                                std::is_same_v<Value, std::optional<std::chrono::milliseconds>>;
 
 template <class Value>
-constexpr bool is_defaulted_v = false;
-template <class Value, Value Default>
-constexpr bool is_defaulted_v<defaulted<Value, Default>> = true;
+constexpr bool is_defaulted_v = std::is_same_v<Value, defaulted<bool, true>>;
 
 /// Converts a member to the number that stands for it in the table, and back.
 template <class Value>
@@ -63,10 +61,8 @@ Value from_number(std::int64_t number, std::int64_t unit) noexcept {
     return number == config_unset ? Value{} : Value{from_number<typename Value::value_type>(number, unit)};
   } else if constexpr (std::is_same_v<Value, std::size_t>) {
     return size_limit(number);
-  } else if constexpr (std::is_same_v<Value, defaulted<bool, true>>) {
-    return number != 0;
   } else if constexpr (is_defaulted_v<Value>) {
-    return static_cast<std::int32_t>(number);
+    return number != 0;
   } else {
     return static_cast<Value>(number);
   }

@@ -49,7 +49,7 @@ share_member::share_member(int number, const program_cluster& cluster, job_board
   config_.fetch_wait_max = 1s;
   config_.poll_records_max = one_of<std::size_t>({1, 4, 500});
   config_.exact_records = chance(40);
-  choose_workers(config_.compression_threads, config_.share_unpack_on);
+  choose_workers(config_.compression_threads, config_.unpack_on);
   config_.log = [this, log = log_as(config_.client_id)](log_level level, std::string_view text) {
     log(level, text);
     if (level == log_level::error) board_.logged(text);

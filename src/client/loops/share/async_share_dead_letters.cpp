@@ -43,18 +43,6 @@ boost::asio::awaitable<error> outcome_of_letter(share_attempt& attempt, std::sto
   co_return wait->outcome;
 }
 
-using wrapped_handler = std::pair<share_rules, async::share_consumer::any_handler>;
-
-// The arguments are passed by value, because the coroutine may outlive the function that starts it.
-// NOLINTBEGIN(performance-unnecessary-value-param)
-boost::asio::awaitable<void> handle_or_write(std::shared_ptr<const wrapped_handler> wrapped, acquired_record record) {
-  // NOLINTEND(performance-unnecessary-value-param)
-  share_attempt attempt(wrapped->first, record);
-  const ending_tokens none;
-  co_await await_attempt(attempt, wrapped->second, none);
-  if (attempt.problem) std::rethrow_exception(attempt.problem);
-}
-
 }  // namespace
 
 boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::share_consumer::any_handler& handler,
@@ -90,24 +78,3 @@ boost::asio::awaitable<void> await_attempt(share_attempt& attempt, const async::
 }
 
 }  // namespace kafka::client
-
-namespace kafka::async {
-
-share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
-                                                 share_consumer::record_handler handler) {
-  const auto send = [&writer](const message& letter, client::letter_callback done) {
-    const auto failure = std::make_shared<error>();
-    writer.async_send(letter, *failure,
-                      [failure, done = std::move(done)](boost::system::error_code, delivery) { done(*failure); });
-  };
-  error refusal;
-  dead_letter_topic later = call_or_report(refusal, [&] { return dead_letters_to(writer, options.topic); });
-  client::share_rules rules =
-      client::rules_of(std::move(options), static_cast<bool>(handler), {send}, std::move(later));
-  const auto wrapped = std::make_shared<const client::wrapped_handler>(std::move(rules), std::move(handler));
-  return client::letter_handler<share_consumer::record_handler>{
-      [wrapped](const acquired_record& record) { return client::handle_or_write(wrapped, record); },
-      wrapped->first.stated};
-}
-
-}  // namespace kafka::async

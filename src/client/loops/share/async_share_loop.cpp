@@ -42,7 +42,7 @@ class coroutine_loop : public std::enable_shared_from_this<coroutine_loop> {
       });
     });
     owner_.async_wait([self = shared_from_this()](const boost::system::error_code&) {});
-    engine_->begin_loop(client::letters_of(handler_.without_token()), true, waker());
+    engine_->begin_loop(true, waker());
     waker()();
   }
 

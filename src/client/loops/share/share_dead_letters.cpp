@@ -31,28 +31,6 @@ int delivery_count_limit(admin& cluster, const std::string& group) {
               "broker " + broker + " does not report group.share.delivery.count.limit");
 }
 
-share_consumer::record_handler with_dead_letters(producer& writer, dead_letter_options options,
-                                                 share_consumer::record_handler handler) {
-  // The write blocks, so it is not delayed by the producer's linger time, and its result is known when it returns.
-  const auto send = [&writer](const message& letter, const client::letter_callback& done) {
-    error failure;
-    writer.send(letter, failure);
-    done(failure);
-  };
-  error refusal;
-  dead_letter_topic later = call_or_report(refusal, [&] { return dead_letters_to(writer, options.topic); });
-  client::share_rules rules =
-      client::rules_of(std::move(options), static_cast<bool>(handler), {send}, std::move(later));
-  const client::stated_letters stated = rules.stated;
-  auto call = [rules = std::move(rules),
-               handler = share_consumer::any_handler(std::move(handler))](const acquired_record& record) {
-    client::share_attempt attempt(rules, record);
-    client::make_attempt(attempt, handler, {});
-    if (attempt.problem) std::rethrow_exception(attempt.problem);
-  };
-  return client::letter_handler<share_consumer::record_handler>{std::move(call), stated};
-}
-
 // --- without exceptions
 
 int delivery_count_limit(admin& cluster, const std::string& group, error& failure) {

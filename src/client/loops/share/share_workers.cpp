@@ -28,7 +28,7 @@ void share_workers::run() {
     engine_.nudge();
     ending_.stop();
   });
-  engine_.begin_loop(letters_of(handler_.without_token()), guards_);
+  engine_.begin_loop(guards_);
   const bool hears_stop = handler_.takes_token() || engine_.config().stop_timeout;
   const std::stop_callback interrupt(hears_stop ? engine_.watch_stop() : std::stop_token(), [this] { ending_.stop(); });
   const std::stop_callback on_close(engine_.watch_close(), [this] { ending_.interrupt(); });
