@@ -100,7 +100,6 @@ kafka_add_test(fake_clients VIRTUAL_TIME SOURCES
     share_callbacks_test.cpp
     share_cancellation_test.cpp
     share_consumer_test.cpp
-    share_handler_letters_test.cpp
     share_loop_test.cpp
     share_limit_test.cpp
     share_policy_test.cpp

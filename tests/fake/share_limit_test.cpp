@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-// Share loops in a group whose delivery limit is unknown, or is lowered while they run.
-#include <future>
+// Share loops at the group's delivery limit, also if that is unknown or changes.
+#include <boost/asio/bind_cancellation_slot.hpp>
+#include <boost/asio/cancellation_signal.hpp>
+#include <boost/asio/post.hpp>
 
 #include "fake/share_policy_loop.hpp"
 
@@ -151,37 +153,22 @@ TEST_CASE("a share loop that stops right after its start knows that its record w
   REQUIRE(jobs.letters().size() == 1);
 }
 
-TEST_CASE("a share loop that ends writes the letter of a released record if the limit has just been lowered") {
+TEST_CASE("a share loop that ends releases a redelivered record without a letter if it has deliveries left") {
   enum class ending : std::uint8_t { outage, failure, fatal, token };
   const ending how = GENERATE(ending::outage, ending::failure, ending::fatal, ending::token);
-  const bool is_lowered = GENERATE(true, false);
   policy_loop jobs(5, 1);
   jobs.write_letters();
   (void)jobs.run(
       [&](const acquired_record&) {
-        if (is_lowered) jobs.set_limit(2);
         if (how == ending::fatal) throw error(client_errc::authentication_failed);
         jobs.stop();
         if (how != ending::token)
           throw error(how == ending::outage ? client_errc::connection_lost : client_errc::handler_failed);
       },
       how == ending::token);
-  REQUIRE(jobs.letters().size() == (is_lowered ? 1 : 0));
-  REQUIRE_FALSE(jobs.writer.close());
   REQUIRE_FALSE(jobs.close());
-  REQUIRE(jobs.state().start_offset == (is_lowered ? 1 : 0));
-  if (is_lowered) REQUIRE(header_of(jobs.letters()[0], "own") == "header");
-}
-
-TEST_CASE("without dead letters, closing reports an interrupted record if the limit has just been lowered") {
-  policy_loop jobs(5, 1);
-  REQUIRE_FALSE(jobs.run(
-      [&](const acquired_record&) {
-        jobs.set_limit(2);
-        jobs.stop();
-      },
-      true));
-  REQUIRE(jobs.close().message().find("offset 0 of t") != std::string::npos);
+  REQUIRE(jobs.letters().empty());
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
 }
 
 TEST_CASE("without dead letters, a failing record ends its share loop although the limit is lowered meanwhile") {
@@ -194,44 +181,82 @@ TEST_CASE("without dead letters, a failing record ends its share loop although t
   REQUIRE(jobs.attempts == std::vector{2, 3, 4});
 }
 
-TEST_CASE("a close that times out names the redelivered records whose release the broker has not confirmed") {
+TEST_CASE("closing after the release of a redelivered record neither waits nor fails while the limit cannot be read") {
   job_queue jobs(2);
   REQUIRE(jobs.member().poll(30s).size() == 2);
   share_consumer worker = jobs.member();
   const acquired_records found = worker.poll(30s);
   REQUIRE(found.size() == 2);
-  for (const api_key key : {api_key::share_acknowledge, api_key::share_fetch})
-    jobs.cluster.control(key, [](fake_request& request) { return request.delay(1h); });
-  const error closed = worker.close(50ms);
-  REQUIRE(closed == client_errc::timed_out);
-  REQUIRE(closed.message().find("offsets 0 to 1 of t") != std::string::npos);
+  jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(1h); });
+  const auto begin = steady_clock::now();
+  REQUIRE_FALSE(worker.close());
+  REQUIRE(steady_clock::now() - begin < 1s);
 }
 
-TEST_CASE("closing names a skipped record and the unchecked ones in the same error") {
-  job_queue jobs(2);
-  REQUIRE(jobs.member().poll(30s).size() == 2);
-  std::promise<void> logged;
-  std::once_flag once;
-  consumer_config config = jobs.config();
-  config.log = [&](log_level level, std::string_view) {
-    if (level == log_level::error) std::call_once(once, [&] { logged.set_value(); });
-  };
-  share_consumer worker(config);
-  worker.subscribe({"t"});
-  const acquired_records found = worker.poll(30s);
-  REQUIRE(found.size() == 2);
-  jobs.set_limit(2);
-  for (const acquired_record& job : found) {
-    if (job.offset() == 1) {
-      REQUIRE(logged.get_future().wait_for(30s) == std::future_status::ready);
-      jobs.cluster.control(api_key::describe_configs, [](fake_request& request) { return request.delay(1h); });
-    }
-    job.release();
-    REQUIRE(worker.flush().empty());
+TEST_CASE("a cancelled share loop writes letters for its waiting records only on their last delivery") {
+  const auto [is_last, is_denied] = GENERATE(std::pair(true, true), std::pair(true, false), std::pair(false, true));
+  job_queue jobs(3);
+  jobs.cluster.create_topic("failed");
+  REQUIRE(jobs.member().poll(30s).size() == 3);
+  if (is_denied) {
+    jobs.cluster.control(api_key::describe_configs,
+                         [](fake_request& request) { return request.fail(broker_errc::group_authorization_failed); });
   }
-  const std::string text = worker.close(200ms).message();
-  REQUIRE(text.find("offset 0 of t") != std::string::npos);
-  REQUIRE(text.find("offset 1 of t") != std::string::npos);
+  consumer_config config = jobs.config();
+  config.share_delivery_count_limit = is_last ? 2 : 5;
+  boost::asio::io_context context;
+  boost::asio::cancellation_signal cancel;
+  {
+    async::producer writer(context, {.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+    config.on_failure.dead_letters = dead_letters_to(writer, "failed");
+    async::share_consumer worker(context, config);
+    worker.subscribe({"t"});
+    const auto handle = [&](const acquired_record& job) -> awaitable<void> {
+      job.accept();
+      if (job.offset() == 0) co_return;  // after one quick job, the loop acquires the other two
+      boost::asio::post(context, [&] { cancel.emit(boost::asio::cancellation_type::terminal); });
+      boost::asio::steady_timer timer(context, 1h);
+      co_await timer.async_wait(boost::asio::use_awaitable);
+    };
+    bool has_ended = false;
+    error failure;
+    worker.async_run(1, handle, failure,
+                     boost::asio::bind_cancellation_slot(cancel.slot(), [&](auto) { has_ended = true; }));
+    while (!has_ended) context.run_one();
+    REQUIRE(failure == client_errc::cancelled);
+    REQUIRE(jobs.cluster.records("failed", 0).size() == (is_last ? 1 : 0));
+  }
+  context.restart();
+  context.run();
+  REQUIRE(jobs.cluster.records("failed", 0).size() == (is_last ? 1 : 0));
+}
+
+TEST_CASE("a dead letter that has failed on a record's last delivery is later written once") {
+  const bool restarts = GENERATE(false, true);
+  job_queue jobs(1);
+  jobs.set_limit(2);
+  REQUIRE(jobs.member().poll(30s).size() == 1);
+  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
+  jobs.cluster.create_topic("failed");
+  std::atomic<bool> is_broken = true;
+  jobs.cluster.control(api_key::produce, [&](fake_request& request) {
+    return is_broken ? request.fail(broker_errc::invalid_record) : request.pass();
+  });
+  std::stop_source first;
+  std::stop_source second;
+  consumer_config config = jobs.config();
+  config.on_failure.dead_letters = dead_letters_to(writer, "failed");
+  share_consumer worker(config, [&](const decided_range&) { second.request_stop(); });
+  worker.subscribe({"t"});
+  worker.run(poison, first.get_token(), [&](const error&) {
+    // The loop repeats the write once after its stop, and once more when it ends.
+    if (!first.request_stop() && restarts) is_broken = false;
+  });
+  REQUIRE(jobs.cluster.records("failed", 0).size() == (restarts ? 1 : 0));
+  is_broken = false;
+  if (restarts) worker.run(poison, second.get_token());
+  REQUIRE_FALSE(worker.close());
+  REQUIRE(jobs.cluster.records("failed", 0).size() == 1);
 }
 
 }  // namespace

@@ -29,23 +29,26 @@ struct either_loop : job_queue {
   share_metrics run(const std::function<void(const acquired_record&)>& handler, int attempts = 0) {
     const producer_config writing{.bootstrap_servers = cluster.bootstrap_servers()};
     const auto on_error = [this](const error& problem) { problems.push_back(problem); };
+    consumer_config settings = config();
     if (!is_asynchronous) {
       producer writer(writing);
-      share_consumer worker = member(on_decided);
+      if (attempts > 0) settings.on_failure = {.attempts = attempts, .dead_letters = dead_letters_to(writer, "failed")};
+      share_consumer worker(settings, on_decided);
+      worker.subscribe({"t"});
       stop = [&] { worker.stop(); };
-      worker.run(attempts > 0 ? with_dead_letters(writer, {"failed", "g", attempts}, handler) : handler, {}, on_error);
+      worker.run(handler, {}, on_error);
       return worker.metrics();
     }
     boost::asio::io_context context;
     async::producer writer(context, writing);
-    async::share_consumer worker(context, config(), on_decided);
+    if (attempts > 0) settings.on_failure = {.attempts = attempts, .dead_letters = dead_letters_to(writer, "failed")};
+    async::share_consumer worker(context, settings, on_decided);
     worker.subscribe({"t"});
     stop = [&] { worker.stop(); };
-    async::share_consumer::record_handler each = [&](const acquired_record& job) -> awaitable<void> {
+    const auto each = [&](const acquired_record& job) -> awaitable<void> {
       handler(job);
       co_return;
     };
-    if (attempts > 0) each = async::with_dead_letters(writer, {"failed", "g", attempts}, each);
     std::optional<boost::system::error_code> ended;
     worker.async_run({.on_error = on_error}, each, [&](boost::system::error_code code) { ended = code; });
     while (!ended) context.run_one();
@@ -217,8 +220,7 @@ TEST_CASE("records that a loop acquired ahead go to another member when a job is
   REQUIRE(by_other == 79);
 }
 
-TEST_CASE(
-    "with_dead_letters writes to the dead-letter topic before it rejects, even if the handler or earlier writes fail") {
+TEST_CASE("a loop writes to the dead-letter topic before it rejects, even if the handler or earlier writes fail") {
   either_loop jobs(1);
   REQUIRE(delivery_count_limit(jobs.manager, "g") == 5);
   jobs.fail_writes(2);
@@ -259,7 +261,7 @@ TEST_CASE("a record whose dead-letter write fails on the last attempt is redeliv
         throw std::runtime_error("poison");
       },
       5);
-  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 4}});
+  REQUIRE(jobs.state().records == std::vector{job_state{job_status::available, 2}});
 }
 
 TEST_CASE("close returns the error of a dead-letter write that it has to abandon") {
@@ -267,11 +269,14 @@ TEST_CASE("close returns the error of a dead-letter write that it has to abandon
   jobs.manager.alter_configs({{{config_resource::kind::group, "g"}, {{"share.delivery.count.limit", "2"}}}});
   REQUIRE(jobs.member().poll(30s).size() == 1);
   producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
-  share_consumer worker = jobs.member();
-  worker.run(with_dead_letters(writer, {"no topic", "g", 2}, [&](const acquired_record&) {
+  consumer_config config = jobs.config();
+  config.on_failure.dead_letters = dead_letters_to(writer, "no topic");
+  share_consumer worker(config);
+  worker.subscribe({"t"});
+  worker.run([&](const acquired_record&) {
     worker.stop();
     throw std::runtime_error("poison");
-  }));
+  });
   REQUIRE(jobs.state().records == std::vector{job_state{job_status::acquired, 2}});
   REQUIRE(worker.close().message().find("without writing to the dead-letter topic") != std::string::npos);
 }
@@ -308,15 +313,13 @@ TEST_CASE("a stopping loop processes all last deliveries even if on_error throws
   REQUIRE(calls == 2);
 }
 
-TEST_CASE("a loop uses the dead-letter attempts as the delivery limit before its first record, on all its threads") {
+TEST_CASE("a stopping loop processes the last deliveries on all its threads") {
   const last_deliveries jobs;
-  producer writer({.bootstrap_servers = jobs.cluster.bootstrap_servers()});
   share_consumer worker(jobs.config());
   jobs.acquire(worker);
   worker.stop();
   std::latch both(2);
-  worker.run_parallel(
-      2, with_dead_letters(writer, {"failed", "g", 2}, [&](const acquired_record&) { both.arrive_and_wait(); }));
+  worker.run_parallel(2, [&](const acquired_record&) { both.arrive_and_wait(); });
   REQUIRE(worker.metrics().accepted == 3);
 }
 
@@ -347,7 +350,9 @@ TEST_CASE("terminal cancellation does not dead-letter a record that has a delive
   jobs.cluster.create_topic("failed");
   boost::asio::io_context context;
   async::producer writer(context, {.bootstrap_servers = jobs.cluster.bootstrap_servers()});
-  async::share_consumer worker(context, jobs.config());
+  consumer_config config = jobs.config();
+  config.on_failure = {.attempts = 1, .dead_letters = dead_letters_to(writer, "failed")};
+  async::share_consumer worker(context, config);
   worker.subscribe({"t"});
   bool has_started = false;
   bool has_ended = false;
@@ -357,9 +362,9 @@ TEST_CASE("terminal cancellation does not dead-letter a record that has a delive
     co_await timer.async_wait(boost::asio::use_awaitable);
   };
   boost::asio::cancellation_signal cancel;
-  worker.async_run(
-      1, async::with_dead_letters(writer, {"failed", "g", 1}, wait),
-      boost::asio::bind_cancellation_slot(cancel.slot(), [&](boost::system::error_code) { has_ended = true; }));
+  worker.async_run({}, wait, boost::asio::bind_cancellation_slot(cancel.slot(), [&](boost::system::error_code) {
+                     has_ended = true;
+                   }));
   while (!has_started) context.run_one();
   cancel.emit(boost::asio::cancellation_type::terminal);
   while (!has_ended) context.run_one();

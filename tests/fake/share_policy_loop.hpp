@@ -62,8 +62,7 @@ struct policy_loop : job_queue {
         std::unique_lock lock(mutex);
         std::condition_variable_any().wait_for(lock, token, work, [] { return false; });
       };
-      share_consumer::any_handler chosen = awaits_token ? share_consumer::any_handler(wait) : note;
-      if (wrapping) chosen = with_dead_letters(writer, *wrapping, note);
+      const share_consumer::any_handler chosen = awaits_token ? share_consumer::any_handler(wait) : note;
       blocking->run(chosen, failure, {}, on_error);
       return failure;
     }
@@ -76,12 +75,7 @@ struct policy_loop : job_queue {
       }
     };
     bool has_ended = false;
-    async::share_consumer::any_handler chosen = awaits_token ? async::share_consumer::any_handler(wait) : plain;
-    std::optional<async::producer> own_writer;
-    if (wrapping) {
-      own_writer.emplace(context, producer_config{.bootstrap_servers = cluster.bootstrap_servers()});
-      chosen = async::with_dead_letters(*own_writer, *wrapping, plain);
-    }
+    const async::share_consumer::any_handler chosen = awaits_token ? async::share_consumer::any_handler(wait) : plain;
     asynchronous->async_run({.on_error = on_error}, chosen, failure,
                             [&](boost::system::error_code) { has_ended = true; });
     while (!has_ended) context.run_one();
@@ -111,7 +105,7 @@ struct policy_loop : job_queue {
     consumer_config settings = config();
     settings.on_failure = policy;
     settings.stop_timeout = stop_timeout;
-    if (configured_limit != 0) settings.share_delivery_count_limit = configured_limit;
+    settings.share_delivery_count_limit = configured_limit;
     const auto on_decided = [this](const decided_range& result) {
       if (result.decision != decision::release) stop();
     };
@@ -124,8 +118,6 @@ struct policy_loop : job_queue {
 
   const bool is_asynchronous = GENERATE(false, true);
   failure_policy policy;
-  /// run() passes its handler through with_dead_letters. An asynchronous loop has a producer that ends with it.
-  std::optional<dead_letter_options> wrapping;
   std::optional<std::chrono::milliseconds> stop_timeout;
   std::chrono::milliseconds work = 1h;
   int configured_limit = 0;

@@ -72,7 +72,6 @@ kafka_add_test(scenarios
     share_last_delivery_test.cpp
     share_queue_test.cpp
     share_records_test.cpp
-    share_released_test.cpp
     # Deleted topics.
     core_deleted_topic_test.cpp
   LIBS kafka_test_simulation ZLIB::ZLIB)

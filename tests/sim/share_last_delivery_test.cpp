@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 // A member of a share group ends no job unseen or without its dead letter, and says so if it has to.
+#include "protocol/messages/configs.hpp"
 #include "sim/share_world.hpp"
 
 namespace kafka::test {
 namespace {
-
-/// 0 leaves the setting alone.
-consumer_config with_limit(int limit) {
-  return limit != 0 ? consumer_config{.share_delivery_count_limit = limit} : consumer_config();
-}
 
 std::vector<fake_share_state::record> locked_at(int delivery, std::size_t count = 1) {
   return {count, {fake_share_state::status::acquired, delivery}};
@@ -48,6 +44,7 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
   use_up_deliveries(world, before);
   share_user user(world);
   const acquired_records found = user.poll();
+  user.machine.expect_guards(true);
   const client::share_rules rules = letter_rules(5);
   const acquired_record job = first_of(found);
   client::share_attempt attempt(rules, job);
@@ -60,15 +57,12 @@ TEST_CASE("closing during a handler on the last delivery is reported, and a reje
 }
 
 TEST_CASE("records that wait for a poll go to other members as long as two deliveries remain") {
-  const auto [limit, setting, attempts, withdrawals] =
-      GENERATE(std::tuple(5, 0, 0, 3), std::tuple(5, 0, 1, 3), std::tuple(3, 3, 0, 1), std::tuple(2, 2, 0, 0),
-               std::tuple(2, 0, 2, 0), std::tuple(3, 0, 3, 1), std::tuple(4, 4, 2, 2), std::tuple(2, 5, 0, 0),
-               std::tuple(4, 0, 0, 2));
+  const auto [limit, setting, withdrawals] = GENERATE(
+      table<int, int, int>({{5, 0, 3}, {3, 3, 1}, {2, 2, 0}, {2, 0, 0}, {3, 0, 1}, {4, 4, 2}, {2, 5, 0}, {4, 0, 2}}));
   share_world world;
   world.set("share.delivery.count.limit", std::to_string(limit));
   world.fill(16);
-  share_user user(world, with_limit(setting));
-  user.machine.expect_letters(attempts);
+  share_user user(world, {.share_delivery_count_limit = setting});
   for (int delivery = 1; delivery <= withdrawals + 1; ++delivery) {
     acquired_records found = user.poll();
     REQUIRE(first_of(found).attempt() == delivery);
@@ -82,26 +76,21 @@ TEST_CASE("records that wait for a poll go to other members as long as two deliv
 
 TEST_CASE("a member that stops keeps a redelivered batch, and closing reports it, only if that may be at the limit") {
   // `limit` is the group's, or 0 if the member may not read it.
-  const auto [limit, setting, attempts, used, keeps] = GENERATE(table<int, int, int, int, bool>({{5, 0, 0, 1, false},
-                                                                                                 {2, 0, 0, 1, true},
-                                                                                                 {2, 5, 3, 1, true},
-                                                                                                 {5, 0, 2, 1, false},
-                                                                                                 {5, 2, 0, 1, true},
-                                                                                                 {0, 0, 0, 0, false},
-                                                                                                 {0, 0, 0, 1, true},
-                                                                                                 {0, 0, 0, 2, true},
-                                                                                                 {0, 0, 1, 1, true},
-                                                                                                 {0, 0, 3, 1, false},
-                                                                                                 {0, 0, 3, 2, true},
-                                                                                                 {0, 5, 2, 1, false},
-                                                                                                 {0, 2, 0, 1, true}}));
+  const auto [limit, setting, used, keeps] = GENERATE(table<int, int, int, bool>({{5, 0, 1, false},
+                                                                                  {2, 0, 1, true},
+                                                                                  {2, 5, 1, true},
+                                                                                  {5, 2, 1, true},
+                                                                                  {0, 0, 0, false},
+                                                                                  {0, 0, 1, true},
+                                                                                  {0, 0, 2, true},
+                                                                                  {0, 5, 1, false},
+                                                                                  {0, 2, 1, true}}));
   share_world world;
   limit != 0 ? world.set("share.delivery.count.limit", std::to_string(limit))
              : world.fail(api_key::describe_configs, broker_errc::group_authorization_failed);
   world.fill(3);
   use_up_deliveries(world, used);
-  share_user user(world, with_limit(setting));
-  user.machine.expect_letters(attempts);
+  share_user user(world, {.share_delivery_count_limit = setting});
   user.put_back(user.poll());
   user.machine.stop();
   REQUIRE(user.flush().empty());
@@ -135,7 +124,7 @@ TEST_CASE("the first fetch waits for a lookup of the limit that has failed once,
   const int setting = GENERATE(0, 4);
   setting == 0 ? world.fail(api_key::describe_configs, broker_errc::unknown_server_error, 1)
                : world.answer(api_key::describe_configs, fake_verdict{fake_verdict::kind::delay, {}, 1500ms});
-  share_user user(world, with_limit(setting));
+  share_user user(world, {.share_delivery_count_limit = setting});
   REQUIRE(user.poll().size() == 1);
   REQUIRE(user.machine.link().known_limit() == (setting == 0 ? 5 : 4));
 }
@@ -151,8 +140,7 @@ TEST_CASE("the error of a close that skips several ranges of records says how ma
   REQUIRE(user.given_up.message().find("the log names 3 more") != std::string::npos);
 }
 
-TEST_CASE(
-    "with_dead_letters releases an interrupted record after its letter, unless the delivery is known as the last") {
+TEST_CASE("an interrupted record gets its letter and is rejected only if its delivery is known to be the last") {
   const bool is_hidden = GENERATE(true, false);
   share_world world;
   is_hidden ? world.fail(api_key::describe_configs, broker_errc::group_authorization_failed)
@@ -164,11 +152,80 @@ TEST_CASE(
   const acquired_record job = first_of(found);
   const client::share_rules rules = letter_rules(2);
   client::share_attempt attempt(rules, job);
-  REQUIRE(attempt.needs_letter(nullptr, true));
+  REQUIRE(attempt.needs_letter(nullptr, true) == !is_hidden);
+  if (is_hidden) {
+    user.wait(1min);
+    REQUIRE(world.state().records == locked_at(2));
+    return;
+  }
   REQUIRE(start_letter(attempt, world.now(), {}));
   attempt.on_written({}, world.now());
   REQUIRE(user.until([&] { return !user.decided.empty(); }));
-  REQUIRE(user.decided[0].decision == (is_hidden ? decision::release : decision::reject));
+  REQUIRE(user.decided[0].decision == decision::reject);
+}
+
+TEST_CASE("closing saves or reports a waiting record once after the member has noticed a lowered limit") {
+  share_world world;
+  world.set("share.delivery.count.limit", "3");
+  world.fill(3);
+  use_up_deliveries(world, 1);
+  const bool has_letters = GENERATE(true, false);
+  consumer_config config;
+  if (has_letters) config.on_failure = letter_rules(0).policy;
+  share_user user(world, config);
+  user.put_back(user.poll());
+  world.set("share.delivery.count.limit", "2");
+  user.wait(5s);
+  REQUIRE_FALSE(user.close());
+  REQUIRE(user.machine.link().letters_written == (has_letters ? 3 : 0));
+  REQUIRE(static_cast<bool>(user.given_up) == !has_letters);
+  REQUIRE(user.given_up.message().find("the log names") == std::string::npos);
+}
+
+TEST_CASE("a member uses the broker's limit if the group has none of its own, as before Kafka 4.3") {
+  using protocol::describe_configs_response;
+  share_world world;
+  const auto hide_group_limit = [](describe_configs_response& response) {
+    for (auto& result : response.results)
+      std::erase_if(result.configs, [](const auto& one) { return one.name == "share.delivery.count.limit"; });
+  };
+  world.set("share.delivery.count.limit", "3");
+  world.answer(api_key::describe_configs, fake::verdict::edited<describe_configs_response>(hide_group_limit));
+  share_user user(world);
+  REQUIRE(user.poll().empty());
+  REQUIRE(user.machine.link().known_limit() == 5);
+}
+
+TEST_CASE("a redelivered record that waits for its retry does not keep its batch in memory") {
+  const bool is_kept = GENERATE(true, false);
+  share_world world;
+  world.fill(20'000);
+  consumer_config config{.poll_records_max = 1, .exact_records = true};
+  config.on_failure.dead_letters = letter_rules(5).policy.dead_letters;
+  share_user user(world, config);
+  first_of(user.poll()).release();
+  const acquired_records found = user.poll();
+  const acquired_record job = first_of(found);
+  REQUIRE(job.attempt() == 2);
+  const auto pinned = [](const acquired_record& one) {
+    return client::acquired_queue::lease_of(one).records_from(0, 1).data.bytes().pinned_bytes();
+  };
+  const std::size_t fetched = pinned(job);
+  if (is_kept) {
+    const client::share_rules rules{config.on_failure, "g"};
+    REQUIRE_FALSE(
+        client::share_attempt(rules, job).needs_letter(std::make_exception_ptr(std::runtime_error("poison"))));
+    user.wait(15s);
+    const acquired_records again = user.poll();
+    REQUIRE(first_of(again).attempt() == 3);
+    REQUIRE(first_of(again).value().view() == "0");
+    REQUIRE(first_of(again).timestamp() == job.timestamp());
+    REQUIRE(pinned(first_of(again)) < fetched / 10);
+  } else {
+    job.retry();
+    user.wait(50ms);
+    REQUIRE(pinned(job) == 0);
+  }
 }
 
 TEST_CASE("a record that fails at its last delivery is released without a delay") {
@@ -205,7 +262,6 @@ TEST_CASE("after a dead-letter write has blocked, writes pause for the same time
   share_world world;
   world.fill(2);
   share_user user(world, {.poll_records_max = 1});
-  user.machine.expect_letters(2);
   const client::share_rules rules = letter_rules(2);
   std::vector<std::int64_t> tried;
   const steady_time begin = world.now();

@@ -10,7 +10,7 @@ namespace {
 using job_state = fake_share_state::record;
 using job_status = fake_share_state::status;
 
-/// One call of with_dead_letters whose handler throws, and whose write has this result. Returns whether it wrote.
+/// One call of a handler that throws, under a policy whose write has this result. Returns whether it wrote.
 bool fail_job(const acquired_record& job, int attempts, const error& written) {
   const client::share_rules rules = letter_rules(attempts);
   client::share_attempt attempt(rules, job);
@@ -307,7 +307,7 @@ TEST_CASE("a record whose dead-letter write fails stays locked, and is rejected 
   }
   for (const steady_time end = world.now() + 20min; world.now() < end;)
     REQUIRE(fail_job(first_of(user.poll(11s)), 5, down));
-  REQUIRE(world.state().records == std::vector{job_state{job_status::acquired, 4}});
+  REQUIRE(world.state().records == std::vector{job_state{job_status::acquired, 2}});
   REQUIRE(fail_job(first_of(user.poll(11s)), 5, {}));
   REQUIRE(user.flush().empty());
   REQUIRE(world.state().start_offset == 1);

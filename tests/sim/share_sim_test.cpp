@@ -238,6 +238,7 @@ class share_run : share_world {
   void reject_with_letter(worker& one, const acquired_record& record) {
     const place at{record.partition(), record.offset()};
     const client::share_rules rules = letter_rules(30'000);
+    one.machine.expect_guards(true);
     client::share_attempt attempt(rules, record);
     if (attempt.needs_handler()) record.reject();
     if (!attempt.needs_letter(nullptr)) return;

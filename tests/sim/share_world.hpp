@@ -82,7 +82,7 @@ class share_user {
     if (results.refusal) refusal = results.refusal;
     if (!results.flushes.empty()) flushed_ = results.flushes.back().second;
     if (results.given_up) given_up = results.given_up;
-    if (results.end) end = results.unchecked ? results.unchecked : *results.end;
+    if (results.end) end = results.end;
   }
   void tick() {
     *is_woken_ = true;
@@ -191,12 +191,13 @@ inline std::optional<error>& next_letter_result() {
   return result;
 }
 
-/// The rules of with_dead_letters, for start_letter().
+/// A failure policy with dead letters, for start_letter().
 inline client::share_rules letter_rules(int attempts) {
   const auto write = [](const message&, const client::letter_callback& done) {
     done(std::exchange(next_letter_result(), std::nullopt).value_or(error()));
   };
-  return client::rules_of({"dlq", "g", attempts}, true, {write});
+  const auto writer = std::make_shared<client::letter_writer>(client::letter_writer{write});
+  return {{.attempts = attempts, .dead_letters = {"dlq", {}, writer}}, "g"};
 }
 
 /// Writes the letter with this result, which the test then passes to on_written(). Returns false if the write has

@@ -135,8 +135,7 @@ void job_board::judge_waiting() {
   const auto may_be_kept = [&](const job& one) {
     const auto index = static_cast<std::size_t>(one.offset - state.start_offset);
     return index < state.records.size() && state.records[index].now == fake_share_state::status::acquired &&
-           state.records[index].attempts + 2 >
-               std::max(lowest_limit(), rules_.lowers_limit ? 2 : std::min(3, rules_.attempts_max));
+           state.records[index].attempts + 2 > std::max(lowest_limit(), std::min(3, rules_.attempts_max));
   };
   // A member that ends may release a kept job on its last attempt. It then waits for nobody; judge_lost() checks it.
   const auto is_archived = [&](const job& one) {

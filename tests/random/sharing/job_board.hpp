@@ -29,12 +29,8 @@ struct board_rules {
   bool has_dead_letters = false;
   /// How long a loop waits before it retries a job for the first time.
   millis retry_delay{};
-  /// The dead letters come from consumer_config::on_failure instead of with_dead_letters.
-  bool has_policy = false;
   /// Members may not read the group's limit, and none is configured with it.
   bool hides_limit = false;
-  /// At some time, an administrator lowers the group's limit to 2.
-  bool lowers_limit = false;
 };
 
 /// Thread-safe. Members have numbers.
@@ -101,9 +97,7 @@ class job_board {
   };
 
   /// The first delivery that a member may have to take for the last. A fault can keep it from reading the limit.
-  [[nodiscard]] int lowest_limit() const {
-    return rules_.hides_limit || rules_.lowers_limit || !is_calm_ ? 2 : rules_.attempts_max;
-  }
+  [[nodiscard]] int lowest_limit() const { return rules_.hides_limit || !is_calm_ ? 2 : rules_.attempts_max; }
   void judge_lost(int number, const job& lost) const;
 
   fake_cluster& cluster_;

@@ -10,9 +10,9 @@
 #include <boost/asio/this_coro.hpp>
 #include <boost/asio/thread_pool.hpp>
 #include <future>
+#include <optional>
 
 #include <kafka/async.hpp>
-#include <kafka/producer.hpp>
 
 #include "random/sharing/job_board.hpp"
 
@@ -41,12 +41,10 @@ class blocking_member_client final : public member_client {
     return client_.poll(timeout, problem, stop);
   }
   void run(const loop_plan& plan, const std::stop_token& stop) override {
-    share_consumer::record_handler handler = [&plan](const acquired_record& record) {
+    const auto handler = [&plan](const acquired_record& record) {
       pass(plan.begin(record));
       plan.end(record);
     };
-    std::optional<producer> writer;
-    if (plan.letters) handler = with_dead_letters(writer.emplace(plan.letter_writer), *plan.letters, handler);
     client_.run_parallel(plan.concurrency, handler, stop, plan.on_error);
   }
   void flush(millis timeout) override { client_.flush(timeout); }
@@ -84,10 +82,7 @@ class async_member_client final : public member_client {
     return out;
   }
   void run(const loop_plan& plan, const std::stop_token& stop) override {
-    async::share_consumer::record_handler handler = [&](const acquired_record& record) { return handle(plan, record); };
-    std::optional<async::producer> writer;
-    if (plan.letters)
-      handler = async::with_dead_letters(writer.emplace(pool_, plan.letter_writer), *plan.letters, handler);
+    const auto handler = [&](const acquired_record& record) { return handle(plan, record); };
     error failure;
     await(stop, [&](const completion& done) {
       client_->async_run({plan.concurrency, plan.on_error}, handler, failure,

@@ -3,7 +3,6 @@
 
 #include <functional>
 #include <memory>
-#include <optional>
 #include <stop_token>
 
 #include <kafka/share_consumer.hpp>
@@ -20,8 +19,6 @@ struct loop_plan {
   /// Takes the place of `end` if the handler is cancelled. It then returns without a decision.
   share_consumer::record_handler cancelled = {};
   share_consumer::error_handler on_error = {};
-  std::optional<dead_letter_options> letters = {};
-  producer_config letter_writer = {};
 };
 
 /// A blocking or asynchronous share consumer with a subscription, behind the calls of the blocking one.

@@ -73,7 +73,7 @@ void share_member::live(const std::stop_token& stop) {
     if (meddles(3)) meddle_in_hook(true);
   };
   std::optional<producer> writer;
-  if (rules_.has_policy) {
+  if (rules_.has_dead_letters) {
     config_.on_failure = {.attempts = one_of({0, rules_.attempts_max, rules_.attempts_max + 2}),
                           .backoff = rules_.retry_delay,
                           .dead_letters = dead_letters_to(writer.emplace(letter_writer()), job_board::letter_topic)};
@@ -185,7 +185,7 @@ loop_plan share_member::plan_loop(phase& current) {
   plan.begin = [this, &current](const acquired_record& record) { return begin_job(current, record); };
   plan.end = [this, &current](const acquired_record& record) {
     const job_result result = end_job(current, record);
-    if (result == job_result::failed && rules_.has_policy && chance(20))
+    if (result == job_result::failed && rules_.has_dead_letters && chance(20))
       throw error(client_errc::connection_lost, "an outage, which uses up no attempt");
     if (result == job_result::failed && chance(70)) throw std::runtime_error("the job fails");
     if (result == job_result::failed) record.release();
@@ -201,9 +201,6 @@ loop_plan share_member::plan_loop(phase& current) {
     board_.stops(current.worker);
     throw error(thrown_by_on_error);
   };
-  if (rules_.has_dead_letters && !rules_.has_policy)
-    plan.letters = {job_board::letter_topic, job_board::group, rules_.attempts_max};
-  plan.letter_writer = letter_writer();
   return plan;
 }
 

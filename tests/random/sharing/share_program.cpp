@@ -18,8 +18,7 @@ class share_program {
  public:
   void run() {
     note({rules_.attempts_max, " attempts, retries after ", rules_.retry_delay,
-          rules_.has_dead_letters ? ", dead letters" : "", rules_.has_policy ? " by the policy" : "",
-          rules_.hides_limit ? ", a hidden limit" : ""});
+          rules_.has_dead_letters ? ", dead letters" : "", rules_.hides_limit ? ", a hidden limit" : ""});
     configure_group("share.auto.offset.reset", "earliest");
     if (rules_.hides_limit) {
       cluster_.control(api_key::describe_configs,
@@ -43,7 +42,6 @@ class share_program {
       pass(up_to(3s));
       board_.judge_waiting();
       if (chance(8)) board_.create_letter_topic();
-      if (rules_.lowers_limit && is_calm_ && chance(25)) configure_group("share.delivery.count.limit", "2");
       if (chance(stop_percent)) std::next(members_.begin(), between(0, static_cast<int>(members_.size()) - 1))->stop();
     }
     trouble.heal();
@@ -56,9 +54,7 @@ class share_program {
  private:
   static board_rules any_rules() {
     board_rules drawn{one_of({2, 3, 5}), chance(60), one_of({0ms, 200ms, 1000ms})};
-    drawn.has_policy = drawn.has_dead_letters && chance(60);
     drawn.hides_limit = chance(30);
-    drawn.lowers_limit = drawn.has_dead_letters && !drawn.hides_limit && drawn.attempts_max > 2 && chance(50);
     if (has_default_settings) drawn.retry_delay = consumer_config().share_retry_backoff;
     return drawn;
   }
