@@ -26,7 +26,8 @@
 
 namespace kafka::client {
 class consumer_facade;
-}
+struct tool_consumer;
+}  // namespace kafka::client
 
 KAFKA_BEGIN_EXPORTS
 namespace kafka {
@@ -385,6 +386,7 @@ class consumer {
 
  private:
   friend class close_guard;
+  friend struct client::tool_consumer;
   void close_for_guard(std::chrono::milliseconds timeout, bool is_unwinding);
 
   std::shared_ptr<client::consumer_facade> facade_;

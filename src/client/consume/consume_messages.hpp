@@ -85,6 +85,8 @@ struct fetched {
   /// Whether the leader has confirmed that the log of these batches has the epoch of fetch_start::probe. Nothing if
   /// there is no probe.
   std::optional<bool> has_probed_epoch = {};
+  /// An offset after the last one that the log lacks, as after compaction; -1 if it has all up to `next_offset`.
+  std::int64_t gap_end = -1;
 };
 
 /// The committed offsets that a call of the application has requested.

@@ -52,6 +52,15 @@ std::int64_t offset_after_failure(protocol::record_batch_reader reader, std::int
   return std::max(next, position + 1);
 }
 
+/// An offset after the last one that is missing before this batch or in it; -1 if none is. The log is read from
+/// `position`.
+std::int64_t gap_end_of(const protocol::record_batch& batch, std::int64_t position) {
+  const protocol::record_batch_header& header = batch.header();
+  const bool counts_records = header.magic >= 2;
+  if (counts_records && header.record_count < batch.next_offset() - batch.base_offset()) return batch.next_offset();
+  return batch.base_offset() > position ? batch.base_offset() : -1;
+}
+
 }  // namespace
 
 fetched fetch_machine::news_of(const entry& partition) const {
@@ -496,6 +505,7 @@ void fetch_machine::on_records(entry& partition, protocol::fetch_response::parti
     const bool wanted = filter.keeps(batch) && batch.next_offset() > state.offset;
     state.batch_bytes = std::max(state.batch_bytes, batch.bytes().size());
     if (wanted) result.batches.push_back(batch);
+    result.gap_end = std::max(result.gap_end, gap_end_of(batch, state.offset));
     // Compaction may have emptied the batch's end: its header, not its last record, says where to continue.
     state.offset = std::max(state.offset, batch.next_offset());
     state.offset_epoch = state.fetched_epoch = batch.header().partition_leader_epoch;

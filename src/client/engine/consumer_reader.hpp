@@ -98,6 +98,10 @@ class consumer_reader : public poll_waiter, public std::enable_shared_from_this<
   [[nodiscard]] std::optional<std::int64_t> end_offset_of(const topic_partition& partition) const {
     return read(partition, [](const assigned_partition& one) { return one.log.end_offset; });
   }
+  /// See tool_consumer::last_gap_end. Empty if the partition is not assigned.
+  [[nodiscard]] std::optional<std::int64_t> gap_end_of(const topic_partition& partition) const {
+    return read(partition, [](const assigned_partition& one) { return std::optional(one.log.gap_end); });
+  }
   /// The topic id that the application's offsets in this partition refer to, usually that of the records that were
   /// polled last. Zero if it is not known.
   [[nodiscard]] uuid topic_of(const topic_partition& partition) const {

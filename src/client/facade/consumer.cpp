@@ -7,6 +7,7 @@
 #include "client/facade/close_failure.hpp"
 #include "client/facade/consumer_facade.hpp"
 #include "client/facade/consumer_offset_queries.hpp"
+#include "client/facade/tool_consumer.hpp"
 
 namespace kafka {
 
@@ -23,6 +24,11 @@ consumer_config group_config(std::string bootstrap_servers, std::string group, o
 }
 
 }  // namespace
+
+std::int64_t tool_consumer::last_gap_end(const consumer& reader, const topic_partition& partition) {
+  const auto look_up = [&partition](consumer_engine& engine) { return engine.gap_end_of(partition); };
+  return reader.facade_->with_own_engine(look_up).value_or(-1);
+}
 
 }  // namespace client
 

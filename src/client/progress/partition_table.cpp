@@ -350,6 +350,7 @@ void partition_table::move_through(assigned_partition& one, const fetched& resul
 std::optional<fetch_start> partition_table::learn(assigned_partition& one, const fetched& from) {
   if (from.high_watermark >= 0) one.log.end_offset = from.high_watermark;
   if (from.last_stable_offset >= 0) one.log.stable_end = from.last_stable_offset;
+  one.log.gap_end = std::max(one.log.gap_end, from.gap_end);
   if (!from.failure) {
     missing_.erase(from.partition);
     if (!one.at.offset) {

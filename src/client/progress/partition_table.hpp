@@ -51,6 +51,8 @@ struct log_state {
   std::int64_t stored = -1;
   std::optional<std::int64_t> end_offset = {};
   std::optional<std::int64_t> stable_end = {};
+  /// The highest fetched::gap_end.
+  std::int64_t gap_end = -1;
   /// The position has skipped offsets without records to return, such as transaction markers or aborted records.
   bool has_passed_offsets = false;
   /// The records after the position that the group has already processed. Loops skip them.
