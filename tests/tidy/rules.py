@@ -71,7 +71,8 @@ _ROOMS = {
         "admin": ("config", "cluster"), "share": ("config", "cluster", "progress"), "": ("config", "cluster", "produce", "consume", "admin"),
         "progress": ("consume",), "runtime": ("config", "cluster", ""),
         "engine": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime"),
-        **dict.fromkeys(("diagnosis", "loops", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine")),
+        **dict.fromkeys(("diagnosis", "async"), ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine")),
+        "loops": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine", "async"),
         "facade": ("config", "cluster", "produce", "consume", "admin", "share", "progress", "", "runtime", "engine", "loops", "async"),
     },
     "src/fake": {"log": (), "groups": ("", "log"), "share": ("", "log", "groups"), "security": ("",), "registry": ("",),
@@ -89,7 +90,7 @@ _ROOMS = {
 _FACADES = ("admin", "async", "async_admin", "async_consumer", "async_producer", "consumer", "fake_cluster", "kafka", "producer")
 _PUBLIC_BY_FLOOR = (
     (r"src/(system|base|io|protocol|group|net|schemas)/", ()),
-    (r"src/client/(runtime|async|facade)/", ("admin", "async", "consumer", "producer")),
+    (r"src/client/((runtime|async|facade)/|loops/(\w+/)?async)", ("admin", "async", "consumer", "producer")),
     (r"src/client/", ("admin", "consumer", "producer")),
     (r"src/fake/", ("fake_cluster",)),
 )
