@@ -125,6 +125,8 @@ kafka_sources(kafka_cli_parts GROUP jobs
   commands/verifiable/verifiable_events.cpp
   commands/verifiable/verifiable_producer.cpp
   commands/verifiable/verifiable_share_consumer.cpp
+  session/compacted_ends.cpp
+  session/range_scan.cpp
   session/time_lookup.cpp)
 kafka_sources(kafka_cli_parts GROUP copy
   commands/copy/cluster_watch.cpp

@@ -13,6 +13,7 @@
 #include <kafka/consumer.hpp>
 
 #include "base/keys_of.hpp"
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/consume/consume_options.hpp"
 #include "cli/commands/consume/end_check.hpp"
 #include "cli/commands/consume/followed_topics.hpp"
@@ -49,6 +50,8 @@ constexpr std::chrono::milliseconds retry_pause = 500ms;
 constexpr std::chrono::milliseconds position_pause = 20ms;
 /// How long --idle-timeout waits for the ends of the partitions, unless --timeout is longer.
 constexpr std::chrono::milliseconds end_patience = 10s;
+/// How long a range of time is read before the command says that it scans the rest of the log.
+constexpr std::chrono::milliseconds scan_notice_delay = 1s;
 
 /// The named topics, or those that match the pattern. The pattern of a group's member never matches internal ones.
 std::vector<std::string> chosen_topics(admin_session& admin, const consume_options& options) {
@@ -88,15 +91,34 @@ position reset_of(const consumer_config& config) {
 }
 
 /// The start offsets for the last N records, or after the first N. Empty for any other starting point.
-std::map<topic_partition, std::int64_t> count_records(starting_point from, consumer_config config,
+std::map<topic_partition, std::int64_t> count_records(admin_session& admin, const consume_options& options,
+                                                      const consumer_config& config,
                                                       const std::map<topic_partition, range_bounds>& logs,
-                                                      std::chrono::milliseconds timeout, interrupts& interrupted) {
+                                                      interrupts& interrupted) {
   using side = record_search::side;
+  const starting_point from = options.range.from;
   const bool last = from.what == starting_point::kind::last;
   if (!last && from.what != starting_point::kind::after_oldest) return {};
-  config.group_id.clear();
-  config.group_instance_id.clear();
-  return find_records(std::move(config), last ? side::last : side::first, from.value, logs, timeout, interrupted);
+  return find_records(admin, config, last ? side::last : side::first, from.value, logs, options.cluster.timeout,
+                      interrupted);
+}
+
+/// Moves the ends of `logs` back to their last stable offsets, and returns those that differ.
+blocked_offsets end_at_transactions(admin_session& admin, std::map<topic_partition, range_bounds>& logs) {
+  blocked_offsets hidden;
+  if (logs.empty()) return hidden;
+  // These are looked up after the high watermarks, so a record that arrives in between does not look hidden.
+  for (const offset_result& stable : admin->list_offsets(queries_at(keys_of(logs), position::newest()), true)) {
+    const topic_partition where{stable.topic, stable.partition};
+    offset_bounds& bounds = logs.at(where).bounds;
+    if (stable.failure) {
+      if (!bounds.failure) bounds.failure = stable.failure;
+    } else if (stable.offset < bounds.newest) {
+      bounds.newest = stable.offset;
+      hidden[where] = stable.offset;
+    }
+  }
+  return hidden;
 }
 
 /// Looks up the times again that brokers have not found in logs with deleted records; see list_checked_offsets.
@@ -168,6 +190,7 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   // A group commits offsets, so it could not leave out a later record and still come back to it.
   const bool commits = options.group || !config.group_id.empty();
   const bool by_time = end && times.begin < times.end && !commits;
+  const bool scans_rest = by_time && !options.assumes_order;
   bool ends_at_later_record = false;
   if (by_time) made.limits.set_times(times);
   const bool by_offset = options.range.from.what == starting_point::kind::absolute;
@@ -178,18 +201,19 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
   const bool has_end = options.stop_at_end || options.range.until != range_end{};
   auto logs = look_up_bounds(admin, chosen, begin, end, config.read_committed && !has_end);
   check_times(admin, options.cluster, interrupted, begin, end, logs);
+  if (has_end && config.read_committed && options.wants_latest()) made.hidden = end_at_transactions(admin, logs);
   std::erase_if(logs, [&](const auto& one) {
     if (one.second.bounds.failure) made.failed.emplace(one.first, one.second.bounds.failure);
     return static_cast<bool>(one.second.bounds.failure);
   });
-  const std::map<topic_partition, std::int64_t> counted =
-      count_records(options.range.from, config, logs, options.cluster.timeout, interrupted);
+  const std::map<topic_partition, std::int64_t> counted = count_records(admin, options, config, logs, interrupted);
   for (const auto& [where, known] : logs) {
     const auto found = counted.find(where);
     position from = found != counted.end() ? position::at(found->second) : begin_of(options.range.from, known);
     std::int64_t first = from.what() == position::kind::absolute ? from.value() : known.bounds.oldest;
     const auto last = end_of(options.range.until, known, options.stop_at_end);
-    if (by_offset && last && *last <= first && first > known.bounds.newest) {
+    const bool is_beyond_log = first > known.bounds.newest && !made.hidden.contains(where);
+    if (by_offset && last && *last <= first && is_beyond_log) {
       if (config.offset_reset == offset_reset::none) {
         too_short.emplace(where, known.bounds.newest);
         continue;
@@ -200,10 +224,10 @@ reading_plan make_plan(const consume_options& options, const consumer_config& co
       first = -1;
     }
     made.partitions.push_back({where.topic, where.partition, from});
-    if (last) made.limits.of(where.topic).add(where.partition, first, by_time ? known.bounds.newest : *last, last);
+    if (last) made.limits.of(where.topic).add(where.partition, first, scans_rest ? known.bounds.newest : *last, last);
     if (end && commits && last && *last + 1 < known.bounds.newest) ends_at_later_record = true;
   }
-  if (ends_at_later_record) {
+  if (ends_at_later_record && !options.assumes_order) {
     notice(
         "kafka-cli: consume: with a group, a partition ends before its first record with a timestamp after the range; "
         "any records of the range that follow it stay unread");
@@ -309,9 +333,11 @@ class reading {
     const range_end::kind until = options.range.until.what;
     if (options.prints_records && config.group_id.empty() &&
         (until == range_end::kind::none || until == range_end::kind::newest)) {
-      limits_.extend_after_gaps(
+      limits_.extend_with(
           [this](const topic_partition& where, std::int64_t end) { return compacted_.extend(from_, where, end); });
     }
+    if (options.prints_records && limits_.scans_after_likely_ends())
+      announces_scan_at_ = std::chrono::steady_clock::now() + scan_notice_delay;
     const auto total = limits_.total();
     const bool has_fewer = limits_.bounded() && total && options.count && *total < *options.count;
     if (options.searches()) {
@@ -330,6 +356,7 @@ class reading {
         const records ready = next();
         write(ready, meter);
         update_progress(meter);
+        announce_scan();
         if (!goes_on_after(ready)) break;
       }
       done_.share = share();
@@ -342,7 +369,12 @@ class reading {
         finished() ? shortfall() : shortfall(from_, unfinished(), options_, transactions_, is_over);
     if (const error verdict = watch_.verdict(); verdict && !missing.is_overdue()) throw error(verdict);
     const error unclosed = from_.close(work_.interrupted ? work_.interrupted.closing_time() : 5000ms);
-    missing.report(options_, work_.interrupted);
+    if (missing.is_overdue() && limits_.is_past_likely_ends()) {
+      // Nothing suggests that the hidden records belong to the range.
+      warn_of_transactions(missing.overdue(), options_, work_.interrupted);
+    } else {
+      missing.report(options_, work_.interrupted);
+    }
     if (commits_ && unclosed && unclosed != broker_errc::group_authorization_failed) throw error(unclosed);
     if (!compacted_.outrun().empty())
       throw error(client_errc::timed_out, compacted_ends::describe(compacted_.outrun()));
@@ -417,11 +449,23 @@ class reading {
     meter.update(done_);
   }
 
+  /// Explains once why a range of time takes long, although its records may all have been printed.
+  void announce_scan() {
+    if (!announces_scan_at_ || std::chrono::steady_clock::now() < *announces_scan_at_) return;
+    announces_scan_at_.reset();
+    if (finished()) return;
+    work_.out.flush();
+    notice(std::string("kafka-cli: ") + options_.command + ": " + counted(limits_.left(), "offset") +
+           " left to scan, because timestamps need not ascend; --assume-ordered stops at the first later record");
+  }
+
   /// Waits for records. Before that, writes the buffered output, because its reader may be waiting for it.
   records next() {
     if (follower_) follow();
     if (!work_.out.text.empty()) {
-      records ready = poll(0ms);
+      // A search may find nothing more for long, although its polls are never empty.
+      const bool has_printed = std::exchange(shown_before_poll_, shown_) < shown_;
+      records ready = has_printed ? poll(0ms) : records();
       if (!ready.empty()) return ready;
       work_.out.flush();
     }
@@ -517,6 +561,9 @@ class reading {
   transaction_wait transactions_{options_.cluster.timeout};
   work_done done_;
   std::uint64_t shown_ = 0;
+  std::uint64_t shown_before_poll_ = 0;
+  /// Unset if there is nothing to announce.
+  std::optional<std::chrono::steady_clock::time_point> announces_scan_at_;
   /// Whether the consumer commits automatically, which covers all records that earlier polls have returned.
   const bool commits_;
   /// With `commits_`: in each partition, the first record of the current batch that was left out.
@@ -571,10 +618,12 @@ void consume_for_group(const consume_options& options, record_writer& writer, co
   }
   if (work.interrupted) return;
   const auto failed = chosen ? chosen->failed : std::map<topic_partition, error>();
+  const blocked_offsets hidden = chosen ? chosen->hidden : blocked_offsets();
   if (!failed.empty() && chosen->partitions.empty()) throw describe_failed(failed);
   begin_output(options, work);
   const auto wanted = [&options](admin_session& admin) { return chosen_partitions(admin, options); };
   member_reading(options, std::move(config), std::move(chosen), wanted, writer, work).run();
+  warn_of_transactions(hidden, options, work.interrupted);
   if (!failed.empty() && !work.interrupted) throw describe_failed(failed);
 }
 
@@ -592,9 +641,9 @@ consumer_config make_groupless_config(const cluster_options& options) {
   return config;
 }
 
-/// `order`: takes the records instead of the output, unless it is null.
-void consume_without_group(const consume_options& options, consumer_config config, time_order* order,
-                           record_sink& writer, context& work) {
+/// `order`: takes the records instead of the output, unless it is null. Returns reading_plan::hidden.
+[[nodiscard]] blocked_offsets consume_without_group(const consume_options& options, consumer_config config,
+                                                    time_order* order, record_sink& writer, context& work) {
   if (order && !config.group_id.empty())
     throw usage_error(
         "--last and --sort-by-time cannot be used with -X group.id, which commits records that are not printed");
@@ -617,16 +666,18 @@ void consume_without_group(const consume_options& options, consumer_config confi
   reading_timer timer(options.duration, options.idle_timeout, std::chrono::steady_clock::now());
   consume_options rest = options;
   if (order) rest.count.reset();
+  blocked_offsets hidden;
   while (!work.interrupted) {
+    hidden.merge(planned.hidden);
     if (!planned.limits.finished() && (planned.failed.empty() || !planned.partitions.empty())) {
       if (!source) source.emplace(config);
       const std::uint64_t printed =
           reading(rest, config, *source, planned, timer, order, writer, work, starts_by).run();
       source.reset();
-      if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return;
+      if (rest.count && (*rest.count -= std::min(printed, *rest.count)) == 0) return {};
     }
     // A partition may get a leader soon. The others are read by now.
-    if (planned.failed.empty() || work.interrupted.waiting_ended()) return;
+    if (planned.failed.empty() || work.interrupted.waiting_ended()) break;
     const bool may_pass = std::all_of(planned.failed.begin(), planned.failed.end(),
                                       [](const auto& one) { return one.second.retriable(); });
     const auto now = std::chrono::steady_clock::now();
@@ -634,19 +685,31 @@ void consume_without_group(const consume_options& options, consumer_config confi
     work.interrupted.wait_until(now + retry_pause);
     if (!work.interrupted) planned = plan(planned.failed);
   }
+  return hidden;
 }
 
-/// Prints no record after an error or a signal, because a part of the records would look like the whole result.
+/// Prints no record after a signal, because a part of the records would look like the whole result.
 void consume_in_time_order(const consume_options& options, record_writer& writer, context& work) {
   std::uint64_t left = options.count.value_or(UINT64_MAX);
   time_order order(options.last ? time_order::keep::latest : time_order::keep::earliest, options.last.value_or(left));
-  consume_without_group(options, make_groupless_config(options.cluster), &order, writer, work);
-  if (work.interrupted) return;
-  order.finish([&](std::string_view text) {
-    work.out.text += text;
-    work.out.step();
-    return --left > 0 && !work.interrupted;
-  });
+  blocked_offsets hidden;
+  error failure;
+  try {
+    hidden = consume_without_group(options, make_groupless_config(options.cluster), &order, writer, work);
+  } catch (const error& why) {
+    // What was read is printed first, as it is without sorting.
+    failure = why;
+  }
+  if (!work.interrupted) {
+    order.finish([&](std::string_view text) {
+      work.out.text += text;
+      work.out.step();
+      return --left > 0 && !work.interrupted;
+    });
+    work.out.flush();
+  }
+  if (failure) throw error(failure);
+  warn_of_transactions(hidden, options, work.interrupted);
 }
 
 }  // namespace
@@ -661,7 +724,8 @@ void scan_records(consume_options options, record_sink& sink, context& work) {
   // Retention may delete the first records meanwhile.
   const bool names_offset = options.range.from.what == starting_point::kind::absolute;
   config.offset_reset = names_offset ? offset_reset::none : offset_reset::earliest;
-  consume_without_group(options, std::move(config), nullptr, sink, work);
+  const blocked_offsets hidden = consume_without_group(options, std::move(config), nullptr, sink, work);
+  warn_of_transactions(hidden, options, work.interrupted);
 }
 
 void check_topics_of_member(const consume_options& options, admin_session& admin) {
@@ -693,7 +757,8 @@ void consume(const consume_options& options, context& work) {
   } else {
     consumer_config config = make_groupless_config(options.cluster);
     if (config.auto_commit && !config.group_id.empty()) writer.commit_for(config.group_id);
-    consume_without_group(options, std::move(config), nullptr, writer, work);
+    const blocked_offsets hidden = consume_without_group(options, std::move(config), nullptr, writer, work);
+    warn_of_transactions(hidden, options, work.interrupted);
   }
   writer.finish();
 }

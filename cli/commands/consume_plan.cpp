@@ -57,7 +57,7 @@ void reading_limits::add(std::int32_t partition, std::int64_t begin, std::int64_
     total_.reset();
   } else {
     if (begin >= end) finish(added);
-    if (total_ && begin < added.likely_end) *total_ += static_cast<std::uint64_t>(added.likely_end - begin);
+    if (total_ && begin < end) *total_ += static_cast<std::uint64_t>(end - begin);
   }
 }
 
@@ -82,7 +82,6 @@ bool reading_limits::take_time(std::int32_t partition, const time_range& range, 
 
 void reading_limits::set_position(std::int32_t partition, std::int64_t position) {
   limit& of = limits_[static_cast<std::size_t>(partition)];
-  if (position > of.next) of.has_gap = true;
   of.next = std::max(of.next, position);
   if (of.bounded && position >= of.end) reach_end(of);
 }
@@ -90,10 +89,17 @@ void reading_limits::set_position(std::int32_t partition, std::int64_t position)
 std::uint64_t reading_limits::left() const noexcept {
   std::uint64_t sum = 0;
   for (const limit& each : limits_) {
-    if (each.bounded && !each.finished && each.next < each.likely_end)
-      sum += static_cast<std::uint64_t>(each.likely_end - each.next);
+    if (each.bounded && !each.finished && each.next < each.end) sum += static_cast<std::uint64_t>(each.end - each.next);
   }
   return sum;
+}
+
+bool reading_limits::scans_after_likely_ends() const noexcept {
+  return std::ranges::any_of(limits_, [](const limit& each) { return !each.finished && each.likely_end < each.end; });
+}
+
+bool reading_limits::is_past_likely_ends() const noexcept {
+  return std::ranges::all_of(limits_, [](const limit& each) { return each.finished || each.next >= each.likely_end; });
 }
 
 std::vector<std::int32_t> reading_limits::unfinished() const {
@@ -105,8 +111,7 @@ std::vector<std::int32_t> reading_limits::unfinished() const {
 }
 
 void reading_limits::reach_end(limit& of) {
-  if (extend_ && !of.finished && std::exchange(of.has_gap, false))
-    of.end = extend_(static_cast<std::int32_t>(&of - limits_.data()), of.end);
+  if (extend_ && !of.finished) of.end = extend_(static_cast<std::int32_t>(&of - limits_.data()), of.end);
   if (of.next >= of.end) finish(of);
 }
 
@@ -142,9 +147,22 @@ std::optional<std::uint64_t> topics_limits::total() const noexcept {
 std::optional<double> topics_limits::share() const noexcept {
   const auto all = total();
   if (topics_.empty() || !all) return std::nullopt;
-  std::uint64_t left = 0;
-  for (const topic_entry& each : topics_) left += each.limits.left();
-  return *all == 0 ? 1.0 : 1.0 - static_cast<double>(left) / static_cast<double>(*all);
+  return *all == 0 ? 1.0 : 1.0 - static_cast<double>(left()) / static_cast<double>(*all);
+}
+
+std::uint64_t topics_limits::left() const noexcept {
+  std::uint64_t sum = 0;
+  for (const topic_entry& each : topics_) sum += each.limits.left();
+  return sum;
+}
+
+bool topics_limits::scans_after_likely_ends() const noexcept {
+  return std::ranges::any_of(topics_, [](const topic_entry& each) { return each.limits.scans_after_likely_ends(); });
+}
+
+bool topics_limits::is_past_likely_ends() const noexcept {
+  return times_ &&
+         std::ranges::all_of(topics_, [](const topic_entry& each) { return each.limits.is_past_likely_ends(); });
 }
 
 std::vector<topic_partition> topics_limits::unfinished() const {
@@ -155,9 +173,9 @@ std::vector<topic_partition> topics_limits::unfinished() const {
   return open;
 }
 
-void topics_limits::extend_after_gaps(const std::function<std::int64_t(const topic_partition&, std::int64_t)>& extend) {
+void topics_limits::extend_with(const std::function<std::int64_t(const topic_partition&, std::int64_t)>& extend) {
   for (topic_entry& each : topics_) {
-    each.limits.extend_after_gaps([extend, topic = each.name](std::int32_t partition, std::int64_t end) {
+    each.limits.extend_with([extend, topic = each.name](std::int32_t partition, std::int64_t end) {
       return extend({topic, partition}, end);
     });
   }

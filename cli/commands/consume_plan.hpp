@@ -35,7 +35,7 @@ struct time_range {
 class reading_limits {
  public:
   /// Reads the partition up to, not including, the offset `end`; `begin` is where it starts, -1 if that is not known.
-  /// `likely_end`: where a range of time ends if timestamps ascend. It only serves total() and left().
+  /// `likely_end`: where a range of time ends if timestamps ascend. It does not limit reading.
   void add(std::int32_t partition, std::int64_t begin, std::int64_t end, std::optional<std::int64_t> likely_end = {});
   /// The partition is read from `begin` instead, although it may have had nothing to read. total() does not change.
   void move_begin(std::int32_t partition, std::int64_t begin);
@@ -49,9 +49,8 @@ class reading_limits {
   /// Whether a record that take() has accepted is in the range. Timestamps that producers set need not ascend, so only
   /// a later one that a broker has set ends the partition.
   bool take_time(std::int32_t partition, const time_range& range, timestamp_ms timestamp, timestamp_type type);
-  /// `extend` is called at the end of a partition if offsets had no records since its last call, and returns the new
-  /// end.
-  void extend_after_gaps(std::function<std::int64_t(std::int32_t partition, std::int64_t end)> extend) {
+  /// `extend` is called whenever a partition reaches its end, and returns the same end or a later one.
+  void extend_with(std::function<std::int64_t(std::int32_t partition, std::int64_t end)> extend) {
     extend_ = std::move(extend);
   }
   /// The partitions that were finished since the last call.
@@ -67,6 +66,10 @@ class reading_limits {
   [[nodiscard]] std::optional<std::uint64_t> total() const noexcept { return total_; }
   /// How many of them are not read yet.
   [[nodiscard]] std::uint64_t left() const noexcept;
+  /// Whether a partition is read beyond its likely end.
+  [[nodiscard]] bool scans_after_likely_ends() const noexcept;
+  /// Whether records of a range of time can remain only if timestamps do not ascend.
+  [[nodiscard]] bool is_past_likely_ends() const noexcept;
 
  private:
   struct limit {
@@ -75,10 +78,8 @@ class reading_limits {
     std::int64_t end = 0;
     std::int64_t next = 0;
     std::int64_t likely_end = 0;
-    bool has_gap = false;
   };
   bool take_bounded(limit& of, std::int64_t offset) {
-    if (offset > of.next) of.has_gap = true;
     of.next = offset + 1;
     if (of.next >= of.end) reach_end(of);
     return offset < of.end;
@@ -117,12 +118,16 @@ class topics_limits {
     return !times_ ||
            topics_[last_].limits.take_time(record.partition(), *times_, record.timestamp(), record.timestamp_type());
   }
-  /// See reading_limits::extend_after_gaps. Applies to the topics that exist now.
-  void extend_after_gaps(const std::function<std::int64_t(const topic_partition&, std::int64_t end)>& extend);
+  /// See reading_limits::extend_with. Applies to the topics that exist now.
+  void extend_with(const std::function<std::int64_t(const topic_partition&, std::int64_t end)>& extend);
   /// Whether the partitions have ends.
   [[nodiscard]] bool bounded() const noexcept { return !topics_.empty(); }
   [[nodiscard]] bool finished() const noexcept;
   [[nodiscard]] std::optional<std::uint64_t> total() const noexcept;
+  [[nodiscard]] std::uint64_t left() const noexcept;
+  [[nodiscard]] bool scans_after_likely_ends() const noexcept;
+  /// Whether the rest of a range of time is read only in case that timestamps do not ascend.
+  [[nodiscard]] bool is_past_likely_ends() const noexcept;
   /// How much is read, from 0 to 1; nothing if the total is not known.
   [[nodiscard]] std::optional<double> share() const noexcept;
   [[nodiscard]] std::vector<topic_partition> unfinished() const;
@@ -152,6 +157,8 @@ struct reading_plan {
   topics_limits limits;
   /// The partitions whose bounds cannot be looked up now, because they have no leader, for example. They are not read.
   std::map<topic_partition, error> failed = {};
+  /// The partitions that end at an open transaction, because the command only wants the latest readable records.
+  blocked_offsets hidden = {};
 };
 
 /// The error for partitions that were not read. Names the first few.

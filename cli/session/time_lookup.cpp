@@ -2,7 +2,6 @@
 #include "cli/session/time_lookup.hpp"
 
 #include <algorithm>
-#include <chrono>
 #include <map>
 #include <ranges>
 #include <set>
@@ -11,6 +10,7 @@
 
 #include <kafka/consumer.hpp>
 
+#include "cli/session/range_scan.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/notice.hpp"
 
@@ -38,14 +38,13 @@ struct open_times {
 };
 using open_partitions = std::map<topic_partition, open_times>;
 
-void resolve_with(const record_view& record, open_partitions& open) {
-  const auto found = open.find({std::string(record.topic()), record.partition()});
-  if (found == open.end() || record.offset() >= found->second.end) return;
-  auto& results = found->second.results;
-  if (record.timestamp() < 0 && found->second.needs_timestamps) {
+/// Returns whether times remain open.
+bool resolve_with(const record_view& record, const topic_partition& where, open_times& times) {
+  auto& results = times.results;
+  if (record.timestamp() < 0 && times.needs_timestamps) {
     for (const auto& [time, result] : std::exchange(results, {})) {
       result->failure = {client_errc::invalid_argument,
-                         "the record at offset " + std::to_string(record.offset()) + " of " + to_string(found->first) +
+                         "the record at offset " + std::to_string(record.offset()) + " of " + to_string(where) +
                              " has no timestamp, so its age is not known; pass an offset instead of a time"};
     }
   }
@@ -57,40 +56,20 @@ void resolve_with(const record_view& record, open_partitions& open) {
     each.second->leader_epoch = record.leader_epoch();
   }
   std::erase_if(results, is_reached);
+  return !results.empty();
 }
 
-void read_for_times(open_partitions open, const cluster_options& cluster, interrupts& interrupted) {
-  consumer_config config = make_consumer_config(cluster);
-  config.group_id.clear();
-  config.group_instance_id.clear();
+void read_for_times(open_partitions open, admin_session& admin, const cluster_options& cluster,
+                    interrupts& interrupted) {
+  partition_spans spans;
+  for (const auto& [where, times] : open) spans[where] = {times.begin, times.end};
+  const auto on_record = [&open](const topic_partition& where, const record_view& record) {
+    return resolve_with(record, where, open.at(where));
+  };
+  consumer_config config = scan_config(make_consumer_config(cluster));
   config.read_committed = false;
-  config.offset_reset = offset_reset::earliest;
   consumer reader(std::move(config));
-  const interrupts::guard waking(interrupted, [&reader] { reader.wakeup(); });
-  std::vector<assignment> partitions;
-  partitions.reserve(open.size());
-  for (const auto& [where, times] : open)
-    partitions.push_back({where.topic, where.partition, position::at(times.begin)});
-  reader.assign(std::move(partitions));
-
-  auto moved_at = std::chrono::steady_clock::now();
-  std::int64_t last_sum = -1;
-  while (!open.empty()) {
-    if (interrupted) throw error(client_errc::closed, "interrupted");
-    for (const record_view& record : reader.poll(std::chrono::milliseconds(20))) resolve_with(record, open);
-    std::int64_t sum = 0;
-    for (auto next = open.begin(); next != open.end();) {
-      const std::int64_t reached = reader.position_of(next->first).value_or(0);
-      sum += reached;
-      const bool is_done = next->second.results.empty() || reached >= next->second.end;
-      if (is_done) reader.pause({next->first});
-      next = is_done ? open.erase(next) : std::next(next);
-    }
-    const auto now = std::chrono::steady_clock::now();
-    if (std::exchange(last_sum, sum) != sum) moved_at = now;
-    if (!open.empty() && now - moved_at > cluster.timeout)
-      throw error(client_errc::timed_out, "no progress in " + to_string(open.begin()->first));
-  }
+  scan_spans(reader, admin, spans, {on_record}, cluster.timeout, interrupted);
 }
 
 std::string names_of(const open_partitions& open) {
@@ -98,8 +77,9 @@ std::string names_of(const open_partitions& open) {
 }
 
 /// The partitions that have, or may have, a record as late as a time that was not found. Does not change the results.
-std::set<topic_partition> with_later_record(open_partitions open, time_check check, const cluster_options& cluster,
-                                            interrupts& interrupted, bool only_last = false) {
+std::set<topic_partition> with_later_record(open_partitions open, time_check check, admin_session& admin,
+                                            const cluster_options& cluster, interrupts& interrupted,
+                                            bool only_last = false) {
   if (open.empty()) return {};
   std::map<topic_partition, offset_result> found;
   bool is_long = false;
@@ -111,7 +91,7 @@ std::set<topic_partition> with_later_record(open_partitions open, time_check che
   const std::string action = "reading " + names_of(open) + " to check that all records are earlier";
   if (is_long) notice(action);
   try {
-    read_for_times(std::move(open), cluster, interrupted);
+    read_for_times(std::move(open), admin, cluster, interrupted);
   } catch (const error& why) {
     if (interrupted) throw;
     if (check == time_check::for_deletion) throw why.with_context(action);
@@ -167,13 +147,14 @@ void look_up_again(admin_session& admin, const open_partitions& open) {
   for (std::size_t index = 0; index < targets.size(); ++index) *targets[index] = results.at(index);
 }
 
-void search_by_reading(open_partitions hidden, const cluster_options& cluster, interrupts& interrupted) {
+void search_by_reading(open_partitions hidden, admin_session& admin, const cluster_options& cluster,
+                       interrupts& interrupted) {
   const std::string names = names_of(hidden);
   const bool is_shortened = hidden.begin()->second.begin > 0;
   notice("reading " + names + " to find the time, because " +
          (is_shortened ? "deleted records keep brokers from looking it up" : "brokers have not found it"));
   try {
-    read_for_times(std::move(hidden), cluster, interrupted);
+    read_for_times(std::move(hidden), admin, cluster, interrupted);
   } catch (const error& why) {
     throw why.with_context("searching " + names + " for a time" + (is_shortened ? " after records were deleted" : ""));
   }
@@ -201,7 +182,7 @@ void check_skipped_records(admin_session& admin, const cluster_options& cluster,
   }
   if (skipped.empty()) return;
   try {
-    read_for_times(skipped, cluster, interrupted);
+    read_for_times(skipped, admin, cluster, interrupted);
   } catch (const error& why) {
     throw why.with_context("reading " + names_of(skipped) + " to check that the oldest records have timestamps");
   }
@@ -257,13 +238,15 @@ std::vector<offset_result> list_checked_offsets(admin_session& admin, const clus
     // The late record may be a deleted one. Without the permission to read, only a deletion has to fail.
     (deletes ? hidden : suspected).insert(std::move(entry));
   }
-  for (const topic_partition& where : with_later_record(suspected, time_check::all_records, cluster, interrupted))
+  for (const topic_partition& where :
+       with_later_record(suspected, time_check::all_records, admin, cluster, interrupted))
     hidden.insert(suspected.extract(where));
-  for (const topic_partition& where : with_later_record(shortened, check, cluster, interrupted))
+  for (const topic_partition& where : with_later_record(shortened, check, admin, cluster, interrupted))
     hidden.insert(shortened.extract(where));
-  for (const topic_partition& where : with_later_record(whole, time_check::all_records, cluster, interrupted, true))
+  for (const topic_partition& where :
+       with_later_record(whole, time_check::all_records, admin, cluster, interrupted, true))
     hidden.insert(whole.extract(where));
-  if (!hidden.empty()) search_by_reading(std::move(hidden), cluster, interrupted);
+  if (!hidden.empty()) search_by_reading(std::move(hidden), admin, cluster, interrupted);
   return results;
 }
 

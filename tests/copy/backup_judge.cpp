@@ -103,7 +103,10 @@ std::optional<saved_backup> backup_judge::judge_exit(bool is_disturbed) {
 }
 
 bool backup_judge::admits(std::string_view subject, std::string_view cause) const {
-  if (process_->exit_code != 1) return false;
+  return process_->exit_code == 1 && has_line_with(subject, cause);
+}
+
+bool backup_judge::has_line_with(std::string_view subject, std::string_view cause) const {
   std::istringstream lines(process_->errors());
   for (std::string text; std::getline(lines, text);) {
     if (text.find(subject) != std::string::npos && text.find(cause) != std::string::npos) return true;
@@ -212,8 +215,9 @@ void backup_judge::judge_transactions(const saved_backup& saved,
     }
   }
   for (const auto& [transaction, name] : without) {
-    if (!with.contains(transaction) || admits(name, "transaction")) continue;
-    if (admits(with.at(transaction), "transaction")) continue;
+    if (!with.contains(transaction)) continue;
+    // judge_missing has checked that the backup lacks nothing that was committed before its start.
+    if (has_line_with(name, "saved in part") || has_line_with(with.at(transaction), "saved in part")) continue;
     return broken("half-transaction", {"the backup has records of the transaction that begins with record ",
                                        transaction, " in ", with.at(transaction), ", but lacks some in ", name});
   }

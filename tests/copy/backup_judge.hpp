@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 // The rule: a backup has the records that were committed before it started, each key of a compacted topic, and whole
-// transactions. Nothing excuses a difference after exit code 0. After exit code 1, a directory that remains may lack
-// only what the errors name.
+// transactions, except for those that commit later, in the topics that a warning names. Nothing else excuses a
+// difference after exit code 0. After exit code 1, a directory that remains may lack only what the errors name.
 #pragma once
 
 #include <array>
@@ -68,6 +68,7 @@ class backup_judge {
   [[nodiscard]] topic_state origin_of(const std::string& name, const file_numbers& numbers) const;
   /// Whether the run has failed, and one of its errors has both phrases.
   [[nodiscard]] bool admits(std::string_view subject, std::string_view cause) const;
+  [[nodiscard]] bool has_line_with(std::string_view subject, std::string_view cause) const;
   /// Frees the restores from positioning the groups that the run admits to lack.
   void excuse_groups(saved_backup& saved) const;
   void judge_failure(bool is_disturbed) const;

@@ -183,11 +183,75 @@ TEST_CASE_METHOD(distant_transaction, "a share group is not idle while an open t
   CHECK_FALSE(failure);
 }
 
-TEST_CASE_METHOD(distant_transaction, "consume counts the last records only after an open transaction") {
+TEST_CASE_METHOD(distant_transaction, "consume counts the last records back from an open transaction, and names it") {
+  using words = std::vector<std::string>;
+  const words way = GENERATE(words{"--last", "1"}, words{"--last", "1", "--grep", "[a-z]"}, words{"-o", "-1", "-e"},
+                             words{"-o", "-1", "-e", "-g", "g", "-p", "0"});
+  CAPTURE(way);
+  cluster.append("t", 0, {{.value = "z"}});
   const producer writer = open();
   cluster.append("t", 0, {{.value = "c"}});
-  CHECK(consume({"--last", "1"}).empty());
-  CHECK_THAT(failure.message(), Catch::Matchers::Contains("open transaction in t:0"));
+  const auto began = std::chrono::steady_clock::now();
+  CHECK(consume(way) == "z\n");
+  CHECK(std::chrono::steady_clock::now() - began < std::chrono::seconds(9));
+  CHECK_FALSE(failure);
+  CHECK_THAT(said, Catch::Matchers::Contains("warning: stopped before an open transaction in t:0"));
+  CHECK_THAT(said, Catch::Matchers::Contains("offset 2 for transaction load"));
+}
+
+TEST_CASE_METHOD(distant_transaction, "consume finds the last records behind transaction markers, without a warning") {
+  producer writer = open();
+  writer.commit();
+  for (int count = 0; count < 3; ++count) {
+    writer.begin();
+    writer.send("t", "", "aborted");
+    writer.abort();
+  }
+  CHECK(consume({"--last", "2"}) == "a\nb\n");
+  CHECK(consume({"-o", "-1", "-e"}) == "b\n");
+  CHECK_THAT(said, !Catch::Matchers::Contains("warning"));
+}
+
+TEST_CASE_METHOD(distant_transaction, "consume prints the sorted records before it fails at an open transaction") {
+  const producer writer = open();
+  CHECK(consume({"-e", "--sort-by-time"}) == "a\n");
+  CHECK(failure == client_errc::timed_out);
+}
+
+TEST_CASE_METHOD(distant_transaction, "an open transaction after a range of time causes only a warning") {
+  cluster.create_topic("times", 1);
+  cluster.append("times", 0, {{.value = "in", .timestamp = 1'600'000'000'000}});
+  cluster.append("times", 0, {{.value = "after", .timestamp = 1'700'000'000'000}});
+  producer writer = open();
+  writer.send("times", "", "hidden");
+  std::string printed;
+  said = test::errors_of([&] { printed = run({"consume", "times", "-o", "@2020-01-01:2021-01-01"}); });
+  CHECK(printed == "in\n");
+  CHECK_FALSE(failure);
+  CHECK_THAT(said, Catch::Matchers::Contains("warning: stopped before an open transaction in times:0"));
+}
+
+TEST_CASE_METHOD(two_brokers, "a range of time says what is left to scan, and --assume-ordered leaves that out") {
+  cluster.create_topic("times", 1);
+  cluster.append("times", 0, {{.value = "in", .timestamp = 1'600'000'000'000}});
+  for (int count = 0; count < 30; ++count) cluster.append("times", 0, {{.value = "-", .timestamp = 1'700'000'000'000}});
+  cluster.append("times", 0, {{.value = "late", .timestamp = 1'600'000'000'000}});
+  cluster.control(api_key::fetch, [this](fake_request& one) {
+    ++requests;
+    return one.delay(std::chrono::milliseconds(200));
+  });
+  std::vector<std::string> words{
+      "consume", "times", "-o", "@2020-01-01:2021-01-01", "-X", "max.partition.fetch.bytes=1"};
+  std::string printed;
+  const std::string said = test::errors_of([&] { printed = run(words); });
+  CHECK(printed == "in\nlate\n");
+  CHECK_THAT(said, Catch::Matchers::Contains("offsets left to scan") && Catch::Matchers::Contains("--assume-ordered"));
+
+  requests = 0;
+  words.emplace_back("--assume-ordered");
+  CHECK(run(words) == "in\n");
+  CHECK_FALSE(failure);
+  CHECK(requests < 5);
 }
 
 TEST_CASE_METHOD(distant_transaction, "an open transaction fails --duration only if it outlasts the timeout") {
@@ -230,9 +294,50 @@ TEST_CASE_METHOD(two_brokers, "consume -e reads on if compaction has replaced an
     cluster.compact("keyed", 0);
     return one.pass();
   });
-  // Without compaction, such a gap is that of a transaction marker.
+  // The gap does not matter if the topic is no longer compacted.
   CHECK(run({"consume", "keyed", "-e", "-f", "%k=%s "}) == (is_compacted ? "b=old a=new c=new " : "b=old "));
   CHECK_FALSE(failure);
+}
+
+TEST_CASE_METHOD(two_brokers, "consume -e does not take transaction markers and aborted records for compaction") {
+  cluster.create_topic("keyed", 1);
+  if (GENERATE(true, false)) {
+    run({"configs", "set", "keyed", "cleanup.policy=compact"});
+  } else {
+    cluster.control(api_key::describe_configs,
+                    [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  }
+  producer writer({.bootstrap_servers = cluster.bootstrap_servers(), .transactional_id = "job"});
+  writer.init_transactions();
+  for (const std::string key : {"a", "aborted", "b"}) {
+    writer.begin();
+    writer.send("keyed", key, "old");
+    if (key == "aborted") {
+      writer.abort();
+    } else {
+      writer.commit();
+    }
+  }
+  cluster.control(api_key::fetch, [this](fake_request& one) {
+    if (requests++ == 0) cluster.append("keyed", 0, {{.key = "c", .value = "new"}});
+    return one.pass();
+  });
+  CHECK(run({"consume", "keyed", "-e", "-f", "%k=%s "}) == "a=old b=old ");
+  CHECK_FALSE(failure);
+}
+
+TEST_CASE_METHOD(two_brokers, "consume -e reads on if compaction has removed a record from the middle of a batch") {
+  cluster.create_topic("keyed", 1);
+  run({"configs", "set", "keyed", "cleanup.policy=compact"});
+  cluster.append("keyed", 0,
+                 {{.key = "a", .value = "old"}, {.key = "b", .value = "old"}, {.key = "c", .value = "old"}});
+  cluster.control(api_key::fetch, [this](fake_request& one) {
+    if (requests++ > 0) return one.pass();
+    cluster.append("keyed", 0, {{.key = "b", .value = "new"}});
+    cluster.compact("keyed", 0);
+    return one.pass();
+  });
+  CHECK(run({"consume", "keyed", "-e", "-f", "%k=%s "}) == "a=old c=old b=new ");
 }
 
 TEST_CASE_METHOD(two_brokers, "consume -e fails if compaction stays ahead of it") {

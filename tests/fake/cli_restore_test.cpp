@@ -126,7 +126,7 @@ TEST_CASE_METHOD(saved_cluster, "a backup of a busy compacted topic reads on unt
 TEST_CASE_METHOD(saved_cluster, "a backup that cannot catch up with compaction fails, but keeps its directory") {
   keep_compacting(INT32_MAX);
   back_up_in_part({"-X", "max.partition.fetch.bytes=1200"});
-  CHECK_THAT(said, Contains("keys of t may be missing"));
+  CHECK_THAT(said, Contains("keys of t:0 may be missing"));
 }
 
 TEST_CASE("a backup has the rest of a transaction that was open at its start, also in another topic") {
@@ -145,7 +145,8 @@ TEST_CASE("a backup has the rest of a transaction that was open at its start, al
   CHECK_THAT(test.said, !Contains("warning"));
 }
 
-TEST_CASE_METHOD(saved_cluster, "a backup names a topic that always has an open transaction, but no other busy one") {
+TEST_CASE_METHOD(saved_cluster,
+                 "a backup warns of a topic that always has an open transaction, but no other busy one") {
   source.create_topic("u", 1);
   producer writer = transaction("a");
   source.control(api_key::fetch, [this](fake_request& one) {
@@ -160,8 +161,8 @@ TEST_CASE_METHOD(saved_cluster, "a backup names a topic that always has an open 
     other.send("t", "b", "b");
     writer.commit();
   });
-  back_up_in_part();
-  CHECK_THAT(said, Contains("transactions in t may be saved in part") && !Contains("transactions in u"));
+  back_up();
+  CHECK_THAT(said, Contains("warning: transactions in t that were committed after the start"));
   CHECK(folder.read("backup/counts") == "t 1\nu 0\n");
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
+#include "base/syntax/phrases.hpp"
 #include "cli/commands/backup/backup_reading.hpp"
 #include "cli/commands/backup/saved_settings.hpp"
 #include "cli/commands/commands.hpp"
@@ -40,39 +41,47 @@ void report_gaps(const backup_reading& reading, settings::problem_log& problems)
     if (topic.missed > 0)
       problems.add("up to " + std::to_string(topic.missed) + " records of " + name +
                    " were deleted before they could be saved");
-    if (topic.may_lack_keys)
-      problems.add(
-          "keys of " + name +
-          " may be missing, because it was written and compacted faster than it was read; pause its producers");
     if (topic.may_precede_groups)
       problems.add(name + " may lack records that were written before the groups' offsets were committed, " +
                    "because its ends could not be looked up again");
-    if (topic.may_cut_transactions)
-      problems.add("transactions in " + name +
-                   " may be saved in part, because its producers never paused or a broker did not respond");
   }
+  if (const std::vector<topic_partition> outrun = reading.outrun(); !outrun.empty())
+    problems.add(compacted_ends::describe(outrun));
+}
+
+/// This is no failure: the backup has all that was committed before its start, and exactly-once jobs never pause.
+void warn_of_cut_transactions(const backup_reading& reading) {
+  constexpr std::size_t named_max = 5;
+  std::vector<std::string> names;
+  for (const auto& [name, topic] : reading.topics) {
+    if (topic.may_cut_transactions) names.push_back(name);
+  }
+  if (names.empty()) return;
+  print_warning("backup", "transactions in " + join_first(names, named_max) +
+                              " that were committed after the start of the backup may be saved in part; for whole "
+                              "transactions, pause the producers");
 }
 
 /// Adds what the saved directory lacks to `problems`.
 void save(const backup_options& options, backup_writer& writer, context& work, settings::problem_log& problems) {
-  const auto began = std::chrono::steady_clock::now();
   admin_session admin(options.cluster, work.interrupted);
   std::vector<std::string> names =
       options.selects_topics() ? named_or_matching(admin, options.topics, options.pattern) : admin->list_topics();
   std::vector<std::string> with_records = names;
   if (std::erase(with_records, copy_progress) > 0)
     notice(copy_progress + std::string(": its records are left out, because they apply only to this cluster"));
-  backup_reading reading(options, admin, with_records, began, work.interrupted);
+  backup_reading reading(options, admin, with_records, work.interrupted);
   std::erase_if(names,
                 [&](const std::string& name) { return name != copy_progress && !reading.topics.contains(name); });
 
   settings::cluster_reader cluster(admin, options.cluster.timeout, work.interrupted);
   if (!options.selects_topics()) read_access(cluster);
   reading.for_live_topics(names, std::bind_front(&settings::cluster_reader::read_topics, &cluster));
-  for (auto& [name, topic] : reading.topics) {
+  for (const auto& [name, topic] : reading.topics) {
     const auto& own = cluster.state.topics.at(name).configs;
-    topic.is_compacted = (own.contains("cleanup.policy") ? own.at("cleanup.policy").value
-                                                         : cluster.default_of("cleanup.policy")) != "delete";
+    const auto policy =
+        own.contains("cleanup.policy") ? own.at("cleanup.policy").value : cluster.default_of("cleanup.policy");
+    reading.note_policy(name, policy != "delete");
   }
   const std::string quotas = take_other_quotas(cluster.state);
   for (const acl_binding& each : take_unknown_acls(cluster.state))
@@ -102,6 +111,7 @@ void save(const backup_options& options, backup_writer& writer, context& work, s
   writer.commit(problems);
   for (const auto& [name, topic] : reading.topics)
     notice(name + ": saved " + std::to_string(topic.records) + " records");
+  warn_of_cut_transactions(reading);
   report_gaps(reading, problems);
 }
 

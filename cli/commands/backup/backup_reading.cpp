@@ -4,6 +4,7 @@
 #include "base/keys_of.hpp"
 #include "cli/commands/backup/deleted_topics.hpp"
 #include "cli/commands/copy/copy_cluster.hpp"
+#include "cli/session/range_scan.hpp"
 #include "cli/session/topic_offsets.hpp"
 #include "cli/text/notice.hpp"
 
@@ -30,13 +31,13 @@ bool seems_deleted(const topic_description& now, const source_topic& saved) {
 }  // namespace
 
 backup_reading::backup_reading(const backup_options& options, admin_session& admin,
-                               const std::vector<std::string>& names, clock::time_point began, interrupts& interrupted)
+                               const std::vector<std::string>& names, interrupts& interrupted)
     : cluster_(with_long_timeout(options.cluster)),
       admin_(admin),
       patient_(cluster_, interrupted),
       interrupted_(interrupted),
       reader_(reader_config(cluster_, warnings_)),
-      began_(began) {
+      compacted_(cluster_, interrupted) {
   for (const std::string& name : names) topics.try_emplace(name);
   std::size_t parts = 0;
   for_live_topics(names, [&](const std::vector<std::string>& asked, const topic_failure& failed) {
@@ -156,6 +157,14 @@ void backup_reading::run(backup_writer& writer) {
   }
 }
 
+std::vector<topic_partition> backup_reading::outrun() const {
+  std::set<topic_partition> saved;
+  for (const topic_partition& where : compacted_.outrun()) {
+    if (topics.contains(where.topic)) saved.insert(where);
+  }
+  return {saved.begin(), saved.end()};
+}
+
 // If a partition's last stable offset equals its later high watermark, it had no open transaction in between. If that
 // holds for all partitions at once, no transaction spans those offsets. At first, the positions serve as the former.
 void backup_reading::find_pause(clock::time_point deadline, bool may_reopen) {
@@ -230,7 +239,7 @@ void backup_reading::read(backup_writer& writer, progress_meter& meter) {
       drop_if_deleted(suspected_topics());
       skip_deleted_records();
     } catch (const error& why) {
-      if (!copying::is_transient(why)) throw;
+      if (!is_transient(why)) throw;
     }
     checked = clock::now();
   }
@@ -268,7 +277,7 @@ void backup_reading::take(const records& batch, backup_writer& writer) {
 bool backup_reading::skip_to(const topic_partition& where, unread& rest, std::int64_t position) {
   if (position > rest.next) {
     if (!rest.has_gap && !rest.is_transactional) needs_pause_ = true;
-    rest.has_gap = rest.may_be_compacted = true;
+    rest.has_gap = true;
   }
   return advance(where, rest, position);
 }
@@ -276,18 +285,11 @@ bool backup_reading::skip_to(const topic_partition& where, unread& rest, std::in
 bool backup_reading::advance(const topic_partition& where, unread& rest, std::int64_t position) {
   offsets_read_ += static_cast<double>(position - std::exchange(rest.next, position));
   if (position < rest.end) return true;
-  // Compaction may have replaced an unread record by one after the end, and the backup would lack that key.
-  if (source_topic& topic = topics.at(where.topic); topic.is_compacted && std::exchange(rest.may_be_compacted, false)) {
-    const std::int64_t head = reader_.position_of(where).value_or(0) + reader_.lag_of(where).value_or(0);
-    const clock::time_point now = clock::now();
-    if (!rest.extends_until) rest.extends_until = now + (now - began_) + 10s;
-    if (head > position && now < rest.extends_until) {
-      offsets_total_ += static_cast<double>(head - std::exchange(rest.end, head));
-      needs_pause_ = true;
-      unsettled_[where] = head;
-      return true;
-    }
-    topic.may_lack_keys = topic.may_lack_keys || head > position;
+  if (const std::int64_t head = compacted_.extend(reader_, where, position); head > position) {
+    offsets_total_ += static_cast<double>(head - std::exchange(rest.end, head));
+    needs_pause_ = true;
+    unsettled_[where] = head;
+    return true;
   }
   reader_.pause({where});
   finished_.insert(open_.extract(where));
@@ -306,7 +308,7 @@ void backup_reading::handle(const error& failure) {
     });
   } else if (where && failure == client_errc::no_such_offset) {
     doubtful_.insert(*where);
-  } else if (!copying::is_transient(failure)) {
+  } else if (!is_transient(failure)) {
     throw error(failure);
   } else if (failure == broker_errc::unknown_topic_or_partition) {
     // run() finds out whether the topic was deleted.

@@ -6,6 +6,7 @@
 #include "cli/commands/backup/group_lookup.hpp"
 #include "cli/commands/settings/cluster_reader.hpp"
 #include "cli/session/broker_watch.hpp"
+#include "cli/session/compacted_ends.hpp"
 #include "cli/session/progress.hpp"
 
 namespace kafka::cli::backups {
@@ -15,11 +16,9 @@ struct source_topic {
   /// The number of partition 0 for backup_writer.
   std::size_t first_part = 0;
   std::size_t partitions = 0;
-  bool is_compacted = false;
   std::uint64_t records = 0;
   /// The offsets that were deleted before they could be read.
   std::int64_t missed = 0;
-  bool may_lack_keys = false;
   bool may_cut_transactions = false;
   /// Whether its ends may be from before the groups' offsets.
   bool may_precede_groups = false;
@@ -34,10 +33,13 @@ class backup_reading {
   using topic_step = std::function<void(const std::vector<std::string>&, const topic_failure&)>;
 
   /// Looks up the ends, and starts to fetch records and the groups' offsets. Like run(), throws kafka::error.
-  /// `began`: when `admin` was created.
   backup_reading(const backup_options& options, admin_session& admin, const std::vector<std::string>& names,
-                 std::chrono::steady_clock::time_point began, interrupts& interrupted);
+                 interrupts& interrupted);
+  /// Saves the lookup of a topic's cleanup.policy. Call it before run().
+  void note_policy(const std::string& topic, bool is_compacted) { compacted_.note_policy(topic, is_compacted); }
   void run(backup_writer& writer);
+  /// After run(): the partitions that were compacted faster than they were read.
+  [[nodiscard]] std::vector<topic_partition> outrun() const;
   /// Repeats `step` for the topics that seem to be deleted, until it succeeds or their deletion is confirmed. Throws
   /// any other failure at once, and that one after the timeout.
   void for_live_topics(std::vector<std::string> names, const topic_step& step);
@@ -53,11 +55,8 @@ class backup_reading {
   struct unread {
     std::int64_t next = 0;
     std::int64_t end = 0;
-    /// Whether an offset had no record, and whether compaction could have removed one since `end` was last moved.
+    /// Whether an offset had no record.
     bool has_gap = false;
-    bool may_be_compacted = true;
-    /// Until when `end` is moved for that reason.
-    std::optional<clock::time_point> extends_until = {};
     bool is_transactional = false;
   };
   void find_ends(const std::vector<std::string>& names, const topic_failure& failed);
@@ -92,12 +91,12 @@ class backup_reading {
   const interrupts& interrupted_;
   warning_log warnings_;
   consumer reader_;
+  compacted_ends compacted_;
   std::map<topic_partition, unread> open_, finished_;
   /// Whether a transaction may have been read in part since the last call of find_pause().
   bool needs_pause_ = true;
   /// The partitions in which a transaction may have been open at the first end, or whose end has moved since.
   partition_offsets unsettled_;
-  const clock::time_point began_;
   /// The partitions whose position or end seems to be outside their log.
   std::set<topic_partition> doubtful_;
   work_done done_;

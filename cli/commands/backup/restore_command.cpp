@@ -63,8 +63,7 @@ class restoration {
     }
     stop_at_problems("run the command again");
     finish_settings();
-    const copying::partition_spans restored =
-        acks_ == acks::all ? logs(described) : replicated_logs("all records were sent");
+    const partition_spans restored = acks_ == acks::all ? logs(described) : replicated_logs("all records were sent");
     compare_counts(restored);
     groups.position(restored);
     stop_at_problems("everything else is restored");
@@ -72,11 +71,11 @@ class restoration {
 
  private:
   using clock = std::chrono::steady_clock;
-  using partition_logs = std::map<std::int32_t, copying::offset_span>;
+  using partition_logs = std::map<std::int32_t, offset_span>;
 
   settings::cluster_reader reader() { return {target_.admin, options_.cluster.timeout, work_.interrupted}; }
 
-  copying::partition_spans logs(const std::vector<topic_description>& topics) {
+  partition_spans logs(const std::vector<topic_description>& topics) {
     std::vector<topic_partition> partitions;
     for (const topic_description& topic : topics) {
       for (const partition_description& each : topic.partitions) partitions.push_back({topic.name, each.partition});
@@ -86,19 +85,19 @@ class restoration {
 
   /// Waits until the high watermarks have passed what the leaders have now. Otherwise, the last records of an earlier
   /// restore could be invisible, and would be written again.
-  copying::partition_spans replicated_logs(const std::string& state = "nothing was changed") {
+  partition_spans replicated_logs(const std::string& state = "nothing was changed") {
     const clock::time_point began = clock::now(), deadline = began + with_long_timeout(options_.cluster).timeout;
     std::map<topic_partition, std::int64_t> awaited;
     for (;;) {
       const std::vector<topic_description> topics = target_.describe(names_);
       const std::vector<offset_result> ends = client::tool_admin::log_ends(*target_.admin, topics);
-      copying::partition_spans now = logs(topics);
+      partition_spans now = logs(topics);
       std::string lack;
       for (const offset_result& each : ends) {
         const topic_partition where{each.topic, each.partition};
         if (!now.contains(where) || topics_.at(each.topic).records == 0) continue;
         // A service that does not support the lookup has only its high watermarks.
-        if (each.failure && !copying::is_transient(each.failure)) continue;
+        if (each.failure && !is_transient(each.failure)) continue;
         std::int64_t& end = awaited.try_emplace(where, INT64_MAX).first->second;
         if (!each.failure) end = std::min(end, each.offset);
         if (now.at(where).to >= end) continue;
@@ -418,7 +417,7 @@ class restoration {
   }
 
   /// Each restored record has one offset, also after compaction.
-  void compare_counts(const copying::partition_spans& restored) {
+  void compare_counts(const partition_spans& restored) {
     std::map<std::string, partition_logs> logs;
     std::map<std::string, std::int64_t> written;
     for (const auto& [where, log] : restored) {

@@ -143,12 +143,12 @@ void restored_groups::rewind_stale_offsets() {
   });
 }
 
-void restored_groups::position(const copying::partition_spans& logs) {
+void restored_groups::position(const partition_spans& logs) {
   const auto choose = [&](const std::string& group, offset_map wanted, const reached_offsets& reached) {
     std::vector<group_offset> offsets;
     for (auto& [where, next] : wanted) {
       if (!logs.contains(where)) continue;
-      const copying::offset_span log = logs.at(where);
+      const offset_span log = logs.at(where);
       // An offset beyond the end is from an earlier topic of this name, and would leave the group to auto.offset.reset.
       const std::int64_t before = reached.at(where) > log.to ? -1 : reached.at(where);
       if (std::max(next.offset, before) < log.from)

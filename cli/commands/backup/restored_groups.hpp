@@ -21,7 +21,7 @@ class restored_groups {
   void rewind_stale_offsets();
   /// Commits the offset of each group's next unprocessed record, unless the group is further already. `logs` are the
   /// partitions after the restore.
-  void position(const copying::partition_spans& logs);
+  void position(const partition_spans& logs);
 
  private:
   using offset_map = std::map<topic_partition, group_offset>;

@@ -301,7 +301,7 @@ std::int64_t records_before(const saved_topic& topic, const group_offset& commit
 
 // Compaction keeps the last record of a partition, and its offsets.
 void read_last_records(copying::copy_cluster& target, saved_topics& topics) {
-  copying::partition_spans last;
+  partition_spans last;
   for (const auto& [name, topic] : topics) {
     if (topic.existing_records > topic.records) continue;
     for (const auto& [id, part] : topic.partitions)

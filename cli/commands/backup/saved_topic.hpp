@@ -21,7 +21,7 @@ struct saved_partition {
   std::int64_t records = 0;
   std::int64_t line_bytes = 0;
   /// The partition in the target before the restore, and its last record.
-  copying::offset_span log = {};
+  offset_span log = {};
   std::optional<std::size_t> last_hash = {};
   /// -1 if the broker has set it.
   timestamp_ms last_timestamp = -1;

@@ -116,6 +116,8 @@ void finish_consume(consume_options& options, const consume_words& given) {
   options.range = parse_reading_range(given.from.value_or("oldest"), wall_clock_now());
   if (const auto& [from, until] = options.range; until.what == range_end::kind::timestamp && until.value < from.value)
     print_warning("consume", "the range " + *given.from + " is empty, because at this time it ends before it begins");
+  if (options.assumes_order && options.range.until.what != range_end::kind::timestamp)
+    throw usage_error("--assume-ordered requires a range that ends at a time, such as -o -2h:-1h");
   (void)name_filter("--pattern", options.pattern);  // throws if it is none
   if (options.topics.empty() == !options.pattern) throw usage_error("consume requires either topics or --pattern");
   if (options.follow_new) {
@@ -155,6 +157,9 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
               "Ranges: 5:9 (offsets 5 to 8), :end (up to the current end), -48h:-24h, @TIME:TIME, @TIME:1h. The end "
               "of a range is exclusive. A range of two times prints only records with timestamps in it, and reads to "
               "the current end to find them. With a group, it stops before the first later record.");
+  consume.flag("--assume-ordered", options.assumes_order,
+               "End a range of two times where the broker's index puts its end, instead of scanning the rest of each "
+               "partition. This misses records of the range that were written after a later one.");
   consume.flag("--from-beginning", given.from_beginning, "Same as --from oldest").hidden();
   consume.repeatable("-p,--partition", options.partitions, "Read only these partitions, such as 0,2 (default: all)")
       .split_at(',')
@@ -179,8 +184,8 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
   consume.add("--max-messages", options.count, "Same as --count").whole_from(0).hidden();
   consume.flag("-e,--end", options.stop_at_end,
                "Exit after reading the records that existed when the command started. Fail if an open transaction "
-               "hides some for longer than --timeout. A compacted topic may be read further, so that no key is "
-               "missing. With --group, read only the "
+               "hides some for longer than --timeout; with --from -N, stop before it with a warning. A compacted topic "
+               "may be read further, so that no key is missing. With --group, read only the "
                "partitions assigned to this member, up to their end at the time of assignment.");
   consume.add("--duration", given.duration, "Exit after reading for this long, such as 30s or 5m");
   consume.add("--idle-timeout", given.idle_timeout,
@@ -189,7 +194,8 @@ void declare_choice(const command& consume, consume_options& options, consume_wo
   consume
       .add("--last", options.last,
            "Print the N latest records of all partitions together, in time order, and exit. Reads the last N records "
-           "of each partition. With --from or a filter, reads the whole range and prints the N latest matches.")
+           "of each partition. With --from or a filter, reads the whole range and prints the N latest matches. Stops "
+           "before an open transaction, with a warning.")
       .whole_from(0);
   consume.flag("--sort-by-time", options.sort_by_time,
                "Print the records of all partitions in the order of their timestamps, after reading has ended. "

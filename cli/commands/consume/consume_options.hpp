@@ -31,6 +31,8 @@ struct consume_options {
   reading_range range;
   std::optional<std::uint64_t> count;
   bool stop_at_end = false;
+  /// End a range of time at the first later record, instead of scanning the rest of the log.
+  bool assumes_order = false;
   /// End after reading for so long, or after so long without a record.
   std::optional<std::chrono::milliseconds> duration;
   std::optional<std::chrono::milliseconds> idle_timeout;
@@ -66,6 +68,9 @@ struct consume_options {
   bool prints_records = true;
 
   [[nodiscard]] bool searches() const noexcept { return !filter.empty() || key || !fields.empty(); }
+  /// Whether the command asks for the latest records. It then takes those that can be read now, and does not wait for
+  /// open transactions.
+  [[nodiscard]] bool wants_latest() const noexcept { return last || range.from.what == starting_point::kind::last; }
   /// Whether reading ends no later than where the partitions ended at the start. An offset may be beyond that.
   [[nodiscard]] bool has_current_end() const noexcept {
     return stop_at_end || range.until.what == range_end::kind::newest || range.until.what == range_end::kind::timestamp;

@@ -89,19 +89,31 @@ inline std::string describe_blocked(const blocked_offsets& blocked) {
          "; later records were not read, even if they are committed";
 }
 
+/// Names the transactions in notices.
+inline void name_transactions(const blocked_offsets& blocked, const cluster_options& cluster, interrupts& interrupted) {
+  if (notices_are_silent()) return;
+  std::map<topic_partition, unread_range> starts;
+  for (const auto& [where, offset] : blocked) starts[where] = {0, offset + 1};
+  cluster_options brief = cluster;
+  brief.timeout =
+      std::clamp<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(2), std::chrono::seconds(5));
+  admin_session admin(brief, interrupted);
+  std::set<std::string> noticed;
+  report_blocking_transactions(find_blocking_transactions(admin, starts), noticed, "see kafka-cli transactions list");
+}
+
+/// For a command that has done its job without the records after these offsets.
+inline void warn_of_transactions(const blocked_offsets& blocked, const consume_options& options,
+                                 interrupts& interrupted) {
+  if (blocked.empty() || interrupted) return;
+  print_warning(options.command, describe_blocked(blocked));
+  name_transactions(blocked, options.cluster, interrupted);
+}
+
 /// Names the transactions in notices, and throws kafka::error.
 [[noreturn]] inline void fail_at_transactions(const blocked_offsets& blocked, const cluster_options& cluster,
                                               interrupts& interrupted) {
-  if (!notices_are_silent()) {
-    std::map<topic_partition, unread_range> starts;
-    for (const auto& [where, offset] : blocked) starts[where] = {0, offset + 1};
-    cluster_options brief = cluster;
-    brief.timeout =
-        std::clamp<std::chrono::milliseconds>(brief.timeout, std::chrono::seconds(2), std::chrono::seconds(5));
-    admin_session admin(brief, interrupted);
-    std::set<std::string> noticed;
-    report_blocking_transactions(find_blocking_transactions(admin, starts), noticed, "see kafka-cli transactions list");
-  }
+  name_transactions(blocked, cluster, interrupted);
   throw error(client_errc::timed_out, describe_blocked(blocked) + "; to wait longer than " +
                                           seconds_text(cluster.timeout) +
                                           ", raise --timeout, or see kafka-cli transactions list");
@@ -134,6 +146,7 @@ class shortfall {
   void add(error why) { unreadable_ = std::move(why); }
   /// Whether an open transaction has outlasted --timeout.
   [[nodiscard]] bool is_overdue() const noexcept { return !overdue_.empty(); }
+  [[nodiscard]] const blocked_offsets& overdue() const noexcept { return overdue_; }
 
   /// Throws kafka::error, or only warns if --duration was too short to tell.
   void report(const consume_options& options, interrupts& interrupted) const {

@@ -51,10 +51,10 @@ class record_search {
   bool finished_ = false;
 };
 
-/// Searches all partitions with a consumer of its own, and returns the result for each. Stops early after a signal.
-/// Throws kafka::error, also if nothing could be read for `timeout`.
-[[nodiscard]] std::map<topic_partition, std::int64_t> find_records(consumer_config config, record_search::side from,
-                                                                   std::int64_t count,
+/// Searches all partitions with a consumer of its own, and returns the result for each. Throws kafka::error, as
+/// scan_spans does.
+[[nodiscard]] std::map<topic_partition, std::int64_t> find_records(admin_session& admin, const consumer_config& config,
+                                                                   record_search::side from, std::int64_t count,
                                                                    const std::map<topic_partition, range_bounds>& logs,
                                                                    std::chrono::milliseconds timeout,
                                                                    interrupts& interrupted);

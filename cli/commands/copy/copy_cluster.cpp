@@ -5,7 +5,6 @@
 #include <chrono>
 #include <utility>
 
-#include "cli/session/broker_watch.hpp"
 #include "cli/session/topic_offsets.hpp"
 
 namespace kafka::cli::copying {
@@ -85,84 +84,21 @@ consumer_config copy_cluster::reader_config() const {
 
 void copy_cluster::scan(const partition_spans& spans, const record_visitor& visit, topic_failures* failed, up_to end,
                         std::optional<consumer>* kept) {
-  partition_spans open;
-  std::vector<assignment> starts;
-  for (const auto& [where, span] : spans) {
-    if (span.from >= span.to) continue;
-    open.emplace(where, span);
-    starts.push_back({where.topic, where.partition, position::at(span.from)});
-  }
-  if (starts.empty()) return;
-  consumer_config config = reader_config();
+  const auto has_offsets = [](const auto& each) { return each.second.from < each.second.to; };
+  if (std::ranges::none_of(spans, has_offsets)) return;
+  consumer_config config = scan_config(reader_config());
   config.read_committed = end == up_to::last_stable;
-  // A fetch that waits at the end of one partition must not hold up the others.
-  config.fetch_wait_max = std::chrono::milliseconds(20);
   consumer reader = kept && *kept ? *std::exchange(*kept, std::nullopt) : consumer(config);
-  reader.assign(std::move(starts));
-  std::vector<topic_partition> finished;
-  const auto finish_if = [&](const auto& condition) {
-    std::erase_if(open, [&](const auto& each) {
-      if (!condition(each.first, each.second)) return false;
-      finished.push_back(each.first);
-      return true;
-    });
+  const auto on_failure = [this, failed](const error& failure) {
+    if (!failure.partition()) check(failure);
+    passes(failure, failure.partition()->topic, failed);
   };
-  for (int empty_polls = 0; !open.empty();) {
-    if (interrupted_) throw error(client_errc::closed);
-    error failure;
-    const records batch = reader.poll(config.fetch_wait_max, failure);
-    if (failure && !is_transient(failure)) {
-      if (!failure.partition()) check(failure);
-      const topic_partition& at = *failure.partition();
-      if (open.contains(at) && !(failure == client_errc::no_such_offset && skip_deleted(reader, at))) {
-        passes(failure, at.topic, failed);
-        finish_if([&at](const topic_partition& where, offset_span) { return where.topic == at.topic; });
-      }
-    }
-    topic_partition current;
-    auto span = open.end();
-    for (const record_view& record : batch) {
-      if (record.partition() != current.partition || record.topic() != current.topic) {
-        current = {std::string(record.topic()), record.partition()};
-        span = open.find(current);
-      }
-      if (span == open.end()) continue;
-      if (record.offset() < span->second.to && visit(current, record) && record.offset() + 1 < span->second.to)
-        continue;
-      finished.push_back(current);
-      open.erase(std::exchange(span, open.end()));
-    }
-    if (batch.empty()) {
-      finish_if([&reader](const topic_partition& where, offset_span wanted) {
-        return reader.position_of(where).value_or(0) >= wanted.to;
-      });
-      check_stalls(reader);
-      if (++empty_polls % 100 == 0)
-        finish_if(std::bind_front(&copy_cluster::has_shrunk, this, std::ref(reader), failed));
-    }
-    if (!finished.empty()) reader.pause(std::exchange(finished, {}));
-  }
+  scan_spans(reader, admin, spans, {.on_record = visit, .on_failure = on_failure}, options.timeout, interrupted_);
   if (kept) kept->emplace(std::move(reader)).unsubscribe();
 }
 
-bool copy_cluster::has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where,
-                              offset_span wanted) {
-  // A new leader may report a stale end offset in a Fetch response, so confirm the end with ListOffsets.
-  if (!reader.is_at_end(where) || logs_of({where}, up_to::high_watermark, failed)[where].to >= wanted.to) return false;
-  return !passes({client_errc::no_such_offset, to_string(where) + " was truncated or recreated while it was read"},
-                 where.topic, failed);
-}
-
-bool copy_cluster::skip_deleted(consumer& reader, const topic_partition& where) {
-  const std::int64_t oldest = logs_of({where}, up_to::high_watermark).at(where).from;
-  if (oldest <= reader.position_of(where).value_or(0)) return false;
-  reader.seek(where, position::at(oldest));
-  return true;
-}
-
 void copy_cluster::check_stalls(const consumer& reader) const {
-  const stall longest = longest_stall(reader.metrics().stalls, {});
-  if (longest.lasts >= options.timeout) check({client_errc::timed_out, longest.last_error.message()});
+  check(stall_of(reader, options.timeout));
 }
 
 std::map<topic_partition, std::int64_t> copy_cluster::first_records(const partition_spans& spans,
@@ -182,11 +118,6 @@ topic_settings settings_in(const config_description& configs) {
     if (each.value) settings[each.name] = *each.value;
   }
   return settings;
-}
-
-bool is_transient(const error& failure) noexcept {
-  if (failure == client_errc::topic_recreated || failure == client_errc::log_truncated) return false;
-  return failure.retriable() || breaks_connections(failure) || failure == broker_errc::unknown_topic_or_partition;
 }
 
 }  // namespace kafka::cli::copying

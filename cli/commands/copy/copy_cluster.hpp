@@ -2,7 +2,6 @@
 #pragma once
 
 #include <cstdint>
-#include <functional>
 #include <map>
 #include <optional>
 #include <string>
@@ -10,15 +9,10 @@
 
 #include "cli/commands/copy/copy_checks.hpp"
 #include "cli/session/admin_session.hpp"
+#include "cli/session/range_scan.hpp"
 
 namespace kafka::cli::copying {
 
-/// The offsets from `from` up to, not including, `to`.
-struct offset_span {
-  std::int64_t from = 0;
-  std::int64_t to = 0;
-};
-using partition_spans = std::map<topic_partition, offset_span>;
 /// By topic name, the errors that a retry would not resolve.
 using topic_failures = std::map<std::string, error>;
 
@@ -27,7 +21,6 @@ using topic_failures = std::map<std::string, error>;
 /// those topics are missing or incomplete.
 class copy_cluster {
  public:
-  using record_visitor = std::function<bool(const topic_partition& where, const record_view& record)>;
   enum class up_to : std::uint8_t { high_watermark, last_stable };
 
   /// `name` becomes `role`, which names the cluster in errors. The arguments must outlive this.
@@ -73,18 +66,9 @@ class copy_cluster {
   cluster_description description;
 
  private:
-  /// If the records at the reader's position were deleted, seeks to the log start offset. Returns whether it did.
-  [[nodiscard]] bool skip_deleted(consumer& reader, const topic_partition& where);
-  /// Returns whether the log now ends before `wanted` does, so that a scan would never finish. Reports that as an error
-  /// of the topic, through passes().
-  bool has_shrunk(consumer& reader, topic_failures* failed, const topic_partition& where, offset_span wanted);
-
   interrupts& interrupted_;
 };
 
 [[nodiscard]] topic_settings settings_in(const config_description& configs);
-
-/// Whether this error may go away by itself, so that it is worth waiting or retrying.
-[[nodiscard]] bool is_transient(const error& failure) noexcept;
 
 }  // namespace kafka::cli::copying

@@ -237,8 +237,8 @@ class planner {
     if (!by_time.empty()) look_up_times(by_time);
     if (!by_count.empty()) {
       const auto side = from.what == start_kind::last ? record_search::side::last : record_search::side::first;
-      starts_.merge(find_records(job_.source.reader_config(), side, from.value, by_count, job_.source.options.timeout,
-                                 job_.interrupted));
+      starts_.merge(find_records(job_.source.admin, job_.source.reader_config(), side, from.value, by_count,
+                                 job_.source.options.timeout, job_.interrupted));
     }
     if (job_.interrupted) throw error(client_errc::closed);
   }

@@ -92,8 +92,8 @@ void copy_session::assign() {
 void copy_session::extend_after_gaps(topic_copy& topic) {
   const auto limits = limits_.find(topic.source.name);
   if (limits == limits_.end()) return;
-  compacted_.note_compacted(topic.source.name);
-  limits->second.extend_after_gaps([this, &topic](std::int32_t number, std::int64_t end) {
+  compacted_.note_policy(topic.source.name, true);
+  limits->second.extend_with([this, &topic](std::int32_t number, std::int64_t end) {
     partition_copy& part = topic.partitions.at(number);
     part.likely_end = part.end = compacted_.extend(reader_, {topic.source.name, number}, end);
     return part.end;

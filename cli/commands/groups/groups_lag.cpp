@@ -300,15 +300,15 @@ blocking_transactions look_up_transactions(admin_session& admin, const lag_filte
   return found;
 }
 
-void look_up_times(const cluster_options& cluster, std::vector<group_lag>& groups, interrupts& interrupted,
-                   failures& wrong) {
+void look_up_times(admin_session& admin, const cluster_options& cluster, std::vector<group_lag>& groups,
+                   interrupts& interrupted, failures& wrong) {
   next_records wanted;
   for (const group_lag& group : groups) {
     for (const auto& [where, each] : group.partitions) {
       if (each.lag() > 0 && each.committed && each.end) wanted[where][*each.committed].end = *each.end;
     }
   }
-  read_record_times(cluster, wanted, interrupted, wrong);
+  read_record_times(admin, cluster, wanted, interrupted, wrong);
   const timestamp_ms now = wall_clock_now();
   for (group_lag& group : groups) {
     for (auto& [where, each] : group.partitions) {
@@ -453,7 +453,7 @@ void show_lag_once(admin_session& admin, const groups_lag_options& options, cont
   if (!notices_are_silent() || (options.json && !shows_totals))
     blocking = look_up_transactions(admin, shows_totals ? lag_filter{} : options.filter, groups);
   report_blocking_transactions(blocking, noticed);
-  if (options.with_time) look_up_times(options.cluster, groups, work.interrupted, wrong);
+  if (options.with_time) look_up_times(admin, options.cluster, groups, work.interrupted, wrong);
   if (shows_totals) return show_totals(totals_of(groups, options), options, work.out, noticed);
   std::string& out = work.out.text;
   if (!options.json) {

@@ -6,7 +6,7 @@
 #include <optional>
 #include <utility>
 
-#include "cli/session/cluster_options.hpp"
+#include "cli/session/admin_session.hpp"
 #include "cli/session/failures.hpp"
 #include "cli/session/interrupts.hpp"
 
@@ -21,10 +21,11 @@ struct next_record {
   std::optional<timestamp_ms> timestamp = {};
 };
 
-/// By partition and offset.
+/// By partition and offset. Each offset is before its `end`.
 using next_records = std::map<topic_partition, std::map<std::int64_t, next_record>>;
 
 /// Fills in `wanted` with a consumer of its own. Adds the errors of partitions that cannot be read to `wrong`.
-void read_record_times(const cluster_options& options, next_records& wanted, interrupts& interrupted, failures& wrong);
+void read_record_times(admin_session& admin, const cluster_options& options, next_records& wanted,
+                       interrupts& interrupted, failures& wrong);
 
 }  // namespace kafka::cli

@@ -85,24 +85,21 @@ TEST_CASE("a position past the last record finishes a partition whose last offse
   CHECK(limits.finished());
 }
 
-TEST_CASE("an end is extended only after offsets without a record, and again after further ones") {
+TEST_CASE("each end that is reached may be extended, by a record or by a position") {
   reading_limits limits;
   limits.add(0, 0, 2);
-  limits.add(1, 0, 2);
   std::vector<std::int64_t> asked;
-  limits.extend_after_gaps([&asked](std::int32_t partition, std::int64_t end) {
-    CHECK(partition == 1);
+  limits.extend_with([&asked](std::int32_t, std::int64_t end) {
     asked.push_back(end);
-    return end + 2;
+    return std::min<std::int64_t>(end + 2, 6);
   });
-  for (const std::int64_t offset : {0, 1}) CHECK(limits.take(0, offset));
-  CHECK(limits.take(1, 2));
-  limits.set_position(1, 4);
-  CHECK(limits.unfinished() == std::vector<std::int32_t>{1});
-  for (const std::int64_t offset : {4, 5}) CHECK(limits.take(1, offset));
+  CHECK(limits.take(0, 2));
+  limits.set_position(0, 4);
+  CHECK_FALSE(limits.finished());
+  for (const std::int64_t offset : {4, 5}) CHECK(limits.take(0, offset));
   CHECK(limits.finished());
-  CHECK_FALSE(limits.take(1, 9));
-  CHECK(asked == std::vector<std::int64_t>{2, 4});
+  CHECK_FALSE(limits.take(0, 9));
+  CHECK(asked == std::vector<std::int64_t>{2, 4, 6});
 }
 
 TEST_CASE("only a later timestamp that a broker has set ends a range of time") {
