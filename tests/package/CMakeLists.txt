@@ -7,6 +7,9 @@ add_test(NAME package/no_script_changes_the_machine_when_it_is_asked_for_help
   COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/help_test.py")
 set_tests_properties(package/no_script_changes_the_machine_when_it_is_asked_for_help PROPERTIES LABELS package TIMEOUT 300)
 
+add_test(NAME package/ci_runs_the_default_tests_as_on_a_new_machine COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/ci_test.py")
+set_tests_properties(package/ci_runs_the_default_tests_as_on_a_new_machine PROPERTIES LABELS package TIMEOUT 300)
+
 add_test(NAME package/a_release_needs_a_clean_commit_and_has_reproducible_sources
   COMMAND Python3::Interpreter -B "${CMAKE_CURRENT_SOURCE_DIR}/release_test.py")
 set_tests_properties(package/a_release_needs_a_clean_commit_and_has_reproducible_sources PROPERTIES LABELS package TIMEOUT 300)
