@@ -142,7 +142,7 @@ class AsioKafka(ConanFile):
             component = components[name]
             component.set_property("cmake_target_name", f"RdKafka::{name}")
             component.set_property("pkg_config_name", name)
-            component.set_property("component_version", "2.16.0")
+            component.set_property("component_version", "2.17.0")
             component.libs = [name]
             component.includedirs = [f"{RDKAFKA_PREFIX}/include"]
             component.libdirs = [f"{RDKAFKA_PREFIX}/lib"]

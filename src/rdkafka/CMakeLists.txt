@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # librdkafka.so.1 and librdkafka.a: the interface of librdkafka on this library. Nothing below knows of it.
-set(rdkafka_version 2.16.0)
+set(rdkafka_version 2.17.0)
 add_library(asio_kafka_rdkafka_objects OBJECT EXCLUDE_FROM_ALL)
 kafka_sources(asio_kafka_rdkafka_objects GROUP messages
   base/errors.cpp
@@ -59,6 +59,7 @@ kafka_sources(asio_kafka_rdkafka_objects GROUP rare LEVEL COLD
   admin/offset_queries.cpp
   admin/options.cpp
   admin/topics.cpp
+  base/version.cpp
   cluster/logins.cpp
   cluster/settings.cpp
   config/certificates.cpp

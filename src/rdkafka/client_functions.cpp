@@ -16,12 +16,6 @@
 
 using namespace kafka::rdkafka;
 
-int rd_kafka_version(void) {
-  return RD_KAFKA_VERSION;
-}
-const char* rd_kafka_version_str(void) {
-  return "2.16.0";
-}
 const char* rd_kafka_get_debug_contexts(void) {
   return RD_KAFKA_DEBUG_CONTEXTS;
 }

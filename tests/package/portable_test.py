@@ -202,7 +202,7 @@ class OldSystem(Case):
             }""")
         output(COMPILER, self.root / "opener.c", "-ldl", "-o", self.root / "opener")
         self.put("/ext/librdkafka.so", OLD_GLIBC / "librt.so.1")
-        self.assertEqual(output(self.launcher, *self.inside, "/opener"), "2.16.0")
+        self.assertEqual(output(self.launcher, *self.inside, "/opener"), "2.17.0")
 
     def test_check_advises_binding_at_the_start_unless_that_is_done(self):
         command = self.launcher, "--check", self.sender_on_the_old_loader(), *self.MOCK

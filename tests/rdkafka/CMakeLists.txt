@@ -103,7 +103,7 @@ set_tests_properties(rdkafka/each_function_is_called_by_a_test_or_listed_as_miss
 add_test(NAME rdkafka/launcher/OtherLoaders COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/launcher/other_loaders_test.py")
 set_tests_properties(rdkafka/launcher/OtherLoaders PROPERTIES LABELS rdkafka)
 if(TARGET asio_kafka_audit AND KAFKA_INSTALL AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
-  foreach(class IN ITEMS Replacing NothingElse Checking)
+  foreach(class IN ITEMS Replacing NewerBindings NothingElse Checking)
     add_test(NAME rdkafka/launcher/${class}
       COMMAND Python3::Interpreter "${CMAKE_CURRENT_SOURCE_DIR}/launcher/launcher_test.py" "${CMAKE_BINARY_DIR}" "${CMAKE_C_COMPILER}" ${class})
     set_tests_properties(rdkafka/launcher/${class} PROPERTIES LABELS rdkafka TIMEOUT 600)
@@ -118,6 +118,9 @@ if(TARGET kafka-cli AND NOT KAFKA_SANITIZE AND NOT CMAKE_CROSSCOMPILING)
   endfunction()
   outside_test(the_headers_have_the_values_layouts_and_prototypes_of_librdkafka headers)
   outside_test(kcat_and_the_wheel_of_confluent_kafka_send_and_read programs kcat python)
+  # Nightly, because a new release of the binding must not fail the checks of an unrelated change.
+  outside_test(the_newest_confluent_kafka_sends_and_reads programs newest_python)
+  set_property(TEST rdkafka/the_newest_confluent_kafka_sends_and_reads APPEND PROPERTY LABELS nightly)
   if(KAFKA_HAVE_TLS)
     add_test(NAME rdkafka/assertions_managed_identities_and_revocation_lists
       COMMAND Python3::Interpreter -B "${PROJECT_SOURCE_DIR}/tests/fake/cli_logins_test.py" $<TARGET_FILE:kafka-cli> Librdkafka)

@@ -123,8 +123,8 @@ TEST_CASE("the library lists its properties, debug contexts and version") {
   CHECK_THAT(std::string(bytes, size), Catch::Matchers::Contains("bootstrap.servers"));
   std::free(bytes);
   rd_kafka_conf_destroy(conf_of({{"debug", rd_kafka_get_debug_contexts()}}));
-  CHECK(rd_kafka_version() == 0x021000FF);
-  CHECK(text_or_null(rd_kafka_version_str()) == "2.16.0");
+  CHECK(rd_kafka_version() == 0x021100FF);
+  CHECK(text_or_null(rd_kafka_version_str()) == "2.17.0");
 }
 
 TEST_CASE("without statistics.unassigned.include, statistics count all messages and show only assigned partitions") {

@@ -29,7 +29,7 @@ class Interface(unittest.TestCase):
         command = ["nm", "--dynamic", "--defined-only", "--format=just-symbols", LIBRARY]
         exported = subprocess.run(command, check=True, capture_output=True, text=True).stdout.split()
         self.assertEqual(sorted(exported), declared())
-        self.assertEqual(len(exported), 554)  # those of librdkafka, and rd_kafka_global_init
+        self.assertEqual(len(exported), 555)  # those of librdkafka, and rd_kafka_global_init
 
     def test_the_page_names_each_missing_function_and_no_other(self):
         page = (ROOT / "src/rdkafka/README.md").read_text()

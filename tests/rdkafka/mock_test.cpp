@@ -87,6 +87,83 @@ TEST_CASE("the mock cluster returns injected errors in order until they are clea
   CHECK(commit_one(in.consumer({{"log_level", "0"}})) == RD_KAFKA_RESP_ERR__UNSUPPORTED_FEATURE);
 }
 
+/// A configuration whose client appends the throttle times that it hears of to `heard`.
+rd_kafka_conf_t* noting_throttles(rd_kafka_conf_t* conf, std::vector<int>& heard) {
+  rd_kafka_conf_set_opaque(conf, &heard);
+  rd_kafka_conf_set_throttle_cb(conf, [](rd_kafka_t*, const char*, std::int32_t, int time_ms, void* to) {
+    static_cast<std::vector<int>*>(to)->push_back(time_ms);
+  });
+  return conf;
+}
+
+/// The times between the tracked requests of this kind, in milliseconds.
+std::vector<std::int64_t> gaps_between(const cluster& in, api_key key) {
+  std::size_t count = 0;
+  rd_kafka_mock_request_t** const all = rd_kafka_mock_get_requests(in.brokers.get(), &count);
+  std::vector<std::int64_t> out;
+  std::optional<std::int64_t> previous_us;
+  for (std::size_t at = 0; at < count; ++at) {
+    if (rd_kafka_mock_request_api_key(all[at]) != number_of(key)) continue;
+    const std::int64_t time_us = rd_kafka_mock_request_timestamp(all[at]);
+    if (previous_us) out.push_back((time_us - *previous_us) / 1000);
+    previous_us = time_us;
+  }
+  rd_kafka_mock_request_destroy_array(all, count);
+  return out;
+}
+
+TEST_CASE("a broker of the mock cluster throttles its next requests for the times that were pushed, in order") {
+  const cluster in(1, 2);
+  const std::int16_t key = number_of(api_key::produce);
+  REQUIRE(rd_kafka_mock_partition_set_leader(in.brokers.get(), "t", 0, 1) == no_error);
+  REQUIRE(rd_kafka_mock_broker_push_request_throttle(in.brokers.get(), 2, key, 1, 900) == no_error);
+  REQUIRE(rd_kafka_mock_broker_push_request_throttle(in.brokers.get(), 1, key, 2, 300, 0) == no_error);
+  REQUIRE(rd_kafka_mock_broker_push_request_throttle(in.brokers.get(), 1, key, 1, 200) == no_error);
+  rd_kafka_mock_start_request_tracking(in.brokers.get());
+  std::vector<int> heard;
+  const auto client = make_client(RD_KAFKA_PRODUCER, noting_throttles(in.conf(), heard));
+  for (int sent = 0; sent < 4; ++sent) {
+    REQUIRE(cluster::send(client.get(), "v") == no_error);
+    REQUIRE(rd_kafka_flush(client.get(), patient_ms) == no_error);
+  }
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100), heard.size() >= 4; }));
+  CHECK(heard == std::vector{300, 0, 200, 0});
+  const std::vector<std::int64_t> gaps = gaps_between(in, api_key::produce);
+  REQUIRE(gaps.size() == 3);
+  CHECK(gaps[0] >= 300);
+  CHECK(gaps[2] >= 200);
+}
+
+TEST_CASE("a throttled fetch of the mock cluster returns no messages, and a later one returns all") {
+  const cluster in;
+  in.fill(2);
+  REQUIRE(rd_kafka_mock_broker_push_request_throttle(in.brokers.get(), 1, number_of(api_key::fetch), 2, 300, 200) ==
+          no_error);
+  const auto client = in.consumer();
+  const auto begin = std::chrono::steady_clock::now();
+  REQUIRE(rd_kafka_assign(client.get(), list_of({{0, 0}}).get()) == no_error);
+  CHECK(next_message(client.get())->offset == 0);
+  CHECK(std::chrono::steady_clock::now() - begin >= std::chrono::milliseconds(500));
+  CHECK(next_message(client.get())->offset == 1);
+}
+
+TEST_CASE("the mock cluster keeps no throttle time of a call with a wrong argument") {
+  const cluster in;
+  rd_kafka_mock_cluster_t* const mock = in.brokers.get();
+  const std::int16_t key = number_of(api_key::produce);
+  CHECK(rd_kafka_mock_broker_push_request_throttle(mock, 9, key, 1, 5) == RD_KAFKA_RESP_ERR__UNKNOWN_BROKER);
+  CHECK(rd_kafka_mock_broker_push_request_throttle(nullptr, 1, key, 1, 5) == invalid_arg);
+  CHECK(rd_kafka_mock_broker_push_request_throttle(mock, 1, 9999, 1, 5) == invalid_arg);
+  CHECK(rd_kafka_mock_broker_push_request_throttle(mock, 1, key, 0) == invalid_arg);
+  CHECK(rd_kafka_mock_broker_push_request_throttle(mock, 1, key, 2, 5, -1) == invalid_arg);
+  REQUIRE(rd_kafka_mock_broker_push_request_throttle(mock, 1, key, 1, 7) == no_error);
+  std::vector<int> heard;
+  const auto client = make_client(RD_KAFKA_PRODUCER, noting_throttles(in.conf(), heard));
+  REQUIRE(cluster::send(client.get(), "v") == no_error);
+  REQUIRE(wait_until([&] { return rd_kafka_poll(client.get(), 100), !heard.empty(); }));
+  CHECK(heard == std::vector{7});
+}
+
 TEST_CASE("the mock cluster records requests while it tracks them, such as the retry after an error of a partition") {
   const cluster in;
   REQUIRE(rd_kafka_mock_partition_push_request_errors(in.brokers.get(), "t", 0, number_of(api_key::produce), 1,

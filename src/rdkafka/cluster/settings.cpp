@@ -13,6 +13,7 @@
 #include "base/sizes.hpp"
 #include "base/text.hpp"
 #include "client/config/config_table.hpp"
+#include "rdkafka/base/version.hpp"
 #include "rdkafka/cluster/cluster_client.hpp"
 #include "rdkafka/cluster/core_rules.hpp"
 #include "rdkafka/system/system_log.hpp"
@@ -221,6 +222,7 @@ void check_producer(const property_texts& texts) {
 }  // namespace
 
 void check_client(rd_kafka_t& client, bool shares) {
+  check_version_variable();
   const property_texts& texts = client.conf->texts;
   demand(texts.number("reconnect.backoff.max.ms") >= texts.number("reconnect.backoff.ms"),
          "`reconnect.backoff.max.ms` must be >= `reconnect.backoff.ms`");

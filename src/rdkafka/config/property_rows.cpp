@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The properties of librdkafka 2.16, with its defaults and ranges.
+// The properties of librdkafka 2.17, with its defaults and ranges.
 #include "rdkafka/config/property_rows.hpp"
 
 #include <algorithm>

@@ -71,6 +71,10 @@ bool is_renamed_copy(string_view name, const elf_file& file) {
   return (is_similar(name) || is_similar(file.soname())) && file.exports(entry_point);
 }
 
+iovec part(string_view text) {
+  return {const_cast<char*>(text.data()), text.size()};
+}
+
 /// Appends a line for --check: an event, which asio-kafka-run evaluates, and a text for the user.
 void record(string_view event, string_view subject, string_view text) {
   if (!*report) return;
@@ -78,12 +82,27 @@ void record(string_view event, string_view subject, string_view text) {
   if (file < 0) return;
   char program[PATH_MAX];
   const ssize_t length = readlink("/proc/self/exe", program, sizeof program);
-  const auto part = [](string_view each) { return iovec{const_cast<char*>(each.data()), each.size()}; };
   const iovec line[] = {part(event), part(" "),     part({program, length < 0 ? 0 : static_cast<std::size_t>(length)}),
                         part(": "),  part(subject), part(text),
                         part("\n")};
   [[maybe_unused]] const ssize_t written = writev(file, line, sizeof line / sizeof *line);
   close(file);
+}
+
+/// Names the functions of a newer librdkafka that a program or module needs. The loader names only one, does not
+/// mention asio-kafka, and may not notice before the first call, which then ends the process.
+void warn_of_missing_functions(const link_map& user) {
+  const elf_file file(*user.l_name ? user.l_name : "/proc/self/exe");
+  const elf_file ours(library);
+  if (!ours.exports(entry_point)) return;  // it cannot be read
+  const string_view subject = *user.l_name ? user.l_name : "the program";
+  std::size_t index = 0;
+  for (string_view name = file.next_import(index); !name.empty(); name = file.next_import(index)) {
+    if (!name.starts_with("rd_kafka_") || ours.exports(name)) continue;
+    const iovec line[] = {part("asio-kafka-run: "), part(subject), part(" needs "), part(name),
+                          part(", which asio-kafka lacks: upgrade asio-kafka, or use an older binding\n")};
+    [[maybe_unused]] const ssize_t written = writev(STDERR_FILENO, line, sizeof line / sizeof *line);
+  }
 }
 
 /// Confluent's module for Node contains librdkafka, and calls it through the loader. Node looks up none of its
@@ -143,8 +162,9 @@ unsigned la_version(unsigned) {
   return find_library() ? 1 : 0;  // every glibc accepts the first version, which has all that is used here
 }
 
-/// Called with the name that was asked for, and then with each path at which the loader looks for it.
-char* la_objsearch(const char* path, std::uintptr_t*, unsigned) {
+/// Called with the name that was asked for, and then with each path at which the loader looks for it. The
+/// cookie has the address of the link map of the file that asks.
+char* la_objsearch(const char* path, std::uintptr_t* cookie, unsigned) {
   const string_view name = file_name(path);
   bool is_copy = is_usual_name(name);
   if (!is_copy && std::strchr(path, '/')) {
@@ -157,6 +177,7 @@ char* la_objsearch(const char* path, std::uintptr_t*, unsigned) {
   }
   if (!is_copy) return const_cast<char*>(path);
   if (std::strcmp(path, library) != 0) record("replaced", path, " is replaced");
+  warn_of_missing_functions(*reinterpret_cast<const link_map*>(*cookie));
   return library;
 }
 

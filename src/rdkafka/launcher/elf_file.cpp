@@ -92,6 +92,20 @@ std::size_t elf_file::index_of(std::string_view function) const {
   return found;
 }
 
+std::string_view elf_file::next_import(std::size_t& index) const {
+  const section* const table = section_of_type(SHT_DYNSYM);
+  if (!table) return {};
+  const std::size_t count = table->sh_size / sizeof(ElfW(Sym));
+  const std::size_t first = index + 1;
+  if (first >= count) return {};
+  const auto is_import = [&](const ElfW(Sym) & each, std::size_t distance) {
+    index = first + distance;
+    return each.st_shndx == SHN_UNDEF && ELF64_ST_BIND(each.st_info) == STB_GLOBAL;  // the same for 32 bits
+  };
+  const auto* const found = find<ElfW(Sym)>(table->sh_offset + first * sizeof(ElfW(Sym)), count - first, is_import);
+  return found ? text(*table, found->st_name) : std::string_view();
+}
+
 bool elf_file::lets_override(std::string_view function) const {
   const std::size_t symbol = index_of(function);
   const auto names_it = [&](const auto& relocation, std::size_t) { return symbol_of(relocation) == symbol; };

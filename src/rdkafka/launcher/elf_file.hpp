@@ -19,6 +19,8 @@ class elf_file {
 
   [[nodiscard]] std::string_view soname() const;
   [[nodiscard]] bool exports(std::string_view function) const { return index_of(function) != 0; }
+  /// The first symbol after number `index` that another file must define, or an empty name. Sets `index` to its number.
+  [[nodiscard]] std::string_view next_import(std::size_t& index) const;
   /// Whether the file exports the function and leaves its own calls of it to the loader, so that an earlier
   /// library's function of that name receives them.
   [[nodiscard]] bool lets_override(std::string_view function) const;

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0
- * The interface of librdkafka 2.16, served by asio-kafka. Names, values and layouts are those that programs were
+ * The interface of librdkafka 2.17, served by asio-kafka. Names, values and layouts are those that programs were
  * compiled with. docs/librdkafka.md says what differs. */
 #ifndef ASIO_KAFKA_LIBRDKAFKA_RDKAFKA_H
 #define ASIO_KAFKA_LIBRDKAFKA_RDKAFKA_H
@@ -28,7 +28,7 @@
 extern "C" {
 #endif
 
-#define RD_KAFKA_VERSION 0x021000ff
+#define RD_KAFKA_VERSION 0x021100ff
 
 #define RD_KAFKA_DEBUG_CONTEXTS                                                                                   \
   "all,generic,broker,topic,metadata,feature,queue,msg,protocol,cgrp,security,fetch,interceptor,plugin,consumer," \

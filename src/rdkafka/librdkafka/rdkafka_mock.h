@@ -27,6 +27,10 @@ RD_EXPORT void rd_kafka_mock_group_initial_rebalance_delay_ms(rd_kafka_mock_clus
 RD_EXPORT void rd_kafka_mock_set_controller_id(rd_kafka_mock_cluster_t*, int32_t controller_id);
 RD_EXPORT rd_kafka_resp_err_t rd_kafka_mock_broker_push_request_error_rtts(rd_kafka_mock_cluster_t*, int32_t broker_id,
                                                                            int16_t api_key, size_t count, ...);
+/* Takes `count` times in milliseconds, as int: one for each of the broker's next requests of this API. The response has the
+ * time, and the connection is not read until it has passed. A throttled fetch returns no topics. 0 does not throttle. */
+RD_EXPORT rd_kafka_resp_err_t rd_kafka_mock_broker_push_request_throttle(rd_kafka_mock_cluster_t*, int32_t broker_id,
+                                                                         int16_t api_key, size_t count, ...);
 RD_EXPORT rd_kafka_resp_err_t rd_kafka_mock_broker_error_stack_cnt(rd_kafka_mock_cluster_t*, int32_t broker_id,
                                                                    int16_t api_key, size_t* count);
 RD_EXPORT rd_kafka_resp_err_t rd_kafka_mock_partition_push_request_errors(rd_kafka_mock_cluster_t*, const char* topic,

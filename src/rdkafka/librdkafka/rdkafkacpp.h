@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-// The C++ interface of librdkafka 2.16, served by asio-kafka. Names, values and virtual functions are those that
+// The C++ interface of librdkafka 2.17, served by asio-kafka. Names, values and virtual functions are those that
 // programs and their mocks were written for. It is compatible in source only, and compiles as C++11. docs/librdkafka.md
 // says what differs.
 //
@@ -24,7 +24,7 @@
 #else
 #define RD_EXPORT
 #endif
-#define RD_KAFKA_VERSION 0x021000ff
+#define RD_KAFKA_VERSION 0x021100ff
 
 extern "C" {
 struct rd_kafka_s;

@@ -59,6 +59,12 @@ void edit(mock& in, const fake::call& asked, protocol::metadata_response& respon
 }
 
 void edit(mock& in, const fake::call& asked, protocol::fetch_response& response) {
+  // Like Kafka, which returns no topics to a throttled fetch, and starts no session for it.
+  if (asked.throttle().count() > 0) {
+    response.responses.clear();
+    if (asked.as<protocol::fetch_request>()->session_epoch <= 0) response.session_id = 0;
+    return;
+  }
   for (auto& topic : response.responses) {
     for (auto& one : topic.partitions) {
       mock::partition_plan& plan = plan_of(in, asked, topic.topic, topic.topic_id, one.partition_index);
@@ -125,6 +131,7 @@ rd_kafka_resp_err_t error_of_partitions(mock& in, const fake::call& asked) {
 
 fake::verdict decide(mock& in, fake::call& asked) {
   const api_key key = asked.header().key;
+  if (const auto throttle = take_first(in.throttles[{asked.node(), key}])) asked.set_throttle(*throttle);
   std::optional<mock::plan> planned = take_first(in.planned[{asked.node(), static_cast<std::int16_t>(key)}]);
   if (!planned) planned = take_first(in.planned[{0, static_cast<std::int16_t>(key)}]);
   const mock::plan plan = planned ? *planned : mock::plan{error_of_partitions(in, asked)};

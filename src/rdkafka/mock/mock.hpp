@@ -39,6 +39,8 @@ struct rd_kafka_mock_cluster_s {
   // Only on the server's thread.
   /// By node and API. Node 0: for all, when a node has no plan of its own.
   std::map<std::pair<std::int32_t, std::int16_t>, std::deque<plan>> planned;
+  /// By node and API.
+  std::map<std::pair<std::int32_t, kafka::api_key>, std::deque<std::chrono::milliseconds>> throttles;
   std::map<std::int32_t, std::chrono::milliseconds> latency;
   std::map<std::string, rd_kafka_resp_err_t> topic_errors;
   std::map<kafka::topic_partition, partition_plan> partitions;

@@ -6,6 +6,7 @@
 #include <exception>
 #include <vector>
 
+#include "protocol/api.hpp"
 #include "rdkafka/handle/handle.hpp"
 #include "rdkafka/mock/mock.hpp"
 
@@ -168,6 +169,23 @@ rd_kafka_resp_err_t rd_kafka_mock_broker_push_request_error_rtts(rd_kafka_mock_c
     for (size_t at = 0; at < pairs.size(); at += 2)
       in->planned[{node.id, api}].push_back({static_cast<rd_kafka_resp_err_t>(pairs[at]), milliseconds(pairs[at + 1])});
   });
+}
+rd_kafka_resp_err_t rd_kafka_mock_broker_push_request_throttle(rd_kafka_mock_cluster_t* in, int32_t id, int16_t api,
+                                                               size_t count, ...) {
+  const auto key = static_cast<kafka::api_key>(api);
+  if (!in || count == 0 || !kafka::protocol::find_api(key)) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  std::va_list rest;
+  va_start(rest, count);
+  const std::vector<int> times = numbers_in(&rest, count);
+  va_end(rest);
+  if (std::ranges::min(times) < 0) return RD_KAFKA_RESP_ERR__INVALID_ARG;
+  rd_kafka_resp_err_t out = RD_KAFKA_RESP_ERR__UNKNOWN_BROKER;
+  with_cluster(in, [&](fake::cluster& cluster) {
+    if (!cluster.state().find_node(id)) return;
+    for (const int time : times) in->throttles[{id, key}].emplace_back(time);
+    out = RD_KAFKA_RESP_ERR_NO_ERROR;
+  });
+  return out;
 }
 rd_kafka_resp_err_t rd_kafka_mock_partition_push_request_errors(rd_kafka_mock_cluster_t* in, const char* topic,
                                                                 int32_t partition, int16_t api, size_t count, ...) {

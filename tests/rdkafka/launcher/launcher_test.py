@@ -15,7 +15,8 @@ from pathlib import Path
 BUILD = Path(sys.argv.pop(1)).resolve()
 COMPILER = sys.argv.pop(1)
 RUN = BUILD / "bin/asio-kafka-run"
-OURS = "2.16.0 2.16.0"
+VERSION = "2.17.0"
+OURS = f"{VERSION} ours"
 ITS_OWN = "copy copy"
 
 # Like librdkafka, the copy calls its own public functions through the loader. A function of ours in their place shows.
@@ -30,7 +31,7 @@ REPORT = """
 #include <stdio.h>
 #include <string.h>
 static void report(const char* (*version)(void), const char* (*name)(int)) {
-  printf("%s %s", version(), strcmp(name(0), "NO_ERROR") == 0 ? "2.16.0" : name(0));
+  printf("%s %s", version(), strcmp(name(0), "NO_ERROR") == 0 ? "ours" : name(0));
 }
 """
 CALLER = REPORT + """
@@ -151,7 +152,79 @@ class Replacing(Case):
     def test_a_program_that_is_built_with_pkg_config_under_the_launcher_runs(self):
         flags = self.output(RUN, "pkg-config", "--cflags", "--libs", "rdkafka").split()
         source = "#include <librdkafka/rdkafka.h>\nint main(void) { fputs(rd_kafka_version_str(), stdout); }"
-        self.assertEqual(self.output(RUN, self.program("program", source, *flags)), "2.16.0")
+        self.assertEqual(self.output(RUN, self.program("program", source, *flags)), VERSION)
+
+
+class NewerBindings(Case):
+    # Like the binding for Python, it creates no client with an older library than its own.
+    BINDING = """
+    #include <stdio.h>
+    int rd_kafka_version(void);
+    const char* rd_kafka_version_str(void);
+    void* rd_kafka_conf_new(void);
+    int rd_kafka_conf_set(void*, const char*, const char*, char*, size_t);
+    void* rd_kafka_new(int, void*, char*, size_t);
+    void rd_kafka_destroy(void*);
+    void call(void) {
+      printf("%s %x: ", rd_kafka_version_str(), rd_kafka_version());
+      if (rd_kafka_version() < DEMANDED) { puts("too old"); return; }
+      char problem[200];
+      void* conf = rd_kafka_conf_new();
+      rd_kafka_conf_set(conf, "log_level", "0", problem, sizeof problem);
+      void* client = rd_kafka_new(0, conf, problem, sizeof problem);
+      puts(client ? "created" : problem);
+      if (client) rd_kafka_destroy(client);
+    }
+    """
+    NEW_FUNCTIONS = "void rd_kafka_first_novelty(void) {} void rd_kafka_second_novelty(void) {}"
+    USE_OF_THEM = """
+    void rd_kafka_first_novelty(void), rd_kafka_second_novelty(void);
+    void later(void) { rd_kafka_first_novelty(), rd_kafka_second_novelty(); }
+    """
+
+    def binding(self, demanded):
+        copy = self.copy("libs/librdkafka-0a1b2c3d.so.1", "librdkafka-0a1b2c3d.so.1")
+        return RUN, self.opener(), self.library("module.so", self.BINDING, f"-DDEMANDED={demanded}", copy)
+
+    def told(self, version, command):
+        return self.output(*command, env={**os.environ, "ASIO_KAFKA_RDKAFKA_VERSION": version})
+
+    def test_a_binding_that_demands_a_newer_version_runs_once_the_variable_names_it(self):
+        command = self.binding("0x026301ff")
+        self.assertRegex(self.output(*command), rf"^{VERSION} \w+: too old$")
+        self.assertEqual(self.told("2.99.0", command), "2.99.0 26300ff: too old")
+        self.assertEqual(self.told("2.99.1", command), "2.99.1 26301ff: created")
+        self.assertEqual(self.told("127.255.255", command), "127.255.255 7fffffff: created")
+
+    def test_an_older_or_empty_version_changes_nothing(self):
+        command = self.binding(0)
+        for version in ("2.3.0", ""):
+            with self.subTest(version):
+                self.assertRegex(self.told(version, command), rf"^{VERSION} \w+: created$")
+
+    def test_no_client_is_created_if_the_variable_is_not_a_version(self):
+        command = self.binding(0)
+        for version in ("newest", "2.99", "2.99.0.1", "v2.99.0", "2..0", "2.256.0", "2.-1.0", "128.0.0"):
+            with self.subTest(version):
+                self.assertRegex(self.told(version, command), rf"^{VERSION} \w+: .*ASIO_KAFKA_RDKAFKA_VERSION must be a version")
+
+    def test_all_missing_functions_are_named_before_the_first_call(self):
+        copy = self.library("librdkafka.so.1", COPY + self.NEW_FUNCTIONS, "-Wl,-soname,librdkafka.so.1")
+        module = self.library("module.so", CALLER + self.USE_OF_THEM, copy, "-Wl,-z,lazy")
+        strict = self.library("strict.so", CALLER + self.USE_OF_THEM, copy, "-Wl,-z,now")
+        program = self.program("program", CALLER + self.USE_OF_THEM + MAIN, copy, "-Wl,-z,lazy")
+        opener = self.opener()
+        for subject, command, status in ((module, [opener, module], 0), (strict, [opener, strict], 1), ("the program", [program], 0)):
+            with self.subTest(subject):
+                done = self.start(RUN, *command)
+                self.assertEqual(done.returncode, status, done.stdout)
+                named = re.findall(rf"asio-kafka-run: {re.escape(str(subject))} needs (\w+), which asio-kafka lacks", done.stderr)
+                self.assertEqual(sorted(named), ["rd_kafka_first_novelty", "rd_kafka_second_novelty"])
+
+    def test_a_function_that_a_binding_can_do_without_is_not_named(self):
+        optional = "__attribute__((weak)) void rd_kafka_novelty(void); void later(void) { if (rd_kafka_novelty) rd_kafka_novelty(); }"
+        module = self.library("module.so", CALLER + optional, self.copy("librdkafka.so.1"))
+        self.assertEqual(self.output(RUN, self.opener(), module), OURS)
 
 
 class NothingElse(Case):

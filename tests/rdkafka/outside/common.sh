@@ -36,10 +36,11 @@ bring_librdkafka() {
 
 # start_cluster OPTION...: the embedded one, until the script ends. Sets $brokers.
 start_cluster() {
-  : >"$work/cluster.log"
-  "$cli" fake --port 0 "$@" >"$work/cluster.log" 2>&1 &
-  until brokers=$(grep -om1 '127.0.0.1:[0-9:,.]*' "$work/cluster.log"); do
-    kill -0 $! || die "the embedded cluster ended: $(<"$work/cluster.log")"
+  local log
+  log=$(mktemp "$work/cluster.XXXXXX")
+  "$cli" fake --port 0 "$@" >"$log" 2>&1 &
+  until brokers=$(grep -om1 '127.0.0.1:[0-9:,.]*' "$log"); do
+    kill -0 $! || die "the embedded cluster ended: $(<"$log")"
     sleep 0.05
   done
 }

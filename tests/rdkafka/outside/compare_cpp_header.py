@@ -79,8 +79,8 @@ def declarations(scope: Node, path: str, aliases: dict[str, str]) -> Iterator[st
 def described(folder: str) -> list[str]:
     header = pathlib.Path(folder, "rdkafkacpp.h")
     namespace = json.loads(clang(header, "-fsyntax-only", "-Xclang", "-ast-dump=json", "-Xclang", "-ast-dump-filter=RdKafka"))
-    # Those of the standard headers show that the same ones are included. RD_EXPORT has the visibility here.
-    macros = [re.sub(r"(?<=^#define RD_EXPORT) .*", "", line) for line in clang(header, "-E", "-dM").splitlines()]
+    # Those of the standard headers show that the same ones are included. RD_EXPORT has the visibility here, and our version may be newer.
+    macros = [re.sub(r"^(#define (RD_EXPORT|RD_KAFKA_VERSION)) .*", r"\1", line) for line in clang(header, "-E", "-dM").splitlines()]
     return sorted([*declarations(namespace, "RdKafka", {}), *macros])
 
 

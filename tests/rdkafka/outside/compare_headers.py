@@ -29,6 +29,7 @@ types = sorted(set(re.findall(r"\brd_kafka_\w+_t\b", code)))
 values = sorted(set(re.findall(r"\bRD_KAFKA_\w+", code) + re.findall(r"#define (RD_KAFKA_\w+) \S", macros)))
 structs = re.findall(r"struct (rd_kafka_\w+)\s*\{(.*?)\n\}", code, re.S)
 assert len(functions) >= 553 and len(values) >= 314 and len(structs) >= 12, "the headers were not understood"
+values.remove("RD_KAFKA_VERSION")  # ours may be newer than the sources that npm has
 
 shown = [f"typeid({name}).name()" for name in functions] + [f"typeid({name}*).name()" for name in types] + values
 for name, body in structs:
