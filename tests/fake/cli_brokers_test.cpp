@@ -13,6 +13,7 @@
 #include <kafka/fake_cluster.hpp>
 #include <kafka/producer.hpp>
 
+#include "cli/commands/admin/replication_throttle.hpp"
 #include "cli/options.hpp"
 #include "support/captured_errors.hpp"
 #include "support/catch.hpp"
@@ -769,6 +770,18 @@ TEST_CASE_METHOD(two_brokers, "unthrottle names a broker that fails or is down, 
   cluster.stop_node(2);
   run({"reassign", "unthrottle"});
   CHECK_THAT(failure.message(), Catch::Matchers::Contains("broker 2 is down and keeps any throttle"));
+}
+
+TEST_CASE_METHOD(two_brokers, "cancelled moves fail only for a throttle that is known to remain") {
+  const captured_errors reported;
+  const bool is_known = GENERATE(false, true);
+  run({"configs", "set", "t", "leader.replication.throttled.replicas=0:1"});
+  cluster.control(is_known ? api_key::incremental_alter_configs : api_key::describe_configs,
+                  [](fake_request& one) { return one.fail(broker_errc::topic_authorization_failed); });
+  interrupts interrupted;
+  admin_session admin({.brokers = cluster.bootstrap_servers()}, interrupted);
+  CHECK(unlimit_partitions(admin, {{{"t", 0}, std::nullopt}}).failed.empty() != is_known);
+  CHECK((reported.file.text().find("cannot tell whether") == std::string::npos) == is_known);
 }
 
 TEST_CASE_METHOD(two_brokers, "a broker that is down is drained with a warning, also with a throttle") {

@@ -232,12 +232,19 @@ throttle_changes unlimit_partitions(admin_session& admin, const std::vector<repl
   std::vector<config_resource> topics;
   for (const std::string& name : admin->list_topics(true)) topics.push_back({config_resource::kind::topic, name});
   bool leaves_others = false;
+  bool is_throttled = false;
   throttle_changes out = edit_throttles(admin, topics, [&](const config_resource& topic, const config_entry& entry) {
     auto change = without_partitions(entry, partitions[topic.name]);
     if (change ? change->what != config_change::operation::unset : !entry.value.value_or("").empty())
       leaves_others = true;
+    is_throttled = is_throttled || change;
     return change;
   });
+  // A user may be allowed to cancel moves, but not to read the settings of all topics.
+  if (!is_throttled && !out.failed.empty()) {
+    print_warning("reassign cancel", "cannot tell whether the moves had a throttle: " + out.failed.front().message());
+    return {};
+  }
   out.leaves_others = leaves_others || !out.failed.empty();
   if (!out.changed.empty() && !out.leaves_others)
     out.failed = edit_throttles(admin, broker_resources(admin), unset_throttle).failed;

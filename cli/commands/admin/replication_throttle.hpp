@@ -51,7 +51,7 @@ throttle_changes change_replication_limit(admin_session& admin, std::int64_t byt
 throttle_changes unlimit_replication(admin_session& admin);
 
 /// Takes these partitions out of the throttled replicas of their topics, and with the last ones removes the
-/// limits of the brokers. Throws kafka::error.
+/// limits of the brokers. If it finds no such throttle, what it cannot read causes only a warning. Throws kafka::error.
 throttle_changes unlimit_partitions(admin_session& admin, const std::vector<replica_placement>& moves);
 
 }  // namespace kafka::cli
