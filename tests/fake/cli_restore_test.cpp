@@ -923,7 +923,11 @@ TEST_CASE_METHOD(saved_cluster, "a restore changes nothing while a saved group h
   while (member.assigned().empty()) (void)member.poll(10ms);
   CHECK_THAT(try_restore({GENERATE("-q", "--dry-run")}), Contains("1 problem; nothing was changed"));
   CHECK_THAT(said, Contains("group busy cannot be positioned: it has members"));
+  CHECK_THAT(failure, Contains("--no-groups"));
   CHECK_FALSE(target.topic_id("t"));
+  restore({"--no-groups"});
+  CHECK(read(target) == "abc");
+  CHECK_FALSE(target.committed_offset("plain", "t", 0));
   restore({"--groups", "plain"});
   CHECK(unread("plain") == "bc");
 }

@@ -12,8 +12,9 @@ struct backup_options {
   std::string directory = {};
   std::vector<std::string> topics = {};
   std::optional<std::string> pattern = {};
-  /// Only for `backup`. The first only names the default.
+  /// Only for `backup`, and only names the default.
   bool waits_for_groups = true;
+  /// `backup` saves no groups, and `restore` positions none.
   bool omits_groups = false;
   /// These are only for `restore`.
   bool dry_run = false;

@@ -40,7 +40,7 @@ class restoration {
         target_("cluster", options.cluster, work.interrupted) {
     select(options, topics_, wanted_);
     for (const auto& [name, topic] : topics_) names_.push_back(name);
-    groups_ = read_groups(options, topics_, work.interrupted);
+    if (!options.omits_groups) groups_ = read_groups(options, topics_, work.interrupted);
   }
 
   void run() {
@@ -164,8 +164,7 @@ class restoration {
   void check_groups(restored_groups& groups) {
     stop_at_problems("nothing was changed");
     groups.check();
-    stop_at_problems("nothing was changed; to leave groups out, name the others with --groups, or remove " +
-                     options_.directory + '/' + groups_file + " and its comment in cluster.yaml");
+    stop_at_problems("nothing was changed; --no-groups positions no groups, and --groups only those that it names");
   }
 
   /// A broker may not know a new topic yet. Without it, the defaults could stay unknown, and its limits unset.
@@ -477,7 +476,7 @@ void declare_restore(command_set& program) {
                   "  kafka-cli restore monday returns --keep-records\n"
                   "The command fills missing and empty topics, and continues an interrupted restore.\n"
                   "It raises a retention limit that saved records exceed, and positions the saved groups.\n"
-                  "Stop their consumers first.\n");
+                  "Stop their consumers first, or pass --no-groups.\n");
   backups::declare_selection(restore, *options);
   restore.flag("--dry-run", options->dry_run, "Only check the backup and the cluster, and show the plan");
   const option lifts = restore.flag("--keep-records", options->keep_records,
@@ -485,8 +484,10 @@ void declare_restore(command_set& program) {
   restore
       .flag("--no-keep-records", options->keep_limits, "Raise no retention limit, so that brokers delete old records")
       .excludes(lifts);
-  restore.add("-g,--group,--groups", options->groups, "Position only these groups, such as billing,audit")
-      .split_at(',');
+  const option groups =
+      restore.add("-g,--group,--groups", options->groups, "Position only these groups, such as billing,audit")
+          .split_at(',');
+  restore.flag("--no-groups", options->omits_groups, "Position no groups").excludes(groups);
   restore.repeatable("--exclude", options->excluded, "Leave out these topics, such as canary,audit").split_at(',');
   restore.runs(backups::restore, options, client_kind::both, backups::check_options);
 }
