@@ -20,6 +20,12 @@ struct registry_options {
   bool is_off = false;
 };
 
+/// Whether the registry has said that it lacks what was asked for.
+[[nodiscard]] inline bool is_not_registered(const error& failure) {
+  return failure.code() == registry::errc::subject_not_found || failure.code() == registry::errc::version_not_found ||
+         failure.code() == registry::errc::schema_not_found;
+}
+
 /// A command's schema registry, if it has one. The properties are read on first use, so that their errors do not
 /// concern commands that need no schema.
 class registry_session {
@@ -27,7 +33,7 @@ class registry_session {
   /// What the command needs the registry for.
   enum class need : std::uint8_t {
     result,
-    /// A precaution that the user can turn off, so calls fail within five seconds, and print no warnings.
+    /// A precaution that the user can turn off, so calls fail within two seconds, and print no warnings.
     check,
   };
 

@@ -267,7 +267,7 @@ class PipeNotices(SchemaTest):
     def test_plain_records_do_not_wait_for_a_failing_registry_until_the_timeout(self):
         self.registry.intercept = lambda _: (503, {})
         began = time.monotonic()
-        self.produce("-X", f"schema.registry.url={self.registry.url}", "--timeout", "50", lines="a", code=1)
+        self.produce("-X", f"schema.registry.url={self.registry.url}", "--timeout", "50", lines="a")
         self.assertLess(time.monotonic() - began, 40)
 
 

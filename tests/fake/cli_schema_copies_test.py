@@ -81,6 +81,13 @@ class SchemaCopies(SchemaTest):
         for target in (setting(self.registry), (*setting(other), "--no-registry")):
             self.assertEqual(self.copied(RELEASED, "--json", *target), [(None, RELEASED_BYTES, [])])
 
+    def test_original_bytes_are_sent_with_a_warning_if_the_registry_of_a_file_refuses(self):
+        self.registry.intercept = lambda _: (403, {})
+        self.assertIn("cannot check schema", self.rejection(RELEASED, "--json", *self.url))
+        told = self.run_cli("produce", self.name, "--json", "-q", *setting(self.registry), stdin=b"\n".join([RELEASED] * 2))[1]
+        self.assertEqual(told.count("cannot be checked"), 1)
+        self.assertEqual(self.values(), [RELEASED_BYTES] * 2)
+
     def test_csv_has_seven_columns_and_the_decoded_text(self):
         self.send_payment()
         self.send(b"plain")

@@ -128,11 +128,11 @@ class MessageIndexes(SchemaTest):
         self.write_b(WITH_ENTRY, *self.url, "--register")
         self.assertEqual(self.values(), [frame(9, b"\4\0\2\x08\1")] * 2)
 
-    def test_indexes_that_the_registered_schema_does_not_confirm_are_rejected(self):
+    def test_indexes_that_the_registered_schema_lacks_are_rejected_and_unconfirmed_ones_cause_a_warning(self):
         properties = self.properties(f"schema.registry.url={self.registry.url}")
         self.registry.add("s", 'syntax = "proto3"; message Other {}', "PROTOBUF")
         self.assertIn("schema 1 has no message of this name", self.write_b(WITH_MAP, *properties, "--schema-id", "1", code=1))
-        self.assertIn("how schema 1 shows map fields", self.write_b(WITH_MAP, "--schema-id", "1", code=1))
+        self.assertIn("how schema 1 shows map fields", self.write_b(WITH_MAP, "--schema-id", "1", "-q"))
         self.assertNotIn("readers", self.write_b('syntax = "proto3"; message O { ' + NESTED, "--schema-id", "1"))
         self.assertNotIn("readers", self.write_b(WITH_MAP))
 

@@ -64,6 +64,13 @@ class Decoding(SchemaTest):
         self.assertEqual([each for each in self.registry.requests if "/ids/99" not in each],
                          [f"GET /schemas/ids/{each}?subject={self.name}-value" for each in (good, invalid)])
 
+    def test_quiet_does_not_hide_that_a_group_commits_undecoded_records(self):
+        self.send(frame(self.registry.add("v", PAY), b"other"), frame(99, b"x"), b"plain", key=bytes(8))
+        _, told = self.consume(*self.url, "-g", "quiet", "-q", "-f", "%k%s")
+        self.assertEqual(len(told), 2, told)
+        self.assertIn("does not fit schema 1", told[0])
+        self.assertIn("schema 99 are shown unchanged", told[1])
+
     def test_binary_keys_that_look_like_frames_cause_a_limited_number_of_requests(self):
         for first in range(0, 300, 100):
             lines = (json.dumps({"key": frame(1000 + each, b"").decode("latin-1"), "value": "v"}) for each in range(first, first + 100))
@@ -96,8 +103,7 @@ class Decoding(SchemaTest):
 
     def test_unusable_registry_settings_stop_only_what_needs_the_registry(self):
         file = self.properties(f"schema.registry.url={self.registry.url}", "bearer.auth.credentials.source=CUSTOM")
-        self.assertIn("the value has no schema ID", self.produce(*file, lines=["plain"], code=1))
-        self.produce(*file, "--no-registry", lines=["plain"])
+        self.assertIn("registry cannot say", self.produce(*file, lines=["plain"]))
         self.assertEqual(self.consume(*file), (["plain"], []))
         self.send(frame(1, b"x"), frame(1, b"y"))
         lines, (told,) = self.consume(*file)
@@ -147,13 +153,15 @@ class Encoding(SchemaTest):
         self.registry.add(f"{self.name}-key", '"int"')
         self.assertIn(f"use --key-subject {self.name}-key", self.produce(*file, *self.url, "-k", "1", "-v", "1", code=1))
 
-    def test_data_without_a_schema_id_is_rejected_if_the_registry_fails(self):
-        for status in (401, 503):
+    def test_data_without_a_schema_id_is_sent_with_one_warning_if_the_registry_fails(self):
+        file = (*self.properties(f"schema.registry.url={self.registry.url}"), "-q", "-k", "k", "--timeout", "600")
+        for status in (401, 403, 503):
             self.registry.intercept = lambda _, status=status: (status, {})
-            file = self.properties(f"schema.registry.url={self.registry.url}")
-            self.assertIn("--no-registry sends it", self.produce(*file, "-q", "-k", "k", lines=["2"], code=1))
-            self.produce(*file, "--no-registry", "-k", "k", lines=["1"])
-        self.assertEqual(self.values(), [b"1"] * 2)
+            self.assertEqual(self.produce(*file, lines=["1", "2"]).count("registry cannot say"), 1)
+        self.assertEqual(self.values(), [b"1", b"2"] * 3)
+        self.registry.add(f"{self.name}-value", '"int"')
+        self.registry.intercept = lambda request: (403, {}) if "-key" in request.path else None
+        self.assertIn("use --subject", self.produce(*file, lines=["3"], code=1))
 
     def test_a_plain_key_needs_no_access_to_its_subject_if_the_value_is_encoded(self):
         value = self.registry.add(f"{self.name}-value", PAY)

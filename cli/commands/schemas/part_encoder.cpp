@@ -93,8 +93,30 @@ compiled_schema* part_encoder::registered_as(const registry::schema_id& id) {
   }
 }
 
+bool part_encoder::can_look_up(const registry::schema_id& id) {
+  if (is_registry_down_ || unchecked_.contains(id)) return false;
+  try {
+    if (registry_.exists()) (void)from_id(id);
+  } catch (const error& failure) {
+    if (failure == client_errc::closed) throw;
+    if (is_not_registered(failure)) return true;
+    is_registry_down_ = failure == client_errc::timed_out;
+    if (unchecked_.empty()) {
+      print_warning("produce", "records are copied with ID " + id.str() +
+                                   ", which cannot be checked in the target's registry: " + failure.cause());
+    }
+    unchecked_.insert(id);
+    return false;
+  } catch (const schema_error&) {
+    return true;  // the registry has responded, with an invalid schema
+  }
+  return true;
+}
+
 void part_encoder::check_copy(const json_value& description) {
-  if (const compiled_schema* const here = registered_as(id_in(&description))) check_schema_hash(description, *here);
+  const registry::schema_id id = id_in(&description);
+  if (!options_.registry.url && !can_look_up(id)) return;
+  if (const compiled_schema* const here = registered_as(id)) check_schema_hash(description, *here);
 }
 
 part_encoder::target part_encoder::from_files() {
@@ -137,8 +159,10 @@ void part_encoder::take_registered_indexes(payload_codec& codec, const registry:
   const std::string risk = "readers may take " + codec.message + " for another message, because ";
   compiled_schema* const registered = registered_as(id);
   if (!registered) {
-    if (!codec.follows_map) return;
-    throw schema_error(risk + "its index depends on how schema " + id.str() + " shows map fields; use --registry URL");
+    if (codec.follows_map)
+      print_warning("produce",
+                    risk + "its index depends on how schema " + id.str() + " shows map fields; use --registry URL");
+    return;
   }
   try {
     codec.message_indexes = registered->named('.' + codec.message).message_indexes;

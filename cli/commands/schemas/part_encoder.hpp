@@ -38,8 +38,8 @@ class part_encoder {
   /// precedence over it. The result is valid until the next call. Throws a std::exception.
   encoded encode(const json_value& value, const json_value* description, bool is_for_header);
 
-  /// For bytes that are copied with their id. Throws a std::exception if there is a registry, and it does not confirm
-  /// that the id has the same schema.
+  /// For bytes that are copied with their id. Throws a std::exception if the registry lacks the id, or has another
+  /// schema for it. If the registry does not tell, that is an error only with --registry.
   void check_copy(const json_value& description);
 
  private:
@@ -54,6 +54,8 @@ class part_encoder {
   [[nodiscard]] target& from_id(const registry::schema_id& id);
   /// Null without a registry. Throws schema_error if the lookup fails.
   [[nodiscard]] compiled_schema* registered_as(const registry::schema_id& id);
+  /// Returns false, with a warning, if the registry does not tell whether it has this id.
+  [[nodiscard]] bool can_look_up(const registry::schema_id& id);
   [[nodiscard]] registry::schema_ptr find_or_register(const std::string& subject, const registry::schema& wanted);
   /// For a message of a schema file: readers follow its indexes in the schema that the registry has for `id`.
   void take_registered_indexes(payload_codec& codec, const registry::schema_id& id);
@@ -69,6 +71,9 @@ class part_encoder {
   std::map<registry::schema_id, target> by_id_;
   /// The messages for which take_registered_indexes was called.
   std::set<const payload_codec*> indexed_;
+  /// The ids for which can_look_up() has failed.
+  std::set<registry::schema_id> unchecked_;
+  bool is_registry_down_ = false;
   std::string bytes_;
   bool has_reported_condition_ = false;
 };

@@ -44,6 +44,7 @@ record_decoder::record_decoder(const cluster_options& cluster, const schema_opti
     : registry_(cluster, options.registry, interrupted) {
   key_.use = from_registry.key;
   value_.use = from_registry.value;
+  key_.is_used = from_registry.needs_keys;
   key_.is_wanted = key_.use != registry_use::none && !options.registry.is_off;
   value_.is_wanted = value_.use != registry_use::none && !options.registry.is_off;
   value_.is_required = value_.is_wanted && options.registry.url;
@@ -97,7 +98,7 @@ bool record_decoder::decode(part& of, shown_record& record, bytes_view& data, st
     const std::string cause = std::string("the ") + of.name + " does not fit " + schema + ": " + wrong.what();
     if (of.stops) stop_at_record(record, cause);
     report(of.name + schema + std::string(wrong.problem()),
-           place_of_record(record) + ": " + cause + "; such " + of.name + "s are shown unchanged");
+           place_of_record(record) + ": " + cause + "; such " + of.name + "s are shown unchanged", of.is_used);
   } catch (const error& failure) {
     if (failure == client_errc::closed) return false;
     throw;
@@ -216,7 +217,7 @@ bool record_decoder::has_registry(part& of) {
       report("no registry",
              "the values seem to have schema IDs; to decode them, use --registry URL or --schema-file FILE");
   } catch (const usage_error& wrong) {
-    report("settings", std::string("the schema registry is not used: ") + wrong.what());
+    report("settings", std::string("the schema registry is not used: ") + wrong.what(), true);
     key_.is_wanted = value_.is_wanted = false;
   }
   of.is_wanted = false;
@@ -281,14 +282,17 @@ std::optional<record_decoder::known_schema> record_decoder::look_up(part& of, st
     known.backoff = concerns_all ? registry_pause : std::clamp(2 * backoff, first_id_backoff, registry_pause);
     if (failure != client_errc::limit_exceeded) known.retry_at = clock::now() + known.backoff;
   }
-  if (!of.stops && !known.is_unavailable) report(id.str(), these + " are shown unchanged: " + known.failure);
+  // No schema has the id 0, but small 8-byte integers seem to.
+  if (!of.stops && !known.is_unavailable)
+    report(of.name + id.str(), these + " are shown unchanged: " + known.failure, of.is_used && id.number != 0);
   return known;
 }
 
-void record_decoder::report(const std::string& cause, const std::string& line) {
+void record_decoder::report(const std::string& cause, const std::string& line, bool is_warning) {
+  if (!is_warning && notices_are_silent()) return;
   if (reported_.size() > notices_max || !reported_.insert(cause).second) return;
-  notice("kafka-cli: consume: " +
-         (reported_.size() > notices_max ? "further decoding problems are not reported" : line));
+  print_warning("kafka-cli: consume: " +
+                (reported_.size() > notices_max ? "further decoding problems are not reported" : line));
 }
 
 }  // namespace kafka::cli

@@ -19,7 +19,7 @@
 
 namespace kafka::cli {
 
-/// Replaces keys and values that have a schema by their JSON. Leaves the others unchanged, and prints one notice for
+/// Replaces keys and values that have a schema by their JSON. Leaves the others unchanged, and prints one line for
 /// each cause, unless --stop-on-decode-error is given or the registry has failed; see value_failure. Not thread-safe.
 class record_decoder {
  public:
@@ -101,6 +101,8 @@ class record_decoder {
     std::string_view header;
     registry_use use = registry_use::none;
     bool is_wanted = false;
+    /// Whether one that stays undecoded affects the output, so that it deserves a warning.
+    bool is_used = true;
     /// Whether the command line says that it has a schema.
     bool is_required = false;
     /// Whether one that cannot be decoded ends the command.
@@ -146,8 +148,8 @@ class record_decoder {
   std::optional<known_schema> look_up(part& of, std::string_view topic, const registry::schema_id& id,
                                       std::chrono::seconds backoff);
   bool has_registry(part& of);
-  /// Prints `line` unless that was done for this cause.
-  void report(const std::string& cause, const std::string& line);
+  /// Prints `line` unless that was done for this cause. --quiet hides it unless `is_warning`.
+  void report(const std::string& cause, const std::string& line, bool is_warning = false);
 
   registry_session registry_;
   part key_{"key", registry::key_schema_header};

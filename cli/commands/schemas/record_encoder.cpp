@@ -138,31 +138,38 @@ void record_encoder::check_plain(part& of, bytes_view data, const message& recor
   if (data.is_null() || registry::read_frame(data) ||
       std::ranges::any_of(record.headers, [&](const header& one) { return one.key == of.header; }))
     return;
-  of.awaits_plain = false;
-  const std::string name = of.name;
-  const auto refuse = [&](const std::string& cause) {
-    // The command line has chosen what to encode, and a registry may grant access to those subjects alone.
-    if (key_.is_default || value_.is_default) return;
-    throw schema_error("the " + name + " has no schema ID, and the registry cannot say whether it needs one: " + cause +
-                       "; --no-registry sends it as it is");
-  };
-  try {
-    if (!adviser_.exists()) return;
+  if (has_subject(of)) {
     const std::string subject = of.encoder.subject();
-    (void)adviser_.ask([&](registry::client& from, const std::stop_token& stop) {
-      return from.by_subject(subject, registry::latest_version, stop);
-    });
-    throw schema_error("the " + name + " has no schema ID, although the registry has the subject " + subject +
-                       "; to encode it, use " + (&of == &key_ ? "--key-subject " : "--subject ") + subject +
+    throw schema_error(std::string("the ") + of.name + " has no schema ID, although the registry has the subject " +
+                       subject + "; to encode it, use " + (&of == &key_ ? "--key-subject " : "--subject ") + subject +
                        ", or send it as it is with --no-registry");
+  }
+  of.awaits_plain = false;
+}
+
+bool record_encoder::has_subject(const part& of) {
+  std::string cause;
+  try {
+    if (is_adviser_down_ || !adviser_.exists()) return false;
+    (void)adviser_.ask([&](registry::client& from, const std::stop_token& stop) {
+      return from.by_subject(of.encoder.subject(), registry::latest_version, stop);
+    });
+    return true;
   } catch (const error& failure) {
     if (failure == client_errc::closed) throw;
-    if (failure.code() != registry::errc::subject_not_found && failure.code() != registry::errc::version_not_found &&
-        failure.code() != registry::errc::schema_not_found)
-      refuse(failure.cause());
+    if (is_not_registered(failure)) return false;
+    is_adviser_down_ = failure == client_errc::timed_out;
+    cause = failure.cause();
   } catch (const usage_error& wrong) {
-    refuse(wrong.what());
+    cause = wrong.what();
   }
+  // The command line has chosen what to encode, and a registry may grant access to those subjects alone.
+  if (key_.is_default || value_.is_default || std::exchange(has_reported_adviser_, true)) return false;
+  print_warning("produce",
+                "data without a schema ID is sent, although the registry cannot say whether the topic has a "
+                "subject: " +
+                    cause + "; --no-registry skips this check");
+  return false;
 }
 
 void record_encoder::encode_parts(message& record) {

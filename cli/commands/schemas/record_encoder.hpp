@@ -65,8 +65,10 @@ class record_encoder {
   void encode_part(part& of, bytes_view& data);
   /// For a part with a description. Returns false if it has to be encoded; otherwise `data` is what to send.
   bool copy_part(part& of, bytes_view& data);
-  /// Throws schema_error if `data` has no schema id although the topic has, or may have, a subject for it.
+  /// Throws schema_error if `data` has no schema id although the topic is known to have a subject for it.
   void check_plain(part& of, bytes_view data, const message& record);
+  /// Returns false, with a warning, if the registry does not tell.
+  bool has_subject(const part& of);
   /// Throws schema_error if the cell only begins like JSON.
   bool is_json_cell(std::string_view text);
 
@@ -80,6 +82,8 @@ class record_encoder {
   std::string rest_of_line_;
   std::string compact_cell_;
   bool has_reported_text_ = false;
+  bool has_reported_adviser_ = false;
+  bool is_adviser_down_ = false;
   std::vector<header> headers_;
 };
 
